@@ -13,7 +13,6 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := build
 .PHONY: build test sim run fuzz bench bench-mesh conform soak demo format lint docs release setup
 
-RELEASE := -c release --static-swift-stdlib --scratch-path .build-release
 SERVER := .build-release/release/amserver
 
 SEED ?= 1
@@ -29,13 +28,13 @@ setup:
 	@scripts/setup.sh
 
 build: setup
-	swift build
+	scripts/swift.sh debug build
 
 test:
 	@scripts/test.sh
 
 sim: setup
-	@AM_TESTS=engine swift build -c release --scratch-path .build-sim -Xswiftc -enable-testing --product amsim
+	@scripts/swift.sh engine build --product amsim
 	@.build-sim/release/amsim $(SEED) $(HOURS) $(COUNT)
 
 run: $(SERVER)
@@ -46,7 +45,7 @@ run: $(SERVER)
 # Always run: swift build knows what has changed.
 .PHONY: $(SERVER)
 $(SERVER): setup
-	swift build $(RELEASE) --product amserver
+	scripts/swift.sh release build --product amserver
 
 demo: $(SERVER)
 	@AMSERVER=$(SERVER) Tests/Conformance/demo.sh $(ARGS)
@@ -76,5 +75,5 @@ docs: setup
 	@scripts/docs.sh
 
 release: $(SERVER)
-	swift build $(RELEASE) --product amtool
+	scripts/swift.sh release build --product amtool
 	@scripts/release.sh $(SERVER)

@@ -12,6 +12,9 @@ let strict: [SwiftSetting] = [
 /// `AM_TESTS=engine` leaves only the engine and its tests. `make test` builds those optimised: they simulate days.
 let isEngineOnly = Context.environment["AM_TESTS"] == "engine"
 
+/// `AM_TESTS=AMWebTests,AMNetTests` leaves out the tests of all other modules, and with them most of a build.
+let chosenTests = isEngineOnly ? nil : Context.environment["AM_TESTS"]?.split(separator: ",").map(String.init)
+
 /// `AM_NETWORK=0` leaves out the modules that need SwiftNIO: the others build in a minute.
 let includesNetwork = Context.environment["AM_NETWORK"] != "0" && !isEngineOnly
 
@@ -34,6 +37,7 @@ let nio: [Target.Dependency] = [
     .product(name: "NIOCore", package: "swift-nio"),
     .product(name: "NIOPosix", package: "swift-nio"),
     .product(name: "NIOHTTP1", package: "swift-nio"),
+    .product(name: "NIOHTTP2", package: "swift-nio-http2"),
     .product(name: "NIOTLS", package: "swift-nio"),
     .product(name: "NIOSSL", package: "swift-nio-ssl"),
 ]
@@ -148,6 +152,10 @@ let engine: Set<String> = [
     "AMTesting", "AMGossipTests", "AMCoreTests", "SimulationTests",
 ]
 
+let targets =
+    systemLibraries + valueModules.filter { !isEngineOnly || engine.contains($0.name) }
+    + (includesNetwork ? networkModules : []) + (fuzzing ? fuzzers : [])
+
 let package = Package(
     name: "AMServer",
     products: includesNetwork
@@ -158,11 +166,11 @@ let package = Package(
         ] : [],
     dependencies: includesNetwork
         ? [
-            .package(url: "https://github.com/apple/swift-nio.git", .upToNextMinor(from: "2.101.2")),
-            .package(url: "https://github.com/apple/swift-nio-ssl.git", .upToNextMinor(from: "2.37.6")),
+            .package(url: "https://github.com/apple/swift-nio.git", from: "2.101.2"),
+            .package(url: "https://github.com/apple/swift-nio-http2.git", from: "1.46.0"),
+            .package(url: "https://github.com/apple/swift-nio-ssl.git", from: "2.37.6"),
         ] : [],
-    targets: systemLibraries + valueModules.filter { !isEngineOnly || engine.contains($0.name) }
-        + (includesNetwork ? networkModules : []) + (fuzzing ? fuzzers : []),
+    targets: targets.filter { !$0.isTest || chosenTests?.contains($0.name) ?? true },
     cLanguageStandard: .c17,
     cxxLanguageStandard: .cxx17
 )

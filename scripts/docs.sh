@@ -3,8 +3,8 @@
 # from the integrations' keys, the end of docs/amtool.md and the manual page from amtool's help.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
-swift build --product amserver >/dev/null
-swift build --product amtool >/dev/null
+scripts/swift.sh debug build --product amserver >/dev/null
+scripts/swift.sh debug build --product amtool >/dev/null
 
 # Prints a page up to the line that marks its generated part.
 kept() { sed '/^<!-- generated/q' "docs/$1.md"; }

@@ -87,29 +87,26 @@ else
 fi
 
 # Runs tests and adds their counts. One after the other: on two cores, tests that compute would delay those that
-# wait for a response. $1: the name of the log. The rest: arguments of `swift test`.
+# wait for a response. $1: the kind of build. The rest: arguments of `swift test`.
 run_tests() {
-    local log="$logs/$1" status
+    local kind=$1 log="$logs/$1-tests" status
     shift
-    timeout 1500 swift test --skip-build --no-parallel "$@" </dev/null 2>&1 | tee "$log" |
+    timeout 1500 scripts/swift.sh "$kind" test --skip-build --no-parallel "$@" </dev/null 2>&1 | tee "$log" |
         grep -vE ' (started|passed after)' | grep -vE '^(◇|↳|✔)' | tail -400
     status=${PIPESTATUS[0]}
     count_tests "$log" "$status"
     echo "tests: $passed passed, $failed failed"
 }
 
-must "build" swift build --build-tests
+must "build" scripts/swift.sh debug build --build-tests
 
 say "tests"
-run_tests tests --skip '^(AMCoreTests|AMGossipTests|SimulationTests)\.'
+run_tests debug --skip '^(AMCoreTests|AMGossipTests|SimulationTests)\.'
 
 # The tests of the engine simulate days, so they run optimised.
-export AM_TESTS=engine
-optimised=(-c release --scratch-path .build-sim -Xswiftc -enable-testing)
-must "build of the engine, optimised" swift build --build-tests "${optimised[@]}"
+must "build of the engine, optimised" scripts/swift.sh engine build --build-tests
 say "tests of the engine"
-run_tests engine-tests "${optimised[@]}"
-unset AM_TESTS
+run_tests engine
 
 # Each commit has seeds of its own, the same ones in each run.
 first=${SIM_SEED:-$((16#$(git rev-parse --short=8 HEAD 2>/dev/null || printf '%08x' "$(date +%s)")))}

@@ -25,8 +25,7 @@ build_release() {
     "$root/scripts/setup.sh" >&2
     local product
     for product in "$@"; do
-        (cd "$root" && swift build -c release --static-swift-stdlib --scratch-path .build-release \
-            --product "$product" >&2)
+        "$root/scripts/swift.sh" release build --product "$product" >&2
     done
 }
 

@@ -1,7 +1,7 @@
 /// What each module may import. ARCHITECTURE.md and Package.swift have the same table, so a new dependency
 /// changes all three.
 enum AllowedImports {
-    static let nio = ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOTLS", "NIOSSL"]
+    static let nio = ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOHTTP2", "NIOTLS", "NIOSSL"]
 
     /// Modules of the project, system libraries and products of packages.
     static let modules: [String: [String]] = [

@@ -1,0 +1,35 @@
+#!/bin/bash
+# Runs `swift build` or `swift test` with the options of one kind of build. Other options would rebuild everything,
+# so all scripts and targets of make go through here.
+#   swift.sh debug|engine|release build|test [OPTION…]
+set -eu
+cd "$(dirname "$0")/.."
+kind=$1
+command=$2
+shift 2
+
+# Debug information and the index slow a build down. AM_DEBUG_INFO=1 keeps them, for a debugger.
+options=(-Xswiftc -use-ld=lld)
+[ "${AM_DEBUG_INFO:-}" = 1 ] || options+=(-debug-info-format none --disable-index-store)
+
+case $kind in
+debug) ;;
+engine)
+    # The engine, its tests and amsim, optimised: they simulate days.
+    export AM_TESTS=engine
+    options+=(-c release --scratch-path .build-sim -Xswiftc -enable-testing)
+    ;;
+release)
+    # The programs do not contain the path of the checkout, and the linker can drop unused functions of C code.
+    options+=(
+        -c release --scratch-path .build-release --static-swift-stdlib
+        -Xcc "-ffile-prefix-map=$PWD=." -Xswiftc -file-prefix-map -Xswiftc "$PWD=."
+        -Xcc -ffunction-sections -Xcc -fdata-sections
+    )
+    ;;
+*)
+    echo "swift.sh: the kind of build is debug, engine or release, not $kind" >&2
+    exit 2
+    ;;
+esac
+exec swift "$command" "${options[@]}" "$@"
