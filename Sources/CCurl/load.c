@@ -32,8 +32,13 @@ static struct {
     uint64_t (*ssl_options)(void *, uint64_t);
 } the;
 
-static int is_loaded;
+/* Why the library could not be loaded; empty if it was. */
+static char failure[512];
 static pthread_once_t once = PTHREAD_ONCE_INIT;
+
+static void fail(void) {
+    snprintf(failure, sizeof failure, "libcurl cannot be loaded (%s): install the package libcurl4 or libcurl", dlerror());
+}
 
 static void load(void) {
     static const struct {
@@ -58,27 +63,28 @@ static void load(void) {
     };
     void *library = dlopen("libcurl.so.4", RTLD_LAZY | RTLD_LOCAL);
     if (!library) {
-        fprintf(stderr, "libcurl is missing: %s\n", dlerror());
+        fail();
         return;
     }
     for (size_t i = 0; i < sizeof functions / sizeof *functions; i++) {
         void *found = dlsym(library, functions[i].name);
         if (!found) {
-            fprintf(stderr, "libcurl lacks a function: %s\n", dlerror());
+            fail();
             return;
         }
         *(void **)functions[i].place = found;
     }
     /* Of the library that libcurl brings along; it is another one where this is not found. */
     *(void **)&the.ssl_options = dlsym(library, "SSL_CTX_set_options");
-    is_loaded = 1;
 }
 
 /* The functions that make something load the library; all others need what these have made. */
 static int loads(void) {
     pthread_once(&once, load);
-    return is_loaded;
+    return !failure[0];
 }
+
+const char *am_curl_load_failure(void) { return loads() ? NULL : failure; }
 
 FORWARDED CURLcode curl_global_init(long flags) { return loads() ? the.global_init(flags) : CURLE_FAILED_INIT; }
 FORWARDED CURL *curl_easy_init(void) { return loads() ? the.easy_init() : NULL; }
@@ -87,7 +93,7 @@ FORWARDED struct curl_slist *curl_slist_append(struct curl_slist *list, const ch
     return loads() ? the.slist_append(list, text) : NULL;
 }
 FORWARDED const char *curl_easy_strerror(CURLcode code) {
-    return loads() ? the.easy_strerror(code) : "libcurl is missing";
+    return loads() ? the.easy_strerror(code) : failure;
 }
 
 FORWARDED void curl_easy_cleanup(CURL *easy) { the.easy_cleanup(easy); }
