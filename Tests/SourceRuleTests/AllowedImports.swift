@@ -10,7 +10,7 @@ enum AllowedImports {
         "AMTemplate": ["AMText"],
         "AMSystem": ["AMText"],
         "AMGossip": ["AMBytes"],
-        "AMCore": ["AMGossip", "AMText", "AMBytes", "CXXHash"],
+        "AMCore": ["AMGossip", "AMText", "AMBytes", "CVersion", "CXXHash"],
         "AMConfig": ["AMCore", "AMTemplate", "AMText", "CYAML"],
         "AMStore": ["AMCore", "AMSystem", "AMText", "AMBytes", "CSQLite"],
         "AMNet": ["AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"] + nio,

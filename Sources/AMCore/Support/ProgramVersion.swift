@@ -1,11 +1,16 @@
+import CVersion
+
 /// The version and build information of all programs.
 package enum ProgramVersion {
+    /// The version of AMServer.
+    package static let own = String(cString: am_version()).filter { !$0.isWhitespace }
     /// The version of Alertmanager that they are compatible with. Clients parse it as a semantic version.
     package static let compatible = "0.34.0"
-    package static let revision = "unknown"
+    package static let revision = String(cString: am_commit())
     package static let branch = "unknown"
     package static let buildUser = "unknown"
-    package static let buildDate = "unknown"
+    /// The time of the commit, so that each build of it gives the same bytes.
+    package static let buildDate = String(cString: am_commit_time())
     package static let language = "swift6.3"
     /// The processor architecture by Go's name.
     package static var architecture: String {
@@ -18,11 +23,12 @@ package enum ProgramVersion {
         #endif
     }
 
-    /// What `--version` prints.
+    /// What `--version` prints. Installers read the first line to choose their flags.
     /// Source: prometheus/common version/info.go Print.
     package static func text(of program: String) -> String {
         """
         \(program), version \(compatible) (branch: \(branch), revision: \(revision))
+          AMServer:         \(own), compatible with Alertmanager \(compatible)
           build user:       \(buildUser)
           build date:       \(buildDate)
           go version:       \(language)
