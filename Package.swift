@@ -67,12 +67,13 @@ let valueModules: [Target] = [
     module("AMSystem", ["AMText"]),
     module("AMGossip", ["AMBytes"]),
     module("AMCore", ["AMGossip", "AMText", "AMBytes", "CVersion", "CXXHash"]),
-    module("AMConfig", ["AMCore", "AMTemplate", "AMText", "CYAML"]),
+    module("AMConfig", ["AMCore", "AMTemplate", "AMText", "AMBytes", "CYAML"]),
     module("AMStore", ["AMCore", "AMSystem", "AMText", "AMBytes", "CSQLite"]),
     module("AMNotify", ["AMConfig", "AMCore", "AMTemplate", "AMText", "AMBytes"]),
     module("AMWeb", ["AMCore", "AMGossip", "AMText", "AMBytes", "CWebUI"]),
     module("AMSimulation", ["AMCore", "AMGossip", "AMText", "AMBytes"]),
-    .executableTarget(name: "amsim", dependencies: ["AMSimulation", "AMText"], swiftSettings: strict),
+    .executableTarget(
+        name: "amsim", dependencies: ["AMSimulation", "AMSystem", "AMText"], swiftSettings: strict),
 
     .target(
         name: "AMTesting", dependencies: ["AMCore", "AMText"], path: "Tests/Support", swiftSettings: strict),
@@ -82,7 +83,7 @@ let valueModules: [Target] = [
     tests("AMGossipTests", ["AMGossip", "AMText", "AMBytes"]),
     tests("AMCoreTests", ["AMCore", "AMGossip", "AMText", "AMBytes"]),
     tests("AMConfigTests", ["AMTemplate", "AMConfig", "AMCore", "AMText", "AMNotify"]),
-    tests("AMStoreTests", ["AMStore", "AMCore", "AMText", "AMBytes", "CSQLite"]),
+    tests("AMStoreTests", ["AMStore", "AMCore", "AMSystem", "AMText", "AMBytes", "CSQLite"]),
     tests("AMNotifyTests", ["AMTemplate", "AMNotify", "AMConfig", "AMCore", "AMText", "AMBytes"]),
     tests(
         "AMWebTests",
@@ -115,7 +116,7 @@ let networkModules: [Target] = [
         dependencies: ["CEpoll", "AMNotify", "AMTemplate", "AMConfig", "AMCore", "AMText", "AMBytes"],
         path: "Tests/Bench", exclude: ["run.sh"],
         swiftSettings: strict),
-    tests("AMNetTests", ["AMNet", "AMGossip", "AMText", "AMBytes", "CCurl"]),
+    tests("AMNetTests", ["AMNet", "AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"]),
     tests(
         "AMServerTests",
         [
@@ -149,7 +150,7 @@ let fuzzers: [Target] = [
 
 /// What is left with `AM_TESTS=engine`.
 let engine: Set<String> = [
-    "AMBytes", "AMText", "AMGossip", "AMCore", "AMSimulation", "amsim",
+    "AMBytes", "AMText", "AMSystem", "AMGossip", "AMCore", "AMSimulation", "amsim",
     "AMTesting", "AMGossipTests", "AMCoreTests", "SimulationTests",
 ]
 

@@ -1,4 +1,5 @@
 internal import AMGossip
+package import AMText
 
 /// The engine as one value. `turn` takes what happened and the time, and returns the changes to write and the
 /// effects to perform. All other modules carry inputs to it and perform its effects.

@@ -139,12 +139,3 @@ package struct JournalFailure: Error, Sendable, Equatable {
         self.needsWholeState = needsWholeState
     }
 }
-
-/// Durable storage for the changes of the engine, implemented by SQLite and by the simulated disk.
-/// `Alertmanager` does not use it: its caller commits the changes that a turn returns.
-package protocol Journal {
-    /// Returns everything that was committed.
-    mutating func load() throws(JournalFailure) -> JournalContents
-    /// Makes all changes durable, in order, all or none. Returns only when they are.
-    mutating func commit(_ changes: [Change]) throws(JournalFailure)
-}

@@ -1,4 +1,5 @@
 package import AMGossip
+package import AMText
 
 /// Identifies a request that waits for a reply. AMServer assigns the numbers.
 package struct RequestID: Sendable, Hashable {

@@ -1,3 +1,5 @@
+package import AMText
+
 /// Builds the engine from a journal piece by piece, so that the alerts, which are many, are never in memory
 /// twice.
 package struct Recovery {

@@ -153,7 +153,7 @@ enum Program {
     }
 
     private static func write(_ bytes: [UInt8], on descriptor: Int32) {
-        StandardStreams.write(bytes, on: descriptor)
+        Descriptor.write(bytes, on: descriptor)
     }
 }
 

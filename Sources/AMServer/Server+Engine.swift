@@ -1,5 +1,6 @@
 import AMCore
 import AMStore
+import AMSystem
 import AMText
 
 /// Starts the engine with the state from the storage folder.
@@ -28,7 +29,7 @@ extension Server.Running {
         let loop = EngineLoop(value, parts)
         // The first turn connects to peers, so the network must be running.
         cluster?.start()
-        startThread { loop.run() }
+        SystemThread.detached { loop.run() }
         return parts
     }
 

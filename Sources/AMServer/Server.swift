@@ -4,6 +4,7 @@ import AMCore
 import AMNet
 import AMNotify
 import AMStore
+import AMSystem
 import AMText
 import AMWeb
 import Glibc

@@ -1,4 +1,5 @@
 package import AMCore
+import AMSystem
 package import AMText
 import CSQLite
 import Glibc
@@ -78,7 +79,7 @@ extension SQLiteJournal {
         _ folder: StorageFolder, _ options: JournalOptions, name: String = fileName, creates: Bool = true
     ) throws(OpeningFailure) -> OpenFile {
         let path = folder.path + "/" + name
-        if folder.hasFolder(name) { throw .damaged(systemText(EISDIR)) }
+        if folder.hasFolder(name) { throw .damaged(SystemError.text(EISDIR)) }
         let database: Database
         let isNew: Bool
         var isOld = false
@@ -94,7 +95,7 @@ extension SQLiteJournal {
         if !isNew { isOld = try recognize(database) < Schema.version }
         if database.isReadOnly {
             let reason = access(path, W_OK) == 0 ? EACCES : errno
-            throw .failed(JournalFailure(text: "open \(path): \(systemText(reason))"))
+            throw .failed(JournalFailure(text: "open \(path): \(SystemError.text(reason))"))
         }
         do throws(SQLiteFailure) {
             if isNew { try database.run(Schema.ofNewFile) }

@@ -1,4 +1,5 @@
 package import AMCore
+import AMSystem
 import AMText
 import CSQLite
 
@@ -9,7 +10,7 @@ import CSQLite
 /// They are appended as records of many alerts. A sequence number, which rises with each record, orders rows
 /// and records: a row holds the number that was current when it was written, and the newer of row and record
 /// gives the times.
-package final class SQLiteJournal: Journal {
+package final class SQLiteJournal {
     package static let fileName = "amserver.db"
     /// The name of a new file that is complete and replaces the current one. It counts from the moment at
     /// which it has this name.
@@ -49,11 +50,11 @@ package final class SQLiteJournal: Journal {
     /// A wall clock that was set once.
     struct OpeningClock {
         private let wall: Timestamp
-        private let steady = steadyNanoseconds()
+        private let steady = SystemClock.steady()
 
         init(_ wall: Timestamp) { self.wall = wall }
 
-        var now: Timestamp { wall + GoDuration(nanoseconds: steadyNanoseconds() - steady) }
+        var now: Timestamp { wall + (SystemClock.steady() - steady) }
     }
 
     /// State that a commit advances and a rollback restores.

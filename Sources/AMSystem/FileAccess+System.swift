@@ -63,9 +63,7 @@ package enum SystemFile {
 
     /// The current `errno` with the text that Go gives it.
     private static func failure(_ operation: String, _ path: String) -> FileAccess.Failure {
-        let code = errno
-        var reason = strerror(code).map { String(cString: $0) } ?? "errno \(code)"
-        if let first = reason.first { reason = first.lowercased() + reason.dropFirst() }
+        let reason = SystemError.text(errno)
         return FileAccess.Failure("\(operation) \(path): \(reason)")
     }
 }

@@ -10,28 +10,4 @@ package enum StandardStreams {
             _ = Glibc.open("/dev/null", O_RDWR)
         }
     }
-
-    /// Writes all bytes, even if another process has made the stream non-blocking.
-    /// Returns: false if the reader is gone or no space is left.
-    @discardableResult
-    package static func write(_ bytes: [UInt8], on descriptor: Int32) -> Bool {
-        var rest = bytes[...]
-        while !rest.isEmpty {
-            let count = rest.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-            if count > 0 {
-                rest = rest.dropFirst(count)
-            } else if count < 0, errno == EAGAIN {
-                waitForRoom(on: descriptor, milliseconds: -1)
-            } else if count == 0 || errno != EINTR {
-                return false
-            }
-        }
-        return true
-    }
-
-    /// Waits until a stream can be written; -1: without a limit.
-    package static func waitForRoom(on descriptor: Int32, milliseconds: Int32) {
-        var wanted = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-        _ = poll(&wanted, 1, milliseconds)
-    }
 }

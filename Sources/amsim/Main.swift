@@ -1,4 +1,5 @@
 import AMSimulation
+import AMSystem
 import AMText
 import Glibc
 
@@ -42,11 +43,7 @@ enum Program {
         return failed
     }
 
-    private static func nanoseconds() -> Int64 {
-        var time = timespec()
-        clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
-        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
-    }
+    private static func nanoseconds() -> Int64 { SystemClock.processorTime().nanoseconds }
 
     private static func residentBytes() -> Int {
         guard let file = fopen("/proc/self/statm", "r") else { return 0 }

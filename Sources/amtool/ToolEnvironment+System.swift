@@ -24,14 +24,10 @@ extension ToolEnvironment {
                 var status = stat()
                 return fstat(0, &status) == 0 && status.st_mode & S_IFMT != S_IFCHR
             },
-            zones: { ZoneFiles.database() }, userName: userName, now: { wallClock() },
-            steady: {
-                var time = timespec()
-                clock_gettime(CLOCK_MONOTONIC, &time)
-                return UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec)
-            },
+            zones: { ZoneFiles.database() }, userName: userName, now: { SystemClock.wall() },
+            steady: { SystemClock.uptime() },
             isTerminal: { isatty($0) == 1 }, width: { columns(environment) },
-            out: { StandardStreams.write($0, on: 1) }, errors: { StandardStreams.write($0, on: 2) },
+            out: { Descriptor.write($0, on: 1) }, errors: { Descriptor.write($0, on: 2) },
             makeTransport: {
                 let client = HTTPClient(environment: environment)
                 return { request in
@@ -46,12 +42,6 @@ extension ToolEnvironment {
 
     /// Limit: size of a file or of standard input. Unit: bytes.
     private static let wholeFileLimit = 1 << 30
-
-    private static func wallClock() -> Timestamp {
-        var time = timespec()
-        clock_gettime(CLOCK_REALTIME, &time)
-        return Timestamp(seconds: Int64(time.tv_sec), nanoseconds: Int32(time.tv_nsec))
-    }
 
     private static func variables() -> [String: String] {
         var found: [String: String] = [:]
@@ -84,11 +74,11 @@ extension ToolEnvironment {
 
     private static func writeFile(_ path: String, _ bytes: [UInt8]) -> Result<Void, ToolError> {
         guard let file = fopen(path, "w") else {
-            return .failure(ToolError("open \(path): \(String(cString: strerror(errno)).lowercased())"))
+            return .failure(ToolError("open \(path): \(SystemError.text(errno))"))
         }
         let count = fwrite(bytes, 1, bytes.count, file)
         guard fclose(file) == 0, count == bytes.count else {
-            return .failure(ToolError("write \(path): \(String(cString: strerror(errno)).lowercased())"))
+            return .failure(ToolError("write \(path): \(SystemError.text(errno))"))
         }
         return .success(())
     }

@@ -1,8 +1,8 @@
-import AMCore
+import AMText
 import Glibc
 import Testing
 
-@testable import AMServer
+@testable import AMSystem
 
 /// Timers use a clock that goes on while the machine is suspended, and waits that check it often enough.
 @Suite struct ClockTests {

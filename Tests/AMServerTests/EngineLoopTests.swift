@@ -2,6 +2,7 @@ import AMCore
 import AMGossip
 import AMNotify
 import AMStore
+import AMSystem
 import AMText
 import AMWeb
 import Synchronization
@@ -29,7 +30,7 @@ import Testing
             EngineLoop.Parts(
                 inbox: inbox, views: views, journal: journal, exporter: exporter, deliver: { _ in },
                 cancel: { _ in }, log: { _ in }))
-        startThread { loop.run() }
+        SystemThread.detached { loop.run() }
     }
 
     @Test func `restoring state change by change gives the same engine as restoring it at once`() {

@@ -1,3 +1,4 @@
+import AMSystem
 import Glibc
 import Testing
 

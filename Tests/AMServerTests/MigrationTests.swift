@@ -1,5 +1,6 @@
 import AMCore
 import AMStore
+import AMSystem
 import AMText
 import Glibc
 import Testing

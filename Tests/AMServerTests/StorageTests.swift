@@ -1,6 +1,7 @@
 import AMBytes
 import AMCore
 import AMStore
+import AMSystem
 import AMText
 import Glibc
 import Testing

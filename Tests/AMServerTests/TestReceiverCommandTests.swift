@@ -2,6 +2,7 @@ import AMBytes
 import AMConfig
 import AMCore
 import AMNotify
+import AMSystem
 import AMText
 import Synchronization
 import Testing
@@ -59,7 +60,7 @@ import Testing
                 }, readFile: { _ in .success([]) }, externalURL: "http://am", userAgent: "AM/1",
                 millisecondsLeft: { _ in 1_000 })
             // The command blocks its thread, so it must not run on one that the senders need.
-            startThread { done.resume(returning: answerText(arguments, context)) }
+            SystemThread.detached { done.resume(returning: answerText(arguments, context)) }
         }
         return (text, sent.withLock { $0 })
     }

@@ -1,4 +1,5 @@
 import AMCore
+import AMSystem
 import AMText
 import Testing
 
@@ -10,7 +11,7 @@ import Testing
     /// Waits for a state that another thread sets, for half a minute at most.
     private static func becomesTrue<State>(_ lock: ConditionLock<State>, _ condition: (State) -> Bool) -> Bool
     {
-        lock.wait(until: steadyNanoseconds() + 30_000_000_000) { condition($0) ? true : nil } ?? false
+        lock.wait(until: SystemClock.steady() + .seconds(30)) { condition($0) ? true : nil } ?? false
     }
 
     /// A writer that requests a copy after each commit, and records its reports.

@@ -1,3 +1,5 @@
+import AMSystem
+import AMText
 import CSQLite
 import Synchronization
 
@@ -94,7 +96,7 @@ final class FaultLayer: Sendable {
     /// Waits until a thread is blocked while it opens a database.
     /// Returns: false if none was within half a minute.
     func waitForOpening() -> Bool {
-        control.openings.wait(until: steadyNanoseconds() + 30_000_000_000) { $0.waiting > 0 ? true : nil }
+        control.openings.wait(until: SystemClock.steady() + .seconds(30)) { $0.waiting > 0 ? true : nil }
             ?? false
     }
 

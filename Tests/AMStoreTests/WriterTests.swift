@@ -1,4 +1,5 @@
 import AMCore
+import AMSystem
 import AMText
 import Synchronization
 import Testing
@@ -28,7 +29,7 @@ import Testing
 
         /// Waits until there are `count` reports, for half a minute at most.
         func settle(_ count: Int) {
-            let limit = steadyNanoseconds() + 30_000_000_000
+            let limit = SystemClock.steady() + .seconds(30)
             _ = state.wait(until: limit) { $0.all.count >= count ? true : nil }
         }
 

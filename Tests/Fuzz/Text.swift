@@ -1,3 +1,4 @@
+import AMBytes
 import AMConfig
 import AMCore
 import AMText

@@ -11,7 +11,7 @@ enum AllowedImports {
         "AMSystem": ["AMText"],
         "AMGossip": ["AMBytes"],
         "AMCore": ["AMGossip", "AMText", "AMBytes", "CVersion", "CXXHash"],
-        "AMConfig": ["AMCore", "AMTemplate", "AMText", "CYAML"],
+        "AMConfig": ["AMCore", "AMTemplate", "AMText", "AMBytes", "CYAML"],
         "AMStore": ["AMCore", "AMSystem", "AMText", "AMBytes", "CSQLite"],
         "AMNet": ["AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"] + nio,
         "AMNotify": ["AMConfig", "AMCore", "AMTemplate", "AMText", "AMBytes"],
@@ -26,7 +26,7 @@ enum AllowedImports {
             "AMBytes",
         ],
         "AMSimulation": ["AMCore", "AMGossip", "AMText", "AMBytes"],
-        "amsim": ["AMSimulation", "AMText"],
+        "amsim": ["AMSimulation", "AMSystem", "AMText"],
     ]
 
     /// Modules of the compiler and the C library, with the modules that may import them. The others cannot

@@ -56,8 +56,7 @@ struct BannedWord: Sendable {
             except: [
                 "Sources/AMServer/HTTP/RequestHandler.swift",
                 "Sources/AMServer/HTTP/WebAccessControl.swift",
-                "Sources/AMServer/Process/ConditionLock.swift",
-                "Sources/AMStore/Writer/ConditionLock.swift",
+                "Sources/AMSystem/ConditionLock.swift",
             ]
         ) { $0.before == 0x40 },
         BannedWord(

@@ -1,3 +1,4 @@
+package import AMBytes
 package import AMText
 
 /// An absolute `http` or `https` URL of a configuration.
@@ -133,6 +134,12 @@ extension FieldType where Value == HostPort? {
     package static let hostPort = FieldType.text(
         zero: nil, isEmpty: { $0 == nil }, print: { .text($0?.description ?? "") }
     ) { (text, value, _) throws(ConfigError) in
-        if !text.isEmpty { value = try HostPort(text) }
+        if text.isEmpty { return }
+        do throws(HostPort.Malformed) {
+            value = try HostPort(text)
+        } catch {
+            throw ConfigError(error.text)
+        }
+        if value?.port == "" { throw ConfigError("address \(Quote.quote(text)): port cannot be empty") }
     }
 }

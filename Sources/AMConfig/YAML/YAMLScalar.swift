@@ -1,3 +1,5 @@
+import AMBytes
+
 /// The type of a scalar, with its value.
 enum YAMLScalar: Sendable, Hashable {
     case null
@@ -172,7 +174,7 @@ extension YAMLScalar {
     }
 
     private static func decodeBinary(_ text: String) throws(ConfigError) -> String {
-        guard let bytes = Base64.decode(text) else {
+        guard let bytes = try? Base64.standard.decode(text) else {
             throw .yaml("!!binary value contains invalid base64 data")
         }
         guard let decoded = String(validating: bytes, as: UTF8.self) else {

@@ -1,4 +1,6 @@
+import AMBytes
 internal import AMGossip
+import AMText
 
 /// After a standstill, a node asks the others what happened meanwhile, and sends no notifications until it
 /// knows.

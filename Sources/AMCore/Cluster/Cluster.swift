@@ -1,3 +1,4 @@
+import AMBytes
 internal import AMGossip
 internal import AMText
 

@@ -1,4 +1,5 @@
-package import AMGossip
+package import AMBytes
+import AMGossip
 
 /// A request to resolve the names of peers. The answer is one `Input.lookedUp`.
 package struct PeerLookup: Sendable, Hashable {

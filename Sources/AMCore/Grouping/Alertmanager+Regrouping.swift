@@ -1,3 +1,5 @@
+import AMText
+
 /// The alerts that change groups after a reload. If there are many, several turns move them, with other input
 /// in between. Until all are in their groups, no group begins a flush and no alert is removed.
 struct Regrouping {

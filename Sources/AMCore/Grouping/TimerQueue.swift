@@ -1,3 +1,5 @@
+package import AMText
+
 /// The engine's queue of timers.
 ///
 /// A binary heap; entries with the same time come in the order in which they were added. An entry that was

@@ -21,18 +21,6 @@ package enum GroupKey {
     package static func text(routeKey: String, labels: LabelSet) -> String {
         routeKey + ":" + labels.description
     }
-
-    /// The key of a receiver's integration in the notification log: `NAME/KIND/INDEX`, nothing escaped.
-    /// Source: nflog/nflog.go receiverKey.
-    package static func receiverKey(receiver: String, kind: String, index: Int) -> String {
-        "\(receiver)/\(kind)/\(index)"
-    }
-
-    /// The key of an entry of the notification log: the group key, a colon, and the receiver key.
-    /// Source: nflog/nflog.go stateKey.
-    package static func stateKey(groupKey: String, receiverKey: String) -> String {
-        groupKey + ":" + receiverKey
-    }
 }
 
 extension GroupBy {

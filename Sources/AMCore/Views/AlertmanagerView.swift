@@ -1,3 +1,5 @@
+package import AMText
+
 /// An immutable snapshot of the engine for readers on any thread. It shares the memory of the tables.
 package struct AlertmanagerView: Sendable {
     package var labels: LabelTexts

@@ -1,3 +1,4 @@
+package import AMBytes
 package import AMGossip
 
 /// The cluster as readers see it.

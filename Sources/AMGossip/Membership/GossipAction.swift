@@ -1,3 +1,5 @@
+package import AMBytes
+
 /// What the caller of `Membership.handle` must do, in order.
 package enum GossipAction: Sendable, Equatable {
     /// Send a packet. There is no report whether it arrives.

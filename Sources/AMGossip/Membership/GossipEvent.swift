@@ -1,3 +1,5 @@
+package import AMBytes
+
 /// A stream between two nodes. It carries one message, and at most one answer.
 package enum StreamID: Hashable, Sendable {
     /// A stream that another node opened. The code that accepts connections chooses the number.

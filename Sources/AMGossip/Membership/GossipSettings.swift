@@ -1,3 +1,5 @@
+package import AMBytes
+
 /// The settings of a node: those that Alertmanager sets from its flags, and memberlist's defaults for the
 /// others.
 /// Source: cluster/cluster.go Create; memberlist config.go DefaultLANConfig.

@@ -1,3 +1,5 @@
+package import AMBytes
+
 /// A known node, which may be this one. Source: memberlist state.go nodeState.
 package struct Member: Sendable, Hashable {
     package let name: NodeName

@@ -1,3 +1,5 @@
+import AMBytes
+
 /// Nodes that moved to another address. memberlist accepts a name at another address only if the known node
 /// has left, and a dead node cannot leave. So a node that knows of the move sends the leave message for it.
 extension Membership {

@@ -1,3 +1,5 @@
+import AMBytes
+
 /// One name, two addresses. A node that was killed and restarts at another address under its name replaces
 /// its old entry as soon as no node answers at the old address. memberlist refuses it until the old entry is
 /// removed, half a minute after the node was declared dead. If two live nodes have one name, the known one

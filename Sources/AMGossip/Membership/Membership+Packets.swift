@@ -1,3 +1,5 @@
+import AMBytes
+
 /// Receiving and sending packets. Source: memberlist net.go.
 extension Membership {
     mutating func takeDatagram(_ bytes: [UInt8], _ from: Endpoint, _ step: inout Step) {

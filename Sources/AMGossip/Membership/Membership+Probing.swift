@@ -1,3 +1,5 @@
+import AMBytes
+
 /// Probing other nodes. Source: memberlist state.go probe, probeNode; net.go handleIndirectPing.
 extension Membership {
     /// Advances the current probe, and begins the next one when it is due.

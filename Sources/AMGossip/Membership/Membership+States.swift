@@ -1,3 +1,5 @@
+import AMBytes
+
 /// Handling messages about nodes, from packets and from streams. Source: memberlist state.go.
 extension Membership {
     // MARK: Alive

@@ -1,3 +1,5 @@
+import AMBytes
+
 /// The purpose of a stream that this node opened or will open.
 enum OutgoingStream: Sendable {
     /// An exchange of states. `former` precedes this node's list: the leave messages for nodes that moved.

@@ -1,3 +1,5 @@
+import AMBytes
+
 /// memberlist as a value: it finds out which nodes are alive, and spreads this and the messages of the layer
 /// above. It has no socket and no clock: `handle` takes an event with its time and returns the actions to
 /// perform.

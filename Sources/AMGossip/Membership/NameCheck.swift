@@ -1,3 +1,5 @@
+import AMBytes
+
 /// A check of two addresses for which the same name was announced. It finds out whether the node moved, two
 /// nodes have the same name, or one announcement is old.
 struct NameCheck: Sendable {

@@ -1,3 +1,5 @@
+import AMBytes
+
 /// The probe of a node, from the ping to the decision.
 /// Source: memberlist state.go probeNode.
 struct Probe: Sendable {

@@ -1,3 +1,5 @@
+package import AMBytes
+
 /// A message in a packet.
 package enum Message: Sendable, Hashable {
     case ping(Ping)

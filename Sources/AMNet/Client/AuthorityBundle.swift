@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 import CCurl
 import Glibc
 
@@ -27,16 +28,7 @@ final class AuthorityBundle {
         if text.isEmpty { return .text([]) }
         descriptor = am_memory_file("authorities")
         let path = "/proc/self/fd/\(descriptor)"
-        return descriptor >= 0 && write(text) && access(path, R_OK) == 0 ? .file(path) : .text(text)
-    }
-
-    private func write(_ text: [UInt8]) -> Bool {
-        var rest = text[...]
-        while !rest.isEmpty {
-            let count = rest.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-            guard count > 0 else { return false }
-            rest = rest.dropFirst(count)
-        }
-        return true
+        let isWritten = descriptor >= 0 && Descriptor.write(text, on: descriptor)
+        return isWritten && access(path, R_OK) == 0 ? .file(path) : .text(text)
     }
 }

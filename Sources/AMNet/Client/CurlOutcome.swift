@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 import CCurl
 
 /// How libcurl reports a failed transfer, with the translation into Go's error texts. A value, so that tests

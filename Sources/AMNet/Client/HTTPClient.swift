@@ -1,4 +1,5 @@
 package import AMBytes
+import AMSystem
 import CCurl
 import Glibc
 import Synchronization
@@ -11,34 +12,18 @@ package final class HTTPClient: Sendable {
     package typealias Outcome = Result<IncomingResponse, TransportFailure>
 
     private let queue = TransferQueue()
-    private let thread: pthread_t
+    private let thread: SystemThread
     private let isStopped = Atomic(false)
     private let tokens = TokenCache()
     private let dials = DialTally()
 
-    /// What the thread needs to start.
-    private final class ThreadArguments: Sendable {
-        let queue: TransferQueue
-        let limits: ClientLimits
-        let environment: [String: String]
-        let dials: DialTally
-
-        init(
-            _ queue: TransferQueue, _ limits: ClientLimits, _ environment: [String: String],
-            _ dials: DialTally
-        ) {
-            self.dials = dials
-            self.queue = queue
-            self.limits = limits
-            self.environment = environment
-        }
-
-        func run() {
-            // A connection that breaks during a TLS write raises SIGPIPE; other signals are for the main
-            // thread.
-            var all = sigset_t()
-            sigfillset(&all)
-            pthread_sigmask(SIG_BLOCK, &all, nil)
+    /// `environment` has the process's variables for `proxy_from_environment` (HTTP_PROXY, HTTPS_PROXY,
+    /// NO_PROXY, REQUEST_METHOD) and for the authorities to trust (SSL_CERT_FILE, SSL_CERT_DIR).
+    package init(limits: ClientLimits = ClientLimits(), environment: [String: String] = [:]) {
+        thread = SystemThread { [queue, dials] in
+            am_thread_name("http-client")
+            // A connection that breaks during a TLS write raises SIGPIPE.
+            SystemThread.blockSignals()
             curl_global_init(Int(CURL_GLOBAL_ALL))
             let loop = TransferLoop(
                 box: queue, limits: limits, environment: environment, dials: dials)
@@ -47,27 +32,10 @@ package final class HTTPClient: Sendable {
         }
     }
 
-    /// `environment` has the process's variables for `proxy_from_environment` (HTTP_PROXY, HTTPS_PROXY,
-    /// NO_PROXY, REQUEST_METHOD) and for the authorities to trust (SSL_CERT_FILE, SSL_CERT_DIR).
-    package init(limits: ClientLimits = ClientLimits(), environment: [String: String] = [:]) {
-        let arguments = Unmanaged.passRetained(ThreadArguments(queue, limits, environment, dials))
-        var thread = pthread_t()
-        let code = pthread_create(
-            &thread, nil,
-            { raw in
-                guard let raw else { return nil }
-                am_thread_name("http-client")
-                Unmanaged<ThreadArguments>.fromOpaque(raw).takeRetainedValue().run()
-                return nil
-            }, arguments.toOpaque())
-        precondition(code == 0, "The HTTP client needs a thread.")
-        self.thread = thread
-    }
-
     deinit {
         if !isStopped.exchange(true, ordering: .relaxed) {
             _ = queue.post(.stop(by: 0))
-            pthread_detach(thread)
+            thread.detach()
         }
     }
 
@@ -112,7 +80,7 @@ package final class HTTPClient: Sendable {
         guard case .oauth2(let options) = request.options.authorization else {
             return try await perform(request)
         }
-        let started = SteadyClock.now()
+        let started = SystemClock.uptime()
         var request = request
         request.options.authorization = .none
         let token: String
@@ -127,7 +95,7 @@ package final class HTTPClient: Sendable {
         request.headers.all.removeAll { $0.name.equalsIgnoringASCIICase("Authorization") }
         request.headers.add("Authorization", token)
         if request.timeoutMilliseconds > 0 {
-            let spent = Int((SteadyClock.now() - started) / 1_000_000)
+            let spent = Int((SystemClock.uptime() - started) / 1_000_000)
             request.timeoutMilliseconds = max(1, request.timeoutMilliseconds - spent)
         }
         let response = try await perform(request)
@@ -153,18 +121,17 @@ package final class HTTPClient: Sendable {
     /// Accepts no more requests, lets those in progress finish within the grace period, cancels the rest, and
     /// returns when all have ended. Not to be called from a completion.
     package func stop(graceMilliseconds: Int) {
-        precondition(
-            pthread_equal(pthread_self(), thread) == 0, "A completion cannot wait for its own thread.")
+        precondition(!thread.isCurrent, "A completion cannot wait for its own thread.")
         if isStopped.exchange(true, ordering: .relaxed) { return }
-        _ = queue.post(.stop(by: SteadyClock.now() + UInt64(max(0, graceMilliseconds)) * 1_000_000))
-        pthread_join(thread, nil)
+        _ = queue.post(.stop(by: SystemClock.uptime() + UInt64(max(0, graceMilliseconds)) * 1_000_000))
+        thread.join()
     }
 
     private func post(
         _ id: SendID, _ request: OutgoingRequest, _ completion: @escaping @Sendable (Outcome) -> Void
     ) {
         let command = TransferCommand.Sending(
-            id: id, request: request, accepted: SteadyClock.now(), completion: completion)
+            id: id, request: request, accepted: SystemClock.uptime(), completion: completion)
         if !queue.post(.send(command)) {
             completion(.failure(TransportFailure(.cancelled, "context canceled")))
         }

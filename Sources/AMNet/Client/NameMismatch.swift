@@ -1,3 +1,5 @@
+import AMBytes
+
 /// The error text for a certificate that is not valid for the expected name. Source: Go crypto/x509
 /// HostnameError.
 enum NameMismatch {

@@ -1,3 +1,5 @@
+import AMBytes
+
 /// The hosts that are reached without a proxy: names with their subdomains, IP addresses and CIDR blocks,
 /// each with an optional port, or `*` for all.
 /// Source: Go golang.org/x/net/http/httpproxy (init, useProxy).

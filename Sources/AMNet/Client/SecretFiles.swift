@@ -1,3 +1,4 @@
+import AMSystem
 internal import AMText
 import Glibc
 
@@ -66,9 +67,8 @@ struct SecretFiles {
         }
         content = FileText.unmarked(content)
         let stamp = Self.stamp(status)
-        var now = timespec()
-        clock_gettime(CLOCK_REALTIME, &now)
-        let age = now.tv_sec * 1_000_000_000 + now.tv_nsec - max(stamp.modified, stamp.changed)
+        let now = Int((SystemClock.wall() - .epoch).nanoseconds)
+        let age = now - max(stamp.modified, stamp.changed)
         entries[path] = Entry(stamp: stamp, isSettled: age > Self.settlingNanoseconds, bytes: content)
         return content
     }

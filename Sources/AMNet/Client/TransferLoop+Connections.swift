@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 import CCurl
 import Glibc
 
@@ -56,7 +57,7 @@ extension TransferLoop {
         case CURLE_OPERATION_TIMEDOUT: dial.failed(.timeout)
         case nil:
             let deadline = transfer.job?.deadline ?? 0
-            dial.failed(deadline != 0 && deadline <= SteadyClock.now() ? .timeout : .unknown)
+            dial.failed(deadline != 0 && deadline <= SystemClock.uptime() ? .timeout : .unknown)
         default:
             let error = Int32(truncatingIfNeeded: number(transfer.easy, CURLINFO_OS_ERRNO))
             dial.failed(error == ECONNREFUSED ? .refused : .unknown)

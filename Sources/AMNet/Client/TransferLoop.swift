@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 import CCurl
 import Glibc
 
@@ -60,7 +61,7 @@ final class TransferLoop {
         am_curlm_set_timer_cb(multi) { _, milliseconds, user in
             guard let user else { return -1 }
             let loop = Unmanaged<TransferLoop>.fromOpaque(user).takeUnretainedValue()
-            loop.curlDue = milliseconds < 0 ? nil : SteadyClock.now() + UInt64(milliseconds) * 1_000_000
+            loop.curlDue = milliseconds < 0 ? nil : SystemClock.uptime() + UInt64(milliseconds) * 1_000_000
             return 0
         }
     }
@@ -82,7 +83,7 @@ final class TransferLoop {
             runDueTimer()
             collectDone()
             expire()
-            if let end, jobs.isEmpty || SteadyClock.now() >= end { break }
+            if let end, jobs.isEmpty || SystemClock.uptime() >= end { break }
             sleep()
         }
         takeCommands()
@@ -105,7 +106,7 @@ final class TransferLoop {
     }
 
     private func runDueTimer() {
-        guard let due = curlDue, due <= SteadyClock.now() else { return }
+        guard let due = curlDue, due <= SystemClock.uptime() else { return }
         curlDue = nil
         notifyCurl(CURL_SOCKET_TIMEOUT, 0)
     }
@@ -132,7 +133,7 @@ final class TransferLoop {
             nearest = min(nearest ?? moment, moment)
         }
         guard let nearest else { return -1 }
-        let now = SteadyClock.now()
+        let now = SystemClock.uptime()
         if nearest <= now { return 0 }
         return Int32(min((nearest - now + 999_999) / 1_000_000, 60_000))
     }
@@ -147,7 +148,7 @@ final class TransferLoop {
 
     private func expire() {
         guard deadlines.nearest != nil else { return }
-        let now = SteadyClock.now()
+        let now = SystemClock.uptime()
         while let job = deadlines.popExpired(at: now) {
             let failure = job.failure(.timeout, "context deadline exceeded")
             if let transfer = job.transfer, transfer.status != 0, !isRedirect(job, transfer.status) {

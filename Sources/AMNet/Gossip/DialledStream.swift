@@ -1,3 +1,4 @@
+import AMBytes
 import AMGossip
 import NIOCore
 import NIOPosix

@@ -1,3 +1,4 @@
+import AMBytes
 import AMGossip
 import Glibc
 import NIOCore
@@ -5,7 +6,7 @@ import NIOCore
 extension Endpoint {
     /// Reads `127.0.0.1:9094` or `[::1]:9094`; nil for names.
     init?(literal text: String) {
-        guard let parts = try? ListenAddress(text), let address = AMGossip.IPAddress(literal: parts.host),
+        guard let parts = try? ListenAddress(text), let address = IPAddress(literal: parts.host),
             let port = UInt16(parts.port)
         else { return nil }
         self.init(address, port)
@@ -22,20 +23,7 @@ extension Endpoint {
             bytes = withUnsafeBytes(of: inner.address) { Array($0[8..<24]) }
         default: return nil
         }
-        guard let address = AMGossip.IPAddress(bytes) else { return nil }
+        guard let address = IPAddress(bytes) else { return nil }
         self.init(address, port)
     }
-}
-
-extension AMGossip.IPAddress {
-    /// Reads `127.0.0.1` or `::1`; nil for names and for addresses with a zone. Source: Go net.ParseIP.
-    init?(literal text: String) {
-        guard !text.contains("%"), let parsed = IPAddress(text) else { return nil }
-        self.init(parsed.bytes)
-    }
-
-    /// Whether it means all addresses of a machine.
-    var isUnspecified: Bool { bytes.allSatisfy { $0 == 0 } }
-
-    var isLoopback: Bool { isIPv4 ? bytes[0] == 127 : bytes == [UInt8](repeating: 0, count: 15) + [1] }
 }

@@ -1,4 +1,5 @@
-package import AMGossip
+package import AMBytes
+import AMGossip
 import AMText
 
 /// Where a node listens for gossip, and the address that it advertises to its peers, from the flags.
@@ -41,7 +42,7 @@ package struct GossipAddresses: Sendable, Equatable {
             self.configured = nil
             return
         }
-        guard let address = AMGossip.IPAddress(literal: parts.host) else {
+        guard let address = IPAddress(literal: parts.host) else {
             throw GossipTransportError(
                 "create memberlist: failed to get final advertise address: "
                     + "failed to parse advertise address \(Quote.quote(parts.host))")
@@ -105,7 +106,7 @@ package struct GossipAddresses: Sendable, Equatable {
         guard endpoint.address.isUnspecified || endpoint.address.isLoopback else { return false }
         return peers.contains { peer in
             let host = (try? ListenAddress(peer))?.host ?? peer
-            guard let address = AMGossip.IPAddress(literal: host) else {
+            guard let address = IPAddress(literal: host) else {
                 return !host.lowercased().utf8.elementsEqual("localhost".utf8)
             }
             return !address.isLoopback

@@ -1,4 +1,6 @@
+import AMBytes
 import AMGossip
+import AMSystem
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -51,7 +53,7 @@ final class GossipShared: Sendable {
 
     /// Reports something to the operator, at most once in ten seconds for each kind.
     func notice(_ kind: String, isWarning: Bool = true, _ text: @autoclosure () -> String) {
-        let now = SteadyClock.now()
+        let now = SystemClock.uptime()
         let isDue = lastNotices.withLock { lastNotices in
             if let last = lastNotices[kind], now < last + Self.noticeInterval { return false }
             lastNotices[kind] = now

@@ -1,4 +1,6 @@
+import AMBytes
 import AMGossip
+import AMSystem
 import CCurl
 import Glibc
 
@@ -43,7 +45,7 @@ struct GossipSockets {
     }
 
     private init(host: String, port: UInt16, isPlain: Bool) throws(Failure) {
-        let isLiteral = AMGossip.IPAddress(literal: host)
+        let isLiteral = IPAddress(literal: host)
         // A name means all addresses, as with Alertmanager.
         let address = isLiteral.flatMap { $0.isUnspecified ? nil : $0 }
         let what = isPlain ? "TCP" : "TLS"
@@ -70,13 +72,13 @@ struct GossipSockets {
     /// Opens one socket. For all addresses of the machine, one socket serves both families if IPv6 works.
     /// Source: Go net favoriteAddrFamily.
     private static func open(
-        _ address: AMGossip.IPAddress?, _ host: String, _ port: UInt16, isStream: Bool, _ what: String
+        _ address: IPAddress?, _ host: String, _ port: UInt16, isStream: Bool, _ what: String
     ) throws(Failure) -> CInt {
         var names: [SocketName] = []
         if let address {
             names = [SocketName(Endpoint(address, port), isV6: !address.isIPv4)].compactMap { $0 }
         } else {
-            let all = [[UInt8](repeating: 0, count: 16), [0, 0, 0, 0]].compactMap { AMGossip.IPAddress($0) }
+            let all = [[UInt8](repeating: 0, count: 16), [0, 0, 0, 0]].compactMap { IPAddress($0) }
             names = all.compactMap { SocketName(Endpoint($0, port), isV6: !$0.isIPv4) }
         }
         var fault: SocketFault?

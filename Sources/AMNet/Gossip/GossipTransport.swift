@@ -1,4 +1,6 @@
+package import AMBytes
 package import AMGossip
+import AMSystem
 import Glibc
 import NIOCore
 import NIOPosix
@@ -36,7 +38,7 @@ package final class GossipTransport: Sendable {
     package init(_ settings: GossipTransportSettings) throws(GossipTransportError) {
         do throws(GossipTransportError) {
             try settings.tls?.check()
-            if settings.tls != nil, AMGossip.IPAddress(literal: settings.host) == nil {
+            if settings.tls != nil, IPAddress(literal: settings.host) == nil {
                 throw GossipTransportError("invalid bind address \"\(settings.host)\"")
             }
         } catch {

@@ -1,16 +1,17 @@
-package import AMGossip
+package import AMBytes
+import AMGossip
 import Glibc
 
 /// The addresses of a machine's network interfaces.
 package struct MachineAddresses: Sendable, Equatable {
     package struct Entry: Sendable, Equatable {
         package var interface: String
-        package var address: AMGossip.IPAddress
+        package var address: IPAddress
         /// The length of the network's prefix. Unit: bits.
         package var prefix: Int
         package var isUp: Bool
 
-        package init(interface: String, address: AMGossip.IPAddress, prefix: Int, isUp: Bool = true) {
+        package init(interface: String, address: IPAddress, prefix: Int, isUp: Bool = true) {
             self.interface = interface
             self.address = address
             self.prefix = prefix
@@ -29,12 +30,12 @@ package struct MachineAddresses: Sendable, Equatable {
     }
 
     /// The first address for use within a private network.
-    package var firstPrivate: AMGossip.IPAddress? {
+    package var firstPrivate: IPAddress? {
         ordered.first { SpecialNetworks.special.contains($0.address) }?.address
     }
 
     /// The first address that is reachable from the public network.
-    package var firstPublic: AMGossip.IPAddress? {
+    package var firstPublic: IPAddress? {
         ordered.first { !SpecialNetworks.special.contains($0.address) }?.address
     }
 

@@ -1,4 +1,6 @@
+import AMBytes
 import AMGossip
+import AMSystem
 import CCurl
 import Glibc
 import Synchronization
@@ -7,18 +9,12 @@ import Synchronization
 /// datagram socket for good after temporary errors, such as a network that is down for a moment or a firewall
 /// that refuses to send.
 final class PacketSocket: Sendable {
-    /// What the thread runs.
-    private final class ThreadBody: Sendable {
-        let run: @Sendable () -> Void
-        init(_ run: @escaping @Sendable () -> Void) { self.run = run }
-    }
-
     private let descriptor: CInt
     private let isV6: Bool
     private let shared: GossipShared
     /// An eventfd that ends the thread.
     private let stopEvent: CInt
-    private let thread = Mutex<pthread_t?>(nil)
+    private let thread = Mutex<SystemThread?>(nil)
     /// Whether the descriptor is open for sending.
     private let isOpen = Mutex(true)
 
@@ -63,17 +59,7 @@ final class PacketSocket: Sendable {
 
     /// Starts the reading thread.
     func start() {
-        let body = Unmanaged.passRetained(ThreadBody { [self] in read() })
-        var made = pthread_t()
-        let code = pthread_create(
-            &made, nil,
-            { raw in
-                guard let raw else { return nil }
-                am_thread_name("gossip-packets")
-                Unmanaged<ThreadBody>.fromOpaque(raw).takeRetainedValue().run()
-                return nil
-            }, body.toOpaque())
-        precondition(code == 0, "The gossip needs a thread.")
+        let made = SystemThread { [self] in read() }
         thread.withLock { $0 = made }
     }
 
@@ -84,7 +70,7 @@ final class PacketSocket: Sendable {
             defer { thread = nil }
             return thread
         }
-        if let ending { pthread_join(ending, nil) }
+        ending?.join()
         isOpen.withLock { isOpen in
             if isOpen { _ = Glibc.close(descriptor) }
             isOpen = false
@@ -92,10 +78,8 @@ final class PacketSocket: Sendable {
     }
 
     private func read() {
-        // Signals are for the main thread.
-        var all = sigset_t()
-        sigfillset(&all)
-        pthread_sigmask(SIG_BLOCK, &all, nil)
+        am_thread_name("gossip-packets")
+        SystemThread.blockSignals()
         let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: GossipLimits.datagram, alignment: 16)
         defer { buffer.deallocate() }
         while true {

@@ -1,4 +1,6 @@
+package import AMBytes
 package import AMGossip
+import AMSystem
 import CCurl
 import Glibc
 import NIOCore
@@ -39,7 +41,7 @@ package final class PeerResolver: Sendable {
 
     /// The result of one lookup.
     package enum Found: Sendable, Equatable {
-        case addresses([AMGossip.IPAddress])
+        case addresses([IPAddress])
         case failure(String)
     }
 
@@ -114,7 +116,7 @@ package final class PeerResolver: Sendable {
         let code = errno
         defer { if let list { freeaddrinfo(list) } }
         guard status == 0 else { return .failure("lookup \(host): \(errorText(status, code))") }
-        var found: [AMGossip.IPAddress] = []
+        var found: [IPAddress] = []
         var next = list
         while let entry = next {
             if let address = entry.pointee.ai_addr, let endpoint = SocketName(address)?.endpoint,

@@ -1,3 +1,4 @@
+import AMBytes
 import AMGossip
 import NIOCore
 import NIOPosix
@@ -59,7 +60,7 @@ final class PeerSearch {
         }
         guard let port = UInt16(parts.port), port > 0 else { return .failed("address \(text): invalid port") }
         // `Endpoint` has no zone, so it is dropped.
-        if let address = AMGossip.IPAddress(literal: String(parts.host.prefix { $0 != "%" })) {
+        if let address = IPAddress(literal: String(parts.host.prefix { $0 != "%" })) {
             return .resolved([Endpoint(address, port)])
         }
         return .unresolved(host: parts.host, port: port)

@@ -1,3 +1,4 @@
+import AMBytes
 import AMGossip
 import CCurl
 import Glibc
@@ -38,7 +39,7 @@ extension SocketName {
             default: []
             }
         }
-        return AMGossip.IPAddress(bytes).map { Endpoint($0, port) }
+        return IPAddress(bytes).map { Endpoint($0, port) }
     }
 
     /// Sends a datagram to this address; false, with `errno` set, if the system refuses.

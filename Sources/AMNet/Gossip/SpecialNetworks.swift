@@ -1,4 +1,4 @@
-import AMGossip
+import AMBytes
 
 /// A set of networks.
 struct SpecialNetworks {
@@ -12,9 +12,8 @@ struct SpecialNetworks {
         }
     }
 
-    func contains(_ address: AMGossip.IPAddress) -> Bool {
-        guard let address = IPAddress(address.description) else { return false }
-        return networks.contains { address.shares(bits: $0.bits, with: $0.address) }
+    func contains(_ address: IPAddress) -> Bool {
+        networks.contains { address.shares(bits: $0.bits, with: $0.address) }
     }
 
     /// Networks outside the public internet. Source: RFC 6890, as hashicorp/go-sockaddr rfc.go reads it.

@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 import Glibc
 import NIOCore
 import NIOPosix

@@ -1,3 +1,5 @@
+import AMBytes
+
 /// The parts of a listen address in Go's form.
 /// Source: Go net `SplitHostPort`, `internetAddrList`.
 struct ListenAddress: Equatable {
@@ -14,36 +16,12 @@ struct ListenAddress: Equatable {
             throw HTTPServerError(
                 .address, "listen vsock: sockets of virtual machines are not supported: \(text)")
         }
-        func fault(_ what: String) -> HTTPServerError {
-            HTTPServerError(.address, "listen tcp: address \(text): \(what)")
+        do {
+            let parts = try HostPort(text)
+            (self.text, host, port) = (text, parts.host, parts.port)
+        } catch {
+            throw HTTPServerError(.address, "listen tcp: " + error.text)
         }
-        let bytes = Array(text.utf8)
-        let colon: UInt8 = 0x3A
-        let open: UInt8 = 0x5B
-        let close: UInt8 = 0x5D
-        guard let last = bytes.lastIndex(of: colon) else { throw fault("missing port in address") }
-        let name: ArraySlice<UInt8>
-        var openFrom = 0
-        var closeFrom = 0
-        if bytes[0] == open {
-            guard let end = bytes.firstIndex(of: close) else { throw fault("missing ']' in address") }
-            guard end + 1 < bytes.count else { throw fault("missing port in address") }
-            guard end + 1 == last else {
-                throw fault(
-                    bytes[end + 1] == colon ? "too many colons in address" : "missing port in address")
-            }
-            name = bytes[1..<end]
-            openFrom = 1
-            closeFrom = end + 1
-        } else {
-            name = bytes[..<last]
-            guard !name.contains(colon) else { throw fault("too many colons in address") }
-        }
-        guard !bytes[openFrom...].contains(open) else { throw fault("unexpected '[' in address") }
-        guard !bytes[closeFrom...].contains(close) else { throw fault("unexpected ']' in address") }
-        self.text = text
-        host = String(decoding: name, as: UTF8.self)
-        port = String(decoding: bytes[(last + 1)...], as: UTF8.self)
     }
 
     /// The port number, 0 if the port is empty, or nil if it is a name.

@@ -1,4 +1,5 @@
 // Whichever C module is loaded first declares the sockets; libcurl does so too.
+import AMSystem
 import CCurl
 import Glibc
 

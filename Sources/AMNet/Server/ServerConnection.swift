@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 import AMText
 
 /// One client connection as a value: it takes events and returns actions, so that tests need no socket.

@@ -1,3 +1,4 @@
+import AMSystem
 import AMText
 import NIOCore
 

@@ -1,3 +1,4 @@
+import AMBytes
 package import AMConfig
 internal import AMText
 

@@ -2,6 +2,7 @@ import AMBytes
 import AMConfig
 import AMCore
 import AMNotify
+import AMSystem
 import AMTemplate
 import AMText
 

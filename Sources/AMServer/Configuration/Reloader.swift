@@ -1,3 +1,4 @@
+import AMSystem
 import AMWeb
 import Synchronization
 
@@ -22,7 +23,7 @@ final class Reloader: Sendable {
             defer { state.isRunning = true }
             return !state.isRunning
         }
-        if isFirst { startThread { [self] in run() } }
+        if isFirst { SystemThread.detached { [self] in run() } }
     }
 
     private func run() {

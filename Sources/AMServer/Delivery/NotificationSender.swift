@@ -1,5 +1,6 @@
 import AMCore
 import AMNotify
+import AMSystem
 import AMText
 import Synchronization
 

@@ -1,4 +1,5 @@
 import AMCore
+import AMSystem
 import AMText
 
 /// Runs the engine on a thread of its own: takes inputs from the inbox, runs a turn, hands the changes to the

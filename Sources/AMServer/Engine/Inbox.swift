@@ -1,4 +1,5 @@
 import AMCore
+import AMSystem
 import AMText
 
 /// What the engine has to handle, and the requests that wait for its replies. It is created before all parts

@@ -1,5 +1,6 @@
 import AMCore
 import AMGossip
+import AMSystem
 
 /// The inputs that wait for the engine. Those of the cluster go before all others, since a node that does not
 /// answer pings counts as failed. Of the others each turn takes a limited number, so that none waits long: a
@@ -10,7 +11,7 @@ struct InputQueue {
     private static let turnLimit = 4096
 
     private var ofCluster: [Input] = []
-    private var others = WaitingLine<Input>()
+    private var others = FIFOQueue<Input>()
     private var posts = LargePosts()
     /// Whether the last turn took other inputs while a large request was waiting: the next one takes a part
     /// of it.

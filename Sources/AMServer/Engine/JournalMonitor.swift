@@ -1,5 +1,6 @@
 import AMCore
 import AMStore
+import AMSystem
 import AMText
 
 /// Hands changes to the journal, reports which ones are on disk, and repairs the journal after a failure.
@@ -40,7 +41,7 @@ final class JournalMonitor: Sendable {
         }
         logNotices()
         if let failure { goOnFromMemory(failure) }
-        startThread { [self] in run(isBroken: failure != nil) }
+        SystemThread.detached { [self] in run(isBroken: failure != nil) }
     }
 
     /// The counters of the journal.

@@ -1,4 +1,5 @@
 import AMCore
+import AMSystem
 
 /// Requests with so many alerts that they are taken in parts, and small requests that must not overtake them
 /// because they update the same alerts.
@@ -13,8 +14,8 @@ struct LargePosts {
         var predecessors: UInt64
     }
 
-    private var large = WaitingLine<LargePost>()
-    private var waiting = WaitingLine<Late>()
+    private var large = FIFOQueue<LargePost>()
+    private var waiting = FIFOQueue<Late>()
     /// How often the waiting small requests name each alert.
     private var lateAlerts: [Fingerprint: Int] = [:]
     /// The numbers of large requests that were ever added and finished.

@@ -1,5 +1,6 @@
 import AMCore
 import AMStore
+import AMSystem
 import AMText
 import AMWeb
 
@@ -44,7 +45,7 @@ final class SnapshotExporter: Sendable {
             defer { state.isRunning = true }
             return !state.isRunning
         }
-        if isFirst { startThread { [self] in run() } }
+        if isFirst { SystemThread.detached { [self] in run() } }
     }
 
     /// Waits until everything is written.
@@ -83,7 +84,7 @@ final class SnapshotExporter: Sendable {
     }
 
     private func run() {
-        Background.enter()
+        SystemThread.lowerPriority()
         while let snapshot = next() {
             var files = state.withLock { $0.files }
             write(SnapshotFiles.entriesName, "nflog", \.entries) { () throws(SnapshotFiles.Failure) in

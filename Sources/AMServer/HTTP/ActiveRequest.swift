@@ -1,5 +1,6 @@
 import AMBytes
 import AMCore
+import AMSystem
 import AMText
 import AMWeb
 import Synchronization
@@ -51,7 +52,7 @@ final class ActiveRequest: Sendable {
             let status = response.status
             state.withLock { $0.streamed = (status, 0) }
             response.body = .stream { [self] in
-                Background.enter()
+                SystemThread.lowerPriority()
                 let piece = next()
                 state.withLock { $0.streamed?.bytes += piece?.count ?? 0 }
                 return piece

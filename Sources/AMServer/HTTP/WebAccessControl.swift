@@ -188,9 +188,8 @@ struct FileStamp: Equatable {
         size = Int64(status.st_size)
         modified = Self.nanoseconds(status.st_mtim)
         changed = Self.nanoseconds(status.st_ctim)
-        var now = timespec()
-        clock_gettime(CLOCK_REALTIME, &now)
-        isSettled = Self.nanoseconds(now) - max(modified, changed) > Self.settling
+        let now = (SystemClock.wall() - .epoch).nanoseconds
+        isSettled = now - max(modified, changed) > Self.settling
     }
 
     private static func nanoseconds(_ moment: timespec) -> Int64 {

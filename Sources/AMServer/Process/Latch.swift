@@ -1,3 +1,5 @@
+import AMSystem
+
 /// Lets threads wait for an event that happens once.
 final class Latch: Sendable {
     private let isOpen = ConditionLock(false)

@@ -12,7 +12,7 @@ struct LogSink: Sendable {
     /// The offset of the times in the log. Unit: seconds east of UTC.
     let localOffset: @Sendable (Timestamp) -> Int
     /// Writes a finished line with its newline.
-    var put: @Sendable ([UInt8]) -> Void = { StandardStreams.write($0, on: 2) }
+    var put: @Sendable ([UInt8]) -> Void = { Descriptor.write($0, on: 2) }
     /// The number of lines that were dropped since the start.
     var droppedLines: @Sendable () -> UInt64 = { 0 }
 

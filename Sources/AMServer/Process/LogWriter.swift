@@ -23,7 +23,7 @@ final class LogWriter: Sendable {
             },
             rest: { error in
                 if error == EAGAIN {
-                    StandardStreams.waitForRoom(on: 2, milliseconds: 1_000)
+                    Descriptor.waitUntilWritable(on: 2, milliseconds: 1_000)
                 } else {
                     _ = poll(nil, 0, 1_000)
                 }
@@ -40,7 +40,7 @@ final class LogWriter: Sendable {
     private static let longestFlush = GoDuration.seconds(10)
 
     private struct State {
-        var lines = WaitingLine<[UInt8]>()
+        var lines = FIFOQueue<[UInt8]>()
         /// The bytes of lines that are not completely written.
         var waitingBytes = 0
         /// The number of lines that were dropped since the queue was full. New lines are accepted when it is
@@ -72,7 +72,7 @@ final class LogWriter: Sendable {
             state.notice = notice
             state.isStarted = true
         }
-        startThread { [self] in run() }
+        SystemThread.detached { [self] in run() }
     }
 
     /// Adds a line with its newline. Never waits.

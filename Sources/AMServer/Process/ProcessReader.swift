@@ -1,3 +1,5 @@
+import AMSystem
+import AMText
 import AMWeb
 import Glibc
 
@@ -36,10 +38,7 @@ enum ProcessReader {
     /// The values for the metrics. Those that only /proc has are left out if it is missing.
     static func snapshot() -> ProcessSnapshot {
         var snapshot = ProcessSnapshot()
-        var used = timespec()
-        if clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used) == 0 {
-            snapshot.cpuSeconds = Double(used.tv_sec) + Double(used.tv_nsec) / 1e9
-        }
+        snapshot.cpuSeconds = Double(SystemClock.processorTime().nanoseconds) / 1e9
         let page = Double(sysconf(Int32(_SC_PAGESIZE)))
         let ticks = Double(sysconf(Int32(_SC_CLK_TCK)))
         // The second field is the program's name in brackets, which may contain blanks: count from the

@@ -1,10 +1,12 @@
+import AMSystem
+
 /// A few threads that render responses and check passwords, so that neither the engine nor the event loop
 /// waits. A thread is started when there is work and no thread is idle.
 final class ThreadPool: Sendable {
     typealias Job = @Sendable () -> Void
 
     private struct State {
-        var jobs = WaitingLine<Job>()
+        var jobs = FIFOQueue<Job>()
         /// The number of threads that have no job, or are about to take one.
         var idle = 0
         var started = 0
@@ -30,14 +32,14 @@ final class ThreadPool: Sendable {
             state.idle += 1
             return true
         }
-        if needsThread { startThread { [self] in work() } }
+        if needsThread { SystemThread.detached { [self] in work() } }
     }
 
     /// Ends the threads when all jobs are done. Does not wait for it.
     func stop() { state.change { $0.isStopping = true } }
 
     private func work() {
-        if isBackground { Background.enter() }
+        if isBackground { SystemThread.lowerPriority() }
         while let job = next() {
             job()
             state.withLock { $0.idle += 1 }

@@ -1,7 +1,7 @@
 package import AMCore
 
 /// A disk that keeps exactly what was committed.
-package struct SimDisk: Journal, Sendable {
+package struct SimDisk: Sendable {
     /// The result of all committed changes.
     package private(set) var contents = JournalContents()
     /// Whether writes fail.

@@ -1,3 +1,4 @@
+import AMBytes
 internal import AMCore
 internal import AMGossip
 

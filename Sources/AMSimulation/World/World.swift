@@ -1,3 +1,4 @@
+import AMBytes
 package import AMCore
 internal import AMGossip
 internal import AMText

@@ -1,5 +1,6 @@
 import AMBytes
 package import AMCore
+import AMSystem
 package import AMText
 import Glibc
 
@@ -170,7 +171,7 @@ extension SnapshotFiles {
     private func path(_ name: String) -> String { directory + "/" + name }
 
     private func failure(_ verb: String, _ name: String, _ code: CInt, at path: String? = nil) -> Failure {
-        Failure(name: name, text: "\(verb) \(path ?? self.path(name)): \(systemText(code))")
+        Failure(name: name, text: "\(verb) \(path ?? self.path(name)): \(SystemError.text(code))")
     }
 
     /// The bytes and the stamp of a file.
@@ -210,7 +211,7 @@ extension SnapshotFiles {
         }
         if content.bytes.count > limit {
             content.bytes.removeLast(content.bytes.count - limit)
-            content.damage = "read \(path(name)): \(systemText(EFBIG))"
+            content.damage = "read \(path(name)): \(SystemError.text(EFBIG))"
         }
         let mark = SnapshotFileStamps.Mark(
             size: content.bytes.count, modifiedAt: modifiedAt, digest: Digest.sha256(content.bytes))
@@ -245,13 +246,7 @@ extension SnapshotFiles {
             close(file)
             if !isKept { unlink(newPath) }
         }
-        var rest = bytes[...]
-        while !rest.isEmpty {
-            let count = rest.withUnsafeBytes { Glibc.write(file, $0.baseAddress, $0.count) }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw failure("write", name, errno, at: newPath) }
-            rest = rest.dropFirst(count)
-        }
+        guard Descriptor.write(bytes, on: file) else { throw failure("write", name, errno, at: newPath) }
         guard fsync(file) == 0 else { throw failure("sync", name, errno, at: newPath) }
         var status = stat()
         guard fstat(file, &status) == 0 else { throw failure("stat", name, errno, at: newPath) }

@@ -1,4 +1,5 @@
 import AMCore
+import AMSystem
 import Glibc
 
 /// The folder that holds the journal. It is created if it is missing, and locked, so that two servers never
@@ -63,7 +64,7 @@ final class StorageFolder {
 
     /// A path that cannot be a folder is a mistake in the options; any other error may go away.
     private static func creationFailure(_ path: String, _ reason: CInt) -> OpeningFailure {
-        let failure = JournalFailure(text: "mkdir \(path): \(systemText(reason))")
+        let failure = JournalFailure(text: "mkdir \(path): \(SystemError.text(reason))")
         return [ENOTDIR, ELOOP, ENAMETOOLONG].contains(reason) ? .refused(failure) : .failed(failure)
     }
 
@@ -91,7 +92,7 @@ final class StorageFolder {
             try claim(folder, path)
             lock = folder
         }
-        throw .failed(JournalFailure(text: "open \(name): \(systemText(reason))"))
+        throw .failed(JournalFailure(text: "open \(name): \(SystemError.text(reason))"))
     }
 
     /// Writes the id of this process into the lock file. It is only for the error message of other processes:
@@ -112,7 +113,7 @@ final class StorageFolder {
         let holder = Self.firstNumber(of: file)
         close(file)
         guard reason == EWOULDBLOCK else {
-            throw .failed(JournalFailure(text: "flock \(name): \(systemText(reason))"))
+            throw .failed(JournalFailure(text: "flock \(name): \(SystemError.text(reason))"))
         }
         let process = holder.map { " (pid \($0))" } ?? ""
         throw .refused(JournalFailure(text: "\(path) is in use by another process\(process)"))
@@ -139,14 +140,14 @@ final class StorageFolder {
     func tryWriting() throws(JournalFailure) {
         let name = path + "/amserver.probe"
         let file = open(name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o666)
-        guard file >= 0 else { throw JournalFailure(text: "open \(name): \(systemText(errno))") }
+        guard file >= 0 else { throw JournalFailure(text: "open \(name): \(SystemError.text(errno))") }
         defer {
             close(file)
             unlink(name)
         }
         let page = [UInt8](repeating: 0, count: 4096)
         guard write(file, page, page.count) == page.count, fsync(file) == 0 else {
-            throw JournalFailure(text: "write \(name): \(systemText(errno))")
+            throw JournalFailure(text: "write \(name): \(SystemError.text(errno))")
         }
     }
 
@@ -179,7 +180,7 @@ final class StorageFolder {
 
     func rename(_ old: String, to new: String) throws(JournalFailure) {
         guard Glibc.rename(path + "/" + old, path + "/" + new) == 0 else {
-            throw JournalFailure(text: "rename \(path)/\(old) \(path)/\(new): \(systemText(errno))")
+            throw JournalFailure(text: "rename \(path)/\(old) \(path)/\(new): \(SystemError.text(errno))")
         }
     }
 }

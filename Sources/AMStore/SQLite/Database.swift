@@ -1,3 +1,4 @@
+import AMSystem
 import CSQLite
 
 /// A connection to the journal's file. It is used by one thread at a time.
@@ -116,7 +117,7 @@ final class Database {
         var text = String(cString: sqlite3_errmsg(handle))
         let system = sqlite3_system_errno(handle)
         let isOfSystem = code & 0xFF == SQLITE_IOERR || code & 0xFF == SQLITE_CANTOPEN
-        if isOfSystem, system != 0 { text += ": " + systemText(system) }
+        if isOfSystem, system != 0 { text += ": " + SystemError.text(system) }
         return SQLiteFailure(code: extended & 0xFF == code & 0xFF ? extended : code, text: text)
     }
 

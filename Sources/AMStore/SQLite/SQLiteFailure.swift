@@ -1,6 +1,5 @@
 import AMCore
 import CSQLite
-import Glibc
 
 /// An error of SQLite.
 struct SQLiteFailure: Error, Equatable {
@@ -27,12 +26,4 @@ struct SQLiteFailure: Error, Equatable {
     func asJournalFailure(_ path: String) -> JournalFailure {
         JournalFailure(text: "\(path): \(text)", needsWholeState: meansDamage)
     }
-}
-
-/// The system's message for an error number, as Go writes it.
-func systemText(_ number: CInt) -> String {
-    var words = [CChar](repeating: 0, count: 128)
-    guard strerror_r(number, &words, words.count) == 0 else { return "error \(number)" }
-    let text = String(decoding: words.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    return text.prefix(1).lowercased() + text.dropFirst()
 }

@@ -1,4 +1,4 @@
-import AMCore
+import AMSystem
 
 /// Copies the write-ahead log into the file beside the commits, on a thread that opens a second connection
 /// for each request. (Measured: checkpoints inside commits make the slowest percent of them ten times
@@ -26,23 +26,23 @@ final class Checkpointer: Sendable {
     }
 
     let shared = ConditionLock(State())
-    private let worker: Worker
+    private let thread: SystemThread
 
-    init(path: String, fileLayer: String?) throws(JournalFailure) {
-        let desk = self.shared
-        worker = try Worker { Self.run(desk, path, fileLayer) }
+    init(path: String, fileLayer: String?) {
+        let shared = self.shared
+        thread = SystemThread { Self.run(shared, path, fileLayer) }
     }
 
-    private static func run(_ desk: ConditionLock<State>, _ path: String, _ fileLayer: String?) {
+    private static func run(_ shared: ConditionLock<State>, _ path: String, _ fileLayer: String?) {
         while true {
-            let continues = desk.wait { state in
+            let continues = shared.wait { state in
                 if state.isStopping { return false }
                 guard state.isAsked else { return nil }
                 state.isAsked = false
                 state.isBusy = true
                 return true
             }
-            guard continues == true else { return }
+            guard continues else { return }
             var isCopied = false
             do throws(SQLiteFailure) {
                 // A file that is gone must not be created again, empty.
@@ -57,7 +57,7 @@ final class Checkpointer: Sendable {
                 // The log only stays longer: the failure is counted, and the copy is tried again when the log
                 // has grown.
             }
-            desk.change { state in
+            shared.change { state in
                 state.isBusy = false
                 state.passes += 1
                 if !isCopied { state.failures += 1 }
@@ -94,6 +94,6 @@ final class Checkpointer: Sendable {
     /// Ends the thread after the running pass.
     func stop() {
         shared.change { $0.isStopping = true }
-        worker.join()
+        thread.join()
     }
 }

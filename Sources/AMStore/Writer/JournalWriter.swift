@@ -1,4 +1,5 @@
 package import AMCore
+import AMSystem
 
 /// Runs the journal on a thread of its own: takes batches of changes with rising numbers, commits all waiting
 /// ones as one transaction, and reports up to which number everything is on disk.
@@ -40,7 +41,7 @@ package final class JournalWriter: Sendable {
     private let done: Done
     private let limit: Int
     let checkpointer: Checkpointer
-    private let worker: Worker
+    private let thread: SystemThread
 
     /// Takes the journal over.
     /// Throws: `JournalFailure` if no thread can be started.
@@ -54,15 +55,10 @@ package final class JournalWriter: Sendable {
         self.shared = shared
         self.done = done
         limit = journal.options.waitingChanges
-        let copier = try Checkpointer(path: journal.path, fileLayer: journal.options.fileLayer)
+        let copier = Checkpointer(path: journal.path, fileLayer: journal.options.fileLayer)
         self.checkpointer = copier
         let loop = WriterLoop(journal, shared, copier, done)
-        do throws(JournalFailure) {
-            worker = try Worker { loop.run() }
-        } catch {
-            copier.stop()
-            throw error
-        }
+        thread = SystemThread { loop.run() }
     }
 
     deinit { stop() }
@@ -110,7 +106,7 @@ package final class JournalWriter: Sendable {
             state.weight += weight
             return true
         }
-        if isTaken == true { shared.change { _ in } } else { done(number, .failure(Self.stopped)) }
+        if isTaken { shared.change { _ in } } else { done(number, .failure(Self.stopped)) }
     }
 
     /// The current counters.
@@ -153,6 +149,6 @@ package final class JournalWriter: Sendable {
             defer { state.isStopping = true }
             return !state.isStopping
         }
-        if isFirst { worker.join() } else { _ = shared.wait { $0.hasStopped ? true : nil } }
+        if isFirst { thread.join() } else { _ = shared.wait { $0.hasStopped ? true : nil } }
     }
 }

@@ -1,4 +1,6 @@
 import AMCore
+import AMSystem
+import AMText
 
 /// The loop of the writer's thread: takes the waiting commands, commits them and reports the results. In
 /// quiet moments it keeps the file small.
@@ -20,8 +22,8 @@ final class WriterLoop {
     /// Whether upkeep has failed since the last successful commit.
     private var isUpkeepSuspended = false
 
-    /// How long no command must arrive before upkeep runs. Unit: nanoseconds.
-    private static let quiet: Int64 = 20_000_000
+    /// How long no command must arrive before upkeep runs.
+    private static let quiet = GoDuration(nanoseconds: 20_000_000)
     /// The most attempts to write a whole state while another process removes the folder.
     private static let mostAttempts = 10
     /// The number of due upkeep steps after which one runs between commits even without a pause.
@@ -49,7 +51,7 @@ final class WriterLoop {
     /// Waits for commands; nil: the writer stops.
     private func next() -> [JournalWriter.Command]? {
         while true {
-            let deadline = hasQuietWork ? steadyNanoseconds() + Self.quiet : nil
+            let deadline = hasQuietWork ? SystemClock.steady() + Self.quiet : nil
             let commands = shared.wait(until: deadline) { state -> [JournalWriter.Command]? in
                 if state.commands.isEmpty { return state.isStopping ? [] : nil }
                 defer {
@@ -95,11 +97,11 @@ final class WriterLoop {
             done(number, .failure(failure))
             return
         }
-        let start = steadyNanoseconds()
+        let start = SystemClock.steady()
         let result = attempt { () throws(JournalFailure) in
             try self.noteFreshPages { () throws(JournalFailure) in try self.journal.commit(batches: batches) }
         }
-        let seconds = Double(steadyNanoseconds() - start) / 1e9
+        let seconds = Double((SystemClock.steady() - start).nanoseconds) / 1e9
         if case .failure(let reason) = result { failure = reason }
         let frames = journal.logFrames
         shared.withLock { state in

@@ -1,5 +1,5 @@
 package import AMBytes
-package import AMCore
+import AMCore
 package import AMText
 
 /// What the web configuration file requires of every request.

@@ -1,5 +1,5 @@
 package import AMBytes
-package import AMCore
+import AMCore
 package import AMText
 
 /// Counters of HTTP requests. A value; the code that answers requests protects it with a lock.

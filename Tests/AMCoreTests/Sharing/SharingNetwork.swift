@@ -1,3 +1,4 @@
+import AMBytes
 import AMCore
 import AMGossip
 import AMTesting

@@ -41,7 +41,7 @@ final class TestGossipNode: Sendable {
 
     /// The address for other nodes on this machine.
     var endpoint: Endpoint {
-        Endpoint(AMGossip.IPAddress([127, 0, 0, 1]) ?? transport.boundEndpoint.address, port)
+        Endpoint(IPAddress([127, 0, 0, 1]) ?? transport.boundEndpoint.address, port)
     }
 
     /// The next event as text; nil if there is none within ten seconds.
@@ -100,7 +100,7 @@ enum Sample {
         }
         while bytes.count < count { bytes.append(contentsOf: bytes) }
         let node = ListedNode(
-            name: NodeName("b"), address: AMGossip.IPAddress([127, 0, 0, 1]), port: 9094, metadata: [],
+            name: NodeName("b"), address: IPAddress([127, 0, 0, 1]), port: 9094, metadata: [],
             incarnation: 1, state: .alive, versions: [1, 5, 2, 0, 0, 0])
         return .pushPull(
             PushPull(isJoin: true, nodes: [node, node], userState: Array(bytes.prefix(count))))

@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 import AMText
 import Glibc
 import Synchronization
@@ -67,7 +68,7 @@ final class TokenCache: Sendable {
     func authorization(
         _ options: OAuth2Options, userAgent: String, timeoutMilliseconds: Int, send: Send
     ) async throws(TransportFailure) -> String {
-        let started = SteadyClock.now()
+        let started = SystemClock.uptime()
         let limit = timeoutMilliseconds > 0 ? timeoutMilliseconds : Self.defaultTimeout
         while true {
             let secret = try secret(of: options)
@@ -106,7 +107,7 @@ final class TokenCache: Sendable {
         storage.withLock { storage in
             switch storage.states[options] {
             case .kept(let kept)
-            where kept.secret == secret && kept.end.map({ SteadyClock.now() < $0 }) ?? true:
+            where kept.secret == secret && kept.end.map({ SystemClock.uptime() < $0 }) ?? true:
                 return .kept(kept.authorization)
             case .fetching: return .wait
             case .kept, nil:
@@ -136,7 +137,7 @@ final class TokenCache: Sendable {
             storage.states[options] = nil
             if let token, storage.generation == generation {
                 let left = token.lifetime.map { max(0, $0 - Self.margin) }
-                let end = left.map { SteadyClock.now() &+ UInt64(min($0, 1 << 32)) &* 1_000_000_000 }
+                let end = left.map { SystemClock.uptime() &+ UInt64(min($0, 1 << 32)) &* 1_000_000_000 }
                 storage.states[options] = .kept(
                     Kept(authorization: token.authorization, secret: secret, end: end))
             }
@@ -193,10 +194,9 @@ extension TokenCache {
         -> TokenResponse.Token
     {
         if case .jwtBearer(let assertion) = tokenRequest.options.grant {
-            var now = timespec()
-            clock_gettime(CLOCK_REALTIME, &now)
+            let now = SystemClock.wall()
             let text = try SignedAssertion.make(
-                tokenRequest.options, assertion, pem: Array(tokenRequest.secret.utf8), now: Int64(now.tv_sec),
+                tokenRequest.options, assertion, pem: Array(tokenRequest.secret.utf8), now: now.seconds,
                 number: SignedAssertion.uniqueNumber())
             let body = TokenForm.assertion(text, tokenRequest.options)
             return try await requestToken(tokenRequest, HTTPFields(), body, isNamed: false, send)
@@ -265,7 +265,7 @@ extension TokenCache {
         guard tokenRequest.options.sharesProxy else {
             return try await Self.sendCompletely(request, by: tokenRequest.deadline, send).get()
         }
-        let now = SteadyClock.now()
+        let now = SystemClock.uptime()
         let half = now + (max(now, tokenRequest.deadline) - now) / 2
         let outcome = await Self.sendCompletely(request, by: half, send)
         if Task.isCancelled || Self.isOfEndpoint(outcome) { return try outcome.get() }
@@ -289,7 +289,7 @@ extension TokenCache {
         _ request: OutgoingRequest, by deadline: UInt64, _ send: Send
     ) async -> Result<IncomingResponse, TransportFailure> {
         var request = request
-        let now = SteadyClock.now()
+        let now = SystemClock.uptime()
         guard now < deadline else { return .failure(.init(.timeout, "context deadline exceeded")) }
         request.timeoutMilliseconds = max(1, Int((deadline - now) / 1_000_000))
         do throws(TransportFailure) {

@@ -1,3 +1,4 @@
+package import AMBytes
 package import AMConfig
 
 /// An entry of `email_configs`: alerts are sent by SMTP.

@@ -21,6 +21,18 @@ package struct IPAddress: Hashable, Sendable, CustomStringConvertible {
 
     package var isIPv4: Bool { high == 0 && low >> 32 == Self.mapped }
 
+    /// Whether it means all addresses of a machine.
+    package var isUnspecified: Bool { bytes.allSatisfy { $0 == 0 } }
+
+    package var isLoopback: Bool { isIPv4 ? bytes[0] == 127 : high == 0 && low == 1 }
+
+    /// Whether both addresses are of one family and their first bits are equal.
+    package func shares(bits: Int, with other: IPAddress) -> Bool {
+        let ignored = (isIPv4 ? 32 : 128) - bits
+        guard isIPv4 == other.isIPv4, ignored >= 0 else { return false }
+        return (low ^ other.low) >> ignored == 0 && (high ^ other.high) >> max(ignored - 64, 0) == 0
+    }
+
     /// The bytes in messages: 4 for IPv4, 16 for IPv6.
     package var bytes: [UInt8] {
         var all: [UInt8] = []
@@ -48,21 +60,5 @@ package struct IPAddress: Hashable, Sendable, CustomStringConvertible {
         if best.isEmpty { return text.joined(separator: ":") }
         let head = text[..<best.lowerBound].joined(separator: ":")
         return head + "::" + text[best.upperBound...].joined(separator: ":")
-    }
-}
-
-/// Where a node listens for packets and for streams.
-package struct Endpoint: Hashable, Sendable, CustomStringConvertible {
-    package var address: IPAddress
-    package var port: UInt16
-
-    package init(_ address: IPAddress, _ port: UInt16) {
-        self.address = address
-        self.port = port
-    }
-
-    /// `127.0.0.1:9094` or `[::1]:9094`.
-    package var description: String {
-        address.isIPv4 ? "\(address):\(port)" : "[\(address)]:\(port)"
     }
 }

@@ -1,16 +1,16 @@
-import AMCore
+package import AMText
 import Glibc
 
 /// A value that several threads share. It is accessed only under its lock, and threads can wait for its
 /// changes.
-final class ConditionLock<State: Sendable>: @unchecked Sendable {
+package final class ConditionLock<State: Sendable>: @unchecked Sendable {
     // Safe: `state` is accessed only with the lock held. The C objects behind the pointers are made for use
     // by many threads, and live as long as the lock.
     private var state: State
     private let mutex: UnsafeMutablePointer<pthread_mutex_t>
     private let condition: UnsafeMutablePointer<pthread_cond_t>
 
-    init(_ state: State) {
+    package init(_ state: State) {
         self.state = state
         mutex = .allocate(capacity: 1)
         condition = .allocate(capacity: 1)
@@ -32,20 +32,20 @@ final class ConditionLock<State: Sendable>: @unchecked Sendable {
     }
 
     /// Reads the state, or changes it in a way that no thread waits for.
-    func withLock<Value>(_ body: (inout State) throws -> Value) rethrows -> Value {
+    package func withLock<Value>(_ body: (inout State) throws -> Value) rethrows -> Value {
         pthread_mutex_lock(mutex)
         defer { pthread_mutex_unlock(mutex) }
         return try body(&state)
     }
 
     /// Changes the state and wakes all waiting threads.
-    func change<Value>(_ body: (inout State) -> Value) -> Value {
+    package func change<Value>(_ body: (inout State) -> Value) -> Value {
         defer { pthread_cond_broadcast(condition) }
         return withLock(body)
     }
 
     /// Waits until `body` returns a value. It runs at once and after each change.
-    func wait<Value>(_ body: (inout State) -> Value?) -> Value {
+    package func wait<Value>(_ body: (inout State) -> Value?) -> Value {
         withLock { state in
             while true {
                 if let value = body(&state) { return value }
@@ -56,7 +56,7 @@ final class ConditionLock<State: Sendable>: @unchecked Sendable {
 
     /// Waits until `body` returns a value, at most until a time; nil: without a limit.
     /// Returns: nil if the time has come.
-    func wait<Value>(until end: SteadyTime?, _ body: (inout State) -> Value?) -> Value? {
+    package func wait<Value>(until end: SteadyTime?, _ body: (inout State) -> Value?) -> Value? {
         withLock { state in
             while true {
                 if let value = body(&state) { return value }
@@ -73,11 +73,8 @@ final class ConditionLock<State: Sendable>: @unchecked Sendable {
             pthread_cond_wait(condition, mutex)
             return
         }
-        var now = timespec()
-        clock_gettime(CLOCK_MONOTONIC, &now)
-        let end =
-            Int64(now.tv_sec) * 1_000_000_000 + Int64(now.tv_nsec)
-            + waitSpan(until: steady, from: SystemClock.now().steady.nanoseconds)
+        let span = waitSpan(until: steady, from: SystemClock.steady().nanoseconds)
+        let end = SystemClock.nanoseconds(CLOCK_MONOTONIC) + span
         var moment = timespec(tv_sec: Int(end / 1_000_000_000), tv_nsec: Int(end % 1_000_000_000))
         pthread_cond_timedwait(condition, mutex, &moment)
     }
@@ -85,44 +82,25 @@ final class ConditionLock<State: Sendable>: @unchecked Sendable {
 
 /// For objects that keep the shared state in properties of their own.
 extension ConditionLock where State == Void {
-    convenience init() { self.init(()) }
+    package convenience init() { self.init(()) }
 
     /// Runs `body` with the lock held.
-    func inside<Value>(_ body: () throws -> Value) rethrows -> Value { try withLock { _ in try body() } }
+    package func inside<Value>(_ body: () throws -> Value) rethrows -> Value {
+        try withLock { _ in try body() }
+    }
 
     /// Waits for `broadcast`, with the lock held. `steady` is the latest end, in nanoseconds of the steady
     /// clock. The wait may end sooner: callers check their condition again.
-    func wait(until steady: Int64?) { pause(until: steady) }
+    package func wait(until steady: Int64?) { pause(until: steady) }
 
     /// Wakes one waiting thread.
-    func signal() { pthread_cond_signal(condition) }
+    package func signal() { pthread_cond_signal(condition) }
     /// Wakes all waiting threads.
-    func broadcast() { pthread_cond_broadcast(condition) }
+    package func broadcast() { pthread_cond_broadcast(condition) }
 }
 
 /// The length of one wait for a condition. Unit: nanoseconds. Its clock stops while the machine is suspended,
 /// so that a long wait would end too late. No wait is longer than a second; then the time is checked again.
 func waitSpan(until end: Int64, from now: Int64) -> Int64 {
     end <= now ? 0 : min(end &- now, 1_000_000_000)
-}
-
-/// Starts a thread.
-/// Do not call this with a closure written in `main`: the compiler isolates it to the main actor, and it
-/// would stop the program here.
-func startThread(_ body: sending @escaping () -> Void) {
-    final class Box {
-        let body: () -> Void
-        init(_ body: @escaping () -> Void) { self.body = body }
-    }
-    let box = Unmanaged.passRetained(Box(body))
-    var thread: pthread_t = 0
-    let made = pthread_create(
-        &thread, nil,
-        { raw in
-            guard let raw else { return nil }
-            Unmanaged<Box>.fromOpaque(raw).takeRetainedValue().body()
-            return nil
-        }, box.toOpaque())
-    precondition(made == 0, "no thread could be started: error \(made)")
-    pthread_detach(thread)
 }

@@ -1,5 +1,3 @@
-package import AMText
-
 /// A time of the steady clock, which never jumps. Unit: nanoseconds since an arbitrary start.
 package struct SteadyTime: Hashable, Comparable, Sendable {
     package var nanoseconds: Int64
@@ -17,7 +15,7 @@ package struct SteadyTime: Hashable, Comparable, Sendable {
     }
 }
 
-/// The time of a turn. The wall clock is for times that users see (`startsAt`, `repeat_interval`), the steady
+/// The time of an event. The wall clock is for times that users see (`startsAt`, `repeat_interval`), the steady
 /// clock for timers, so that a jump of the wall clock does not affect timers.
 package struct Now: Sendable, Hashable {
     package var wall: Timestamp

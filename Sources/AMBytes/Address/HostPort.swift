@@ -1,17 +1,19 @@
-internal import AMText
-
 /// A network address `host:port`.
 package struct HostPort: Sendable, Hashable {
+    package struct Malformed: Error {
+        package let text: String
+    }
+
     /// The host, without the brackets of an IPv6 address; may be empty.
     package let host: String
-    /// A number or a name.
+    /// A number or a name; may be empty.
     package let port: String
 
     /// Splits an address at its last colon.
     /// Throws: `address X: missing port in address` and the like.
-    /// Source: Go net.SplitHostPort; config.HostPort.
-    package init(_ address: String) throws(ConfigError) {
-        func addressError(_ reason: String) -> ConfigError { ConfigError("address \(address): \(reason)") }
+    /// Source: Go net.SplitHostPort.
+    package init(_ address: String) throws(Malformed) {
+        func addressError(_ reason: String) -> Malformed { Malformed(text: "address \(address): \(reason)") }
         let bytes = Array(address.utf8)
         guard let colon = bytes.lastIndex(of: UInt8(ascii: ":")) else {
             throw addressError("missing port in address")
@@ -35,9 +37,6 @@ package struct HostPort: Sendable, Hashable {
         }
         if searchedForOpening.contains(UInt8(ascii: "[")) { throw addressError("unexpected '[' in address") }
         if searchedForClosing.contains(UInt8(ascii: "]")) { throw addressError("unexpected ']' in address") }
-        guard colon + 1 < bytes.count else {
-            throw ConfigError("address \(Quote.quote(address)): port cannot be empty")
-        }
         host = String(decoding: name, as: UTF8.self)
         port = String(decoding: bytes[(colon + 1)...], as: UTF8.self)
     }

@@ -1,0 +1,10 @@
+import Glibc
+
+/// The texts of the system's error numbers.
+package enum SystemError {
+    /// As Go writes it: the C library's text, beginning in lower case.
+    package static func text(_ number: Int32) -> String {
+        guard let text = strerror(number).map({ String(cString: $0) }) else { return "errno \(number)" }
+        return text.prefix(1).lowercased() + text.dropFirst()
+    }
+}

@@ -1,0 +1,51 @@
+import Glibc
+
+/// A thread that runs one closure. End it with `join` or `detach`, once.
+///
+/// Do not pass a closure written in `main`: the compiler isolates it to the main actor, and it would stop the
+/// program on another thread.
+package struct SystemThread: Sendable {
+    private let thread: pthread_t
+
+    /// Carries the closure to the new thread.
+    private final class Box {
+        let body: () -> Void
+        init(_ body: @escaping () -> Void) { self.body = body }
+    }
+
+    package init(_ body: sending @escaping () -> Void) {
+        var thread = pthread_t()
+        let code = pthread_create(
+            &thread, nil,
+            { pointer in
+                if let pointer { Unmanaged<Box>.fromOpaque(pointer).takeRetainedValue().body() }
+                return nil
+            }, Unmanaged.passRetained(Box(body)).toOpaque())
+        precondition(code == 0, "no thread could be started: \(SystemError.text(code))")
+        self.thread = thread
+    }
+
+    /// Starts a thread whose end nobody waits for.
+    package static func detached(_ body: sending @escaping () -> Void) { SystemThread(body).detach() }
+
+    /// Keeps all signals from the calling thread: they are for the main thread.
+    package static func blockSignals() {
+        var all = sigset_t()
+        sigfillset(&all)
+        pthread_sigmask(SIG_BLOCK, &all, nil)
+    }
+
+    /// Lowers the priority of the calling thread, for work that must not delay clients that send alerts. If the
+    /// system refuses this, the priority stays as it is.
+    package static func lowerPriority() {
+        // On Linux a priority belongs to a thread, and 0 is the calling one.
+        _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 5)
+    }
+
+    package var isCurrent: Bool { pthread_equal(pthread_self(), thread) != 0 }
+
+    /// Waits for the end of the thread.
+    package func join() { pthread_join(thread, nil) }
+
+    package func detach() { pthread_detach(thread) }
+}
