@@ -33,9 +33,15 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
 
     /// Reads the state, or changes it in a way that no thread waits for.
     package func withLock<Value>(_ body: (inout State) throws -> Value) rethrows -> Value {
+        try locked { try body(&state) }
+    }
+
+    /// Holds the lock without an access to the state. An access must not last through a `pause`: it is
+    /// exclusive, so optimised code would not read what other threads write meanwhile.
+    private func locked<Value>(_ body: () throws -> Value) rethrows -> Value {
         pthread_mutex_lock(mutex)
         defer { pthread_mutex_unlock(mutex) }
-        return try body(&state)
+        return try body()
     }
 
     /// Changes the state and wakes all waiting threads.
@@ -46,7 +52,7 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
 
     /// Waits until `body` returns a value. It runs at once and after each change.
     package func wait<Value>(_ body: (inout State) -> Value?) -> Value {
-        withLock { state in
+        locked {
             while true {
                 if let value = body(&state) { return value }
                 pause(until: nil)
@@ -57,7 +63,7 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
     /// Waits until `body` returns a value, at most until a time; nil: without a limit.
     /// Returns: nil if the time has come.
     package func wait<Value>(until end: SteadyTime?, _ body: (inout State) -> Value?) -> Value? {
-        withLock { state in
+        locked {
             while true {
                 if let value = body(&state) { return value }
                 if SystemClock.isDue(end) { return nil }
@@ -86,7 +92,7 @@ extension ConditionLock where State == Void {
 
     /// Runs `body` with the lock held.
     package func inside<Value>(_ body: () throws -> Value) rethrows -> Value {
-        try withLock { _ in try body() }
+        try locked(body)
     }
 
     /// Waits for `broadcast`, with the lock held. `steady` is the latest end, in nanoseconds of the steady
