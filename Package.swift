@@ -9,7 +9,8 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
-/// `AM_TESTS=engine` leaves only the engine and its tests. `make test` builds those optimised: they simulate days.
+/// `AM_TESTS=engine` leaves only the engine and its tests. `make test` builds those optimised: they simulate
+/// days.
 let isEngineOnly = Context.environment["AM_TESTS"] == "engine"
 
 /// `AM_TESTS=AMWebTests,AMNetTests` leaves out the tests of all other modules, and with them most of a build.
@@ -113,7 +114,9 @@ let networkModules: [Target] = [
     .systemLibrary(name: "CEpoll", path: "Tests/CEpoll"),
     .executableTarget(
         name: "ambench",
-        dependencies: ["CEpoll", "AMNotify", "AMTemplate", "AMConfig", "AMCore", "AMText", "AMBytes"],
+        dependencies: [
+            "CEpoll", "AMStore", "AMNotify", "AMTemplate", "AMConfig", "AMCore", "AMText", "AMBytes",
+        ],
         path: "Tests/Bench", exclude: ["run.sh"],
         swiftSettings: strict),
     tests("AMNetTests", ["AMNet", "AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"]),

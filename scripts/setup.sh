@@ -5,7 +5,7 @@ cd "$(dirname "$0")/.."
 
 packages=(
     libxxhash-dev libyaml-dev libsqlite3-dev libcurl4-openssl-dev libssl-dev libcrypt-dev libre2-dev
-    zlib1g-dev pkg-config tzdata ca-certificates
+    zlib1g-dev pkg-config tzdata ca-certificates librdkafka1
 )
 
 if ! command -v swift >/dev/null; then

@@ -62,6 +62,7 @@ package struct Alertmanager: Sendable {
     var out = Turn()
     /// Effects that wait for the disk.
     var pending = PendingEffects()
+    var events = EventState()
 
     /// Creates the engine from the contents of a journal, or an empty one.
     package init(
@@ -131,6 +132,7 @@ package struct Alertmanager: Sendable {
     private mutating func endTurn(durableUpTo: UInt64) {
         repeat {
             if journalFailure != nil { out.changes = [] }
+            queueEvents()
             pending.endTurn(out.number, hasChanges: !out.changes.isEmpty)
         } while release(durableUpTo: durableUpTo)
         if !out.changes.isEmpty { out.changes.append(.alive(now.wall)) }
@@ -147,6 +149,7 @@ package struct Alertmanager: Sendable {
     mutating func perform(_ effect: PendingEffect) {
         switch effect {
         case .effect(let effect): out.effects.append(effect)
+        case .events(let batch): out.events.append(batch)
         case .publish(let update): pass(.publish(update))
         case .share(let messages, let name): sendBatch(messages, to: name)
         }

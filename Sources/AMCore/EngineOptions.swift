@@ -18,6 +18,7 @@ package struct EngineOptions: Sendable {
     /// Unit: bytes; 0: no limit.
     package var maxSilenceSize = 0
     package var logSilences = false
+    package var events = EventScope.off
     /// Decides which label names are valid.
     package var dialect = MatcherDialect.fallback
     /// Lines below this level are not logged.

@@ -87,6 +87,8 @@ package struct Turn: Sendable {
     package var changes: [Change] = []
     /// What to do now, in order. What these effects confirm is on disk.
     package var effects: [Effect] = []
+    /// What happened, in order, as far as it is on disk now. `EngineOptions.events` selects them.
+    package var events: [EventBatch] = []
     /// When to call the next turn at the latest; replaces the time that an earlier turn returned. nil: when
     /// there is input.
     package var wakeAt: SteadyTime?

@@ -3,6 +3,7 @@ internal import AMGossip
 /// Something that may only happen when the changes before it are on disk.
 enum PendingEffect: Sendable {
     case effect(Effect)
+    case events(EventBatch)
     /// Send a change of this node to the cluster.
     case publish(ClusterUpdate)
     /// Send alerts to other AMServer nodes; to nil: to all of them.

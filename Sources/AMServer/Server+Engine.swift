@@ -10,6 +10,8 @@ extension Server.Running {
         _ options: EngineOptions, _ settings: Settings, _ database: sending SQLiteJournal,
         _ sender: NotificationSender, retryInterval: GoDuration
     ) throws(StartFailure) -> EngineLoop.Parts {
+        var options = options
+        options.events = events.scope
         let value = restore(options, settings, database)
         let exporter = SnapshotExporter(
             SnapshotFiles(directory: database.directory), files: value.stateFiles, inbox, log: log)
@@ -25,7 +27,7 @@ extension Server.Running {
         }
         let parts = EngineLoop.Parts(
             inbox: inbox, views: views, journal: journal, exporter: exporter, cluster: cluster,
-            deliver: { sender.deliver($0) }, cancel: { sender.cancel($0) }, log: log)
+            deliver: { sender.deliver($0) }, cancel: { sender.cancel($0) }, log: log, events: events)
         let loop = EngineLoop(value, parts)
         // The first turn connects to peers, so the network must be running.
         cluster?.start()

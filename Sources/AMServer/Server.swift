@@ -60,13 +60,16 @@ final class Server: Sendable {
         let webConfiguration = try Self.webConfiguration(options, accessControl, budget, log)
 
         running = Running(inbox: inbox, clients: clients, cluster: cluster?.connection, log: log)
+            .withEvents(options, features, cluster?.settings, configuration)
         let engine = try running.startEngine(
             Self.engineOptions(options, features, started, cluster?.settings), configuration.settings,
             database, sender, retryInterval: options.journalProbe)
-        let reloader = Reloader { Self.reload(file, configurations, inbox, clients) }
+        let reloader = Reloader { [running] in Self.reload(file, configurations, running) }
+        var webOptions = Self.webOptions(options, features, external.path, zones, started)
+        webOptions.history = running.events.history?.page
         let handler = RequestHandler(
             RequestHandler.Parts(
-                app: WebApp(Self.webOptions(options, features, external.path, zones, started)),
+                app: WebApp(webOptions), events: running.events,
                 inbox: inbox, views: engine.views, journal: engine.journal,
                 configurations: configurations, accessControl: accessControl, sender: sender,
                 fallbacks: fallbacks, refusedRecipients: refusedRecipients, exporter: engine.exporter,
@@ -89,6 +92,7 @@ final class Server: Sendable {
         /// The cluster; nil: the node runs alone.
         var cluster: ClusterConnection?
         var log: @Sendable (LogLine) -> Void
+        var events = EventConsumers()
 
         func stop() {
             inbox.stop()
@@ -96,6 +100,7 @@ final class Server: Sendable {
         }
 
         func stopNetwork() {
+            events.close()
             clients.stop()
             cluster?.stop()
         }
@@ -132,18 +137,19 @@ final class Server: Sendable {
     /// Loads the file and returns when the new configuration is in force: the notifications of the generation
     /// before it have all been started then. Nothing changes unless the whole configuration can be loaded.
     private static func reload(
-        _ file: ConfigurationFile, _ configurations: ConfigurationStore, _ inbox: Inbox,
-        _ clients: NetworkClients
+        _ file: ConfigurationFile, _ configurations: ConfigurationStore, _ running: Running
     ) -> ReloadOutcome {
         do throws(LoadFailure) {
             let configuration = try file.load(isReload: true)
             let generation = configurations.add(configuration)
-            inbox.submitAndWait(.reload(configuration.settings, generation: generation))
+            running.inbox.submitAndWait(.reload(configuration.settings, generation: generation))
             // Tokens that were issued for an earlier configuration may not be valid for this one.
-            clients.http.forgetTokens()
+            running.clients.http.forgetTokens()
+            running.events.reloaded(configuration)
             return .done
         } catch {
             configurations.loadFailed()
+            running.events.note(.failed)
             return .failed(error.text)
         }
     }

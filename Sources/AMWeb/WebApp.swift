@@ -46,6 +46,8 @@ package struct WebOptions: Sendable {
     package var namesReceivers = false
     /// The feature `group-key-in-metrics`.
     package var namesGroups = false
+    /// nil: there is no history.
+    package var history: HistorySource?
     /// The feature `alert-names-in-metrics`.
     package var namesAlerts = false
     /// The value of `--alerts.per-alertname-limit`.

@@ -19,7 +19,7 @@ struct OutputFormats {
         self.width = width
     }
 
-    private func table(_ rows: [[FittedTable.Cell]]) -> String {
+    func table(_ rows: [[FittedTable.Cell]]) -> String {
         guard width != nil || paint.isOn else {
             // Programs that read lines get exactly one for each row.
             return Table.rows(rows.map { row in row.map { VisibleText.line($0.text) } })
@@ -31,9 +31,11 @@ struct OutputFormats {
             .text(width: width ?? .max / 2, paint)
     }
 
-    private static let rigid: Set = ["Starts At", "Ends At", "Updated At", "State", "Alertname"]
+    private static let rigid: Set = [
+        "Starts At", "Ends At", "Updated At", "State", "Alertname", "Time", "Event",
+    ]
 
-    private static func header(_ names: String...) -> [FittedTable.Cell] {
+    static func header(_ names: String...) -> [FittedTable.Cell] {
         names.map { FittedTable.Cell($0) }
     }
 
@@ -55,7 +57,7 @@ struct OutputFormats {
     }
 
     /// An object as JSON, one line.
-    private static func line(_ object: JSONObject) -> String {
+    static func line(_ object: JSONObject) -> String {
         String(decoding: VisibleText.json(object.body()), as: UTF8.self)
     }
 }
@@ -100,7 +102,7 @@ extension OutputFormats {
     }
 
     /// Pairs as `name="value"`, sorted as texts; quotes within values are not escaped.
-    private static func words(_ labels: APILabels) -> String {
+    static func words(_ labels: APILabels) -> String {
         labels.pairs.map { "\($0.name)=\"\($0.value)\"" }
             .sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }.joined(separator: " ")
     }

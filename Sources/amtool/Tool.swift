@@ -39,6 +39,7 @@ struct Tool: Sendable {
         case "silence extend": try await extendSilences()
         case "silence preview": try await previewSilence()
         case "check-config": try checkConfig()
+        case "history": try await showHistory()
         case "cluster show": try await showCluster()
         case "config show": try await showConfig()
         case "config diff": try await diffConfigs()

@@ -10,7 +10,7 @@ extension ToolOptions {
         var program = Command<ToolOptions>("amtool", help: Self.help)
         program.runsAlone = false
         program.flags = globalFlags
-        program.commands = [alert, silence, checkConfig, cluster, config, template]
+        program.commands = [alert, silence, historyCommand, checkConfig, cluster, config, template]
         return FlagSet(program, version: ProgramVersion.text(of: "amtool"), initial: ToolOptions())
     }
 
@@ -111,7 +111,7 @@ extension ToolOptions {
 
 // The commands.
 extension ToolOptions {
-    private static var matchers: ToolCommand.Argument {
+    static var matchers: ToolCommand.Argument {
         all("matcher-groups", "Matchers such as severity=critical, or lists of them in braces.")
     }
 

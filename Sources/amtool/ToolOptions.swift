@@ -47,6 +47,8 @@ struct ToolOptions {
     var createsAll = false
     var workers = 32
 
+    var history = HistoryFlags()
+
     // For routes.
     var configFile = ""
     var expectedReceivers = ""

@@ -109,7 +109,6 @@ import Testing
             ("classic-mode,", "unknown option '' for --enable-feature"),
             ("auto-gomaxprocs", "unknown option 'auto-gomaxprocs' for --enable-feature"),
             ("classic-mode,utf8-strict-mode", "cannot have both classic and UTF-8 modes enabled"),
-            ("event-recorder", "the feature event-recorder is not supported by this build yet"),
         ]
         var failures: [String] = []
         for (list, expected) in table where Self.features(list) != expected {

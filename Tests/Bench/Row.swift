@@ -44,7 +44,9 @@ struct Row {
     }
 
     /// All lines of the table, in order.
-    static let all: [Row] = [
+    static let all = common + history
+
+    private static let common: [Row] = [
         Row(
             scenario: "intake", figure: "new_per_second", text: "100,000 new alerts", unit: "/s",
             moreIsBetter: true, aim: .none),

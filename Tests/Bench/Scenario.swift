@@ -20,6 +20,7 @@ struct Scenario: Sendable {
         Scenario(name: "prompt", repetitions: 3, run: prompt),
         Scenario(name: "templates", repetitions: 5, run: templates),
         Scenario(name: "loading", repetitions: 5, run: loading),
+        Scenario(name: "history", run: history),
         Scenario(name: "million", isLong: true, run: million),
     ]
 }

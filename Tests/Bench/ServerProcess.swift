@@ -23,9 +23,11 @@ final class ServerProcess {
         let file = folder + "/alertmanager.yml"
         try Self.write(configuration, to: file)
         let words = command.split(separator: " ").map(String.init)
+        let hasStorage = flags.contains { $0.hasPrefix("--storage.path=") }
+        let flags = flags + (hasStorage ? [] : ["--storage.path=\(folder)/data"])
         let arguments =
             (isGuarded ? Self.killWithParent : []) + words + [
-                "--config.file=\(file)", "--storage.path=\(folder)/data",
+                "--config.file=\(file)",
                 "--web.listen-address=127.0.0.1:\(port)", "--cluster.listen-address=",
             ] + flags
         let began = Clock.now()
@@ -112,7 +114,7 @@ final class ServerProcess {
         return false
     }
 
-    private static func makeFolder(below parent: String) throws(BenchError) -> String {
+    static func makeFolder(below parent: String) throws(BenchError) -> String {
         var name = Array((parent + "/ambench-XXXXXX").utf8CString)
         guard mkdtemp(&name) != nil else { throw BenchError("cannot make a folder below \(parent)") }
         return String(decoding: name.dropLast().map(UInt8.init(bitPattern:)), as: UTF8.self)

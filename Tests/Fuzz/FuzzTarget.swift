@@ -71,6 +71,7 @@ struct FuzzTarget: Sendable {
         FuzzTarget(name: "url", summary: "URLs, queries and host:port", body: Text.url),
         FuzzTarget(name: "quote", summary: "quoting for logs, and unquoting", body: Text.quote),
         FuzzTarget(name: "rows", summary: "rows of the journal with a valid checksum", body: Rows.read),
+        FuzzTarget(name: "history", summary: "blocks and cursors of the history", body: HistoryBlocks.read),
         FuzzTarget(
             name: "bytes", summary: "base64, hexadecimal data and password hashes", body: Files.bytes),
         FuzzTarget(name: "template", summary: "templates in both engines", body: Templates.template),

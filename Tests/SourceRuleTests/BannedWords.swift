@@ -28,9 +28,10 @@ struct BannedWord: Sendable {
         ) { _ in true },
         BannedWord(
             name: "Task",
-            instead: "an effect that the engine returns; only the sender of notifications starts tasks",
+            instead: "an effect that the engine returns; only the senders of requests start tasks",
             except: [
                 "Sources/AMServer/Delivery/NotificationSender.swift",
+                "Sources/AMServer/Events/WebhookEventOutput.swift",
                 "Sources/AMServer/Process/RuntimeWarmup.swift", "Tests/",
             ]
         ) {

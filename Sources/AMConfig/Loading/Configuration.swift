@@ -24,6 +24,8 @@ package struct Configuration<Integration: Sendable>: Sendable {
     /// The file as it is written, for the review.
     let written: WrittenConfiguration
 
+    package var eventRecorder: EventRecorderSettings { written.document.eventRecorder }
+
     /// The number of integrations of the used receivers.
     package var usedIntegrationCount: Int {
         let used = Set(usedReceivers)

@@ -1,45 +1,45 @@
-internal import AMText
+package import AMText
 
 /// `event_recorder`: where events are written.
-struct EventRecorderSettings: Sendable {
+package struct EventRecorderSettings: Sendable, Equatable {
     /// A file of JSON lines.
-    struct FileOutput: Sendable {
-        var path = ""
+    package struct FileOutput: Sendable, Equatable {
+        package var path = ""
     }
 
     /// A web server that receives events.
-    struct WebhookOutput: Sendable {
-        var url: WebURL?
-        var http: HTTPClientSettings?
-        var timeout = GoDuration.zero
-        var workers: Int64 = 0
-        var maxRetries: Int64 = 0
-        var retryBackoff = GoDuration.zero
-        var batch = false
-        var batchMaxEvents: Int64 = 0
-        var batchMaxBytes: Int64 = 0
-        var batchFlushInterval = GoDuration.zero
+    package struct WebhookOutput: Sendable, Equatable {
+        package var url: WebURL?
+        package var http: HTTPClientSettings?
+        package var timeout = GoDuration.zero
+        package var workers: Int64 = 0
+        package var maxRetries: Int64 = 0
+        package var retryBackoff = GoDuration.zero
+        package var batch = false
+        package var batchMaxEvents: Int64 = 0
+        package var batchMaxBytes: Int64 = 0
+        package var batchFlushInterval = GoDuration.zero
     }
 
     /// A Kafka topic.
-    struct KafkaOutput: Sendable {
-        var brokers: [String] = []
-        var topic = ""
-        var clientID = ""
-        var format = ""
-        var acks = ""
-        var compression = ""
-        var bufferSize: Int64 = 0
-        var tls: TLSClientSettings?
+    package struct KafkaOutput: Sendable, Equatable {
+        package var brokers: [String] = []
+        package var topic = ""
+        package var clientID = ""
+        package var format = ""
+        package var acks = ""
+        package var compression = ""
+        package var bufferSize: Int64 = 0
+        package var tls: TLSClientSettings?
     }
 
     /// The standard output.
-    struct StandardOutput: Sendable {}
+    package struct StandardOutput: Sendable, Equatable {}
 
-    var files: [FileOutput] = []
-    var webhooks: [WebhookOutput] = []
-    var kafkas: [KafkaOutput] = []
-    var standardOutputs: [StandardOutput] = []
+    package var files: [FileOutput] = []
+    package var webhooks: [WebhookOutput] = []
+    package var kafkas: [KafkaOutput] = []
+    package var standardOutputs: [StandardOutput] = []
 
     /// The section `event_recorder`.
     /// Source: eventrecorder/config.go.
@@ -78,6 +78,24 @@ extension EventRecorderSettings.FileOutput {
 }
 
 extension EventRecorderSettings.WebhookOutput {
+    /// Its name in the metrics and the log: the URL without user, query and fragment.
+    package var name: String {
+        "webhook:" + (url.map { "\($0.url.scheme)://\($0.url.host)\($0.url.escapedPath)" } ?? "")
+    }
+
+    /// The defaults are not stored, because the status does not print them.
+    package var withDefaults: Self {
+        var output = self
+        if timeout <= .zero { output.timeout = .seconds(10) }
+        if workers <= 0 { output.workers = 4 }
+        if maxRetries <= 0 { output.maxRetries = 3 }
+        if retryBackoff <= .zero { output.retryBackoff = .milliseconds(500) }
+        if batchMaxEvents == 0 { output.batchMaxEvents = 100 }
+        if batchMaxBytes == 0 { output.batchMaxBytes = 1 << 20 }
+        if batchFlushInterval == .zero { output.batchFlushInterval = .milliseconds(100) }
+        return output
+    }
+
     fileprivate static let section = Section(
         "eventrecorder.plain", zero: Self(),
         fields: [
@@ -111,6 +129,9 @@ extension EventRecorderSettings.WebhookOutput {
 }
 
 extension EventRecorderSettings.KafkaOutput {
+    /// Its name in the metrics and the log.
+    package var name: String { "kafka:" + brokers.sorted().joined(separator: ",") + "/" + topic }
+
     fileprivate static let section = Section(
         "eventrecorder.plain", zero: Self(),
         fields: [

@@ -26,6 +26,7 @@ extension Alertmanager {
         counters.inhibitorFed += 1
         if let slot = alerts.find(posted.fingerprint) {
             receiveAgain(posted, batch, slot)
+            emitGrouped(slot)
         } else {
             receive(posted, batch.body(of: posted))
         }
@@ -68,6 +69,7 @@ extension Alertmanager {
         for route in matched { join(slot, route) }
         out.changes.append(
             .alert(slot: slot, AlertRow(body: body, times: times, groups: groupNumbers(slot))))
+        emitCreated(slot, EventAlert(fingerprint, body, times))
         return slot
     }
 
@@ -104,6 +106,7 @@ extension Alertmanager {
     /// there were such groups.
     mutating func setTimes(_ slot: UInt32, _ times: AlertTimes) -> Bool {
         let wasResolved = alerts[slot].times.isResolved(at: now.wall)
+        if wasResolved || times.isResolved(at: now.wall) { emitChange(of: slot, to: times) }
         alerts[slot].times = times
         if !alerts[slot].inhibits.isEmpty { inhibition.refresh(alerts[slot]) }
         let routeCount = routeSets.lists[Int(alerts[slot].routeSet)].count

@@ -54,6 +54,7 @@ extension Alertmanager {
             if let silence = silences[record.id] {
                 if silence.isBroken { counters.silenceCompileErrors += 1 }
                 out.changes.append(.silence(silence))
+                emitMerged(silence, isNew: changedAt == nil)
             }
             isChanged = true
         }
@@ -83,6 +84,7 @@ extension Alertmanager {
                 continue
             }
             out.changes.append(.logEntry(entry))
+            emitMerged(entry)
             isChanged = true
         }
         if isChanged {

@@ -18,6 +18,7 @@ extension Alertmanager {
                 dueAt: now.steady,
                 dueWall: now.wall, wasFlushed: false, flush: nil, isOverdue: false, mutedBy: [], timer: 0))
         groups.nextNumber += 1
+        indexNewGroup(at)
         insert(slot, at)
         // An alert that is older than `group_wait` has already waited, at its client.
         let isOld = alerts[slot].times.startsAt + options.groupWait < now.wall
@@ -78,6 +79,7 @@ extension Alertmanager {
         guard !gone.isEmpty else { return }
         groups[at].release(gone)
         for slot in gone.sorted() {
+            emitReleased(slot, from: at)
             alerts[slot].groups.removeAll { $0 == at }
             out.changes.append(.membership(slot: slot, groups: groupNumbers(slot)))
         }

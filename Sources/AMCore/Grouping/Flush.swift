@@ -27,6 +27,8 @@ package struct Flush: Sendable {
         /// When the current attempt began.
         package var startedAt: SteadyTime
         package var attempts = 0
+        /// The alerts of the latest attempt, for its event.
+        package var sentAlerts: [NotifiedAlert] = []
         /// The text of the last failure.
         package var lastFailure = ""
         package var lastReason = FailureReason.contextDeadlineExceeded

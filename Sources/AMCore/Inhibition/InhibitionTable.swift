@@ -110,6 +110,11 @@ extension InhibitionTable {
     /// The slot of the first source, in the order of the rules, that fires and inhibits an alert. An alert
     /// that matches both sides of a rule is not inhibited by another that does, and so not by itself.
     package func source(of alert: borrowing Alert, at moment: Timestamp) -> UInt32? {
+        cause(of: alert, at: moment)?.slot
+    }
+
+    /// That source, and the position of its rule.
+    func cause(of alert: borrowing Alert, at moment: Timestamp) -> (rule: UInt32, slot: UInt32)? {
         guard alert.inhibitedAs != 0 else { return nil }
         var best: (rule: UInt32, slot: UInt32)?
         for part in targetSets[Int(alert.inhibitedAs)].parts {
@@ -117,7 +122,7 @@ extension InhibitionTable {
             let limit = best?.rule ?? .max
             best = first(of: part, in: buckets[Int(at)], before: limit, alert.inhibits, moment) ?? best
         }
-        return best?.slot
+        return best
     }
 
     /// The first rule of a part that has a firing source in a bucket. It walks through the shorter of the two

@@ -53,6 +53,7 @@ extension Alertmanager {
         let kept = flush.remaining.filter { !isMuted(self, flush.snapshot[$0]) }
         let gone = flush.remaining.count - kept.count
         if gone > 0 { counters.suppressed[why, default: 0] += UInt64(gone) }
+        emitMuted(flush, kept: kept, why)
         flush.remaining = kept
         return kept.isEmpty ? .drop : .pass
     }

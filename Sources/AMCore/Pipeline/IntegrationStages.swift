@@ -113,6 +113,7 @@ extension Alertmanager {
     }
 
     mutating func countAttempt(_ flush: Flush, _ cursor: Int, _ outcome: DeliveryOutcome) {
+        emitAttempt(flush, cursor, outcome)
         count(flush, cursor) {
             $0.requests += 1
             if case .failed = outcome.result { $0.requestsFailed += 1 }

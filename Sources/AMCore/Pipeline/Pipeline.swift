@@ -64,6 +64,7 @@ extension Alertmanager {
         groups[at].flush = flush.number
         groups[at].keyHash = NotificationLog.hash(flush.groupKey)
         logFlush(flush)
+        emitBegin(of: flush)
         passGroupStages(&flush)
         if flush.isOver {
             endFlush(flush)
@@ -138,6 +139,7 @@ extension Alertmanager {
             case .send(let notification):
                 flush.cursors[cursor].state = .delivering(notification.id)
                 flush.cursors[cursor].startedAt = now.steady
+                if options.events != .off { flush.cursors[cursor].sentAlerts = notification.alerts }
                 deliveries[notification.id] = (flush.number, cursor)
                 pending.add(.effect(.deliver(notification)))
                 return

@@ -21,17 +21,17 @@ extension Alertmanager {
         case .update(var silence):
             orderAfterKnown(&silence)
             silences.update(silence)
-            publish(silence, "update silence")
+            publish(silence, .updated)
             logWarning(draft.warning, about: silence)
             answer(request, .silence(id: silence.id))
         case .create(let silence, let expired):
             if var expired {
                 orderAfterKnown(&expired)
                 silences.update(expired)
-                publish(expired, "expire silence")
+                publish(expired, .expired)
             }
             add(silence)
-            publish(silence, "create silence")
+            publish(silence, .created)
             logWarning(draft.warning, about: silence)
             answer(request, .silence(id: silence.id))
         }
@@ -68,7 +68,7 @@ extension Alertmanager {
         if var expired = SilenceUpdate.expire(silence, now: now.wall, silenceRules) {
             orderAfterKnown(&expired)
             silences.update(expired)
-            publish(expired, "expire silence")
+            publish(expired, .expired)
         }
         answer(request, .done)
     }
@@ -79,10 +79,17 @@ extension Alertmanager {
         for slot in SilencedSlots.find(silence, labels, alerts) { alerts[slot].silences.append(number) }
     }
 
-    private mutating func publish(_ silence: Silence, _ message: String) {
+    private mutating func publish(_ silence: Silence, _ action: SilenceEvent.Action) {
+        emit(.silence(SilenceEvent(action, silence)))
         out.changes.append(.silence(silence))
         publishWhenWritten(.silence(silence))
         if options.logSilences {
+            let message =
+                switch action {
+                case .created: "create silence"
+                case .updated: "update silence"
+                case .expired: "expire silence"
+                }
             log(LogLine(.info, message, component: "silences", SilenceLogFields.of(silence)))
         }
     }

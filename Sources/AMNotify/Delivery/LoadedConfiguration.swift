@@ -14,6 +14,7 @@ package struct LoadedConfiguration: Sendable {
 
     /// What the engine needs.
     package let settings: Settings
+    package let eventRecorder: EventRecorderSettings
     /// The configuration printed again, with defaults and without secrets.
     package let original: String
     private let integrations: [IntegrationID: any Integration]
@@ -29,6 +30,7 @@ package struct LoadedConfiguration: Sendable {
         var settings = configuration.settings
         settings.contentHash = Self.hash(configuration.source)
         self.settings = settings
+        eventRecorder = configuration.eventRecorder
         original = configuration.original
         labels = RouteLabels(of: settings.route, templates: resources.templates)
         redactor = SecretRedactor(tracesOf: configuration.secrets)

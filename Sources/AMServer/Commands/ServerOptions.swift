@@ -8,6 +8,7 @@ struct ServerOptions {
     var isStrictWithTemplates = false
     var storagePath = ""
     var retention = GoDuration.zero
+    var history = HistoryOptions()
     var maintenanceInterval = GoDuration.zero
     var maxSilences = 0
     var maxSilenceBytes = 0
@@ -66,7 +67,7 @@ extension ServerOptions {
                 notification, with export-state it writes the state for Alertmanager (see check-config \
                 --help, test-receiver --help, export-state --help).
                 """)
-        command.flags = stateFlags + webFlags + clusterFlags + logFlags
+        command.flags = stateFlags + historyFlags + webFlags + clusterFlags + logFlags
         return FlagSet(command, version: version, initial: ServerOptions())
     }
 

@@ -7,6 +7,7 @@ struct FeatureFlags {
     var namesAlerts = false
     var namesReceivers = false
     var namesGroups = false
+    var recordsEvents = false
     var checksMemoryRatio = false
     /// Log lines about the enabled features.
     var lines: [LogLine] = []
@@ -37,7 +38,8 @@ struct FeatureFlags {
                 checksMemoryRatio = true
                 words = "The feature auto-gomemlimit means nothing here and is ignored"
             case "event-recorder":
-                throw StartFailure("the feature event-recorder is not supported by this build yet")
+                recordsEvents = true
+                words = "Experimental event recorder enabled"
             default:
                 throw StartFailure("unknown option '\(name)' for --enable-feature")
             }

@@ -16,6 +16,7 @@ final class EngineLoop {
         var deliver: @Sendable (Notification) -> Void
         var cancel: @Sendable (DeliveryID) -> Void
         var log: @Sendable (LogLine) -> Void
+        var events = EventConsumers()
     }
 
     private let parts: Parts
@@ -61,6 +62,7 @@ final class EngineLoop {
         let turn = value.turn(inputs, at: SystemClock.now(), durableUpTo: durableUpTo)
         parts.views.turnEnded(value)
         if !turn.changes.isEmpty { parts.journal.submit(turn.changes, number: turn.number) }
+        for batch in turn.events { parts.events.submit(batch) }
         for effect in turn.effects { perform(effect) }
         unwrittenParts.removeAll { $0 <= durableUpTo || value.journalFailure != nil }
         if inputs.contains(where: \.isUnfinishedPost), !turn.changes.isEmpty {

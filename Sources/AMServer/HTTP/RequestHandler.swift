@@ -15,6 +15,7 @@ final class RequestHandler: @unchecked Sendable {
 
     struct Parts: Sendable {
         var app: WebApp
+        var events: EventConsumers
         var inbox: Inbox
         var views: ViewPublisher
         var journal: JournalMonitor
@@ -141,6 +142,7 @@ final class RequestHandler: @unchecked Sendable {
         server.refusedRecipients = parts.refusedRecipients.count
         server.droppedLogLines = parts.droppedLogLines()
         server.dials = parts.dials()
+        (server.history, server.eventRecorder) = (parts.events.history?.stats, parts.events.recorder?.stats)
         let written = parts.exporter.tallies
         (server.silenceSnapshots, server.entrySnapshots) = (written.silences, written.entries)
         server.gossipTLS = parts.cluster.flatMap { $0.gossipTLS }

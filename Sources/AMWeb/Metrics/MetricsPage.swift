@@ -23,6 +23,7 @@ struct MetricsPage {
         addCluster(&page)
         addHTTP(&page)
         addConnections(&page)
+        addEvents(&page)
         addProcess(&page)
         addServer(&page)
         let body =

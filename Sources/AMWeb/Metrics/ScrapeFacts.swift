@@ -74,6 +74,9 @@ package struct ServerSnapshot: Sendable {
     /// Pages in the journal's write-ahead log.
     package var logFrames = 0
     package var droppedLogLines: UInt64 = 0
+    /// nil: it is off.
+    package var history: HistoryStats?
+    package var eventRecorder: EventRecorderStats?
     /// Inputs that wait for the engine.
     package var waitingInputs = 0
     /// Notifications that are being sent.

@@ -30,6 +30,7 @@ struct PageRouter {
         Pattern(
             path: SilencesEndpoint.pathWithWarnings, kind: .exact, label: SilencesEndpoint.pathWithWarnings,
             methods: ["GET"]),
+        Pattern(path: HistoryEndpoint.path, kind: .exact, label: HistoryEndpoint.path, methods: ["GET"]),
         Pattern(path: "/api/v1/status", kind: .exact, label: "/status", methods: ["GET"]),
         Pattern(path: "/api/v1/receivers", kind: .exact, label: "/receivers", methods: ["GET"]),
         Pattern(path: "/api/v1/alerts", kind: .exact, label: "/alerts", methods: ["GET", "POST"]),
@@ -126,6 +127,9 @@ struct PageRouter {
                 let page = MetricsPage(options: options, context: context, facts: facts).response(format)
                 return isGzipWanted ? Compression.compress(page) : page
             }
+        case HistoryEndpoint.path:
+            let (action, log) = HistoryEndpoint(options: options).get(request, target)
+            return WebRoute(action, handler: pattern.label, log: log)
         case ExplainEndpoint.path:
             let (action, log) = ExplainEndpoint(options: options).get(target)
             return WebRoute(action, handler: pattern.label, log: log)

@@ -21,6 +21,7 @@ struct ClusterScene {
         var replies: [RequestID: Reply] = [:]
         var logs: [(at: Double, line: LogLine)] = []
         var hasLeftAt: Double?
+        var events: [AMCore.Event] = []
         var exports: [ClusterSnapshot] = []
         /// Broken invariants that were found after turns.
         var faults: [String] = []
@@ -246,6 +247,7 @@ struct ClusterScene {
             nodes[number].faults += nodes[number].value.brokenInvariants()
         }
         nodes[number].wakeAt = turn.wakeAt
+        nodes[number].events += turn.events.flatMap(\.events)
         for change in turn.changes { nodes[number].disk.apply(change) }
         for effect in turn.effects { perform(effect, number) }
     }

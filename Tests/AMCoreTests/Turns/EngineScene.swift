@@ -11,6 +11,7 @@ struct EngineScene {
     var notifications: [(at: Double, notification: Notification)] = []
     var replies: [RequestID: Reply] = [:]
     var logs: [LogLine] = []
+    var events: [Event] = []
     var cancelled: [DeliveryID] = []
     /// The result of sending a notification; nil: there is none.
     var answer: (Notification) -> DeliveryOutcome.Result? = { _ in .delivered(keep: nil) }
@@ -59,6 +60,7 @@ struct EngineScene {
         let turn = value.turn(inputs, at: now)
         for change in turn.changes { disk.apply(change) }
         wakeAt = turn.wakeAt
+        events += turn.events.flatMap(\.events)
         var outcomes: [Input] = []
         for effect in turn.effects {
             switch effect {

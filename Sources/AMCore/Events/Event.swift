@@ -1,0 +1,168 @@
+package import AMText
+
+/// Which events the engine reports.
+package enum EventScope: Sendable {
+    case off
+    /// Those that the history keeps.
+    case changes
+    /// Also those that recur with every post of an alert and every flush, for the event recorder.
+    case all
+}
+
+/// The events of one turn. They leave the engine when the changes of the turn are on disk.
+package struct EventBatch: Sendable {
+    package var events: [Event]
+    package var time: Timestamp
+    /// The position of this node in the cluster.
+    package var position: Int
+
+    package init(_ events: [Event], at time: Timestamp, position: Int = 0) {
+        self.events = events
+        self.time = time
+        self.position = position
+    }
+}
+
+/// Something that happened. Events share memory with what the engine had at hand; their consumers encode
+/// them.
+package enum Event: Sendable {
+    /// An alert that was not known was stored. It may have ended already.
+    case alertCreated(EventAlert)
+    case alertEnded(EventAlert)
+    case alertFiredAgain(EventAlert)
+    indirect case notification(NotificationEvent)
+    indirect case silence(SilenceEvent)
+    case configuration(ConfigurationEvent)
+    case member(MemberEvent)
+
+    // Only with `EventScope.all`.
+
+    /// An alert was received and is in this group.
+    indirect case alertGrouped(EventAlert, EventGroup)
+    /// A group released an alert after it had notified of its end.
+    indirect case alertReleased(EventAlert, EventGroup)
+    /// A flush left an alert out.
+    indirect case alertSilenced(LabelSet, by: Silence)
+    indirect case alertInhibited(LabelSet, by: Fingerprint, InhibitRule)
+}
+
+package struct EventAlert: Sendable {
+    package var fingerprint: Fingerprint
+    package var body: AlertBody
+    package var times: AlertTimes
+
+    package init(_ fingerprint: Fingerprint, _ body: AlertBody, _ times: AlertTimes) {
+        self.fingerprint = fingerprint
+        self.body = body
+        self.times = times
+    }
+}
+
+package struct EventGroup: Sendable, Equatable {
+    package var key: String
+    package var labels: LabelSet
+    package var receiver: String
+
+    package init(key: String, labels: LabelSet, receiver: String) {
+        self.key = key
+        self.labels = labels
+        self.receiver = receiver
+    }
+}
+
+/// An attempt of this node to notify.
+package struct NotificationAttempt: Sendable, Equatable {
+    /// Counted from 1.
+    package var number: Int
+    /// The text of a `NotifyReason`.
+    package var reason: String
+    package var seconds: Double
+    /// Why it failed; nil: the notification was delivered.
+    package var failure: String?
+
+    package init(number: Int, reason: String, seconds: Double, failure: String? = nil) {
+        self.number = number
+        self.reason = reason
+        self.seconds = seconds
+        self.failure = failure
+    }
+}
+
+/// An attempt to notify ended, or a peer reported a notification.
+package struct NotificationEvent: Sendable {
+    package enum Origin: Sendable {
+        case own(NotificationAttempt)
+        /// With the numbers of alerts in the peer's log entry; this node may know fewer.
+        case peer(at: Timestamp, firing: Int, resolved: Int)
+    }
+
+    /// The flush that made the notification.
+    package struct FlushDetails: Sendable {
+        package var groupNumber: UInt64
+        /// Counts the flushes of the group since the start of the process, from 1.
+        package var number: UInt64
+        /// Those of the group's route.
+        package var matchers: [Matcher]
+        package var repeatInterval: GoDuration
+        /// Hashes (`AlertHash`) of the group's alerts.
+        package var firing: [UInt64]
+        package var resolved: [UInt64]
+        package var muted: [UInt64]
+    }
+
+    package var group: EventGroup
+    /// The integration's kind, and its index among those of its kind in the receiver.
+    package var integration: (kind: String, index: Int)
+    package var alerts: [NotifiedAlert]
+    package var origin: Origin
+    /// Only with `EventScope.all`, for what this node delivered.
+    package var flush: FlushDetails?
+
+    package init(
+        group: EventGroup, integration: (kind: String, index: Int), alerts: [NotifiedAlert], origin: Origin
+    ) {
+        self.group = group
+        self.integration = integration
+        self.alerts = alerts
+        self.origin = origin
+    }
+}
+
+package struct SilenceEvent: Sendable, Equatable {
+    package enum Action: String, Sendable {
+        case created, updated
+        /// It was ended before its time.
+        case expired
+    }
+
+    package var action: Action
+    package var silence: Silence
+    package var isByPeer: Bool
+
+    package init(_ action: Action, _ silence: Silence, isByPeer: Bool = false) {
+        self.action = action
+        self.silence = silence
+        self.isByPeer = isByPeer
+    }
+}
+
+package enum ConfigurationEvent: String, Sendable {
+    /// The server started.
+    case loaded
+    case reloaded
+    /// A reload was refused.
+    case failed
+}
+
+/// Another member joined the cluster, or left it or failed.
+package struct MemberEvent: Sendable, Equatable {
+    package var hasJoined: Bool
+    package var name: String
+    package var address: String
+
+    package init(hasJoined: Bool, name: String, address: String) {
+        self.hasJoined = hasJoined
+        self.name = name
+        self.address = address
+    }
+}

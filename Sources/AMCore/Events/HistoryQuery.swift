@@ -1,0 +1,106 @@
+package import AMText
+
+/// The place of a record in the history: by time, then by the order of writing. Its text is the API's cursor.
+package struct HistoryPosition: Sendable, Comparable, LosslessStringConvertible {
+    /// Since 1970.
+    package var milliseconds: Int64
+    package var sequence: Int64
+
+    package static let first = HistoryPosition(milliseconds: 0)
+    package static let last = HistoryPosition(milliseconds: .max)
+
+    @inlinable package init(milliseconds: Int64, sequence: Int64 = 0) {
+        self.milliseconds = milliseconds
+        self.sequence = sequence
+    }
+
+    /// The position before all records of a millisecond.
+    package init(_ time: Timestamp) {
+        self.init(
+            milliseconds: min(max(time.seconds, 0), 1 << 50) * 1000 + Int64(time.nanoseconds / 1_000_000))
+    }
+
+    package init?(_ text: String) {
+        let numbers = text.split(separator: "-", omittingEmptySubsequences: false).map {
+            Int64($0, radix: 36)
+        }
+        guard numbers.count == 2, let milliseconds = numbers[0], let sequence = numbers[1] else { return nil }
+        self.init(milliseconds: milliseconds, sequence: sequence)
+    }
+
+    package var description: String { String(milliseconds, radix: 36) + "-" + String(sequence, radix: 36) }
+
+    package var time: Timestamp {
+        Timestamp(seconds: milliseconds / 1000, nanoseconds: Int32(milliseconds % 1000) * 1_000_000)
+    }
+
+    @inlinable package static func < (a: Self, b: Self) -> Bool {
+        (a.milliseconds, a.sequence) < (b.milliseconds, b.sequence)
+    }
+}
+
+/// Selects records of the history. A record must meet all conditions.
+package struct HistoryQuery: Sendable {
+    /// Included.
+    package var start = HistoryPosition.first
+    /// Excluded.
+    package var end = HistoryPosition.last
+    package var kinds = HistoryKind.allCases
+    package var matchers: [Matcher] = []
+    package var fingerprint: Fingerprint?
+    package var receiver: Regexp?
+    package var groupKey: String?
+    package var isDelivered: Bool?
+    /// Concerns only the records of alerts.
+    package var isResolved: Bool?
+    /// The most records of a page.
+    package var limit = 100
+    /// The most alerts that a notification lists.
+    package var maxAlerts = HistoryRecord.Notification.mostAlerts
+
+    package init() {}
+
+    /// The wanted kinds whose records have what the conditions ask about.
+    package var possibleKinds: [HistoryKind] {
+        if receiver != nil || groupKey != nil || isDelivered != nil {
+            return kinds.filter { $0 == .notification }
+        }
+        if fingerprint != nil { return kinds.filter { $0 == .notification || $0 == .alert } }
+        return matchers.isEmpty ? kinds : kinds.filter { $0 != .config && $0 != .member }
+    }
+
+    /// Whether a silence mutes the alert that the matchers spell out, or spells out one that they select.
+    package func concerns(_ silence: Silence) -> Bool {
+        silence.matches(LabelSet(matchers.filter { $0.op == .equal }.map { Label($0.name, $0.value) }))
+            || silence.matcherSets.contains { set in
+                let labels = LabelSet(set.filter { $0.op == .equal }.map { Label($0.name, $0.value) })
+                return matchers.allSatisfy { $0.matches(labels[$0.name] ?? "") }
+            }
+    }
+}
+
+package struct HistoryPage: Sendable {
+    /// Shape: the newest first.
+    package var records: [HistoryRecord] = []
+    /// The `end` of the query for the next page; nil: this is the last one.
+    package var next: HistoryPosition?
+
+    package init() {}
+}
+
+/// Why the history cannot be read or written.
+package struct HistoryFailure: Error, Sendable, Equatable {
+    package var text: String
+
+    package init(_ text: String) { self.text = text }
+}
+
+/// The numbers behind the history's metrics.
+package struct HistoryStats: Sendable {
+    package var isHealthy = true
+    package var bytes = 0
+    /// Records that found no room in the queue or could not be written.
+    package var dropped: UInt64 = 0
+
+    package init() {}
+}

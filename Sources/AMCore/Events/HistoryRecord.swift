@@ -1,0 +1,60 @@
+package import AMText
+
+package enum HistoryKind: String, Sendable, CaseIterable {
+    case notification, alert, silence, config, member
+}
+
+/// What the history keeps of an event.
+package struct HistoryRecord: Sendable, Equatable {
+    package struct Alert: Sendable, Equatable {
+        package var fingerprint: Fingerprint
+        package var labels: LabelSet
+        package var isResolved: Bool
+
+        package init(fingerprint: Fingerprint, labels: LabelSet, isResolved: Bool) {
+            self.fingerprint = fingerprint
+            self.labels = labels
+            self.isResolved = isResolved
+        }
+    }
+
+    package struct Notification: Sendable, Equatable {
+        /// Limit: the alerts of one notification that are kept with their labels.
+        package static let mostAlerts = 100
+
+        package var group: EventGroup
+        /// Shape: `KIND[INDEX]`.
+        package var integration: String
+        /// nil: a peer delivered it.
+        package var attempt: NotificationAttempt?
+        /// The numbers of all its alerts, listed or not.
+        package var firing = 0
+        package var resolved = 0
+        package var alerts: [Alert] = []
+
+        package init(group: EventGroup, integration: String) {
+            self.group = group
+            self.integration = integration
+        }
+    }
+
+    package enum Content: Sendable, Equatable {
+        case notification(Notification)
+        /// The end is nil while it fires.
+        case alert(Alert, startsAt: Timestamp, endsAt: Timestamp?)
+        case silence(SilenceEvent)
+        case config(ConfigurationEvent)
+        case member(MemberEvent)
+    }
+
+    package var time: Timestamp
+    /// The name of the node in its cluster at that time; empty: it ran alone, or the record is of a peer.
+    package var node: String
+    package var content: Content
+
+    package init(time: Timestamp, node: String, content: Content) {
+        self.time = time
+        self.node = node
+        self.content = content
+    }
+}

@@ -1,0 +1,97 @@
+import AMConfig
+import AMCore
+import AMGossip
+import AMNet
+import AMNotify
+import AMStore
+import AMSystem
+import AMText
+
+/// Where the engine's events go: to the history and to the event recorder, if they are on.
+struct EventConsumers: Sendable {
+    var history: History?
+    var recorder: EventRecorder?
+
+    /// The events that the engine has to report.
+    var scope: EventScope { recorder != nil ? .all : history != nil ? .changes : .off }
+
+    func submit(_ batch: EventBatch) {
+        history?.submit(batch)
+        recorder?.submit(batch)
+    }
+
+    func note(_ action: ConfigurationEvent) {
+        history?.submit(EventBatch([.configuration(action)], at: SystemClock.wall()))
+    }
+
+    func reloaded(_ configuration: LoadedConfiguration) {
+        note(.reloaded)
+        recorder?.configure(configuration.eventRecorder)
+    }
+
+    /// Call after the engine has stopped, and before the HTTP client does.
+    func close() {
+        history?.close()
+        recorder?.close()
+    }
+}
+
+extension Server.Running {
+    /// Starts the history and the event recorder, as far as the flags ask for them.
+    func withEvents(
+        _ options: ServerOptions, _ features: FeatureFlags, _ cluster: ClusterSettings?,
+        _ configuration: LoadedConfiguration
+    ) -> Self {
+        var running = self
+        if options.history.retention > .zero {
+            running.events.history = History(
+                folder: options.storagePath, node: cluster?.gossip.name.description ?? "", options.history,
+                log: log)
+        }
+        if features.recordsEvents {
+            running.events.recorder = EventRecorder(
+                configuration.eventRecorder, client: clients.http, log: log)
+        }
+        running.events.note(.loaded)
+        return running
+    }
+}
+
+extension ServerOptions {
+    static var historyFlags: [Flag<ServerOptions>] {
+        [
+            .value(
+                "history.retention", \.history.retention, default: "30d",
+                help: "How long the history keeps its records; 0: no history."
+            ) { text in
+                guard let retention = try? GoDuration.parseFlag(text), retention >= .zero else {
+                    throw FlagError(
+                        "--history.retention must be a duration such as 30d, not \(Quote.quote(text))")
+                }
+                return retention
+            },
+            .value(
+                "history.max-bytes", \.history.maxBytes, default: "256MiB",
+                help: "The largest size of history.db; the oldest records go first."
+            ) { text in
+                guard let bytes = size(text), bytes >= HistoryOptions.leastBytes else {
+                    throw FlagError(
+                        "--history.max-bytes must be a size such as 256MiB or 2GiB, at least 1MiB, not "
+                            + Quote.quote(text))
+                }
+                return bytes
+            },
+        ]
+    }
+
+    /// A number of bytes, with or without a unit. As in Prometheus, `MB` means `MiB`.
+    private static func size(_ text: String) -> Int? {
+        let digits = text.prefix { $0.isNumber || $0 == "." }
+        let unit = text.dropFirst(digits.count).uppercased()
+        let power = ["", "K", "M", "G", "T"].firstIndex {
+            [$0, $0 + "B", $0 + "I", $0 + "IB"].contains(unit)
+        }
+        guard let power, let number = Double(digits) else { return nil }
+        return Int(exactly: (number * Double(1 << (10 * power))).rounded())
+    }
+}

@@ -1,0 +1,170 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMNet
+import AMNotify
+import AMSystem
+import AMText
+import Synchronization
+
+/// Posts events as JSON: each on its own, or many in one array.
+final class WebhookEventOutput: EventOutput {
+    let report: OutputReport
+    private let settings: EventRecorderSettings.WebhookOutput
+    private let poster: EventPoster
+    /// The array that is being filled, without its closing bracket.
+    private var batch = EventPoster.Body()
+    private var batchDueAt: SteadyTime?
+
+    init(_ given: EventRecorderSettings.WebhookOutput, _ client: HTTPClient, _ report: OutputReport)
+        throws(TextFailure)
+    {
+        self.report = report
+        settings = given.withDefaults
+        let headers = HTTPFields([
+            .init("Content-Type", "application/json"),
+            .init("User-Agent", "Alertmanager/\(ProgramVersion.compatible)"),
+        ])
+        var request = OutgoingRequest(method: "POST", url: settings.url?.text ?? "", headers: headers)
+        request.timeoutMilliseconds = Int(settings.timeout.nanoseconds / 1_000_000)
+        do throws(ConfigError) {
+            request.options = try HTTPClientOptions(settings.http ?? .standard, .system)
+        } catch {
+            throw TextFailure(error.text)
+        }
+        poster = EventPoster(request, settings, client, report)
+        report.showDrops()
+    }
+
+    deinit { poster.cancel() }
+
+    func send(_ event: RecordedEvent, json: [UInt8]) -> Int {
+        guard settings.batch else {
+            poster.submit(EventPoster.Body(bytes: json, events: 1))
+            return json.count
+        }
+        if batch.bytes.count + json.count + 2 > settings.batchMaxBytes { endBatch() }
+        if batch.events == 0 { batchDueAt = SystemClock.steady() + settings.batchFlushInterval }
+        batch.bytes.append(UInt8(ascii: batch.events == 0 ? "[" : ","))
+        batch.bytes += json
+        batch.events += 1
+        if batch.events >= settings.batchMaxEvents || batch.bytes.count + 1 >= settings.batchMaxBytes {
+            endBatch()
+        }
+        return json.count
+    }
+
+    func poll(at now: SteadyTime) -> SteadyTime? {
+        if let batchDueAt, batchDueAt <= now { endBatch() }
+        return batchDueAt
+    }
+
+    func finish() -> Bool {
+        endBatch()
+        return poster.isIdle
+    }
+
+    private func endBatch() {
+        guard batch.events > 0 else { return }
+        batch.bytes.append(UInt8(ascii: "]"))
+        poster.submit(batch)
+        (batch, batchDueAt) = (EventPoster.Body(), nil)
+    }
+}
+
+/// Sends the requests of one output, `workers` at a time, and repeats those that fail.
+private final class EventPoster: Sendable {
+    struct Body {
+        var bytes: [UInt8] = []
+        var events = 0
+    }
+
+    private struct State {
+        var waiting = FIFOQueue<Body>()
+        var waitingBytes = 0
+        var workers: [Int: Task<Void, Never>] = [:]
+        var nextWorker = 0
+    }
+
+    /// Limit: the requests that wait, and their bytes.
+    private static let mostWaiting = (requests: 1024, bytes: 32 << 20)
+    private static let longestBackoff = GoDuration.seconds(30)
+
+    private let state = Mutex(State())
+    private let request: OutgoingRequest
+    private let settings: EventRecorderSettings.WebhookOutput
+    private let client: HTTPClient
+    private let report: OutputReport
+
+    init(
+        _ request: OutgoingRequest, _ settings: EventRecorderSettings.WebhookOutput, _ client: HTTPClient,
+        _ report: OutputReport
+    ) {
+        self.request = request
+        self.settings = settings
+        self.client = client
+        self.report = report
+    }
+
+    var isIdle: Bool { state.withLock { $0.workers.isEmpty } }
+
+    func submit(_ body: Body) {
+        let hasRoom = state.withLock { state in
+            guard state.waiting.count < Self.mostWaiting.requests, state.waitingBytes < Self.mostWaiting.bytes
+            else { return false }
+            state.waiting.append(body)
+            state.waitingBytes += body.bytes.count
+            if state.workers.count < settings.workers {
+                let number = state.nextWorker
+                state.nextWorker += 1
+                state.workers[number] = Task { await self.work(as: number) }
+            }
+            return true
+        }
+        if !hasRoom { report.drop(body.events, because: "the queue of the output is full") }
+    }
+
+    /// Drops what is not delivered yet.
+    func cancel() { for worker in state.withLock({ $0.workers.values }) { worker.cancel() } }
+
+    private func work(as number: Int) async {
+        while let body = next(for: number) {
+            if let failure = await post(body) { report.drop(body.events, because: failure) }
+        }
+    }
+
+    /// nil: the worker ends.
+    private func next(for worker: Int) -> Body? {
+        state.withLock { state in
+            let body = state.waiting.popFirst()
+            if let body { state.waitingBytes -= body.bytes.count } else { state.workers[worker] = nil }
+            return body
+        }
+    }
+
+    /// Returns: why the last attempt failed; nil: the body was delivered.
+    private func post(_ body: Body) async -> String? {
+        var request = request
+        request.body = body.bytes
+        var backoff = min(settings.retryBackoff, Self.longestBackoff)
+        var attemptsLeft = settings.maxRetries
+        while !Task.isCancelled {
+            guard let failure = await attempt(request) else { return nil }
+            attemptsLeft -= 1
+            if attemptsLeft == 0 { return failure }
+            report.warn("Posting events failed and is tried again", failure)
+            try? await Task.sleep(for: .nanoseconds(backoff.nanoseconds))
+            backoff = min(backoff * 2, Self.longestBackoff)
+        }
+        return "the output was closed"
+    }
+
+    private func attempt(_ request: OutgoingRequest) async -> String? {
+        do throws(TransportFailure) {
+            let status = try await client.send(request).status
+            return (200..<300).contains(status) ? nil : "unexpected status code \(status)"
+        } catch {
+            return error.redactedText
+        }
+    }
+}

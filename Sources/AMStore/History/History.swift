@@ -1,0 +1,131 @@
+package import AMCore
+import AMSystem
+package import AMText
+
+/// The bounds of the history.
+package struct HistoryOptions: Sendable {
+    package static let leastBytes = 1 << 20
+
+    /// Zero: there is no history.
+    package var retention = GoDuration.hours(30 * 24)
+    package var maxBytes = 256 << 20
+
+    package init() {}
+}
+
+/// Keeps events in `history.db` and answers queries about them. One thread of its own touches the file;
+/// whoever submits events never waits for it.
+package final class History: Sendable {
+    private typealias Answer = ConditionLock<Result<HistoryPage, HistoryFailure>?>
+
+    private struct Work {
+        var queue = HistoryQueue()
+        var queries: [(query: HistoryQuery, answer: Answer)] = []
+        var isLast = false
+
+        var isUrgent: Bool { isLast || !queries.isEmpty || queue.isWorthWriting }
+    }
+
+    private struct State {
+        var work = Work()
+        var stats = HistoryStats()
+        var isClosed = false
+        /// Whether the thread has let a query wait too long, and has not finished its work since.
+        var isStuck = false
+    }
+
+    private let state = ConditionLock(State())
+
+    /// How long events are collected for one transaction.
+    private static let delay = GoDuration.seconds(1)
+    /// How long a query reads. The rest of its 50 ms is for the last block and the answer.
+    private static let readingTime = GoDuration.milliseconds(40)
+    /// How long a query or a stop waits for a disk that does not respond.
+    private static let patience = GoDuration.seconds(10)
+    private static let stuck = HistoryFailure("the disk does not respond")
+
+    /// Starts the thread. The file is opened when it is first needed.
+    /// - Parameter node: the name of this node in its cluster, or empty.
+    package init(
+        folder: String, node: String, _ options: HistoryOptions, log: @escaping @Sendable (LogLine) -> Void
+    ) {
+        SystemThread.detached { [self] in
+            SystemThread.blockSignals()
+            run(HistoryStorage(folder: StorageFolder(folder), node: node, options: options, log: log))
+            state.change { $0.isClosed = true }
+        }
+    }
+
+    package var stats: HistoryStats { state.withLock { $0.stats } }
+
+    package func submit(_ batch: EventBatch) {
+        let wakes = state.withLock { state in
+            let wasEmpty = state.work.queue.batches.isEmpty
+            state.stats.dropped += UInt64(state.work.queue.add(batch))
+            return wasEmpty || state.work.isUrgent
+        }
+        if wakes { state.change { _ in } }
+    }
+
+    /// Reads one page. It sees all events that were submitted before.
+    package func page(_ query: HistoryQuery) -> Result<HistoryPage, HistoryFailure> {
+        let answer = Answer(nil)
+        let refusal: HistoryFailure? = state.change { state in
+            if state.work.isLast { return HistoryFailure("the server is stopping") }
+            if state.isStuck { return Self.stuck }
+            state.work.queries.append((query, answer))
+            return nil
+        }
+        if let refusal { return .failure(refusal) }
+        if let result = answer.wait(until: SystemClock.steady() + Self.patience, { $0 }) { return result }
+        return state.withLock { state in
+            if let late = answer.withLock({ $0 }) { return late }
+            state.isStuck = true
+            state.stats.isHealthy = false
+            return .failure(Self.stuck)
+        }
+    }
+
+    /// Writes what waits, and closes the file.
+    package func close() {
+        state.change { $0.work.isLast = true }
+        state.wait(until: SystemClock.steady() + Self.patience) { $0.isClosed ? () : nil }
+    }
+
+    private func run(_ storage: consuming HistoryStorage) {
+        while true {
+            let work = nextWork()
+            // Without any work it is time to delete old records.
+            if !work.queue.batches.isEmpty || work.queries.isEmpty {
+                let isWritten = storage.write(work.queue.batches)
+                publish(storage, dropped: isWritten ? 0 : work.queue.count)
+            }
+            for (query, answer) in work.queries {
+                let result = storage.page(query, until: SystemClock.steady() + Self.readingTime)
+                answer.change { $0 = result }
+                publish(storage, dropped: 0)
+            }
+            if work.isLast { return }
+        }
+    }
+
+    private func nextWork() -> Work {
+        state.wait(until: SystemClock.steady() + .hours(1)) {
+            $0.work.isUrgent || !$0.work.queue.batches.isEmpty ? () : nil
+        }
+        state.wait(until: SystemClock.steady() + Self.delay) { $0.work.isUrgent ? () : nil }
+        return state.withLock { state in
+            defer { state.work = Work(isLast: state.work.isLast) }
+            return state.work
+        }
+    }
+
+    private func publish(_ storage: HistoryStorage, dropped: Int) {
+        state.withLock { state in
+            state.isStuck = false
+            state.stats.isHealthy = storage.failure == nil
+            state.stats.bytes = storage.bytes
+            state.stats.dropped += UInt64(dropped)
+        }
+    }
+}

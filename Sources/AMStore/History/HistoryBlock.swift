@@ -1,0 +1,129 @@
+import AMCore
+import AMText
+
+/// A block that `HistoryBlockWriter` wrote, in memory of its own.
+final class HistoryBlock {
+    let kind: HistoryKind
+    let texts: UnsafeRawBufferPointer
+    private let node: String
+    private let records: UnsafeRawBufferPointer
+    private let storage: UnsafeMutableRawBufferPointer
+
+    /// nil: the bytes are damaged.
+    init?(_ bytes: UnsafeRawBufferPointer, kind: HistoryKind, id: Int64) {
+        self.kind = kind
+        storage = .allocate(byteCount: bytes.count, alignment: 1)
+        storage.copyMemory(from: bytes)
+        var row = RowReader(sealed: UnsafeRawBufferPointer(storage), RowSum(UInt64(bitPattern: id)))
+        node = row.text()
+        texts = row.piece()
+        records = row.piece()
+        guard row.isWhole else { return nil }
+    }
+
+    deinit { storage.deallocate() }
+
+    /// Visits each record's position and fields. The fields are valid as long as the block.
+    func forEachRecord(_ visit: (HistoryPosition, RowReader) -> Void) {
+        var row = RowReader(records)
+        var position = HistoryPosition.first
+        while row.hasMore {
+            position.milliseconds &+= row.signed()
+            position.sequence &+= row.signed()
+            visit(position, RowReader(row.piece()))
+        }
+    }
+
+    /// Reads a reference to a text or a label. Returns: its offset, at most the length of the texts.
+    func offset(_ fields: inout RowReader) -> Int {
+        let offset = fields.number()
+        if offset < texts.count { return Int(offset) }
+        fields.reject()
+        return texts.count
+    }
+
+    func entry(at offset: Int) -> RowReader { RowReader(UnsafeRawBufferPointer(rebasing: texts[offset...])) }
+
+    /// Decodes a record; nil: it is damaged.
+    func record(_ fields: RowReader, at position: HistoryPosition, maxAlerts: Int) -> HistoryRecord? {
+        var fields = fields
+        guard let content = content(&fields, maxAlerts: maxAlerts), fields.isWhole else { return nil }
+        let isByPeer =
+            switch content {
+            case .notification(let notification): notification.attempt == nil
+            case .silence(let change): change.isByPeer
+            case .alert, .config, .member: false
+            }
+        return HistoryRecord(time: position.time, node: isByPeer ? "" : node, content: content)
+    }
+
+    private func content(_ fields: inout RowReader, maxAlerts: Int) -> HistoryRecord.Content? {
+        switch kind {
+        case .notification: return notification(&fields, maxAlerts: maxAlerts).map { .notification($0) }
+        case .alert:
+            let alert = alert(&fields)
+            return .alert(alert, startsAt: fields.moment(), endsAt: alert.isResolved ? fields.moment() : nil)
+        case .silence: return silence(&fields).map { .silence($0) }
+        case .config: return ConfigurationEvent(rawValue: text(&fields)).map { .config($0) }
+        case .member:
+            return .member(
+                MemberEvent(hasJoined: fields.byte() == 1, name: text(&fields), address: text(&fields)))
+        }
+    }
+
+    func silence(_ fields: inout RowReader) -> SilenceEvent? {
+        guard let action = SilenceEvent.Action(rawValue: text(&fields)) else { return nil }
+        let (isByPeer, id) = (fields.byte() == 1, text(&fields))
+        return SilenceRowCodec.read(fields.piece(), id: id).map {
+            SilenceEvent(action, $0, isByPeer: isByPeer)
+        }
+    }
+
+    private func notification(_ fields: inout RowReader, maxAlerts: Int) -> HistoryRecord.Notification? {
+        guard let outcome = HistoryBlockWriter.Outcome(rawValue: fields.byte()) else { return nil }
+        let (receiver, key) = (text(&fields), text(&fields))
+        var alerts: [HistoryRecord.Alert] = []
+        for number in 0..<fields.count(ofSize: 10) {
+            if number < maxAlerts { alerts.append(alert(&fields)) } else { skipAlert(&fields) }
+        }
+        for _ in 0..<fields.count(ofSize: 8) { _ = fields.fixed() }
+        var record = HistoryRecord.Notification(
+            group: EventGroup(key: key, labels: labels(&fields), receiver: receiver),
+            integration: "\(text(&fields))[\(fields.signed())]")
+        record.alerts = alerts
+        record.firing = Int(UInt32(clamping: fields.number()))
+        record.resolved = Int(UInt32(clamping: fields.number()))
+        if outcome != .deliveredByPeer {
+            record.attempt = NotificationAttempt(
+                number: Int(clamping: fields.number()), reason: text(&fields),
+                seconds: Double(fields.number()) / 1e6, failure: outcome == .failed ? text(&fields) : nil)
+        }
+        return record
+    }
+
+    private func alert(_ fields: inout RowReader) -> HistoryRecord.Alert {
+        HistoryRecord.Alert(
+            fingerprint: Fingerprint(rawValue: fields.fixed()), labels: labels(&fields),
+            isResolved: fields.byte() == 1)
+    }
+
+    private func skipAlert(_ fields: inout RowReader) {
+        _ = fields.fixed()
+        for _ in 0..<fields.count(ofSize: 1) { _ = fields.number() }
+        _ = fields.byte()
+    }
+
+    private func labels(_ fields: inout RowReader) -> LabelSet {
+        let labels = (0..<fields.count(ofSize: 1)).map { _ in
+            var label = entry(at: offset(&fields))
+            return Label(label.text(), label.text())
+        }
+        let isSorted = zip(labels, labels.dropFirst()).allSatisfy { $0.name.precedesByBytes($1.name) }
+        return isSorted ? LabelSet(sorted: labels) : LabelSet(labels)
+    }
+
+    private func text(_ fields: inout RowReader) -> String {
+        var text = entry(at: offset(&fields))
+        return text.text()
+    }
+}

@@ -1,0 +1,103 @@
+import AMCore
+import AMText
+
+/// Tests the records of blocks against a query without decoding them. Each label of a block is matched once.
+struct HistoryFilter {
+    /// The matchers for one label name.
+    private struct Condition {
+        var name: [UInt8]
+        var matchers: [Matcher]
+        /// Whether an alert without the label fails.
+        var isRequired: Bool
+    }
+
+    private enum Verdict: UInt8 { case unknown, fails, passes, passesRequired }
+
+    private let query: HistoryQuery
+    private let groupKey: [UInt8]?
+    private let conditions: [Condition]
+    private let requiredCount: Int
+    /// By offset in the texts of the current block.
+    private var labels: [Verdict] = []
+    private var receivers: [Verdict] = []
+
+    init(_ query: HistoryQuery) {
+        self.query = query
+        groupKey = query.groupKey.map { Array($0.utf8) }
+        conditions = Dictionary(grouping: query.matchers) { Array($0.name.utf8) }.map { name, matchers in
+            Condition(name: name, matchers: matchers, isRequired: !matchers.allSatisfy { $0.matches("") })
+        }
+        requiredCount = conditions.count { $0.isRequired }
+    }
+
+    /// Visits the records of a block that the query selects.
+    mutating func select(in block: HistoryBlock, _ visit: (HistoryPosition, RowReader) -> Void) {
+        if !conditions.isEmpty { labels = Array(repeating: .unknown, count: block.texts.count + 1) }
+        if query.receiver != nil { receivers = Array(repeating: .unknown, count: block.texts.count + 1) }
+        block.forEachRecord { position, fields in
+            if position >= query.start, position < query.end, matches(fields, block) {
+                visit(position, fields)
+            }
+        }
+    }
+
+    private mutating func matches(_ fields: RowReader, _ block: HistoryBlock) -> Bool {
+        var fields = fields
+        switch block.kind {
+        case .notification: return matchesNotification(&fields, block)
+        case .alert: return matchesAlert(&fields, block)
+        case .silence:
+            return conditions.isEmpty || block.silence(&fields).map { query.concerns($0.silence) } == true
+        case .config, .member: return true
+        }
+    }
+
+    private mutating func matchesNotification(_ fields: inout RowReader, _ block: HistoryBlock) -> Bool {
+        let hasFailed = fields.byte() == HistoryBlockWriter.Outcome.failed.rawValue
+        guard query.isDelivered != hasFailed, matchesReceiver(at: block.offset(&fields), block) else {
+            return false
+        }
+        var key = block.entry(at: block.offset(&fields))
+        if let groupKey, !groupKey.withUnsafeBytes({ $0.sameBytes(as: key.piece()) }) { return false }
+        if conditions.isEmpty, query.fingerprint == nil { return true }
+        for _ in 0..<fields.count(ofSize: 10) where matchesAlert(&fields, block) { return true }
+        guard conditions.isEmpty else { return false }
+        return (0..<fields.count(ofSize: 8)).contains { _ in fields.fixed() == query.fingerprint?.rawValue }
+    }
+
+    private mutating func matchesReceiver(at offset: Int, _ block: HistoryBlock) -> Bool {
+        guard let pattern = query.receiver else { return true }
+        if receivers[offset] == .unknown {
+            var name = block.entry(at: offset)
+            receivers[offset] = pattern.matchesWhole(name.text()) ? .passes : .fails
+        }
+        return receivers[offset] == .passes
+    }
+
+    /// Reads an alert to its end.
+    private mutating func matchesAlert(_ fields: inout RowReader, _ block: HistoryBlock) -> Bool {
+        let fingerprint = fields.fixed()
+        var matches = fingerprint == query.fingerprint?.rawValue ?? fingerprint
+        var missing = requiredCount
+        for _ in 0..<fields.count(ofSize: 1) {
+            let offset = block.offset(&fields)
+            guard matches, !conditions.isEmpty else { continue }
+            if labels[offset] == .unknown { labels[offset] = verdict(on: block.entry(at: offset)) }
+            if labels[offset] == .fails { matches = false }
+            if labels[offset] == .passesRequired { missing -= 1 }
+        }
+        let isFiring = fields.byte() == 0
+        if block.kind == .alert, query.isResolved == isFiring { return false }
+        return matches && missing == 0
+    }
+
+    private func verdict(on label: RowReader) -> Verdict {
+        var label = label
+        let name = label.piece()
+        let index = conditions.firstIndex { $0.name.withUnsafeBytes { $0.sameBytes(as: name) } }
+        guard let index else { return .passes }
+        let value = label.text()
+        guard conditions[index].matchers.allSatisfy({ $0.matches(value) }) else { return .fails }
+        return conditions[index].isRequired ? .passesRequired : .passes
+    }
+}

@@ -1,0 +1,137 @@
+internal import AMBytes
+package import AMCore
+internal import AMText
+internal import Synchronization
+
+/// Reads one page of the history. It may wait for the disk.
+package typealias HistorySource = @Sendable (HistoryQuery) -> Result<HistoryPage, HistoryFailure>
+
+/// GET /api/amserver/v1/history: one page of records, or all of them as lines.
+struct HistoryEndpoint {
+    /// Relative to the prefix of the routes.
+    static let path = "/api/amserver/v1/history"
+    private static let exportType = "application/x-ndjson"
+    /// Limit: the records of a page.
+    private static let mostRecords = 10_000
+
+    let options: WebOptions
+
+    func get(_ request: HTTPRequest, _ target: RequestTarget) -> (action: WebAction, log: [LogLine]) {
+        guard let source = options.history else {
+            return (.answer(Responses.problem(503, "the history is off: --history.retention is 0")), [])
+        }
+        var reader = QueryReader(dialect: options.dialect, query: QueryParameters(target.query))
+        do throws(APIError) {
+            let query = try Self.query(&reader)
+            let isExport =
+                try reader.query.value("format", "json or ndjson") { ["json": false, "ndjson": true][$0] }
+                ?? request.headers.values("Accept").contains { $0.lowercased().contains(Self.exportType) }
+            let total = reader.query.last("limit") == nil ? Int.max : query.limit
+            let action = WebAction.read { _ in
+                switch source(query) {
+                case .failure(let failure): Responses.problem(503, Self.text(failure))
+                case .success(let page) where isExport: Self.export(page, of: query, total: total, source)
+                case .success(let page): Self.answer(page)
+                }
+            }
+            return (action, reader.log)
+        } catch {
+            return (.answer(Responses.problem(400, error.text)), reader.log)
+        }
+    }
+
+    private static func text(_ failure: HistoryFailure) -> String {
+        "the history cannot be read: " + failure.text
+    }
+
+    private static func query(_ reader: inout QueryReader) throws(APIError) -> HistoryQuery {
+        let alerts = try reader.alerts()
+        let given = reader.query
+        var query = HistoryQuery()
+        query.matchers = alerts.matchers
+        query.receiver = alerts.receiver.name
+        query.groupKey = given.last("groupKey")
+        query.start = try given.position("start") ?? .first
+        query.end = try given.position("end") ?? .last
+        guard query.start <= query.end else { throw APIError(text: "start must not be after end") }
+        if let cursor = try given.value("cursor", "the cursor of an earlier answer", { HistoryPosition($0) })
+        {
+            query.end = min(query.end, cursor)
+        }
+        query.fingerprint = try given.value("fingerprint", "up to 16 hexadecimal digits") {
+            Fingerprint(hex: $0)
+        }
+        query.isDelivered = try given.value("outcome", "delivered or failed") {
+            ["delivered": true, "failed": false][$0]
+        }
+        query.isResolved = try given.value("status", "firing or resolved") {
+            ["firing": false, "resolved": true][$0]
+        }
+        query.limit = try given.number("limit", in: 1...mostRecords) ?? query.limit
+        query.maxAlerts = try given.number("maxAlerts", in: 0...query.maxAlerts) ?? query.maxAlerts
+        let kinds = given.all("kind").flatMap { $0.split(separator: ",") }.map(String.init)
+        if let unknown = kinds.first(where: { HistoryKind(rawValue: $0) == nil }) {
+            let known = HistoryKind.allCases.map(\.rawValue).joined(separator: ", ")
+            throw APIError(text: "kind must be one of \(known), not \(Quote.quote(unknown))")
+        }
+        if !kinds.isEmpty { query.kinds.removeAll { !kinds.contains($0.rawValue) } }
+        return query
+    }
+
+    private static func answer(_ page: HistoryPage) -> HTTPResponse {
+        var out = JSONObject()
+        out.objects("records", page.records.map(\.json))
+        if let next = page.next { out.text("cursor", next.description) }
+        return Responses.json(200, out.body())
+    }
+
+    /// Sends a page and those after it, up to `total` records. Each is read when the client has taken the
+    /// last.
+    private static func export(
+        _ first: HistoryPage, of query: HistoryQuery, total: Int, _ source: @escaping HistorySource
+    ) -> HTTPResponse {
+        let progress = Mutex<(ready: HistoryPage?, next: HistoryPosition?, left: Int)>(
+            (first, query.end, total))
+        let body = HTTPBody.stream {
+            let (ready, next, left) = progress.withLock { $0 }
+            guard let next, left > 0 else { return nil }
+            var rest = query
+            (rest.end, rest.limit) = (next, min(left, 2000))
+            switch ready.map(Result.success) ?? source(rest) {
+            case .success(let page):
+                progress.withLock { $0 = (nil, page.next, left - page.records.count) }
+                return page.records.flatMap { $0.json.body() }
+            case .failure(let failure):
+                // The status has been sent, so only a line can say that the export is incomplete.
+                progress.withLock { $0.next = nil }
+                return JSONObject(sorting: [("error", text(failure))]).body()
+            }
+        }
+        return HTTPResponse(status: 200, headers: HTTPFields([.init("Content-Type", exportType)]), body: body)
+    }
+}
+
+extension QueryParameters {
+    /// A parameter as `parse` reads it; nil: it is missing.
+    fileprivate func value<Value>(
+        _ name: String, _ expected: String, _ parse: (String) -> Value?
+    ) throws(APIError) -> Value? {
+        guard let text = last(name) else { return nil }
+        guard let value = parse(text) else {
+            throw APIError(text: "\(name) must be \(expected), not \(Quote.quote(text))")
+        }
+        return value
+    }
+
+    fileprivate func number(_ name: String, in range: ClosedRange<Int>) throws(APIError) -> Int? {
+        try value(name, "a number from \(range.lowerBound) to \(range.upperBound)") { text in
+            Int(text).flatMap { range.contains($0) ? $0 : nil }
+        }
+    }
+
+    fileprivate func position(_ name: String) throws(APIError) -> HistoryPosition? {
+        try value(name, "a time such as 2026-01-05T18:00:00Z") { text in
+            (try? Timestamp.parseAPI(text)).map { HistoryPosition($0.moment) }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+internal import AMCore
+internal import AMText
+
+extension HistoryRecord {
+    /// The record as the API shows it.
+    var json: JSONObject {
+        var out = JSONObject()
+        func begin(_ kind: HistoryKind) {
+            out.text("time", time.apiText())
+            out.text("kind", kind.rawValue)
+            out.textIfAny("node", node)
+        }
+        switch content {
+        case .notification(let notification):
+            begin(.notification)
+            out.add(notification)
+        case .alert(let alert, let startsAt, let endsAt):
+            begin(.alert)
+            out.add(alert)
+            out.text("startsAt", startsAt.apiText())
+            if let endsAt { out.text("endsAt", endsAt.apiText()) }
+        case .silence(let change):
+            begin(.silence)
+            out.boolIfTrue("byPeer", change.isByPeer)
+            out.text("action", change.action.rawValue)
+            out.add(change.silence)
+        case .config(let action):
+            begin(.config)
+            out.text("action", action.rawValue)
+        case .member(let member):
+            begin(.member)
+            out.text("action", member.hasJoined ? "joined" : "left")
+            out.text("name", member.name)
+            out.text("address", member.address)
+        }
+        return out
+    }
+}
+
+extension JSONObject {
+    fileprivate mutating func add(_ notification: HistoryRecord.Notification) {
+        boolIfTrue("byPeer", notification.attempt == nil)
+        text("receiver", notification.group.receiver)
+        text("integration", notification.integration)
+        text("groupKey", notification.group.key)
+        add("groupLabels", notification.group.labels)
+        text("outcome", notification.attempt?.failure == nil ? "delivered" : "failed")
+        if let attempt = notification.attempt {
+            textIfAny("error", attempt.failure ?? "")
+            text("reason", attempt.reason)
+            integer("attempt", attempt.number)
+            number("seconds", attempt.seconds)
+        }
+        integer("firing", notification.firing)
+        integer("resolved", notification.resolved)
+        let alerts = notification.alerts.map { alert in
+            var out = JSONObject()
+            out.add(alert)
+            return out
+        }
+        objects("alerts", alerts)
+        let truncated = notification.firing + notification.resolved - alerts.count
+        if truncated > 0 { integer("truncatedAlerts", truncated) }
+    }
+
+    fileprivate mutating func add(_ alert: HistoryRecord.Alert) {
+        text("fingerprint", alert.fingerprint.description)
+        add("labels", alert.labels)
+        text("status", alert.isResolved ? "resolved" : "firing")
+    }
+
+    fileprivate mutating func add(_ silence: Silence) {
+        text("id", silence.id)
+        let matchers = (silence.matcherSets.first ?? []).map { matcher in
+            var out = JSONObject(sorting: [("name", matcher.name), ("value", matcher.value)])
+            out.bool("isRegex", matcher.op == .regexp || matcher.op == .notRegexp)
+            out.bool("isEqual", matcher.op == .equal || matcher.op == .regexp)
+            return out
+        }
+        objects("matchers", matchers)
+        text("startsAt", silence.startsAt.apiText())
+        text("endsAt", silence.endsAt.apiText())
+        text("createdBy", silence.createdBy)
+        text("comment", silence.comment)
+        add("annotations", silence.annotations)
+    }
+
+    private mutating func add(_ key: String, _ labels: LabelSet) {
+        var bytes: [UInt8] = []
+        JSONText.append(labels, to: &bytes)
+        raw(key, bytes)
+    }
+}

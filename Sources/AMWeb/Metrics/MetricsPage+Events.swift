@@ -1,0 +1,77 @@
+internal import AMCore
+
+/// The numbers behind the metrics of the event recorder.
+package struct EventRecorderStats: Sendable {
+    package struct Output: Sendable {
+        /// By type of event.
+        package var accepted: [String: UInt64] = [:]
+        package var failed: [String: UInt64] = [:]
+        package var bytes: [String: UInt64] = [:]
+        /// Events that it accepted and lost; nil: it has no queue.
+        package var dropped: UInt64?
+        /// By type of error.
+        package var kafkaErrors: [String: UInt64] = [:]
+
+        package init() {}
+    }
+
+    package var queueLength = 0
+    /// By type of event.
+    package var dropped: [String: UInt64] = [:]
+    /// By name.
+    package var outputs: [String: Output] = [:]
+
+    package init() {}
+}
+
+extension MetricCatalogue {
+    static let historyHealthy = gauge("amserver_history_healthy", "Whether the history can be written.")
+    static let historyBytes = gauge("amserver_history_bytes", "The size of history.db.")
+    static let historyDropped = counter(
+        "amserver_history_dropped_total", "Records that found no room in the queue or could not be written.")
+
+    static let eventsRecorded = counter("alertmanager_events_recorded_total", "Events handed to an output.")
+    static let eventBytes = counter(
+        "alertmanager_event_recorder_bytes_written_total", "Bytes of the events that an output accepted.")
+    static let eventQueue = gauge(
+        "alertmanager_event_recorder_queue_length", "Events that wait for the outputs.")
+    static let eventsDropped = counter(
+        "alertmanager_events_dropped_total", "Events that found the queue full.")
+    static let eventOutputDrops = counter(
+        "alertmanager_event_output_drops_total", "Events that a webhook or Kafka output accepted and dropped."
+    )
+    static let kafkaErrors = counter(
+        "alertmanager_event_kafka_produce_errors_total", "Events that could not be delivered to Kafka.")
+}
+
+extension MetricsPage {
+    /// The history and the event recorder, where they are on.
+    func addEvents(_ page: inout Exposition) {
+        if let history = facts.server.history {
+            page.add(MetricCatalogue.historyHealthy, history.isHealthy ? 1.0 : 0.0)
+            page.add(MetricCatalogue.historyBytes, Double(history.bytes))
+            page.add(MetricCatalogue.historyDropped, history.dropped)
+        }
+        guard let recorder = facts.server.eventRecorder else { return }
+        func add(
+            _ family: MetricFamily, _ counts: [String: UInt64], by name: String,
+            _ labels: Exposition.LabelPair...
+        ) {
+            for (value, count) in counts.sorted(by: { $0.key < $1.key }) {
+                page.add(family, Double(count), labels: labels + [(name, value)])
+            }
+        }
+        page.add(MetricCatalogue.eventQueue, Double(recorder.queueLength))
+        add(MetricCatalogue.eventsDropped, recorder.dropped, by: "event_type")
+        add(MetricCatalogue.eventOutputDrops, recorder.outputs.compactMapValues(\.dropped), by: "output")
+        for (name, counts) in recorder.outputs.sorted(by: { $0.key < $1.key }) {
+            let output = ("output", name)
+            add(
+                MetricCatalogue.eventsRecorded, counts.accepted, by: "event_type", output,
+                ("result", "success"))
+            add(MetricCatalogue.eventsRecorded, counts.failed, by: "event_type", output, ("result", "error"))
+            add(MetricCatalogue.eventBytes, counts.bytes, by: "event_type", output)
+            add(MetricCatalogue.kafkaErrors, counts.kafkaErrors, by: "error_type", output)
+        }
+    }
+}

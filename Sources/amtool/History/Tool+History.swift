@@ -1,0 +1,141 @@
+import AMClient
+import AMText
+
+/// The flags of `amtool history`.
+struct HistoryFlags {
+    var since = ""
+    var until = ""
+    var kinds: [String] = []
+    var fingerprint = ""
+    var outcome = ""
+    var limit = 0
+    var showsSummary = false
+}
+
+extension ToolOptions {
+    static var historyCommand: ToolCommand {
+        let help = """
+            Show who was notified, and what happened to alerts and silences. Needs an AMServer.
+
+                amtool history --since=18:00
+                amtool history --outcome=failed
+                amtool history DiskFull instance=db1
+                amtool history --summary --since=7d
+
+            A time is a duration before now (90m, 7d), the last such local time of day (18:00), a local date \
+            (2026-01-05, "2026-01-05 18:00"), or RFC 3339. Tables show local times, the newest record last.
+            """
+        let flags: [ToolFlag] = [
+            .string("since", \.history.since, default: "24h", help: "Show records from this time on."),
+            .string("until", \.history.until, help: "Show records before this time."),
+            .strings(
+                "kind", \.history.kinds, help: "Show this kind: notification, alert, silence, config, member."
+            ),
+            .string(
+                "receiver", \.receiver,
+                help: "Show notifications to receivers that match this regular expression."
+            )
+            .short("r"),
+            .string(
+                "outcome", \.history.outcome, help: "Show notifications with this outcome: delivered, failed."
+            ),
+            .string(
+                "fingerprint", \.history.fingerprint,
+                help: "Show the records of the alert with this fingerprint."),
+            .value(
+                "limit", \.history.limit, default: "100",
+                help: "The most records, or alert names of a summary. 0: no limit."
+            ) {
+                guard let limit = Int($0), limit >= 0 else {
+                    throw FlagError("--limit must be a whole number, 0 or more")
+                }
+                return limit == 0 ? .max : limit
+            },
+            .toggle(
+                "summary", \.history.showsSummary,
+                help:
+                    "List the noisiest alerts, how long they lasted, and the notifications of each receiver."),
+        ]
+        return leaf("history", help, flags: flags, arguments: [matchers])
+    }
+}
+
+// `amtool history`.
+extension Tool {
+    func showHistory() async throws(ToolError) {
+        let flags = options.history
+        let zone = system.zones().local
+        var query = APIHistoryQuery(filters: try filters())
+        query.start = try pastTime(flags.since, flag: "since", zone)
+        query.end = try pastTime(flags.until, flag: "until", zone)
+        if let start = query.start, let end = query.end, start.moment > end.moment {
+            throw ToolError("--until=\(flags.until) is before --since=\(flags.since)")
+        }
+        (query.kinds, query.fingerprint) = (flags.kinds, flags.fingerprint)
+        (query.receiver, query.outcome) = (options.receiver, flags.outcome)
+        query.limit = 2000
+        if flags.showsSummary {
+            var summary = HistorySummary(of: try matchers())
+            try await readHistory(query) { records in
+                for record in records { summary.add(record) }
+                return true
+            }
+            return write(formats.text(summary, limit: flags.limit), isPainted: true)
+        }
+        // One more than the limit tells whether there are more.
+        query.limit = min(flags.limit, query.limit) + 1
+        var records: [APIHistoryRecord] = []
+        try await readHistory(query) { page in
+            records += page
+            return records.count <= flags.limit
+        }
+        write(formats.text(Array(records.prefix(flags.limit)), in: zone), isPainted: true)
+        if records.count > flags.limit { warn("There are earlier records; --limit=0 shows all.") }
+    }
+
+    /// Passes page after page to `take`, as long as it returns true.
+    private func readHistory(_ query: APIHistoryQuery, take: ([APIHistoryRecord]) -> Bool)
+        async throws(ToolError)
+    {
+        let client = try await client()
+        var query = query
+        do throws(ClientError) {
+            repeat {
+                let page = try await client.history(query)
+                query.cursor = take(page.records) ? page.cursor : nil
+            } while query.cursor != nil
+        } catch {
+            switch error.kind {
+            case .refused(404): throw ToolError("the server has no history: only AMServer keeps one")
+            case .refused(400), .refused(503): throw ToolError(error.message)
+            default: throw ToolError(error.description)
+            }
+        }
+    }
+
+    /// A time in one of the forms that the help names; nil: the text is empty.
+    private func pastTime(_ text: String, flag: String, _ zone: Zone) throws(ToolError) -> APITime? {
+        if text.isEmpty { return nil }
+        if let exact = APITime(text) { return exact }
+        let now = system.now()
+        if let span = try? GoDuration.parseFlag(text), span >= .zero { return APITime(now - span) }
+        func local(_ date: CivilDate, _ time: CivilTime) -> Timestamp {
+            let asUTC = CivilTime.moment(of: date, secondOfDay: time.minuteOfDay * 60)
+            let guess = asUTC - .seconds(Int64(zone.offset(at: asUTC)))
+            return asUTC - .seconds(Int64(zone.offset(at: guess)))
+        }
+        func parsed(_ layout: String) -> CivilTime? {
+            (try? GoTimeLayout(layout).parse(text)).map { CivilTime($0.moment) }
+        }
+        if let time = ["2006-01-02", "2006-01-02 15:04", "2006-01-02T15:04"].compactMap(parsed).first {
+            return APITime(local(time.date, time))
+        }
+        guard let time = parsed("15:04") else {
+            throw ToolError(
+                "--\(flag) must be a time such as 2h, 18:00 or 2026-01-05, not \(Quote.quote(text))")
+        }
+        let today = zone.civil(at: now).date
+        let yesterday = CivilDate(daysSinceEpoch: today.daysSinceEpoch - 1)
+        return APITime(local(local(today, time) <= now ? today : yesterday, time))
+    }
+}

@@ -1,0 +1,110 @@
+import AMCore
+import AMText
+import Testing
+
+/// The events that the history gets from the engine.
+@Suite struct EventTests {
+    private static func scene(_ settings: Settings = .simple()) -> EngineScene {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.events = .changes
+        return EngineScene(settings, options: options)
+    }
+
+    private static func words(_ event: Event) -> String {
+        switch event {
+        case .alertCreated: return "created"
+        case .alertEnded(let alert):
+            return "ended at \((alert.times.endsAt - EngineScene.epoch.wall).inSeconds)"
+        case .alertFiredAgain: return "fired again"
+        case .notification(let sent):
+            let alerts = sent.alerts.map { ($0.isResolved ? "-" : "+") + ($0.labels["alertname"] ?? "") }
+                .joined()
+            guard case .own(let attempt) = sent.origin else { return "\(alerts) by a peer" }
+            return "\(alerts) \(attempt.number) \(attempt.failure ?? "delivered")"
+        case .silence(let change): return "silence \(change.action)" + (change.isByPeer ? " by a peer" : "")
+        case .member(let member): return member.hasJoined ? "joined" : "left"
+        default: return "other"
+        }
+    }
+
+    @Test func `refreshes and repeated ends make no events, also after a restart`() {
+        var scene = Self.scene()
+        for second in [0.0, 2] {
+            scene.advance(to: second)
+            scene.post(["alertname": "A"], from: 0, until: 100 + second)
+        }
+        for second in [3.0, 4, 20] {
+            scene.advance(to: second)
+            scene.post(["alertname": "A"], from: 0, until: 3)
+            scene.restart(scene.value.options)
+        }
+        scene.post(["alertname": "A"], until: 100)
+        #expect(
+            scene.events.map(Self.words) == [
+                "created", "+A 1 delivered", "ended at 3.0", "-A 1 delivered", "fired again",
+            ])
+    }
+
+    @Test func `a timeout is reported once although the receiver keeps failing`() {
+        var scene = Self.scene()
+        scene.post(["alertname": "A"], until: 3)
+        scene.advance(to: 2)
+        scene.answer = { _ in .failed(text: "refused", retry: false, reason: .clientError) }
+        scene.advance(to: 12)
+        #expect(
+            scene.events.dropFirst(2).map(Self.words) == ["ended at 3.0", "-A 1 refused", "-A 1 refused"])
+    }
+
+    @Test func `a timeout that no flush saw is reported when the alert fires again`() {
+        var scene = Self.scene(.simple(wait: 30))
+        scene.post(["alertname": "A"], until: 3)
+        scene.advance(to: 4)
+        scene.post(["alertname": "A"], until: 100)
+        #expect(scene.events.map(Self.words) == ["created", "ended at 3.0", "fired again"])
+    }
+
+    @Test func `every attempt is reported, also one that the deadline ends`() {
+        var scene = Self.scene(.simple(interval: 20))
+        scene.answer = { $0.attempt == 1 ? .failed(text: "busy", retry: true, reason: .serverError) : nil }
+        scene.post(["alertname": "A"], until: 100)
+        scene.advance(to: 21)
+        #expect(
+            scene.events.prefix(3).map(Self.words) == [
+                "created", "+A 1 busy", "+A 2 context deadline exceeded",
+            ])
+    }
+
+    @Test func `an event waits until its change is on disk`() {
+        var scene = Self.scene()
+        let draft = SilenceDraft(
+            matchers: [.init(name: "a", value: "b", op: .equal)], startsAt: scene.wall(0),
+            endsAt: scene.wall(9))
+        let first = scene.value.turn(
+            [.setSilence(draft, RequestID(number: 1))], at: scene.now, durableUpTo: 0)
+        let second = scene.value.turn([], at: scene.now, durableUpTo: first.number)
+        #expect(
+            first.events.isEmpty && second.events.flatMap(\.events).map(Self.words) == ["silence created"])
+    }
+
+    @Test(arguments: [true, false]) func `a node reports what its peer did`(sendResolved: Bool) {
+        var scene = ClusterScene(.simple(sendResolved: sendResolved), count: 2) { _, options in
+            options.cluster?.settleTimeout = .zero
+            options.events = .changes
+        }
+        scene.run(to: 5)
+        scene.post(["alertname": "A"], until: 30, to: [0, 1])
+        scene.run(to: 100)
+        scene.post(["alertname": "B"], until: 1000, to: [0, 1])
+        scene.run(to: 110)
+        let id = scene.silence("C", until: 1000, at: 0)
+        scene.run(to: 115)
+        scene.expire(id, at: 0)
+        scene.run(to: 120)
+        scene.kill(0)
+        scene.run(to: 200)
+        let seen = scene.nodes[1].events.map(Self.words).filter { $0 != "created" && !$0.hasPrefix("ended") }
+        let byPeer = ["+A"] + (sendResolved ? ["-A"] : []) + ["+B", "silence created", "silence expired"]
+        let expected = ["joined"] + byPeer.map { "\($0) by a peer" } + ["left"]
+        #expect(seen == expected)
+    }
+}

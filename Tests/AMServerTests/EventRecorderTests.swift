@@ -1,0 +1,189 @@
+import AMBytes
+import AMCore
+import AMNotify
+import AMSystem
+import AMTesting
+import AMText
+import Glibc
+import Testing
+
+@testable import AMNet
+@testable import AMServer
+
+@Suite(.serialized, .timeLimit(.minutes(2))) struct EventRecorderTests {
+    private static let flags = ["--enable-feature=event-recorder"]
+    private static let (startup, shutdown) = ("alertmanagerStartupEvent", "alertmanagerShutdownEvent")
+
+    private static func configuration(_ outputs: String) -> String {
+        "route: {receiver: a}\nreceivers: [{name: a}]\nevent_recorder: {\(outputs)}\n"
+    }
+
+    private static func events(_ node: TestNode, in file: String) -> [JSONValue] {
+        node.folder.read(file).split(separator: 0x0A).compactMap { try? JSONValue(parsing: Array($0)) }
+    }
+
+    private static func kind(_ event: JSONValue) -> String { event["data"]?.object?.first?.0 ?? "" }
+
+    /// An event as text, without what differs from run to run.
+    private static func stable(_ value: JSONValue, key: String = "") -> String {
+        if let members = value.object {
+            return "{" + members.map { "\($0):\(stable($1, key: $0))" }.joined(separator: ",") + "}"
+        }
+        if let elements = value.array {
+            let texts = elements.map { stable($0) }
+            return "[" + (key == "mutedAlerts" ? texts.sorted() : texts).joined(separator: ",") + "]"
+        }
+        guard let text = value.string else { return "\(value)" }
+        let isOfRun = ["@timestamp", "instance", "version", "buildContext", "id", "groupUuid"].contains(key)
+        let isClockTime = key.hasSuffix("At") && !text.contains("T00:00:00")
+        return isOfRun || isClockTime || (key == "flushId" && text != "1") ? "*" : text
+    }
+
+    @Test func `the events are those that Alertmanager recorded`() async throws {
+        let vector = try VectorFile.json("events/recorded.json")
+        func text(_ key: String) -> String { vector[key]?.string ?? "" }
+        let receiver = try TestReceiver()
+        let node = try TestNode(
+            text("configuration").replacing("RECEIVER", with: receiver.address), Self.flags)
+        _ = try await node.send("POST", "/api/v2/silences", text("silence"))
+        let id = try await node.send("POST", "/api/v2/silences", text("pendingSilence")).text.split(
+            separator: "\"")[3]
+        _ = try await node.send(
+            "POST", "/api/v2/silences", "{\"id\":\"\(id)\"," + text("pendingSilence").dropFirst())
+        for key in ["alerts", "end"] {
+            _ = try await node.send("POST", "/api/v2/alerts", text(key))
+            _ = await receiver.next()
+        }
+        let labels =
+            #"{event_type="alert_resolved",output="file:\#(node.folder.path)/events",result="success"}"#
+        while try await node.metric("alertmanager_events_recorded_total" + labels) == nil {}
+        node.server.stop()
+        let ours = Set(Self.events(node, in: "events").map { Self.stable($0) })
+        let captured = vector["events"]?.array ?? []
+        let differences = ours.symmetricDifference(captured.map { Self.stable($0) }).sorted()
+        #expect(Set(captured.map(Self.kind)).count == 10)
+        #expect(differences.map { (ours.contains($0) ? "extra " : "missing ") + $0 } == [])
+    }
+
+    @Test func `a renamed file is made anew, and a reload replaces all outputs or none`() async throws {
+        let node = try TestNode(Self.configuration("file_outputs: [{path: one}]"), Self.flags)
+        func reload(_ files: String) async throws {
+            node.folder.write("alertmanager.yml", Self.configuration("file_outputs: [\(files)]"))
+            #expect(try await node.send("POST", "/-/reload").status == 200)
+        }
+        while Self.events(node, in: "one").isEmpty { _ = try await node.get("/-/ready") }
+        rename(node.folder.path + "/one", node.folder.path + "/old")
+        try await reload("{path: two}, {path: missing/three}")
+        _ = try await node.silence("A")
+        try await reload("{path: two}")
+        node.server.stop()
+        let kinds = ["old", "one", "two"].map { Self.events(node, in: $0).map(Self.kind) }
+        #expect(kinds == [[Self.startup], ["silenceCreated"], [Self.shutdown]])
+        #expect(node.log.messages.contains { $0.contains("missing/three: no such file or directory") })
+    }
+
+    @Test func `without the feature the section has no effect`() throws {
+        let node = try TestNode(Self.configuration("file_outputs: [{path: one}]"))
+        node.server.stop()
+        #expect(node.folder.read("one") == [])
+    }
+
+    @Test(arguments: [
+        ("batch_max_events: 3", [3, 1]), ("batch_max_bytes: 10", [1, 1, 1, 1]), ("timeout: 1m", [4]),
+    ])
+    func `a batch ends when it is full, and at the stop`(setting: String, sizes: [Int]) async throws {
+        let receiver = try TestReceiver()
+        let output =
+            "url: 'http://\(receiver.address)', workers: 1, batch: true, batch_flush_interval: 1h, \(setting)"
+        let node = try TestNode(Self.configuration("webhook_outputs: [{\(output)}]"), Self.flags)
+        _ = try await node.post("A")
+        node.server.stop()
+        for size in sizes {
+            #expect(try JSONValue(parsing: await receiver.next()?.body ?? []).array?.count == size)
+        }
+    }
+
+    @Test(arguments: [false, true]) func `a request is repeated, then dropped and counted`(isBatch: Bool)
+        async throws
+    {
+        let receiver = try TestReceiver(status: 500)
+        let output = """
+            url: 'http://\(receiver.address)/in?key=hidden', max_retries: 2, retry_backoff: 1ms, batch: \(isBatch), \
+            http_config: {authorization: {credentials: hidden}}
+            """
+        let node = try TestNode(Self.configuration("webhook_outputs: [{\(output)}]"), Self.flags)
+        let drops = #"alertmanager_event_output_drops_total{output="webhook:http://\#(receiver.address)/in"}"#
+        while try await node.metric(drops) != 1 {}
+        node.server.stop()
+        for expected in [Self.startup, Self.startup, Self.shutdown] {
+            let request = try #require(await receiver.next())
+            let body = try JSONValue(parsing: request.body)
+            #expect(Self.kind(isBatch ? body[0] ?? .null : body) == expected)
+            #expect(request.headers["Authorization"] == "Bearer hidden")
+        }
+        #expect(!node.log.all.joined().contains("hidden"))
+    }
+
+    @Test func `an output that hangs costs events, not answers`() async throws {
+        let folder = TestFolder()
+        // Opening a named pipe waits for its reader.
+        mkfifo(folder.path + "/pipe", 0o600)
+        let node = try TestNode(Self.configuration("file_outputs: [{path: pipe}]"), Self.flags, in: folder)
+        let alerts = Array(repeating: #"{"labels":{"a":"b"}}"#, count: EventRecorder.queueLength)
+        _ = try await node.send("POST", "/api/v2/alerts", "[" + alerts.joined(separator: ",") + "]")
+        #expect(try await node.silence("A").status == 200)
+        #expect(
+            try await node.metric(#"alertmanager_events_dropped_total{event_type="silence_created"}"#) == 1)
+        let reader = open(folder.path + "/pipe", O_RDONLY | O_CLOEXEC)
+        SystemThread.detached {
+            var bytes = [UInt8](repeating: 0, count: 65_536)
+            while read(reader, &bytes, bytes.count) > 0 {}
+            close(reader)
+        }
+        node.server.stop()
+    }
+
+    @Test func `protobuf has the field numbers of the schema`() {
+        var schema = EventSchema(instance: "h", seed: 0)
+        schema.position = 2
+        let event = schema.shutdown(at: Timestamp(seconds: 5, nanoseconds: 7))
+        #expect(Hex.encode(event.protobuf) == "0a0408051007" + "120168" + "1a021200" + "2002")
+    }
+
+    @Test(arguments: ["format: json", "format: protobuf, acks: all, compression: zstd"])
+    func `Kafka gets the events in order, with the machine's name as their key`(settings: String) async throws
+    {
+        let kafka = try MockKafka(topic: "events")
+        let output = "brokers: ['\(kafka.address)'], topic: events, \(settings)"
+        let node = try TestNode(Self.configuration("kafka_outputs: [{\(output)}]"), Self.flags)
+        defer { withExtendedLifetime(kafka) { node.server.stop() } }
+        _ = try await node.post("A")
+        for (kind, tag) in [(Self.startup, UInt8(0x0A)), ("alertCreated", 0x1A), ("alertGrouped", 0x2A)] {
+            let (key, value) = try #require(try kafka.next())
+            #expect(key == Array(ExternalURL.hostName().utf8))
+            if settings.contains("json") {
+                #expect(Self.kind(try JSONValue(parsing: value)) == kind)
+            } else {
+                // After the instance come the tag and length of the data, and then the tag of its kind.
+                let data = value[try #require(value.firstRange(of: key + [0x1A])).upperBound...]
+                #expect(data.drop { $0 >= 0x80 }.dropFirst().first == tag)
+            }
+        }
+    }
+
+    @Test func `what a broker refuses is counted`() async throws {
+        let kafka = try MockKafka(topic: "events")
+        try kafka.refuseNextMessage()
+        let node = try TestNode(
+            Self.configuration("kafka_outputs: [{brokers: ['\(kafka.address)'], topic: events}]"), Self.flags)
+        let labels = #"{error_type="broker",output="kafka:\#(kafka.address)/events"}"#
+        while try await node.metric("alertmanager_event_kafka_produce_errors_total" + labels) != 1 {}
+        withExtendedLifetime(kafka) { node.server.stop() }
+        #expect(node.log.messages.contains { $0.contains("Topic authorization failed") })
+    }
+
+    @Test func `a missing librdkafka is named with its package`() {
+        let failure = #expect(throws: KafkaFailure.self) { try KafkaLibrary(named: "libmissing.so") }
+        #expect(failure?.text.contains("librdkafka (Debian package librdkafka1)") == true)
+    }
+}

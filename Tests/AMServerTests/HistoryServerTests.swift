@@ -1,0 +1,94 @@
+import AMBytes
+import AMStore
+import AMText
+import Testing
+
+@testable import AMServer
+
+/// The history through the API.
+@Suite(.serialized, .timeLimit(.minutes(2))) struct HistoryServerTests {
+    private static let path = "/api/amserver/v1/history?"
+    private static let quiet = "route: {receiver: a}\nreceivers: [{name: a}]\n"
+
+    private static func page(_ node: TestNode, _ query: String) async throws -> JSONValue {
+        try JSONValue(parsing: Array(try await node.get(path + query).text.utf8))
+    }
+
+    @Test func `what happened is there after a restart`() async throws {
+        let receiver = try TestReceiver()
+        let node = try TestNode(TestNode.configuration(receiver))
+        _ = try await node.post("Up")
+        _ = await receiver.next()
+        while try await Self.page(node, "outcome=delivered")["records"]?[0] == nil {}
+        _ = try await node.silence("Up")
+        _ = try await node.send("POST", "/-/reload")
+        node.folder.write("alertmanager.yml", "nonsense")
+        _ = try await node.send("POST", "/-/reload")
+        node.server.stop()
+        let again = try TestNode(Self.quiet, in: node.folder)
+        defer { again.server.stop() }
+        let records = try await Self.page(again, "")["records"]?.array ?? []
+        let keys = ["kind", "action", "status", "receiver", "integration", "reason", "outcome", "createdBy"]
+        let expected = [
+            "config loaded", "config failed", "config reloaded", "silence created me",
+            "notification team webhook[0] first notification delivered", "alert firing", "config loaded",
+        ]
+        #expect(
+            records.map { record in keys.compactMap { record[$0]?.string }.joined(separator: " ") }
+                == expected)
+        let short = try await Self.page(again, "receiver=te.*&filter=alertname%3DUp&maxAlerts=0")["records"]?[
+            0]
+        #expect(short?["truncatedAlerts"]?.integer == 1)
+        #expect(try await again.metric("amserver_history_healthy") == 1)
+        #expect(try await again.metric("amserver_history_bytes") ?? 0 > 0)
+    }
+
+    @Test func `pages and the export have the same records`() async throws {
+        let node = try TestNode(Self.quiet)
+        defer { node.server.stop() }
+        let alerts = (0..<250).map { #"{"labels":{"n":"\#($0)\n"}}"# }.joined(separator: ",")
+        _ = try await node.send("POST", "/api/v2/alerts", "[\(alerts)]")
+        var paged: [JSONValue] = []
+        var cursor: String? = ""
+        while let next = cursor {
+            let page = try await Self.page(node, "kind=alert,member&cursor=" + next)
+            paged += page["records"]?.array ?? []
+            cursor = page["cursor"]?.string
+        }
+        let export = try await node.send(
+            "GET", Self.path + "kind=alert", "", [.init("Accept", "application/x-ndjson")])
+        let lines = try export.text.utf8.split(separator: 0x0A).map { try JSONValue(parsing: Array($0)) }
+        #expect(paged.count == 250 && lines == paged)
+        #expect(try await node.get(Self.path + "format=ndjson&limit=3").text.count { $0 == "\n" } == 3)
+    }
+
+    @Test func `a bad parameter is named`() async throws {
+        let node = try TestNode(Self.quiet)
+        defer { node.server.stop() }
+        for query in [
+            "start=yesterday", "end=1", "start=2026-01-02T00:00:00Z&end=2026-01-01T00:00:00Z", "kind=alerts",
+            "outcome=ok", "limit=0",
+            "limit=10001", "maxAlerts=-1", "cursor=-", "fingerprint=xyz", "receiver=(", "format=csv",
+        ] {
+            let answer = try await node.get(Self.path + query)
+            #expect(
+                answer.status == 400 && answer.text.contains(query.prefix { $0 != "=" }),
+                "\(query): \(answer)")
+        }
+    }
+
+    @Test func `without retention there is no history`() async throws {
+        let node = try TestNode(Self.quiet, ["--history.retention=0"])
+        #expect(try await node.get(Self.path).status == 503)
+        #expect(try await node.metric("amserver_history_healthy") == nil)
+        node.server.stop()
+        #expect(node.folder.read("data/history.db") == [])
+    }
+
+    @Test func `sizes are read with their units`() {
+        let sizes = ["1048576", "1.5GiB", "2MB", "3Mi", "0", "1KiB", "-1GiB", "1 cat", "99999999999TiB"].map {
+            (try? TestNode.options(["--history.max-bytes=" + $0]).history.maxBytes).map { $0 >> 20 }
+        }
+        #expect(sizes == [1, 1536, 2, 3, nil, nil, nil, nil, nil])
+    }
+}

@@ -1,0 +1,230 @@
+import AMCore
+import AMSystem
+import AMText
+import Glibc
+import Testing
+
+@testable import AMStore
+
+@Suite struct HistoryTests {
+    private let folder = TestFolder()
+    private let now = Timestamp(seconds: SystemClock.wall().seconds)
+
+    private func file(_ options: HistoryOptions = HistoryOptions()) throws -> HistoryFile {
+        try HistoryFile(folder: folder.path, node: "node", options)
+    }
+
+    private func history() -> History { History(folder: folder.path, node: "", HistoryOptions()) { _ in } }
+
+    private var times: AlertTimes { AlertTimes(startsAt: now, endsAt: now + .hours(1), updatedAt: now) }
+
+    private func alert(_ labels: LabelSet) -> Event {
+        let body = AlertBody(labels: labels, annotations: ["not": "kept"], generatorURL: "")
+        return .alertCreated(EventAlert(body.fingerprint, body, times))
+    }
+
+    private func notification(
+        _ receiver: String, _ alerts: [LabelSet] = [], failure: String? = nil, peerAt: Timestamp? = nil
+    ) -> Event {
+        let attempt = NotificationAttempt(number: 2, reason: "why", seconds: 0.25, failure: failure)
+        let sent = alerts.map {
+            NotifiedAlert(
+                fingerprint: Fingerprint(of: $0), labels: $0, annotations: [:], generatorURL: "",
+                times: times, isResolved: false)
+        }
+        return .notification(
+            NotificationEvent(
+                group: EventGroup(key: "key of " + receiver, labels: ["g": "é"], receiver: receiver),
+                integration: ("sns", 1), alerts: sent,
+                origin: peerAt.map { .peer(at: $0, firing: 1, resolved: 0) } ?? .own(attempt)))
+    }
+
+    /// One word for each record of all pages.
+    private func names(
+        _ file: HistoryFile, isHurried: Bool = false, _ change: (inout HistoryQuery) throws -> Void = { _ in }
+    ) throws -> [String] {
+        var query = HistoryQuery()
+        try change(&query)
+        var names: [String] = []
+        while true {
+            let page = try file.page(query, at: now) { isHurried }
+            #expect(page.records.count <= (isHurried ? 1 : query.limit))
+            for record in page.records {
+                switch record.content {
+                case .notification(let sent): names.append(sent.group.receiver)
+                case .alert(let alert, _, _): names.append(alert.labels["n"] ?? "")
+                case .silence(let change): names.append(change.silence.id)
+                case .config(let action): names.append(action.rawValue)
+                case .member(let member): names.append(member.name)
+                }
+            }
+            guard let next = page.next else { return names }
+            try #require(next < query.end && HistoryPosition(next.description) == next)
+            query.end = next
+        }
+    }
+
+    @Test(arguments: [1, 7, 1000], [false, true])
+    func `pages hold each record once and by time, whatever the order of writing`(limit: Int, isHurried: Bool)
+        throws
+    {
+        var random = SeededRandom(seed: UInt64(limit))
+        var written: [(time: Timestamp, number: Int)] = []
+        for _ in 0..<3 {
+            let file = try file()
+            for _ in 0..<60 {
+                let time = now - .minutes(10 * Int64.random(in: 0..<9, using: &random))
+                let name = String(written.count)
+                let batches = [
+                    EventBatch([alert(["n": name])], at: time), EventBatch([notification(name)], at: time),
+                    EventBatch([notification(name, peerAt: time)], at: now),
+                ]
+                try file.append([batches[Int.random(in: 0..<3, using: &random)]], at: now)
+                written.append((time, written.count))
+            }
+        }
+        let expected = written.sorted(by: >)
+        #expect(
+            try names(file(), isHurried: isHurried) { $0.limit = limit } == expected.map { "\($0.number)" })
+        let range = (now - .minutes(60))..<(now - .minutes(20))
+        let part = try names(file(), isHurried: isHurried) {
+            ($0.start, $0.end, $0.limit) = (
+                HistoryPosition(range.lowerBound), HistoryPosition(range.upperBound), limit
+            )
+        }
+        #expect(part == expected.filter { range.contains($0.time) }.map { "\($0.number)" })
+    }
+
+    @Test func `each condition selects its records`() throws {
+        let (a, b): (LabelSet, LabelSet) = (["n": "a", "team": "db"], ["n": "b"])
+        let silence = Silence(
+            id: "s", matcherSets: [[SilenceMatcher(name: "n", op: .regexp, value: "a|c")]], startsAt: now,
+            endsAt: now, updatedAt: now, expiresAt: now)
+        let events = [
+            .member(MemberEvent(hasJoined: true, name: "m", address: "x")),
+            .silence(SilenceEvent(.created, silence)),
+            notification("chat", [b, a]), notification("pager", [b], failure: "no"), alert(b), alert(a),
+        ]
+        let file = try file()
+        try file.append([EventBatch(events, at: now)], at: now)
+        func matching(_ all: (String, MatchOperator, String)...) throws -> [String] {
+            try names(file) { $0.matchers = try all.map { try Matcher(name: $0, op: $1, value: $2) } }
+        }
+        #expect(try matching(("n", .equal, "a")) == ["a", "chat", "s"])
+        #expect(try matching(("n", .equal, "b"), ("team", .equal, "db")) == [])
+        #expect(try matching(("n", .regexp, ".+"), ("team", .notEqual, "db")) == ["b", "pager", "chat"])
+        #expect(try matching(("n", .regexp, ".+"), ("n", .notEqual, "b")) == ["a", "chat"])
+        #expect(try names(file) { $0.fingerprint = Fingerprint(of: a) } == ["a", "chat"])
+        #expect(try names(file) { $0.receiver = try Regexp("p.*") } == ["pager"])
+        #expect(try names(file) { $0.groupKey = "key of chat" } == ["chat"])
+        #expect(try names(file) { $0.isDelivered = false } == ["pager"])
+        #expect(try names(file) { $0.isDelivered = true } == ["chat"])
+        #expect(try names(file) { $0.isResolved = true } == ["pager", "chat", "s", "m"])
+        #expect(try names(file) { ($0.kinds, $0.isResolved) = ([.alert], false) } == ["a", "b"])
+        #expect(try names(file) { $0.kinds = [.member, .silence] } == ["s", "m"])
+        #expect(try names(file) { ($0.kinds, $0.isDelivered) = ([.alert], true) } == [])
+    }
+
+    @Test func `a notification lists 100 alerts, is found by the others, and keeps no URL`() throws {
+        let alerts: [LabelSet] = (0..<150).map { ["n": "\($0)"] }
+        let file = try file()
+        let failed = notification("y", alerts, failure: "Post \"https://example.org/key\": EOF")
+        try file.append([EventBatch([notification("x", alerts), failed], at: now)], at: now)
+        var expected = HistoryRecord.Notification(
+            group: EventGroup(key: "key of y", labels: ["g": "é"], receiver: "y"), integration: "sns[1]")
+        expected.attempt = NotificationAttempt(
+            number: 2, reason: "why", seconds: 0.25, failure: "Post <url>: EOF")
+        expected.firing = 150
+        expected.alerts = alerts.prefix(100).map {
+            .init(fingerprint: Fingerprint(of: $0), labels: $0, isResolved: false)
+        }
+        let page = try file.page(HistoryQuery(), at: now) { false }
+        #expect(
+            page.records.first == HistoryRecord(time: now, node: "node", content: .notification(expected)))
+        #expect(try names(file) { $0.fingerprint = Fingerprint(of: alerts[149]) } == ["x"])
+    }
+
+    @Test func `records past the retention are hidden, and then deleted`() throws {
+        var options = HistoryOptions()
+        options.retention = .hours(2)
+        do {
+            let file = try file(options)
+            let batches = [300, 130, 110].map { EventBatch([notification("\($0)")], at: now - .minutes($0)) }
+            try file.append(batches, at: now)
+            #expect(try names(file) == ["110"])
+        }
+        #expect(try names(file()) == ["110", "130"])
+    }
+
+    @Test func `the file keeps its size, and alerts do not displace notifications`() throws {
+        var options = HistoryOptions()
+        options.maxBytes = HistoryOptions.leastBytes
+        let padding = String(repeating: "x", count: 10_000)
+        do {
+            let file = try file(options)
+            try file.append([EventBatch([notification("first")], at: now - .hours(2))], at: now)
+            for n in 0..<300 {
+                try file.append(
+                    [EventBatch([alert(["n": "\(n)", "p": "\(n)\(padding)"])], at: now)], at: now)
+            }
+            let kept = try names(file)
+            #expect(
+                kept.count > 80 && kept == (301 - kept.count..<300).reversed().map { "\($0)" } + ["first"])
+            try file.append(
+                [EventBatch((0..<300).map { notification("\($0)", [["p": "\($0)\(padding)"]]) }, at: now)],
+                at: now)
+            #expect(try !names(file).contains("first"))
+        }
+        #expect((options.maxBytes / 2...options.maxBytes).contains(folder.read("history.db").count))
+    }
+
+    @Test func `a queue that is full of alerts still takes notifications`() {
+        var queue = HistoryQueue()
+        let large = alert(["n": String(repeating: "x", count: HistoryQueue.room / 32)])
+        #expect(queue.add(EventBatch(Array(repeating: large, count: 40), at: now)) == 8)
+        #expect(queue.add(EventBatch([large, notification("x")], at: now)) == 1)
+        #expect(queue.count == 33)
+    }
+
+    @Test(arguments: ["SQLite format", "key of old"]) func `a damaged file is set aside`(place: String) throws
+    {
+        try file().append([EventBatch([notification("old")], at: now)], at: now)
+        var bytes = folder.read("history.db")
+        let found = try #require(bytes.firstRange(of: Array(place.utf8)))
+        bytes[found.lowerBound] ^= 1
+        folder.write("history.db", bytes)
+        let history = history()
+        defer { history.close() }
+        #expect(try history.page(HistoryQuery()).get().records == [])
+        history.submit(EventBatch([.configuration(.loaded)], at: now))
+        #expect(try history.page(HistoryQuery()).get().records.map(\.content) == [.config(.loaded)])
+        #expect(
+            TestFolder.names(folder.path).filter { $0.hasPrefix("history.db.damaged-") }.map(folder.read) == [
+                bytes
+            ])
+    }
+
+    @Test func `the file of a newer version is left as it is`() throws {
+        try Database(path: folder.path + "/history.db").run("PRAGMA user_version = 2")
+        let (bytes, history) = (folder.read("history.db"), history())
+        #expect(throws: HistoryFailure(folder.path + "/history.db: a newer version wrote it, in format 2")) {
+            try history.page(HistoryQuery()).get()
+        }
+        history.close()
+        #expect(folder.read("history.db") == bytes)
+    }
+
+    @Test func `records are counted while the folder is gone, and written when it is back`() throws {
+        let history = history()
+        defer { history.close() }
+        func write() -> Int? {
+            history.submit(EventBatch([notification("x")], at: now))
+            return try? history.page(HistoryQuery()).get().records.count
+        }
+        #expect(write() == 1)
+        folder.removeAll()
+        #expect(write() == nil && !history.stats.isHealthy)
+        mkdir(folder.path, 0o700)
+        #expect(write() == 1 && history.stats.isHealthy && history.stats.dropped == 1)
+    }
+}

@@ -1,0 +1,83 @@
+import AMText
+import Testing
+
+@testable import amtool
+
+@Suite struct HistoryCommandTests {
+    private static let alert = #""fingerprint":"f","labels":{"alertname":"Down","node":"a\nb"}"#
+    private static let sent = #"""
+        "kind":"notification","receiver":"db","integration":"sns[0]","firing":1,"alerts":[{\#(alert)}]
+        """#
+    private static let records = [
+        #""kind":"alert","status":"resolved",\#(alert),"#
+            + #""startsAt":"2026-01-01T10:00:00Z","endsAt":"2026-01-01T10:05:30Z""#,
+        #"\#(sent),"outcome":"delivered","byPeer":true"#,
+        #"\#(sent),"outcome":"failed","error":"refused","attempt":2"#,
+        #""kind":"alert","status":"firing",\#(alert)"#,
+    ].map { #"{"time":"2026-01-01T11:00:00.000Z",\#($0)}"# }
+
+    /// It is 13:00 there. The second of the server's three pages is empty.
+    private let machine = FakeMachine(
+        zones: ZoneDatabase(local: Zone(fixed: "CET", offsetSeconds: 3600, abbreviation: "CET")) { _ in nil }
+    ) { _, target, _ in
+        if target.contains("cursor=c") {
+            return (200, #"{"records":[\#(records[1...].joined(separator: ","))]}"#)
+        }
+        if target.contains("cursor=b") { return (200, #"{"records":[],"cursor":"c"}"#) }
+        return (200, #"{"records":[\#(records[0])],"cursor":"b"}"#)
+    }
+
+    private func rows(_ arguments: String...) async -> [String] {
+        await machine.run(["history", "--date.format=15:04"] + arguments).out.split(separator: "\n").map {
+            $0.split(separator: " ").joined(separator: " ")
+        }
+    }
+
+    @Test func `the table has one line for each record of all pages, the newest last`() async {
+        let expected = [
+            "Time Event Subject Details", #"12:00 firing Down node="a\nb""#,
+            "12:00 not delivered Down db/sns[0], 1 firing, attempt 2, refused",
+            "12:00 notified Down db/sns[0], 1 firing, by a peer",
+            #"12:00 resolved Down node="a\nb" after 5m30s"#,
+        ]
+        #expect(await rows() == expected)
+    }
+
+    @Test func `the summary counts by alert name and by receiver`() async {
+        let expected = [
+            "Alertname Notifications Fired Resolved Median Longest", "Down 1 1 1 5m30s 5m30s",
+            "Receiver Delivered Failed Attempts", "db 1 1",
+        ]
+        #expect(await rows("--summary") == expected)
+    }
+
+    @Test func `a limit that cuts the list is pointed out`() async {
+        let cut = await machine.run("history", "--limit=1", "-o", "json")
+        #expect(
+            cut
+                == .init(
+                    out: "[\(Self.records[0])]\n", errors: "There are earlier records; --limit=0 shows all.\n"
+                ))
+    }
+
+    @Test(arguments: [
+        ("18:00", "2025-12-31T17"), ("9:00", "2026-01-01T08"), ("7d", "2025-12-25T12"),
+        ("2025-12-24", "2025-12-23T23"),
+        ("2025-12-24 18:00", "2025-12-24T17"), ("2025-12-24T06:00:00Z", "2025-12-24T06"),
+    ])
+    func `times are read in the local zone`(text: String, start: String) async {
+        _ = await rows("--since=" + text)
+        #expect(machine.requests.last?.contains("start=\(start)%3A00") == true)
+    }
+
+    @Test func `errors name their cause`() async {
+        #expect(
+            await machine.run("history", "--since=soon").errors.contains("--since must be a time such as"))
+        #expect(
+            await FakeMachine { _, _, _ in (404, "") }.run("history").errors.contains(
+                "only AMServer keeps one"))
+        #expect(
+            await FakeMachine { _, _, _ in (503, #""it is off""#) }.run("history").errors.contains(
+                "it is off"))
+    }
+}
