@@ -57,7 +57,7 @@ let systemLibraries: [Target] = [
     .target(
         name: "CRE2", cxxSettings: [.treatAllWarnings(as: .error)],
         linkerSettings: [.linkedLibrary("re2")]),
-    .target(name: "CWebUI", exclude: ["ui"], cSettings: [.treatAllWarnings(as: .error)]),
+    .target(name: "CWebUI", exclude: ["ui", "files.inc"], cSettings: [.treatAllWarnings(as: .error)]),
 ]
 
 /// Modules of values, which open no socket.

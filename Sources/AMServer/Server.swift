@@ -45,6 +45,7 @@ final class Server: Sendable {
         let configurations = ConfigurationStore(configuration)
         let external = try ExternalURL.determine(
             options.externalURL, listen: options.listenAddresses.first ?? ":9093")
+        let interface = try InterfaceSetup(options, zones: zones)
         let accessControl = try Self.makeAccessControl(options.webConfigFile, log)
 
         let budget = DescriptorBudget.current(hasPeers: cluster != nil)
@@ -64,9 +65,13 @@ final class Server: Sendable {
         let engine = try running.startEngine(
             Self.engineOptions(options, features, started, cluster?.settings), configuration.settings,
             database, sender, retryInterval: options.journalProbe)
-        let reloader = Reloader { [running] in Self.reload(file, configurations, running) }
+        let reloader = Reloader { [running] in
+            interface.reload(log: log)
+            return Self.reload(file, configurations, running)
+        }
         var webOptions = Self.webOptions(options, features, external.path, zones, started)
         webOptions.history = running.events.history?.page
+        webOptions.interface = interface.options(connections: webConfiguration.limits.connections)
         let handler = RequestHandler(
             RequestHandler.Parts(
                 app: WebApp(webOptions), events: running.events,
@@ -148,7 +153,7 @@ final class Server: Sendable {
             running.events.reloaded(configuration)
             return .done
         } catch {
-            configurations.loadFailed()
+            configurations.loadFailed(error.text)
             running.events.note(.failed)
             return .failed(error.text)
         }

@@ -10,6 +10,8 @@ package struct ConfigurationStatus: Sendable {
     package var hash: UInt64
     /// Whether the last attempt to load succeeded.
     package var isCurrent: Bool
+    /// When and why it failed.
+    package var failure: (at: Timestamp, text: String)?
     /// When the current configuration was loaded.
     package var loadedAt: Timestamp
     package init(original: String, hash: UInt64, isCurrent: Bool, loadedAt: Timestamp) {
@@ -91,6 +93,8 @@ package struct WebRoute: Sendable {
     package var countsSize: Bool
     /// Whether the request is counted even if the limit of concurrent requests rejects it.
     package var isAPI: Bool
+    /// Whether the request waits for its turn instead of counting against the limit of concurrent requests.
+    package var isQueued = false
     package var log: [LogLine]
 
     init(_ action: WebAction, handler: String? = nil, isAPI: Bool = false, log: [LogLine] = []) {

@@ -52,6 +52,7 @@ package struct WebOptions: Sendable {
     package var namesAlerts = false
     /// The value of `--alerts.per-alertname-limit`.
     package var perAlertnameLimit = 0
+    package var interface = InterfaceOptions()
 
     /// The prefix is normalised.
     package init(routePrefix: String = "", version: VersionInfo, startedAt: Timestamp) {
@@ -64,11 +65,15 @@ package struct WebOptions: Sendable {
     }
 }
 
-/// The HTTP interface: decides what to do with each request. Immutable; it uses no socket and no clock.
+/// The HTTP interface: decides what to do with each request. It uses no socket and no clock.
 package struct WebApp: Sendable {
     package let options: WebOptions
+    package let live: LiveUpdates
 
-    package init(_ options: WebOptions) { self.options = options }
+    package init(_ options: WebOptions) {
+        self.options = options
+        live = LiveUpdates(options)
+    }
 
     package func route(_ request: HTTPRequest) -> WebRoute {
         guard let sent = RequestTarget(request.target) else {
@@ -84,6 +89,6 @@ package struct WebApp: Sendable {
             let path = String(target.path.dropFirst(options.routePrefix.count))
             return APIRouter(options: options, request: request, target: target, path: path).route()
         }
-        return PageRouter(options: options, request: request, target: target).route()
+        return PageRouter(options: options, live: live, request: request, target: target).route()
     }
 }

@@ -69,6 +69,7 @@ struct SimulatedConnection {
         case .produce(let next, let number):
             streams.append((next, number))
             actions.append("produce \(number)")
+        case .subscribe(_, let number): actions.append("subscribe \(number)")
         case .closeOutput: actions.append("close output")
         case .close: actions.append("close")
         }

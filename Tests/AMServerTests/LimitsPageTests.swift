@@ -126,6 +126,8 @@ import Testing
         AMNotify/Integrations/VictorOps/VictorOps.swift | = 20_480 | VictorOps | state message 20,480
         AMNotify/Integrations/Webex/Webex.swift | 7439 | Webex | message 7,439 bytes
         AMServer/Cluster/ClusterConnection.swift | mostWaitingBytes = 64 << 20 | states of peers | 64 MiB
+        AMServer/HTTP/RequestQueue.swift | capacity: Int = 1_024 | requests below | 1,024
+        AMCore/Views/AlertRevisions.swift | keptRemovals: Int = 32_768 | removed alerts | 32,768
         AMServer/Process/LogWriter.swift | longestFlush = GoDuration.seconds(10) | wait for the reader | 10 s
         AMServer/Process/LogWriter.swift | patience = GoDuration.seconds(2) | wait for the reader | 2 s
         AMServer/Engine/EngineLoop.swift | longestGoodbye = GoDuration.seconds(12) | goodbye | 12 s

@@ -135,7 +135,7 @@ import Testing
         let configuration = try Self.configuration(Probe { _, _ throws(DeliveryFailure) in Receipt() })
         let store = ConfigurationStore(configuration)
         let before = store.status(of: 0).isCurrent
-        store.loadFailed()
+        store.loadFailed("no route")
         let next = store.add(configuration)
         #expect(before && !store.status(of: 0).isCurrent && store.status(of: next).isCurrent)
     }

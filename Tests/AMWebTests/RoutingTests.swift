@@ -12,7 +12,10 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         let cases: [(String, String, String, Int, String)] = [
             ("", "GET", "/", 200, ""), ("", "POST", "/", 405, "GET, OPTIONS"),
             ("", "GET", "/favicon.ico", 200, ""),
-            ("", "GET", "/assets/app.css", 200, ""), ("", "GET", "/assets/nope.css", 404, ""),
+            ("", "GET", "/ui/silences/a%20b/edit?x=%7B", 302, "../../../#/silences/a%20b/edit?x=%7B"),
+            ("/am", "GET", "/am/ui/", 302, "../#/"), ("", "GET", "/ui", 301, "/ui/"),
+            ("", "GET", "/api/amserver/v1/routes/test", 405, "OPTIONS, POST"),
+            ("", "GET", "/assets/nope.css", 404, ""),
             ("", "GET", "/assets", 301, "/assets/"), ("", "GET", "/index.html", 404, ""),
             ("", "GET", "/-/Ready?x=1", 301, "/-/ready?x=1"), ("", "HEAD", "/-/ready/", 200, ""),
             ("", "POST", "/-/RELOAD", 307, "/-/reload"), ("", "POST", "/-/HEALTHY", 404, ""),

@@ -4,6 +4,7 @@ import AMCore
 import AMNotify
 import AMText
 import AMWeb
+import Synchronization
 
 /// The HTTP interface with a live engine, without sockets, threads or clocks.
 struct TestServer {
@@ -21,6 +22,8 @@ struct TestServer {
     /// How long each request takes.
     var pace = GoDuration.milliseconds(3)
     private(set) var log: [LogLine] = []
+    /// What timers and `take` have caused.
+    var effects: [Effect] = []
     private var wakeAt: SteadyTime?
     private var nextRequest: UInt64 = 1
     private var generation = 0
@@ -53,6 +56,9 @@ struct TestServer {
                 let names = (web.namesGroups, web.namesReceivers)
                 web = WebOptions(routePrefix: argument, version: version, startedAt: start)
                 (web.namesGroups, web.namesReceivers) = names
+            case "--web.read-only": web.interface.isReadOnly = true
+            case "--web.user-header": web.interface.userHeader = argument
+            case "--web.max-streams": web.interface.maxStreams = Int(argument) ?? 0
             case "--web.timeout":
                 timeout = RequestTimeout(argument == "1ns" ? GoDuration(nanoseconds: 1) : .zero)
             case "--web.config.file":
@@ -76,7 +82,11 @@ struct TestServer {
     struct Unknown: Error { var flag: String }
 
     /// Passes an input to the engine.
-    mutating func take(_ input: Input) { wakeAt = value.turn([input], at: now).wakeAt }
+    mutating func take(_ input: Input) {
+        let turn = value.turn([input], at: now)
+        wakeAt = turn.wakeAt
+        effects += turn.effects
+    }
 
     /// Answers a request and lets its duration pass.
     mutating func answer(_ request: HTTPRequest) -> HTTPResponse {
@@ -108,7 +118,7 @@ struct TestServer {
         while let wake = wakeAt, wake <= end {
             let moment = max(wake, now.steady)
             advance(to: moment)
-            wakeAt = value.turn([.wake], at: now).wakeAt
+            take(.wake)
         }
         advance(to: end)
     }
@@ -118,7 +128,7 @@ struct TestServer {
         now.steady = moment
     }
 
-    private var context: ResponseContext {
+    var context: ResponseContext {
         ResponseContext(view: value.view(), now: now, configuration: configuration) { $0.route.route.labels }
     }
 
@@ -152,6 +162,7 @@ struct TestServer {
         switch Self.load(file) {
         case .failure(let error):
             configuration.isCurrent = false
+            configuration.failure = (now.wall, error.text)
             return .failed(error.text)
         case .success(let loaded):
             generation += 1
@@ -201,6 +212,10 @@ func bytes(_ answer: HTTPResponse) -> [UInt8] {
         var all: [UInt8] = []
         while let piece = next() { all += piece }
         return all
+    case .live(let next):
+        let ready = Mutex<[UInt8]>([])
+        next { piece in ready.withLock { $0 = piece } }
+        return ready.withLock { $0 }
     }
 }
 

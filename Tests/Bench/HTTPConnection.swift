@@ -32,6 +32,8 @@ final class HTTPConnection: Watcher {
     private var answer = Answer()
     private var began: UInt64 = 0
     private var finished: ((Answer) throws(BenchError) -> Void)?
+    /// Takes each chunk of a body that is kept, instead of the response.
+    var takeChunk: (([UInt8]) throws(BenchError) -> Void)?
 
     init(loop: EventLoop, port: UInt16) throws(BenchError) {
         guard let socket = try Loopback.connect(port: port) else {
@@ -164,6 +166,7 @@ final class HTTPConnection: Watcher {
             case .chunk(let rest):
                 let count = take(rest, ofBody: max(rest - 2, 0))
                 state = rest == count ? .chunkSize : .chunk(rest - count)
+                if rest == count { try takeChunk?(exchange(&answer.body, with: [])) }
                 if used == filled { return }
             case .trailer:
                 guard let line = takeLine() else { return }

@@ -149,6 +149,13 @@ struct Row {
             scenario: "million", figure: "read_one_ms", text: "… one by a label", unit: "ms", aim: .atMost(20)
         ),
         Row(
+            scenario: "pages", figure: "cpu_percent",
+            text: "50 pages watch 10,000 alerts, 1 % change a second",
+            unit: "% of a core", aim: .atMost(10)),
+        Row(
+            scenario: "pages", figure: "post_ratio", text: "… median time of a POST, compared with no pages",
+            unit: "×", aim: .atMost(1.05)),
+        Row(
             scenario: "start", figure: "start_ms", text: "start until ready", unit: "ms",
             aim: .atMost(25)),
         Row(

@@ -18,6 +18,7 @@ struct Scenario: Sendable {
         Scenario(name: "routes", repetitions: 3, run: routes),
         Scenario(name: "groups", repetitions: 3, run: groups),
         Scenario(name: "prompt", repetitions: 3, run: prompt),
+        Scenario(name: "pages", run: pages),
         Scenario(name: "templates", repetitions: 5, run: templates),
         Scenario(name: "loading", repetitions: 5, run: loading),
         Scenario(name: "history", run: history),

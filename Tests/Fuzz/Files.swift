@@ -31,6 +31,7 @@ enum Files {
     }
 
     static func web(_ input: [UInt8]) {
+        _ = try? InterfaceDefaults.read(input, zones: ZoneDatabase { _ in nil })
         _ = try? ClusterTLSSettings(input, folder: "/nowhere")
         guard let loaded = try? WebConfiguration(input, folder: "/nowhere") else { return }
         _ = try? loaded.checkUsers()

@@ -39,6 +39,10 @@ struct FuzzTarget: Sendable {
         FuzzTarget(name: "silences", summary: "POST /api/v2/silences, then a turn and a read of the list") {
             FuzzServer.shared.post("/api/v2/silences", $0)
         },
+        FuzzTarget(name: "preview", summary: "the preview of a silence, and the test of the routes") {
+            FuzzServer.shared.post("/api/amserver/v1/silences/preview", $0)
+            FuzzServer.shared.post("/api/amserver/v1/routes/test", $0)
+        },
         FuzzTarget(
             name: "request", summary: "requests for any target, with alerts and silences",
             body: FuzzServer.shared.get),
@@ -51,7 +55,7 @@ struct FuzzTarget: Sendable {
             name: "regexp", summary: "regular expressions and their analysis",
             body: Text.regexp),
         FuzzTarget(name: "config", summary: "alertmanager.yml", body: Files.config),
-        FuzzTarget(name: "web", summary: "web.yml", body: Files.web),
+        FuzzTarget(name: "web", summary: "web.yml and the defaults of the web interface", body: Files.web),
         FuzzTarget(
             name: "mesh", summary: "silences, log entries and full states of peers", body: Files.mesh),
         FuzzTarget(

@@ -81,6 +81,12 @@ package enum HTTPBody: Sendable {
     /// answers the request calls the closure until it returns nil, and sends each piece as a chunk. It does
     /// not call it while the client does not read.
     case stream(@Sendable () -> [UInt8]?)
+    /// A body without an end, such as server-sent events. The server calls the closure whenever the client
+    /// can take a piece, and releases it when the client is gone or the server stops. It must not block.
+    case live(@Sendable (@escaping Deliver) -> Void)
+
+    /// Takes one piece, from any thread and at any time.
+    package typealias Deliver = @Sendable ([UInt8]) -> Void
 }
 
 /// A complete response of the server.

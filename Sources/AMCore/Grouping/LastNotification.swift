@@ -18,6 +18,8 @@ package struct LastNotification: Sendable, Hashable {
     package struct Failure: Sendable, Hashable {
         package var at: Timestamp
         package var text: String
+        /// The first of the attempts that have failed in a row.
+        package var since: Timestamp
     }
 
     /// The integration's kind, and its index among those of its kind in the receiver.
@@ -58,8 +60,10 @@ extension Alertmanager {
 
     /// Records an attempt that failed.
     mutating func noteFailed(_ flush: borrowing Flush, _ cursor: Int, _ text: String) {
-        let failure = LastNotification.Failure(at: now.wall, text: String(text.prefix(Self.failureLength)))
-        groups[flush.group].note(flush.cursors[cursor].integration) { $0.failure = failure }
+        let (at, text) = (now.wall, String(text.prefix(Self.failureLength)))
+        groups[flush.group].note(flush.cursors[cursor].integration) {
+            $0.failure = LastNotification.Failure(at: at, text: text, since: $0.failure?.since ?? at)
+        }
     }
 
     /// What the notification log says of a group.

@@ -11,6 +11,11 @@ package enum MatchOperator: UInt8, Sendable, Hashable, CaseIterable {
     /// `!~`
     case notRegexp = 3
 
+    /// The operator of a matcher in the API.
+    package init(isEqual: Bool, isRegex: Bool) {
+        self = isRegex ? (isEqual ? .regexp : .notRegexp) : (isEqual ? .equal : .notEqual)
+    }
+
     package var text: String {
         switch self {
         case .equal: "="

@@ -22,6 +22,11 @@ package struct AlertQuery: Sendable {
     /// Whether the result depends on the status of alerts.
     var asksStatus: Bool { !(active && silenced && inhibited) }
 
+    /// Whether every firing alert matches.
+    package var selectsAll: Bool {
+        matchers.isEmpty && !asksStatus && receiver.name == nil && receiver.matchers.isEmpty
+    }
+
     func accepts(_ status: AlertStatus) -> Bool {
         if !active && status.isActive { return false }
         if !silenced && !status.silencedBy.isEmpty { return false }

@@ -9,8 +9,8 @@ package struct GroupExplanation: Sendable {
     /// The labels by which its alerts are grouped.
     package var labels: LabelSet
     package var alertCount: Int
-    /// The state of the alert at the last flush.
-    package var state: GroupedAlertState
+    /// The state of the alert at the last flush; nil: no alert was asked for.
+    package var state: GroupedAlertState?
     /// Names of the time intervals that mute the group at the time of the query.
     package var mutedBy: [String]
     /// When the next flush is due; nil: a flush is under way.
@@ -25,20 +25,25 @@ extension AlertmanagerView {
     package func explain(_ slot: UInt32, at now: Timestamp) -> [GroupExplanation] {
         groups(of: slot).compactMap { index in
             guard let group = groups[Int(index)] else { return nil }
-            let entry = routes.entries[group.route]
-            let set = labels.set(group.labels)
-            let state = zip(group.alerts, group.states).first { $0.0 == slot }?.1
-            return GroupExplanation(
-                key: GroupKey.text(routeKey: entry.key, labels: set), receiver: entry.receiver.name,
-                labels: set,
-                alertCount: group.alerts.count, state: state ?? .unprocessed,
-                mutedBy: settings.intervals(muting: entry.route, at: now),
-                dueAt: group.flush == nil ? group.dueWall : nil,
-                lastNotifications: entry.receiver.integrations.map { integration in
-                    group.lastNotifications.first { $0.isOf(integration) }
-                        ?? LastNotification(kind: integration.kind, index: integration.index)
-                })
+            var explanation = explain(group, at: now)
+            explanation.state = zip(group.alerts, group.states).first { $0.0 == slot }?.1 ?? .unprocessed
+            return explanation
         }
+    }
+
+    /// Explains the state of a group.
+    package func explain(_ group: Group, at now: Timestamp) -> GroupExplanation {
+        let entry = routes.entries[group.route]
+        let set = labels.set(group.labels)
+        return GroupExplanation(
+            key: GroupKey.text(routeKey: entry.key, labels: set), receiver: entry.receiver.name,
+            labels: set, alertCount: group.alerts.count,
+            mutedBy: settings.intervals(muting: entry.route, at: now),
+            dueAt: group.flush == nil ? group.dueWall : nil,
+            lastNotifications: entry.receiver.integrations.map { integration in
+                group.lastNotifications.first { $0.isOf(integration) }
+                    ?? LastNotification(kind: integration.kind, index: integration.index)
+            })
     }
 }
 

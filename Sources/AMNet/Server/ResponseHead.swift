@@ -27,7 +27,7 @@ struct ResponseHead {
         switch response.body {
         case .bytes(let bytes):
             if hasBody || (request.isHead && !bytes.isEmpty && status >= 200) { bodyLength = bytes.count }
-        case .stream:
+        case .stream, .live:
             guard hasBody else { break }
             // HTTP/1.0 has no chunks: the end of the connection ends the body.
             if isHTTP10 { isLast = true } else { isChunked = true }

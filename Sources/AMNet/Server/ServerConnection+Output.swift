@@ -49,10 +49,14 @@ extension ServerConnection {
                 output = .bytes(rest[slice.endIndex...], isLast: isLast)
                 if slice.endIndex == rest.endIndex { finishResponse(isLast: isLast) }
             case .stream(var stream):
+                if case .subscribe = stream.next, isEnding {
+                    finish(stream)
+                    continue
+                }
                 guard hasRoom, !stream.isProducing else { return }
                 stream.isProducing = true
                 output = .stream(stream)
-                actions.append(.produce(stream.next, number: firstNumber))
+                actions.append(stream.next)
             case .closing, .closed, .gone:
                 return
             }
@@ -86,10 +90,21 @@ extension ServerConnection {
         case .bytes(let bytes) where head.hasBody && !bytes.isEmpty:
             output = .bytes(bytes[...], isLast: head.isLast)
         case .stream(let next) where head.hasBody:
-            output = .stream(ResponseStream(next: next, isChunked: head.isChunked, isLast: head.isLast))
+            beginStream(.produce(next, number: firstNumber), head)
+        case .live(let next) where head.hasBody:
+            beginStream(.subscribe(next, number: firstNumber), head)
         default:
             finishResponse(isLast: head.isLast)
         }
+    }
+
+    private mutating func beginStream(_ next: Action, _ head: ResponseHead) {
+        output = .stream(ResponseStream(next: next, isChunked: head.isChunked, isLast: head.isLast))
+    }
+
+    private mutating func finish(_ stream: ResponseStream) {
+        if stream.isChunked { send("0\r\n\r\n") }
+        finishResponse(isLast: stream.isLast)
     }
 
     /// Takes a piece of the streamed response to the request with this number; nil: the end.
@@ -97,10 +112,7 @@ extension ServerConnection {
         guard number == firstNumber, case .stream(var stream) = output, stream.isProducing else { return }
         stream.isProducing = false
         output = .stream(stream)
-        guard let piece else {
-            if stream.isChunked { send("0\r\n\r\n") }
-            return finishResponse(isLast: stream.isLast)
-        }
+        guard let piece else { return finish(stream) }
         // An empty chunk would end the response.
         guard !piece.isEmpty else { return }
         if stream.isChunked { send("\(String(piece.count, radix: 16))\r\n") }
@@ -116,12 +128,12 @@ extension ServerConnection {
         if isLast || isDone(after: 0) { closeOutput() }
     }
 
-    /// Whether no request will follow after the first `count` pending ones, because the server stops or the
-    /// client has closed its side.
-    private func isDone(after count: Int) -> Bool {
-        guard pending.count == count, isBetweenRequests else { return false }
-        if case .ended = receiving { return true }
-        return isStopping
+    /// Whether no request will follow after the first `count` pending ones.
+    private func isDone(after count: Int) -> Bool { pending.count == count && isBetweenRequests && isEnding }
+
+    /// Whether the server stops or the client has closed its side.
+    private var isEnding: Bool {
+        if case .ended = receiving { true } else { isStopping }
     }
 
     // MARK: Closing

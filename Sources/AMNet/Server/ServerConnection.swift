@@ -54,6 +54,8 @@ struct ServerConnection {
         case send(ArraySlice<UInt8>)
         /// Call the closure on another thread. The event `piece` brings the result, with this number.
         case produce(@Sendable () -> [UInt8]?, number: Int)
+        /// Ask a live body for its next piece. The event `piece` brings it, with this number.
+        case subscribe(@Sendable (@escaping HTTPBody.Deliver) -> Void, number: Int)
         /// Close the server's side when all bytes are sent. The event `outputClosed` follows.
         case closeOutput
         case close
@@ -121,8 +123,8 @@ struct ServerConnection {
 
     /// A streamed body.
     struct ResponseStream {
-        /// Produces the next piece.
-        var next: @Sendable () -> [UInt8]?
+        /// The action that brings the next piece.
+        var next: Action
         var isProducing = false
         var isChunked: Bool
         /// Whether the connection closes after this response.

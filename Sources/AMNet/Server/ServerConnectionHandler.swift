@@ -196,6 +196,10 @@ final class ServerConnectionHandler: ChannelDuplexHandler {
         case .handle(let request, let number): pass(request, number)
         case .send(let bytes): output.writeBytes(bytes)
         case .produce(let next, let number): produce(next, number)
+        case .subscribe(let next, let number):
+            next { [shared = loop.shared, bound = NIOLoopBound(self, eventLoop: loop.eventLoop)] piece in
+                shared.execute(on: bound.eventLoop) { bound.value.handle(.piece(piece, of: number)) }
+            }
         case .closeOutput: closeOutput()
         case .close:
             flush()

@@ -1,6 +1,7 @@
 import AMCore
 import AMStore
 import AMText
+import AMWeb
 
 /// The options of the server.
 struct ServerOptions {
@@ -25,6 +26,10 @@ struct ServerOptions {
     var getConcurrency = 0
     var webTimeout = GoDuration.zero
     var maxBodyBytes = 0
+    var interface = InterfaceOptions()
+    var interfaceDefaultsFile = ""
+    /// The values of all flags as they were given, or their defaults.
+    var flagValues: [String: [String]] = [:]
     var memoryRatio = 0.0
     var cluster = ClusterOptions()
     var features = ""
@@ -67,7 +72,8 @@ extension ServerOptions {
                 notification, with export-state it writes the state for Alertmanager (see check-config \
                 --help, test-receiver --help, export-state --help).
                 """)
-        command.flags = stateFlags + historyFlags + webFlags + clusterFlags + logFlags
+        command.flags = stateFlags + historyFlags + webFlags + interfaceFlags + clusterFlags + logFlags
+        command.flags = command.flags.map { $0.recorded(in: \.flagValues) }
         return FlagSet(command, version: version, initial: ServerOptions())
     }
 

@@ -43,7 +43,12 @@ final class ConfigurationStore: Sendable {
     }
 
     /// Records that the file could not be loaded again. It shows until a later configuration is in force.
-    func loadFailed() { entries.withLock { $0[$0.count - 1].status.isCurrent = false } }
+    func loadFailed(_ text: String) {
+        entries.withLock {
+            $0[$0.count - 1].status.isCurrent = false
+            $0[$0.count - 1].status.failure = (SystemClock.now().wall, text)
+        }
+    }
 
     /// A configuration; nil: it is too old.
     func configuration(of generation: Int) -> LoadedConfiguration? {

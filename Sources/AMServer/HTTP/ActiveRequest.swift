@@ -12,6 +12,7 @@ final class ActiveRequest: Sendable {
     private struct State {
         var isInside = false
         var wasRefused = false
+        var permit: RequestQueue.Permit?
         /// The status of a streamed response, and its bytes so far.
         var streamed: (status: Int, bytes: Int)?
     }
@@ -42,12 +43,16 @@ final class ActiveRequest: Sendable {
         }
     }
 
+    /// Keeps the permit of a queued request for as long as the request is active.
+    func hold(_ permit: RequestQueue.Permit) { state.withLock { $0.permit = permit } }
+
     /// Counts the response and returns it, or the one that replaces it if it is too late.
     func finished(_ original: HTTPResponse, within timeout: RequestTimeout?) -> HTTPResponse {
         let isLate = timeout.map { SystemClock.now().steady > $0.deadline(from: begun) } ?? false
         var response = isLate ? timeout?.response ?? original : original
         switch response.body {
         case .bytes(let bytes): count(response.status, bytes: bytes.count)
+        case .live: count(response.status, bytes: 0)
         case .stream(let next):
             let status = response.status
             state.withLock { $0.streamed = (status, 0) }

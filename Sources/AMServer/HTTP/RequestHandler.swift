@@ -43,6 +43,8 @@ final class RequestHandler: @unchecked Sendable {
     private let lock = ConditionLock()
     private var metrics = HTTPMetrics()
     private var limit: ConcurrencyLimit
+    private let queue: RequestQueue
+    private let publisher: LivePublisher
     private let readers = ThreadPool(count: 2, isBackground: true)
     private let decoders = ThreadPool(count: 2)
     private let passwords = ThreadPool(count: 1)
@@ -54,10 +56,13 @@ final class RequestHandler: @unchecked Sendable {
     init(_ parts: Parts, concurrency: Int) {
         self.parts = parts
         limit = ConcurrencyLimit(limit: concurrency)
+        queue = RequestQueue(concurrency: concurrency)
+        publisher = LivePublisher(parts.app.live)
     }
 
     /// Ends the threads when their jobs are done.
     func stop() {
+        publisher.stop()
         for workers in [readers, decoders, passwords] { workers.stop() }
     }
 
@@ -80,8 +85,10 @@ final class RequestHandler: @unchecked Sendable {
         let activeRequest = ActiveRequest(route: parts.app.route(request), request: request, face: self)
         for line in activeRequest.route.log { parts.log(line) }
         let finish: @Sendable (HTTPResponse) -> Void = { response in
+            if case .live = response.body { self.publisher.start { self.read($0) } }
             responder.respond(activeRequest.finished(security.marked(response), within: self.parts.timeout))
         }
+        if activeRequest.route.isQueued { return enqueue(activeRequest, request, finish) }
         if let refusal = lock.inside({ limit.enter(method: request.method) }) {
             activeRequest.passed(isRefused: true)
             finish(refusal)
@@ -89,6 +96,17 @@ final class RequestHandler: @unchecked Sendable {
         }
         activeRequest.passed(isRefused: false)
         perform(activeRequest.route.action, request, finish)
+    }
+
+    private func enqueue(
+        _ active: ActiveRequest, _ request: HTTPRequest, _ finish: @escaping @Sendable (HTTPResponse) -> Void
+    ) {
+        if case .answer(let ready) = active.route.action { return finish(ready) }
+        let isAccepted = queue.submit { [self] permit in
+            active.hold(permit)
+            perform(active.route.action, request, finish)
+        }
+        if !isAccepted { finish(ServerResponses.overloaded) }
     }
 
     private func perform(

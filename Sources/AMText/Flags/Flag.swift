@@ -8,7 +8,7 @@ package struct Flag<Options> {
     let isRepeatable: Bool
     /// The values that apply if the flag is not given.
     let defaults: [String]
-    let apply: (inout Options, String) throws -> Void
+    private(set) var apply: (inout Options, String) throws -> Void
 
     private(set) var short: Character?
     private(set) var isHidden = false
@@ -63,6 +63,17 @@ package struct Flag<Options> {
     package func required() -> Flag { with { $0.isRequired = true } }
     /// Sets the name that the help shows for the value.
     package func placeholder(_ word: String) -> Flag { with { $0.placeholder = word } }
+
+    /// Also stores the values of the flag as texts, under its name. Hidden flags are left out.
+    package func recorded(in path: WritableKeyPath<Options, [String: [String]]>) -> Flag {
+        if isHidden { return self }
+        return with {
+            $0.apply = { options, text in
+                try apply(&options, text)
+                options[keyPath: path][name, default: []].append(text)
+            }
+        }
+    }
 
     private func with(_ change: (inout Flag) -> Void) -> Flag {
         var copy = self

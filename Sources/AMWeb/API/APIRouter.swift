@@ -77,6 +77,9 @@ struct APIRouter {
             let text = "unsupported media type requested, only [application/json] are available"
             return (.answer(Responses.framework(406, text)), [])
         }
+        if request.method != "GET", operation != .alerts, let refusal = options.interface.readOnlyRefusal {
+            return (.answer(refusal), [])
+        }
         var reader = QueryReader(dialect: options.dialect, query: QueryParameters(target.query))
         let action = perform(operation, &reader)
         return (action, reader.log)
@@ -90,6 +93,8 @@ struct APIRouter {
         return answer
     }
 
+    private var revalidation: Revalidation { Revalidation(request, options) }
+
     private func perform(_ operation: Operation, _ reader: inout QueryReader) -> WebAction {
         do throws(APIError) {
             switch (operation, request.method) {
@@ -97,13 +102,14 @@ struct APIRouter {
             case (.receivers, _):
                 return ReceiversEndpoint.get(matchers: try reader.receiverMatchers())
             case (.alerts, "GET"):
-                return AlertsEndpoint(options: options).get(try reader.alerts())
+                return AlertsEndpoint(options: options).get(try reader.alerts(), revalidation)
             case (.alerts, _): return PostAlerts(options: options).post(request)
             case (.groups, _):
                 let muted = reader.query.bool("muted", default: true)
-                return GroupsEndpoint(options: options).get(try reader.alerts(), muted: muted)
-            case (.silences, "GET"): return SilencesEndpoint.list(try reader.silences())
-            case (.silences, _): return SilencesEndpoint.post(request)
+                return GroupsEndpoint(options: options).get(try reader.alerts(), muted: muted, revalidation)
+            case (.silences, "GET"): return SilencesEndpoint.list(try reader.silences(), revalidation)
+            case (.silences, _):
+                return SilencesEndpoint.post(request, user: options.interface.user(of: request))
             case (.silence(let id), let method):
                 guard UUIDForm.isValid(id) else {
                     let text = "silenceID in path must be of type uuid: \(Quote.quote(id))"

@@ -6,11 +6,14 @@ internal import AMText
 struct AlertsEndpoint {
     let options: WebOptions
 
-    func get(_ query: AlertQuery) -> WebAction {
+    func get(_ query: AlertQuery, _ revalidation: Revalidation) -> WebAction {
         let zone = options.localZone
         return .read { context in
-            let slots = context.view.select(query, at: context.now.wall)
-            return StreamedBody.answer(AlertList(context.view, slots, zone: zone, at: context.now.wall))
+            let (view, now) = (context.view, context.now.wall)
+            let slots = view.select(query, at: now)
+            return revalidation.respond(context, digest: view.digest(of: slots, at: now)) {
+                StreamedBody.answer(AlertList(view, slots, zone: zone, at: now))
+            }
         }
     }
 }

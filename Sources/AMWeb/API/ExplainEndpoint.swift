@@ -5,24 +5,12 @@ internal import AMText
 /// GET /api/amserver/v1/explain: alerts with everything that is known about their groups.
 /// Shape: a list of `{"alert":…,"groups":[…]}`, the alert as in GET /api/v2/alerts, by fingerprint.
 struct ExplainEndpoint {
-    /// Relative to the prefix of the routes.
-    static let path = "/api/amserver/v1/explain"
-
     let options: WebOptions
 
-    /// Accepts the parameters of GET /api/v2/alerts.
-    func get(_ target: RequestTarget) -> (action: WebAction, log: [LogLine]) {
-        var reader = QueryReader(dialect: options.dialect, query: QueryParameters(target.query))
-        do throws(APIError) {
-            let query = try reader.alerts()
-            let zone = options.localZone
-            let action = WebAction.read { context in
-                let slots = context.view.select(query, at: context.now.wall)
-                return StreamedBody.answer(ExplanationList(context, slots, zone: zone))
-            }
-            return (action, reader.log)
-        } catch {
-            return (.answer(Responses.problem(400, error.text)), reader.log)
+    func get(_ query: AlertQuery) -> WebAction {
+        .read { [zone = options.localZone] context in
+            let slots = context.view.select(query, at: context.now.wall)
+            return StreamedBody.answer(ExplanationList(context, slots, zone: zone))
         }
     }
 }
@@ -55,13 +43,18 @@ private struct ExplanationList: ResponseWriter {
         out.append(contentsOf: ",\"groups\":[".utf8)
         for (i, group) in view.explain(slot, at: now).enumerated() {
             if i > 0 { out.append(UInt8(ascii: ",")) }
-            Self.object(group).append(to: &out)
+            ExplainEndpoint.object(group).append(to: &out)
         }
         out.append(contentsOf: "]}".utf8)
         return true
     }
+}
 
-    private static func object(_ group: GroupExplanation) -> JSONObject {
+extension ExplainEndpoint {
+    /// When a notification is repeated; nil: that is not shown.
+    typealias RepeatTime = (LastNotification.Success) -> Timestamp?
+
+    static func object(_ group: GroupExplanation, repeatTime: RepeatTime = { _ in nil }) -> JSONObject {
         var out = JSONObject()
         out.integer("alerts", Int64(group.alertCount))
         if let due = group.dueAt { out.text("dueAt", due.apiText()) }
@@ -69,12 +62,12 @@ private struct ExplanationList: ResponseWriter {
         out.map("labels", group.labels.labels.map { ($0.name, $0.value) })
         out.texts("mutedBy", group.mutedBy)
         out.text("receiver", group.receiver)
-        out.text("state", word(group.state))
-        out.objects("integrations", group.lastNotifications.map(object))
+        if let state = group.state { out.text("state", word(state)) }
+        out.objects("integrations", group.lastNotifications.map { object($0, repeatTime) })
         return out
     }
 
-    private static func object(_ notification: LastNotification) -> JSONObject {
+    private static func object(_ notification: LastNotification, _ repeatTime: RepeatTime) -> JSONObject {
         var out = JSONObject()
         out.text("name", notification.kind)
         out.integer("index", Int64(notification.index))
@@ -85,11 +78,13 @@ private struct ExplanationList: ResponseWriter {
             sent.integer("resolved", Int64(success.resolved))
             if let reason = success.reason { sent.text("reason", reason.rawValue) }
             out.object("told", sent)
+            out.time("repeatAt", repeatTime(success))
         }
         if let failure = notification.failure {
             var failed = JSONObject()
             failed.text("at", failure.at.apiText())
             failed.text("error", failure.text)
+            failed.time("since", failure.since)
             out.object("failed", failed)
         }
         return out

@@ -6,11 +6,14 @@ internal import AMText
 struct GroupsEndpoint {
     let options: WebOptions
 
-    func get(_ query: AlertQuery, muted: Bool) -> WebAction {
+    func get(_ query: AlertQuery, muted: Bool, _ revalidation: Revalidation) -> WebAction {
         let zone = options.localZone
         return .read { context in
-            let groups = context.view.groups(query, muted: muted, at: context.now.wall)
-            return StreamedBody.answer(GroupList(context, groups, query.receiver, zone: zone))
+            let (view, now) = (context.view, context.now.wall)
+            let groups = view.groups(query, muted: muted, at: now)
+            return revalidation.respond(context, digest: view.digest(of: groups, at: now)) {
+                StreamedBody.answer(GroupList(context, groups, query.receiver, zone: zone))
+            }
         }
     }
 }

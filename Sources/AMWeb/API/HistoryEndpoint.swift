@@ -8,35 +8,27 @@ package typealias HistorySource = @Sendable (HistoryQuery) -> Result<HistoryPage
 
 /// GET /api/amserver/v1/history: one page of records, or all of them as lines.
 struct HistoryEndpoint {
-    /// Relative to the prefix of the routes.
-    static let path = "/api/amserver/v1/history"
     private static let exportType = "application/x-ndjson"
     /// Limit: the records of a page.
     private static let mostRecords = 10_000
 
     let options: WebOptions
 
-    func get(_ request: HTTPRequest, _ target: RequestTarget) -> (action: WebAction, log: [LogLine]) {
+    func get(_ request: HTTPRequest, _ reader: inout QueryReader) throws(APIError) -> WebAction {
         guard let source = options.history else {
-            return (.answer(Responses.problem(503, "the history is off: --history.retention is 0")), [])
+            return .answer(Responses.problem(503, "the history is off: --history.retention is 0"))
         }
-        var reader = QueryReader(dialect: options.dialect, query: QueryParameters(target.query))
-        do throws(APIError) {
-            let query = try Self.query(&reader)
-            let isExport =
-                try reader.query.value("format", "json or ndjson") { ["json": false, "ndjson": true][$0] }
-                ?? request.headers.values("Accept").contains { $0.lowercased().contains(Self.exportType) }
-            let total = reader.query.last("limit") == nil ? Int.max : query.limit
-            let action = WebAction.read { _ in
-                switch source(query) {
-                case .failure(let failure): Responses.problem(503, Self.text(failure))
-                case .success(let page) where isExport: Self.export(page, of: query, total: total, source)
-                case .success(let page): Self.answer(page)
-                }
+        let query = try Self.query(&reader)
+        let isExport =
+            try reader.query.value("format", "json or ndjson") { ["json": false, "ndjson": true][$0] }
+            ?? request.headers.values("Accept").contains { $0.lowercased().contains(Self.exportType) }
+        let total = reader.query.last("limit") == nil ? Int.max : query.limit
+        return .read { _ in
+            switch source(query) {
+            case .failure(let failure): Responses.problem(503, Self.text(failure))
+            case .success(let page) where isExport: Self.export(page, of: query, total: total, source)
+            case .success(let page): Self.answer(page)
             }
-            return (action, reader.log)
-        } catch {
-            return (.answer(Responses.problem(400, error.text)), reader.log)
         }
     }
 
@@ -58,9 +50,7 @@ struct HistoryEndpoint {
         {
             query.end = min(query.end, cursor)
         }
-        query.fingerprint = try given.value("fingerprint", "up to 16 hexadecimal digits") {
-            Fingerprint(hex: $0)
-        }
+        query.fingerprint = try given.fingerprint()
         query.isDelivered = try given.value("outcome", "delivered or failed") {
             ["delivered": true, "failed": false][$0]
         }
@@ -112,17 +102,6 @@ struct HistoryEndpoint {
 }
 
 extension QueryParameters {
-    /// A parameter as `parse` reads it; nil: it is missing.
-    fileprivate func value<Value>(
-        _ name: String, _ expected: String, _ parse: (String) -> Value?
-    ) throws(APIError) -> Value? {
-        guard let text = last(name) else { return nil }
-        guard let value = parse(text) else {
-            throw APIError(text: "\(name) must be \(expected), not \(Quote.quote(text))")
-        }
-        return value
-    }
-
     fileprivate func number(_ name: String, in range: ClosedRange<Int>) throws(APIError) -> Int? {
         try value(name, "a number from \(range.lowerBound) to \(range.upperBound)") { text in
             Int(text).flatMap { range.contains($0) ? $0 : nil }

@@ -36,7 +36,7 @@ struct QueryReader {
 
     /// Rejects a query with a part that cannot be read: that part may be a filter, and without it the
     /// response would contain more than was asked for.
-    private func checkQuery() throws(APIError) {
+    func checkQuery() throws(APIError) {
         if let problem = query.problem { throw APIError(text: "failed to parse query: " + problem) }
     }
 
@@ -75,5 +75,27 @@ struct QueryReader {
         silences.expired = query.bool("expired", default: true)
         silences.pending = query.bool("pending", default: true)
         return silences
+    }
+}
+
+extension QueryParameters {
+    /// The value of a parameter; nil: it is missing.
+    /// - Parameter expected: What `parse` accepts, for the error text.
+    func value<Value>(_ name: String, _ expected: String, _ parse: (String) -> Value?) throws(APIError)
+        -> Value?
+    {
+        guard let text = last(name) else { return nil }
+        guard let value = parse(text) else {
+            throw APIError(text: "\(name) must be \(expected), not \(Quote.quote(text))")
+        }
+        return value
+    }
+
+    func time(_ name: String) throws(APIError) -> Timestamp? {
+        try value(name, "an RFC 3339 time") { try? Timestamp.parseAPI($0).moment }
+    }
+
+    func fingerprint() throws(APIError) -> Fingerprint? {
+        try value("fingerprint", "up to 16 hexadecimal digits", Fingerprint.init(hex:))
     }
 }

@@ -53,8 +53,7 @@ struct SilenceDecoder {
             }
             guard let name = posted.name else { return .refused(.required(path: "matchers.\(i).name")) }
             guard let value = posted.value else { return .refused(.required(path: "matchers.\(i).value")) }
-            let op: MatchOperator =
-                isRegex ? (posted.isEqual ? .regexp : .notRegexp) : (posted.isEqual ? .equal : .notEqual)
+            let op = MatchOperator(isEqual: posted.isEqual, isRegex: isRegex)
             drafts.append(SilenceDraft.DraftMatcher(name: name, value: value, op: op))
         }
         guard let startsAt, !startsAt.isZero else { return .refused(.required(path: "startsAt")) }

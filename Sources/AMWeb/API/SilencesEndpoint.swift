@@ -4,26 +4,15 @@ internal import AMText
 
 /// The operations on silences.
 enum SilencesEndpoint {
-    /// The list with warnings, relative to the prefix of the routes.
-    static let pathWithWarnings = "/api/amserver/v1/silences"
-
     /// GET /silences.
     /// - Parameter warns: Whether silences that never have an effect get a member `warning`.
-    static func list(_ query: SilenceQuery, warns: Bool = false) -> WebAction {
+    static func list(_ query: SilenceQuery, _ revalidation: Revalidation, warns: Bool = false) -> WebAction {
         .read { context in
             let found = context.view.silences(query, at: context.now.wall)
             if let odd = found.first(where: { $0.matcherSets.count > 1 }) { return tooManySets(odd) }
-            return StreamedBody.answer(SilenceList(found, at: context.now.wall, warns: warns))
-        }
-    }
-
-    /// GET /api/amserver/v1/silences: like GET /silences with the same parameters, plus warnings.
-    static func listWithWarnings(_ target: RequestTarget, _ options: WebOptions) -> (WebAction, [LogLine]) {
-        var reader = QueryReader(dialect: options.dialect, query: QueryParameters(target.query))
-        do throws(APIError) {
-            return (list(try reader.silences(), warns: true), reader.log)
-        } catch {
-            return (.answer(Responses.problem(400, error.text)), reader.log)
+            return revalidation.respond(context, digest: context.view.silencesDigest(at: context.now.wall)) {
+                StreamedBody.answer(SilenceList(found, at: context.now.wall, warns: warns))
+            }
         }
     }
 
@@ -52,13 +41,15 @@ enum SilencesEndpoint {
     }
 
     /// POST /silences.
-    static func post(_ request: HTTPRequest) -> WebAction {
+    /// - Parameter user: Replaces the posted author.
+    static func post(_ request: HTTPRequest, user: String?) -> WebAction {
         if let refusal = RequestBody.problem(request, name: "silence") { return .answer(refusal) }
         return .decode { context in
             do throws(BodyFault) {
                 switch try SilenceDecoder.decode(request.body) {
                 case .refused(let fault): return .answer(Responses.schema(fault))
                 case .draft(var draft):
+                    draft.createdBy = user ?? draft.createdBy
                     draft.warning = draft.contradiction
                     if let text = draft.requestError(now: context.now.wall) {
                         return .answer(Responses.problem(400, text))

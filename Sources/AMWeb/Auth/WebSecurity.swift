@@ -82,8 +82,8 @@ package struct WebSecurity: Sendable, Equatable {
     /// A response with the configured headers; headers that it already has stay.
     package func marked(_ response: HTTPResponse) -> HTTPResponse {
         var marked = response
-        for field in headers where marked.headers[field.name] == nil {
-            marked.headers.add(field.name, field.value)
+        for field in headers where [nil, Pages.securityPolicy].contains(marked.headers[field.name]) {
+            marked.headers[field.name] = field.value
         }
         return marked
     }

@@ -1,40 +1,46 @@
 internal import AMBytes
+internal import AMCore
+internal import AMText
 internal import CWebUI
 
 /// The web interface, whose files are part of the program.
-enum Pages {
-    static var index: HTTPResponse { uncached(file("index.html")) }
+struct Pages {
+    /// Pages load nothing from other hosts and run no inline code. They may be shown in frames, as
+    /// dashboards do. The web configuration file can replace the policy.
+    static let securityPolicy =
+        "default-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'self'; object-src 'none'"
 
-    static var favicon: HTTPResponse { uncached(file("favicon.ico")) }
+    let options: WebOptions
+    let request: HTTPRequest
 
-    /// A file that a page refers to.
-    static func asset(_ name: String) -> HTTPResponse {
-        guard name != "index.html", name != "favicon.ico", var answer = file(name) else {
+    /// Whether there is a file with this path below `Sources/CWebUI/ui`.
+    static func contains(_ path: String) -> Bool { am_webui_find(path, path.utf8.count) != nil }
+
+    /// The file with this path below `Sources/CWebUI/ui`.
+    func file(_ path: String) -> HTTPResponse {
+        guard let file = am_webui_find(path, path.utf8.count)?.pointee else {
             return Responses.error(404, "404 page not found")
         }
-        // Names do not change with the content, so the browser must revalidate.
-        answer.headers.add("Cache-Control", "no-cache")
-        return answer
-    }
-
-    private static func uncached(_ page: HTTPResponse?) -> HTTPResponse {
-        guard var answer = page else { return Responses.error(404, "404 page not found") }
-        answer.headers.add("Cache-Control", "no-cache, no-store, must-revalidate")
-        answer.headers.add("Pragma", "no-cache")
-        answer.headers.add("Expires", "0")
-        answer.headers.add("Accept-Ranges", "bytes")
-        return answer
-    }
-
-    private static func file(_ name: String) -> HTTPResponse? {
-        for i in 0..<am_webui_count() {
-            let file = am_webui_at(i).pointee
-            guard String(cString: file.path) == name else { continue }
-            let bytes = [UInt8](UnsafeBufferPointer(start: file.bytes, count: file.count))
-            let type = String(cString: file.media_type)
-            return HTTPResponse(
-                status: 200, headers: HTTPFields([.init("Content-Type", type)]), body: .bytes(bytes))
+        let bytes = UnsafeRawBufferPointer(start: file.bytes, count: file.count)
+        var digest = ContentDigest()
+        digest.add(bytes: bytes)
+        var response = Revalidation(request, options).respond(digest) {
+            let headers = HTTPFields([.init("Content-Type", String(cString: file.media_type))])
+            let whole = HTTPResponse(status: 200, headers: headers, body: .bytes(Array(bytes)))
+            return Compression.isWanted(request) ? Compression.compress(whole, above: 256) : whole
         }
-        return nil
+        // Names do not change with the content, so the browser must revalidate.
+        response.headers.add("Cache-Control", "no-cache")
+        response.headers["Vary"] = "Accept-Encoding"
+        response.headers.add("Content-Security-Policy", Self.securityPolicy)
+        response.headers.add("Referrer-Policy", "same-origin")
+        response.headers.add("X-Content-Type-Options", "nosniff")
+        return response
+    }
+
+    /// Redirects `/ui/PAGE` to `/#/PAGE`. The location is relative, because a proxy may add to the path.
+    func redirect(toPage page: String, _ target: RequestTarget) -> HTTPResponse {
+        let root = String(repeating: "../", count: 1 + page.utf8.count { $0 == UInt8(ascii: "/") })
+        return Responses.redirect(302, to: root + "#/" + URLEscape.path(page) + target.querySuffix, "GET")
     }
 }

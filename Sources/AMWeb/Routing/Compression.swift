@@ -21,8 +21,9 @@ enum Compression {
         return false
     }
 
-    /// The response, compressed if it is large.
-    static func compress(_ response: HTTPResponse) -> HTTPResponse {
+    /// The response, compressed if it is large and not compressed yet.
+    static func compress(_ response: HTTPResponse, above threshold: Int = threshold) -> HTTPResponse {
+        guard response.headers["Content-Encoding"] == nil else { return response }
         var packed = response
         switch response.body {
         case .bytes(let bytes):
@@ -31,6 +32,7 @@ enum Compression {
         case .stream(let next):
             let stream = PackedStream(next)
             packed.body = .stream { stream.next() }
+        case .live: return response
         }
         packed.headers.add("Content-Encoding", "gzip")
         let vary = packed.headers["Vary"].map { $0 + ", Accept-Encoding" } ?? "Accept-Encoding"

@@ -15,9 +15,16 @@ struct PageRouter {
         let label: String
         /// Shape: sorted.
         let methods: [String]
+        var endpoint: ExtensionRouter.Endpoint?
     }
 
-    private static let patterns: [Pattern] = [
+    private static let patterns =
+        fixedPatterns
+        + ExtensionRouter.Endpoint.allCases.map {
+            Pattern(path: $0.path, kind: .exact, label: $0.path, methods: [$0.method], endpoint: $0)
+        }
+
+    private static let fixedPatterns: [Pattern] = [
         Pattern(path: "/", kind: .exact, label: "/", methods: ["GET"]),
         Pattern(path: "/favicon.ico", kind: .exact, label: "/favicon.ico", methods: ["GET"]),
         Pattern(path: "/assets/", kind: .below, label: "/assets/*path", methods: ["GET"]),
@@ -25,12 +32,7 @@ struct PageRouter {
         Pattern(path: "/-/healthy", kind: .exact, label: "/-/healthy", methods: ["GET", "HEAD"]),
         Pattern(path: "/-/ready", kind: .exact, label: "/-/ready", methods: ["GET", "HEAD"]),
         Pattern(path: "/-/reload", kind: .exact, label: "/-/reload", methods: ["POST"]),
-        Pattern(
-            path: ExplainEndpoint.path, kind: .exact, label: ExplainEndpoint.path, methods: ["GET"]),
-        Pattern(
-            path: SilencesEndpoint.pathWithWarnings, kind: .exact, label: SilencesEndpoint.pathWithWarnings,
-            methods: ["GET"]),
-        Pattern(path: HistoryEndpoint.path, kind: .exact, label: HistoryEndpoint.path, methods: ["GET"]),
+        Pattern(path: "/ui/", kind: .below, label: "/ui/*path", methods: ["GET"]),
         Pattern(path: "/api/v1/status", kind: .exact, label: "/status", methods: ["GET"]),
         Pattern(path: "/api/v1/receivers", kind: .exact, label: "/receivers", methods: ["GET"]),
         Pattern(path: "/api/v1/alerts", kind: .exact, label: "/alerts", methods: ["GET", "POST"]),
@@ -40,6 +42,7 @@ struct PageRouter {
     ]
 
     let options: WebOptions
+    let live: LiveUpdates
     let request: HTTPRequest
     let target: RequestTarget
 
@@ -47,7 +50,7 @@ struct PageRouter {
         let path = target.decodedPath
         let prefix = options.routePrefix
         if !prefix.isEmpty, path == "/" { return outerRoot(prefix) }
-        let known = Self.patterns.first { matches($0, path) }
+        let known = Self.patterns.first { matches($0, path) } ?? filePattern(path)
         if let known, known.methods.contains(request.method) { return serve(known, path) }
         if request.method != "CONNECT", path != "/", let fixed = fixedPath(path) {
             let status = request.method == "GET" ? 301 : 307
@@ -56,6 +59,15 @@ struct PageRouter {
         }
         guard let known else { return WebRoute(.answer(Responses.error(404, "404 page not found"))) }
         return notAllowed(known.methods)
+    }
+
+    /// The pattern of a file of the web interface outside of `/assets/`.
+    private func filePattern(_ path: String) -> Pattern? {
+        let name = String(path.dropFirst(options.routePrefix.count + 1))
+        guard path.hasPrefix(options.routePrefix + "/"), name != "index.html", Pages.contains(name) else {
+            return nil
+        }
+        return Pattern(path: "/" + name, kind: .exact, label: "/assets/*path", methods: ["GET"])
     }
 
     private func outerRoot(_ prefix: String) -> WebRoute {
@@ -113,13 +125,22 @@ struct PageRouter {
     }
 
     private func serve(_ pattern: Pattern, _ path: String) -> WebRoute {
+        if let endpoint = pattern.endpoint {
+            return ExtensionRouter(options: options, live: live, request: request, target: target).route(
+                endpoint)
+        }
+        let pages = Pages(options: options, request: request)
         let action: WebAction
         switch pattern.label {
-        case "/": action = .answer(Pages.index)
-        case "/favicon.ico": action = .answer(Pages.favicon)
-        case "/assets/*path":
-            let name = String(path.dropFirst(options.routePrefix.count + pattern.path.count))
-            action = .answer(Pages.asset(name))
+        case "/": action = .answer(pages.file("index.html"))
+        case "/favicon.ico", "/assets/*path":
+            let file = pages.file(String(path.dropFirst(options.routePrefix.count + 1)))
+            var route = WebRoute(.answer(file), handler: pattern.label)
+            route.isQueued = true
+            return route
+        case "/ui/*path":
+            let page = String(path.dropFirst(options.routePrefix.count + pattern.path.count))
+            action = .answer(pages.redirect(toPage: page, target))
         case "/metrics":
             let isGzipWanted = Compression.isWanted(request)
             let format = MetricsFormat(accept: request.headers["Accept"] ?? "")
@@ -127,15 +148,6 @@ struct PageRouter {
                 let page = MetricsPage(options: options, context: context, facts: facts).response(format)
                 return isGzipWanted ? Compression.compress(page) : page
             }
-        case HistoryEndpoint.path:
-            let (action, log) = HistoryEndpoint(options: options).get(request, target)
-            return WebRoute(action, handler: pattern.label, log: log)
-        case ExplainEndpoint.path:
-            let (action, log) = ExplainEndpoint(options: options).get(target)
-            return WebRoute(action, handler: pattern.label, log: log)
-        case SilencesEndpoint.pathWithWarnings:
-            let (action, log) = SilencesEndpoint.listWithWarnings(target, options)
-            return WebRoute(action, handler: pattern.label, log: log)
         case "/-/healthy", "/-/ready":
             action = .answer(request.method == "HEAD" ? Responses.empty(200) : Responses.plain(200, "OK"))
         case "/-/reload":

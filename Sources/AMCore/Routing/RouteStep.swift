@@ -1,0 +1,40 @@
+/// What a route did with an alert.
+package struct RouteStep: Sendable, Equatable {
+    package enum Outcome: Sendable, Equatable {
+        /// The alert joins a group of this route.
+        case taken
+        /// The route matches, and so does one of its children.
+        case passed
+        /// This is its first matcher that does not match.
+        case failed(Matcher)
+    }
+
+    /// The position of the route.
+    package var route: Int
+    package var outcome: Outcome
+}
+
+extension RouteTable {
+    /// Every route that is tried for an alert with these labels, in order.
+    package func steps(for labels: LabelSet) -> [RouteStep] {
+        var steps: [RouteStep] = []
+        _ = visit(0, labels, &steps)
+        return steps
+    }
+
+    /// Returns: whether the route matches.
+    private func visit(_ position: Int, _ labels: LabelSet, _ steps: inout [RouteStep]) -> Bool {
+        let entry = entries[position]
+        if let failed = entry.route.matchers.first(where: { !$0.matches(labels[$0.name] ?? "") }) {
+            steps.append(RouteStep(route: position, outcome: .failed(failed)))
+            return false
+        }
+        let own = steps.count
+        steps.append(RouteStep(route: position, outcome: .taken))
+        for child in entry.children where visit(child, labels, &steps) {
+            steps[own].outcome = .passed
+            if !entries[child].route.continues { break }
+        }
+        return true
+    }
+}

@@ -1,0 +1,87 @@
+package import AMText
+
+/// Alerts by the reason why they do not notify. Each counts once, for the first reason that applies.
+package struct SuppressionCounts: Sendable {
+    package var silenced = 0
+    package var inhibited = 0
+    /// Time intervals mute all their routes.
+    package var muted = 0
+    package var active = 0
+}
+
+/// Counts and searches over the alerts of a view.
+extension AlertmanagerView {
+    /// The slot of an alert; nil: it is unknown.
+    package func slot(of fingerprint: Fingerprint) -> UInt32? {
+        (0..<UInt32(alerts.count)).first { alerts[Int($0)]?.fingerprint == fingerprint }
+    }
+
+    package func suppressionCounts(of slots: [UInt32], at now: Timestamp) -> SuppressionCounts {
+        var counts = SuppressionCounts()
+        var statuses = StatusReader(self, at: now)
+        var muting = MutingReader(self, at: now)
+        for slot in slots {
+            let status = statuses.status(of: slot)
+            if !status.silencedBy.isEmpty {
+                counts.silenced += 1
+            } else if status.inhibitedBy != nil {
+                counts.inhibited += 1
+            } else if let set = routeSet(of: slot), !muting.intervals(routeSet: set).isEmpty {
+                counts.muted += 1
+            } else {
+                counts.active += 1
+            }
+        }
+        return counts
+    }
+
+    /// How many of some alerts have each label: by name, then by value.
+    package func labelCounts(of slots: [UInt32]) -> [String: [String: Int]] {
+        var byLabel: [LabelRun.Element: Int] = [:]
+        for case let alert? in slots.lazy.map(shown) {
+            for label in alert.labels { byLabel[label, default: 0] += 1 }
+        }
+        // any order, the result has none
+        return byLabel.reduce(into: [:]) {
+            $0[labels.name($1.key), default: [:]][labels.value($1.key), default: 0] += $1.value
+        }
+    }
+
+    /// How many of some alerts go to each receiver.
+    package func receiverCounts(of slots: [UInt32]) -> [String: Int] {
+        var bySet = Array(repeating: 0, count: routeSets.lists.count)
+        for case let set? in slots.lazy.map(routeSet) { bySet[Int(set)] += 1 }
+        var byReceiver: [String: Int] = [:]
+        for (set, count) in bySet.enumerated() where count > 0 {
+            for name in Set(receivers(routeSet: UInt32(set))) { byReceiver[name, default: 0] += count }
+        }
+        return byReceiver
+    }
+
+    /// By position of the route: its firing alerts, and the groups that hold them.
+    package func routeCounts(at now: Timestamp) -> [(alerts: Int, groups: Int)] {
+        var counts = Array(repeating: (alerts: 0, groups: 0), count: routes.entries.count)
+        var firing = AlertSelector(AlertQuery(), self, at: now)
+        for index in 0..<groups.count {
+            guard let group = groups[index] else { continue }
+            let count = group.alerts.count { firing.accepts($0) }
+            counts[group.route].alerts += count
+            counts[group.route].groups += count > 0 ? 1 : 0
+        }
+        return counts
+    }
+
+    /// By position of the inhibition rule: those of some alerts that it is the first to inhibit.
+    package func inhibitions(
+        of slots: [UInt32], at now: Timestamp
+    ) -> [[(source: Fingerprint, target: Fingerprint)]] {
+        var byRule = settings.inhibitRules.map { _ in [(source: Fingerprint, target: Fingerprint)]() }
+        for slot in slots {
+            guard let target = alerts[Int(slot)], let cause = inhibition.cause(of: target, at: now),
+                let source = alerts[Int(cause.slot)]?.fingerprint
+            else { continue }
+            byRule[Int(cause.rule)].append((source, target.fingerprint))
+        }
+        return byRule
+    }
+}

@@ -1,0 +1,82 @@
+package import AMText
+
+/// A running 64-bit hash by which readers notice that something has changed. It is never stored.
+package struct ContentDigest: Sendable, Equatable {
+    package private(set) var value: UInt64 = 0
+
+    package init() {}
+
+    package mutating func add(_ number: some BinaryInteger) {
+        let product = ((value &+ 1) ^ UInt64(truncatingIfNeeded: number)) &* 0x9E37_79B9_7F4A_7C15
+        value = product ^ product >> 29
+    }
+
+    package mutating func add(bytes: UnsafeRawBufferPointer) { add(AlertHash.hash(bytes)) }
+
+    package mutating func add(_ text: String) {
+        var text = text
+        text.withUTF8 { add(bytes: UnsafeRawBufferPointer($0)) }
+    }
+
+    package mutating func add(_ texts: [String]) {
+        add(texts.count)
+        for text in texts { add(text) }
+    }
+
+    package mutating func add(_ time: Timestamp) {
+        add(time.seconds)
+        add(time.nanoseconds)
+    }
+
+    /// Adds everything that the API shows of an alert, as long as the configuration stays the same.
+    mutating func add(_ alert: ShownAlert, _ status: AlertStatus) {
+        add(alert.fingerprint.rawValue)
+        add(alert.times.startsAt)
+        add(alert.times.endsAt)
+        add(alert.times.updatedAt)
+        add(alert.routeSet)
+        alert.details.withUnsafeBytes { add(bytes: $0) }
+        add(status.silencedBy)
+        add(status.inhibitedBy?.rawValue ?? 0)
+    }
+
+    /// Adds the version and the state of a silence.
+    fileprivate mutating func add(_ silence: Silence, at now: Timestamp) {
+        add(silence.id)
+        add(silence.updatedAt)
+        add(silence.endsAt)
+        add(silence.shownState(at: now).rawValue)
+    }
+}
+
+extension AlertmanagerView {
+    /// The digest of a list of alerts.
+    package func digest(of slots: [UInt32], at now: Timestamp) -> ContentDigest {
+        var digest = ContentDigest()
+        var reader = StatusReader(self, at: now)
+        for slot in slots {
+            if let alert = shown(slot) { digest.add(alert, reader.status(of: slot)) }
+        }
+        return digest
+    }
+
+    /// The digest of a list of groups. It covers alerts that are not listed, as route labels depend on them.
+    package func digest(of listed: [ListedGroup], at now: Timestamp) -> ContentDigest {
+        var digest = digest(of: listed.flatMap { groups[Int($0.index)]?.alerts ?? [] }, at: now)
+        for group in listed {
+            digest.add(group.route)
+            digest.add(group.alerts.count)
+            digest.add(group.mutedBy)
+        }
+        return digest
+    }
+
+    /// The digest of all silences.
+    package func silencesDigest(at now: Timestamp) -> ContentDigest {
+        var digest = ContentDigest()
+        for number in 0..<silences.count {
+            if let silence = silences[number] { digest.add(silence, at: now) }
+        }
+        return digest
+    }
+}

@@ -1,0 +1,46 @@
+package import AMText
+
+/// What the next notification of a group waits for.
+package enum GroupWait: String, Sendable {
+    case startDelay = "start_delay"
+    case timeInterval = "time_interval"
+    /// All its alerts are silenced or inhibited.
+    case suppressed
+    case groupWait = "group_wait"
+    case groupInterval = "group_interval"
+    case clusterSettling = "cluster_settling"
+    /// Other members of the cluster notify first.
+    case clusterPosition = "cluster_position"
+    case retry
+    case sending
+}
+
+extension AlertmanagerView {
+    /// - Parameter peerTimeout: How long this node waits for each member before it.
+    package func wait(of group: Group, peerTimeout: GoDuration, at now: Timestamp) -> GroupWait {
+        let route = routes.entries[group.route].route
+        if group.flush != nil {
+            // A flush sets the timer for the next one when it begins.
+            let begun = group.dueWall - route.groupInterval
+            if let cluster, !cluster.isReady { return .clusterSettling }
+            if let cluster, now < begun + peerTimeout * Int64(cluster.position) { return .clusterPosition }
+            return group.lastNotifications.contains { $0.failure != nil } ? .retry : .sending
+        }
+        if !isDispatching { return .startDelay }
+        if !settings.intervals(muting: route, at: now).isEmpty { return .timeInterval }
+        var statuses = StatusReader(self, at: now)
+        if !group.alerts.contains(where: { statuses.status(of: $0).isActive }) { return .suppressed }
+        return group.wasFlushed ? .groupInterval : .groupWait
+    }
+
+    /// When a notification is repeated if nothing changes: at the first flush after `repeat_interval`.
+    /// Nil: it reported no firing alert.
+    package func repeatTime(of sent: LastNotification.Success, in group: Group) -> Timestamp? {
+        guard sent.firing > 0 else { return nil }
+        let route = routes.entries[group.route].route
+        let remaining = (sent.at + route.repeatInterval) - group.dueWall
+        guard remaining >= .zero else { return group.dueWall }
+        let skipped = remaining.nanoseconds / max(1, route.groupInterval.nanoseconds)
+        return group.dueWall + route.groupInterval * skipped + route.groupInterval
+    }
+}

@@ -1,0 +1,51 @@
+import AMSystem
+import Synchronization
+
+/// Lets a few requests run at a time and the others wait. After an event all open pages ask at once. The
+/// limit of concurrent requests would refuse most of them, and the health checks and scrapes between them.
+final class RequestQueue: Sendable {
+    /// A request counts as running until it releases this.
+    final class Permit: Sendable {
+        private let queue: RequestQueue
+
+        fileprivate init(_ queue: RequestQueue) { self.queue = queue }
+
+        deinit { queue.startNext() }
+    }
+
+    typealias Job = @Sendable (Permit) -> Void
+
+    private let concurrency: Int
+    private let capacity: Int
+    private let state = Mutex((running: 0, waiting: FIFOQueue<Job>()))
+
+    /// At most `concurrency` requests run, and `capacity` wait.
+    init(concurrency: Int, capacity: Int = 1_024) {
+        self.concurrency = concurrency
+        self.capacity = capacity
+    }
+
+    /// Starts a job now, or on the thread that releases a permit; so it must be short.
+    /// Returns: false if too many wait.
+    func submit(_ job: @escaping Job) -> Bool {
+        let (isAccepted, startsNow) = state.withLock { state in
+            if state.running < concurrency {
+                state.running += 1
+                return (true, true)
+            }
+            guard state.waiting.count < capacity else { return (false, false) }
+            state.waiting.append(job)
+            return (true, false)
+        }
+        if startsNow { job(Permit(self)) }
+        return isAccepted
+    }
+
+    private func startNext() {
+        let next = state.withLock { state in
+            if state.waiting.isEmpty { state.running -= 1 }
+            return state.waiting.popFirst()
+        }
+        next?(Permit(self))
+    }
+}

@@ -1,0 +1,97 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// GET /api/amserver/v1/alerts: the alerts that have changed since a revision, or all of them.
+struct AlertChangesEndpoint {
+    let options: WebOptions
+    let live: LiveUpdates
+
+    func get(_ request: HTTPRequest, _ reader: inout QueryReader) throws(APIError) -> WebAction {
+        let query = try reader.alerts()
+        let since = reader.query.last("since").flatMap(live.number)
+        if query.selectsAll, let since, let until = reader.query.last("until").flatMap(live.number),
+            let prepared = live.preparedChanges(since: since, until: until)
+        {
+            return .answer(Compression.isWanted(request) ? prepared.compressed : prepared.plain)
+        }
+        return .read { [options, live] context in
+            let (revision, changes) = live.changes(since: since, context)
+            return StreamedBody.answer(
+                RoutedAlertList(changes, matching: query, revision: live.text(revision), context, options))
+        }
+    }
+}
+
+/// Writes an object whose last member is `alerts`: alerts as in API v2, with the ids of their routes and the
+/// time intervals that mute them.
+struct RoutedAlertList: ResponseWriter {
+    private let view: AlertmanagerView
+    private let head: JSONObject
+    private let slots: [UInt32]
+    private var next = 0
+    private var writer: AlertWriter
+    private var muting: MutingReader
+    /// By number of the route set: its receivers as JSON, and the end of an alert's object.
+    private var routeTexts: [UInt32: (receivers: [UInt8], end: [UInt8])] = [:]
+
+    /// - Parameter head: The other members of the object; at least one.
+    init(_ slots: [UInt32], after head: JSONObject, _ context: ResponseContext, _ options: WebOptions) {
+        view = context.view
+        self.head = head
+        self.slots = slots
+        writer = AlertWriter(view, zone: options.localZone, at: context.now.wall)
+        muting = MutingReader(view, at: context.now.wall)
+    }
+
+    /// The changes that lead to a revision; for nil, all alerts. A changed alert that does not match the
+    /// query counts as removed.
+    init(
+        _ changes: AlertRevisions.Changes?, matching query: AlertQuery, revision: String,
+        _ context: ResponseContext, _ options: WebOptions
+    ) {
+        let (view, now) = (context.view, context.now.wall)
+        var slots = changes?.slots ?? view.select(query, at: now)
+        var removed = changes?.removed ?? []
+        if changes != nil, !query.selectsAll {
+            let matching = Set(view.select(query, at: now))
+            removed += slots.filter { !matching.contains($0) }.compactMap { view.shown($0)?.fingerprint }
+            slots = slots.filter(matching.contains)
+        }
+        var head = JSONObject()
+        head.text("revision", revision)
+        head.bool("full", changes == nil)
+        head.integer("generation", view.generation)
+        head.texts("removed", removed.map(\.description))
+        self.init(slots, after: head, context, options)
+    }
+
+    mutating func append(to out: inout [UInt8]) -> Bool {
+        if next == 0 {
+            head.append(to: &out)
+            out.removeLast()
+            out += ",\"alerts\":[".utf8
+        }
+        guard next < slots.count, let set = view.routeSet(of: slots[next]) else {
+            out += "]}\n".utf8
+            return false
+        }
+        if next > 0 { out.append(UInt8(ascii: ",")) }
+        let texts = texts(routeSet: set)
+        writer.append(
+            slot: slots[next], receivers: texts.receivers, mutedBy: muting.intervals(routeSet: set), to: &out)
+        // The closing brace makes way for one more member.
+        out.removeLast()
+        out += texts.end
+        next += 1
+        return true
+    }
+
+    private mutating func texts(routeSet set: UInt32) -> (receivers: [UInt8], end: [UInt8]) {
+        if let known = routeTexts[set] { return known }
+        let ids = view.routeSets.lists[Int(set)].map { String($0) }.joined(separator: ",")
+        let texts = (JSONText.receivers(view.receivers(routeSet: set)), Array(",\"routes\":[\(ids)]}".utf8))
+        routeTexts[set] = texts
+        return texts
+    }
+}

@@ -1,0 +1,36 @@
+package import AMBytes
+package import AMText
+
+/// What the operator has chosen for the web interface, and what it shows of the server's flags.
+package struct InterfaceOptions: Sendable {
+    /// Whether requests that change silences are refused.
+    package var isReadOnly = false
+    /// The header in which a proxy names the user; empty: none.
+    package var userHeader = ""
+    /// The most open event streams.
+    package var maxStreams = 100
+    /// The current contents of `--web.ui-defaults`.
+    package var defaults: @Sendable () -> JSONValue = { .object([]) }
+    /// The value of each flag, without secrets.
+    package var flags: [String: String] = [:]
+    /// The limits for silences; 0: none.
+    package var maxSilences = 0
+    package var maxSilenceBytes = 0
+    package var peerTimeout = GoDuration.zero
+    package var retention = GoDuration.zero
+    package var storagePath = ""
+    /// The current size of the files in the storage folder.
+    package var storageBytes: @Sendable () -> Int = { 0 }
+
+    package init() {}
+
+    /// The user that the proxy has named. The last header counts: a proxy may add its own to the client's.
+    package func user(of request: HTTPRequest) -> String? {
+        request.headers.values(userHeader).last.flatMap { $0.isEmpty ? nil : $0 }
+    }
+
+    /// The response to a request that would change a silence; nil: such requests are allowed.
+    var readOnlyRefusal: HTTPResponse? {
+        isReadOnly ? Responses.problem(403, "this server is read-only (--web.read-only)") : nil
+    }
+}

@@ -1,0 +1,122 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+internal import Synchronization
+
+/// Keeps open pages up to date. The server calls `publish` about once a second while a stream is open. It
+/// announces the revisions of what has changed, and renders the changed alerts once for all pages.
+package final class LiveUpdates: Sendable {
+    /// The response that takes a page from any of some revisions to the last of them.
+    struct PreparedChanges {
+        var revisions: ClosedRange<UInt64>
+        var plain: HTTPResponse
+        var compressed: HTTPResponse
+    }
+
+    /// Limit: larger changes are rendered for each page that asks for them. Unit: bytes.
+    private static let maxPreparedBytes = 16 << 20
+
+    private let options: WebOptions
+    /// Begins each revision, so that those of an earlier process or of a peer are recognised as unknown.
+    private let prefix: String
+    private let streams: EventStreams
+    private let revisions = Mutex(AlertRevisions())
+    /// It has a lock of its own, because the threads that serve connections must not wait for a comparison.
+    private let announced = Mutex<(revision: UInt64, changes: PreparedChanges?)?>(nil)
+
+    init(_ options: WebOptions) {
+        self.options = options
+        prefix = String((options.startedAt - Timestamp.epoch).nanoseconds, radix: 36) + "-"
+        streams = EventStreams(limit: options.interface.maxStreams)
+    }
+
+    /// The number of open streams.
+    package var streamCount: Int { streams.count }
+
+    /// Tells all streams what has changed since the last call.
+    package func publish(_ context: ResponseContext) {
+        let previous = announced.withLock { $0?.revision }
+        let (revision, changes) = changes(since: previous, context)
+        if revision != previous {
+            let prepared = previous.flatMap { prepare(changes, $0...revision, context) }
+            announced.withLock { $0 = (revision, prepared) }
+        }
+        let attempts = context.view.counters.notifications.values.reduce(0) { $0 + $1.requests }
+        let events: [EventStreams.Event] = [
+            .init(name: "alerts", revision: text(revision)),
+            .init(name: "silences", revision: text(context.view.silencesDigest(at: context.now.wall).value)),
+            .init(name: "status", revision: text(Self.statusDigest(context).value)),
+            .init(name: "notifications", revision: text(attempts)),
+        ]
+        streams.announce(events, at: context.now)
+    }
+
+    /// Frees the prepared response after the last stream was closed.
+    package func pause() { announced.withLock { $0 = nil } }
+
+    /// GET /api/amserver/v1/stream.
+    func openStream(_ context: ResponseContext) -> HTTPResponse {
+        guard let body = streams.open(at: context.now) else {
+            let limit = options.interface.maxStreams
+            return Responses.problem(503, "no more than \(limit) streams may be open (--web.max-streams)")
+        }
+        if announced.withLock({ $0 == nil }) { publish(context) }
+        // The second header keeps nginx from buffering the events.
+        let headers = HTTPFields([
+            .init("Content-Type", "text/event-stream"), .init("X-Accel-Buffering", "no"),
+        ])
+        return HTTPResponse(status: 200, headers: headers, body: body)
+    }
+
+    /// A revision as clients see it.
+    func text(_ revision: UInt64) -> String { prefix + String(revision) }
+
+    /// The revision that a client has named; nil: it is not one of this process.
+    func number(_ text: String) -> UInt64? {
+        text.hasPrefix(prefix) ? UInt64(text.dropFirst(prefix.count)) : nil
+    }
+
+    /// The revision of a view, and its changes after an earlier one if they are known.
+    func changes(since: UInt64?, _ context: ResponseContext) -> (UInt64, AlertRevisions.Changes?) {
+        revisions.withLock { revisions in
+            revisions.update(to: context.view, at: context.now.wall)
+            return (revisions.revision, since.flatMap(revisions.changes))
+        }
+    }
+
+    /// The response for a page that has one revision and wants at least another; nil: none is prepared.
+    func preparedChanges(since: UInt64, until: UInt64) -> PreparedChanges? {
+        guard let prepared = announced.withLock({ $0?.changes }) else { return nil }
+        return prepared.revisions.contains(since) && until <= prepared.revisions.upperBound ? prepared : nil
+    }
+
+    private func prepare(
+        _ changes: AlertRevisions.Changes?, _ revisions: ClosedRange<UInt64>, _ context: ResponseContext
+    ) -> PreparedChanges? {
+        var list = RoutedAlertList(
+            changes, matching: AlertQuery(), revision: text(revisions.upperBound), context, options)
+        var body: [UInt8] = []
+        while list.append(to: &body) {
+            if body.count > Self.maxPreparedBytes { return nil }
+        }
+        let plain = Responses.json(200, body)
+        return PreparedChanges(revisions: revisions, plain: plain, compressed: Compression.compress(plain))
+    }
+
+    /// Covers reloads, the storage, the cluster, failing integrations and active time intervals.
+    private static func statusDigest(_ context: ResponseContext) -> ContentDigest {
+        let view = context.view
+        var digest = ContentDigest()
+        digest.add(view.generation)
+        digest.add(context.configuration.failure?.at ?? .zero)
+        digest.add(view.journalFailure ?? "")
+        digest.add(view.failingIntegrations().map(\.key))
+        digest.add(view.settings.timeIntervals.filter { $0.contains(context.now.wall) }.map(\.name))
+        if let cluster = view.cluster {
+            digest.add(cluster.isReady ? 1 : 0)
+            digest.add(cluster.peers.map(\.name))
+            digest.add(cluster.warnings)
+        }
+        return digest
+    }
+}

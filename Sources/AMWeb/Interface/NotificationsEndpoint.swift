@@ -1,0 +1,50 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// What was sent, what has failed, and what comes next.
+enum NotificationsEndpoint {
+    /// GET /api/amserver/v1/groups: groups as `explain` shows them, with what they wait for.
+    static func groups(_ reader: inout QueryReader, _ options: WebOptions) throws(APIError) -> WebAction {
+        let (query, fingerprint) = (try reader.alerts(), try reader.query.fingerprint())
+        return .read { context in
+            let (view, now) = (context.view, context.now.wall)
+            let indices =
+                if let fingerprint {
+                    view.slot(of: fingerprint).map { Array(view.groups(of: $0)) } ?? []
+                } else {
+                    view.groups(query, muted: true, at: now).map(\.index)
+                }
+            var muting = MutingReader(view, at: now)
+            let groups = indices.compactMap { view.groups[Int($0)] }
+                .map { ($0, muting.muting(route: $0.route).until) }
+            return ObjectList(groups) { group, mutedUntil in
+                var out = ExplainEndpoint.object(view.explain(group, at: now)) {
+                    view.repeatTime(of: $0, in: group)
+                }
+                out.integer("route", group.route)
+                out.time("mutedUntil", mutedUntil)
+                let wait = view.wait(of: group, peerTimeout: options.interface.peerTimeout, at: now)
+                out.text("waiting", wait.rawValue)
+                return out
+            }.response
+        }
+    }
+
+    /// GET /api/amserver/v1/failures.
+    static func failures() -> WebAction {
+        .read { context in
+            ObjectList(context.view.failingIntegrations()) { integration in
+                var out = JSONObject()
+                out.text("receiver", integration.receiver)
+                out.text("name", integration.kind)
+                out.integer("index", integration.index)
+                out.time("since", integration.failure.since)
+                out.time("at", integration.failure.at)
+                out.text("error", integration.failure.text)
+                out.integer("groups", integration.groupCount)
+                return out
+            }.response
+        }
+    }
+}
