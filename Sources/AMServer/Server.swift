@@ -126,13 +126,14 @@ final class Server: Sendable {
 
     private func announce(_ accessControl: WebAccessControl) {
         let tls = accessControl.usesTLS
+        let offersHTTP2 = tls && (try? accessControl.tls().get().offersHTTP2) == true
         if let line = accessControl.rateLimitLine { sink.write(line) }
         for address in addresses {
             sink.write(LogLine(.info, "Listening on", [LogField("address", address)]))
             sink.write(
                 LogLine(
                     .info, tls ? "TLS is enabled." : "TLS is disabled.",
-                    [LogField("http2", .bool(false)), LogField("address", address)]))
+                    [LogField("http2", .bool(offersHTTP2)), LogField("address", address)]))
         }
     }
 

@@ -66,6 +66,7 @@ struct SimulatedConnection {
             let text = String(decoding: bytes, as: UTF8.self)
             let line = text.split(separator: "\r\n").first ?? ""
             actions.append(bytes.count > 1_000 ? "send \(bytes.count) bytes" : "send \(line)")
+        case .sendHead(let status, _): actions.append("send head \(status)")
         case .produce(let next, let number):
             streams.append((next, number))
             actions.append("produce \(number)")

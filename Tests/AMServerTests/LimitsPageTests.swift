@@ -48,6 +48,7 @@ import Testing
             ("connections of clients", [count(server.connections)]),
             ("time for a header section", [seconds(server.headMilliseconds)]),
             ("requests of one connection", [count(server.pipelined)]),
+            ("HTTP/2: open requests", [count(server.streams)]),
             ("inputs that wait", [count(engine.mailbox)]),
             ("lines that wait for a reader", [mebibytes(LogWriter.queueBytes)]),
             ("a file |", [mebibytes(ConfigLimits.documentBytes)]),

@@ -47,8 +47,10 @@ final class ClientAdmission {
     /// Why the client is no longer accepted; nil if it is, or if the current settings cannot be used.
     func problem() -> String? {
         guard let current = try? source.current(), current.context !== settings.context else { return nil }
-        settings = current
-        return current.problem(withOpenConnectionOf: layer.peerCertificate)
+        let problem = current.problem(withOpenConnectionOf: layer.peerCertificate)
+        // Further requests of a refused client may have arrived already.
+        if problem == nil { settings = current }
+        return problem
     }
 }
 

@@ -4,8 +4,8 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// An HTTP/1.1 server, plain or over TLS. It passes each complete request to a closure, together with a
-/// responder.
+/// A server for HTTP/1.1, plain or over TLS, and for HTTP/2 over TLS. It passes each complete request to a
+/// closure, together with a responder.
 package final class HTTPServer: Sendable {
     /// Takes one request. Called on a thread that serves many connections: it must not block. The responder
     /// may be used later, from any thread.

@@ -45,6 +45,8 @@ package struct HTTPServerLimits: Sendable, Equatable {
     /// The requests of one connection that may wait for their responses; the server reads no more until one
     /// is sent.
     package var pipelined = 32
+    /// The open requests of one HTTP/2 connection. The client is told, and holds back further ones.
+    package var streams = 100
     /// How long a request's header section may take, with the TLS handshake on a new connection.
     package var headMilliseconds = 30_000
     /// How long a connection may stay open before its first request and between two; 0: without limit.

@@ -16,7 +16,7 @@ struct ResponseHead {
     var isLast: Bool
 
     /// Source: RFC 9110 §5.6.7.
-    private static let date = GoTimeLayout("Date: Mon, 02 Jan 2006 15:04:05 GMT\r\n")
+    private static let date = GoTimeLayout("Mon, 02 Jan 2006 15:04:05 GMT")
 
     init(_ response: HTTPResponse, to request: ServerConnection.PendingRequest) {
         status = response.status
@@ -42,11 +42,12 @@ struct ResponseHead {
         for field in fields.all where Self.isName(field.name) && !Self.isWrittenByServer(field.name) {
             bytes += field.name.utf8
             bytes += ": ".utf8
-            // A line break in a value could inject another field.
-            bytes += field.value.utf8.lazy.map { $0 >= 0x20 || $0 == 0x09 ? $0 : 0x20 }
+            bytes += field.value.utf8.lazy.map(Self.printable)
             bytes += "\r\n".utf8
         }
+        bytes += "Date: ".utf8
         Self.date.append(CivilTime(now), abbreviation: "", to: &bytes)
+        bytes += "\r\n".utf8
         if isChunked { bytes += "Transfer-Encoding: chunked\r\n".utf8 }
         if let bodyLength { bytes += "Content-Length: \(bodyLength)\r\n".utf8 }
         if isLast, !isHTTP10 { bytes += "Connection: close\r\n".utf8 }
@@ -54,6 +55,24 @@ struct ResponseHead {
         bytes += "\r\n".utf8
         return bytes
     }
+
+    /// The fields for HTTP/2, which has none about the connection.
+    func http2Fields(at now: Timestamp) -> [HTTPFields.Field] {
+        var all = fields.all.filter { Self.isName($0.name) && !Self.isWrittenByServer($0.name) }.map {
+            // A value must not begin or end with white space. Source: RFC 9113 §8.2.1.
+            var value = $0.value.utf8.map(Self.printable).drop { $0 <= 0x20 }
+            while let last = value.last, last <= 0x20 { value.removeLast() }
+            return HTTPFields.Field($0.name, String(decoding: value, as: UTF8.self))
+        }
+        var date: [UInt8] = []
+        Self.date.append(CivilTime(now), abbreviation: "", to: &date)
+        all.append(HTTPFields.Field("Date", String(decoding: date, as: UTF8.self)))
+        if let bodyLength { all.append(HTTPFields.Field("Content-Length", String(bodyLength))) }
+        return all
+    }
+
+    /// A line break in a value could inject another field.
+    private static func printable(_ byte: UInt8) -> UInt8 { byte >= 0x20 || byte == 0x09 ? byte : 0x20 }
 
     /// Fields with an invalid name are left out. Source: Go net/http header.go `writeSubset`.
     private static func isName(_ name: String) -> Bool {

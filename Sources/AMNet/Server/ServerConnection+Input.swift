@@ -57,13 +57,14 @@ extension ServerConnection {
 
     private mutating func begin(_ head: RequestHead) {
         let pending = PendingRequest(
-            keepsAlive: head.keepsAlive, isHead: head.method == "HEAD", isHTTP10: head.isHTTP10)
+            keepsAlive: head.keepsAlive && !isHTTP2, isHead: head.method == "HEAD", isHTTP10: head.isHTTP10)
         let request = HTTPRequest(
             method: head.method, target: head.path, headers: HTTPFields(head.fields), remote: remote)
         receiving = .body(
             IncomingRequest(
                 request: request, pending: pending, declaredLength: head.bodyLength,
                 expectsContinue: head.expectsContinue && !head.isHTTP10))
+        guard head.fields.count <= limits.headFields else { return refuse(ServerErrorResponse(status: 431)) }
         if let error = head.problem(bodyLimit: limits.bodyBytes) { refuse(error) }
     }
 

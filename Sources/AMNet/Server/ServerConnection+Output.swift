@@ -75,7 +75,11 @@ extension ServerConnection {
         guard case .body(var incoming) = receiving, incoming.expectsContinue else { return }
         incoming.expectsContinue = false
         receiving = .body(incoming)
-        send("HTTP/1.1 100 Continue\r\n\r\n")
+        if isHTTP2 {
+            actions.append(.sendHead(status: 100, []))
+        } else {
+            send("HTTP/1.1 100 Continue\r\n\r\n")
+        }
     }
 
     // MARK: One response
@@ -83,7 +87,11 @@ extension ServerConnection {
     private mutating func begin(_ response: HTTPResponse, to request: PendingRequest) {
         var head = ResponseHead(response, to: request)
         if isDone(after: 1) { head.isLast = true }
-        send(head.encoded(at: now.wall)[...])
+        if isHTTP2 {
+            actions.append(.sendHead(status: head.status, head.http2Fields(at: now.wall)))
+        } else {
+            send(head.encoded(at: now.wall)[...])
+        }
         // The pending request would otherwise keep a large body in memory until its last byte is written.
         pending[0].response?.body = .bytes([])
         switch response.body {
@@ -99,7 +107,8 @@ extension ServerConnection {
     }
 
     private mutating func beginStream(_ next: Action, _ head: ResponseHead) {
-        output = .stream(ResponseStream(next: next, isChunked: head.isChunked, isLast: head.isLast))
+        output = .stream(
+            ResponseStream(next: next, isChunked: head.isChunked && !isHTTP2, isLast: head.isLast))
     }
 
     private mutating func finish(_ stream: ResponseStream) {

@@ -122,13 +122,16 @@ extension ServerConnection {
         var group: Int
         var since: SteadyTime
 
+        init(since: SteadyTime, wasUsed: Bool, at now: SteadyTime) {
+            group = wasUsed ? 1 : now - since < .seconds(5) ? 2 : 0
+            self.since = since
+        }
+
         static func < (a: IdleRank, b: IdleRank) -> Bool { (a.group, a.since) < (b.group, b.since) }
     }
 
     /// Nil if a request is in progress.
     func idleRank(at now: SteadyTime) -> IdleRank? {
-        guard awaited == .request else { return nil }
-        let isNew = now - awaitedSince < .seconds(5)
-        return IdleRank(group: firstNumber > 0 ? 1 : isNew ? 2 : 0, since: awaitedSince)
+        awaited == .request ? IdleRank(since: awaitedSince, wasUsed: firstNumber > 0, at: now) : nil
     }
 }

@@ -8,6 +8,8 @@ import AMText
 /// The client may send further requests before it has its responses. They are handled at the same time, and
 /// their responses are written in the order of the requests.
 ///
+/// A stream of HTTP/2 is such a connection too: it has one request, and closes after the response.
+///
 /// Requests are in `ServerConnection+Input`, responses in `+Output`, time limits in `+Time`.
 struct ServerConnection {
     enum Event {
@@ -52,6 +54,8 @@ struct ServerConnection {
         /// Pass a request to the application. The event `response` brings the response, with this number.
         case handle(HTTPRequest, number: Int)
         case send(ArraySlice<UInt8>)
+        /// Send a header section on a stream of HTTP/2.
+        case sendHead(status: Int, [HTTPFields.Field])
         /// Call the closure on another thread. The event `piece` brings the result, with this number.
         case produce(@Sendable () -> [UInt8]?, number: Int)
         /// Ask a live body for its next piece. The event `piece` brings it, with this number.
@@ -131,6 +135,7 @@ struct ServerConnection {
         var isLast: Bool
     }
 
+    let isHTTP2: Bool
     let limits: HTTPServerLimits
     let lateAnswer: @Sendable () -> HTTPResponse
     /// The client's address, `ip:port`.
@@ -163,13 +168,17 @@ struct ServerConnection {
     var actions: [Action] = []
 
     /// A new connection, which begins with a TLS handshake if the server uses TLS.
-    init(remote: String, configuration: HTTPServerConfiguration, counters: ServerCounters, at now: Now) {
+    init(
+        remote: String, configuration: HTTPServerConfiguration, counters: ServerCounters,
+        isHTTP2: Bool = false, at now: Now
+    ) {
+        self.isHTTP2 = isHTTP2
         self.remote = remote
         self.counters = counters
         self.now = now
         limits = configuration.limits
         lateAnswer = configuration.lateAnswer
-        receiving = configuration.tls == nil ? .nothing : .handshake
+        receiving = isHTTP2 ? .head : configuration.tls == nil ? .nothing : .handshake
         awaitedSince = now.steady
         updateWindows()
     }
@@ -206,7 +215,7 @@ struct ServerConnection {
     /// Closes the connection if no request is in progress.
     private mutating func stop() {
         isStopping = true
-        if case .nothing = output, pending.isEmpty, !isReceivingRequest { closeWhenSent() }
+        if case .nothing = output, pending.isEmpty, !isReceivingRequest, !isHTTP2 { closeWhenSent() }
     }
 
     /// Closes the connection at once.

@@ -9,7 +9,7 @@ import NIOTLS
 
 /// Connects a `ServerConnection` with its channel: it passes what happens on the channel, and performs the
 /// actions. Confined to its event loop.
-final class ServerConnectionHandler: ChannelDuplexHandler {
+final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandler, OpenConnection {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -18,6 +18,8 @@ final class ServerConnectionHandler: ChannelDuplexHandler {
     private(set) var connection: ServerConnection
     /// Checks whether the client is still accepted; nil: plain HTTP.
     var admission: ClientAdmission?
+    /// Set if the channel is a stream of HTTP/2.
+    private let stream: HTTP2StreamWriter?
     private var escapes = RequestLineEscapes()
     /// Nil after the channel was closed.
     private var context: ChannelHandlerContext?
@@ -33,11 +35,12 @@ final class ServerConnectionHandler: ChannelDuplexHandler {
     /// It is replaced only for an earlier time, because each event of a busy connection moves `wakeAt`.
     private var timer: (task: Scheduled<Void>, time: SteadyTime)?
 
-    init(loop: ServerLoop, remote: String) {
+    init(loop: ServerLoop, remote: String, stream: HTTP2StreamWriter? = nil) {
+        self.stream = stream
         self.loop = loop
         connection = ServerConnection(
             remote: remote, configuration: loop.shared.configuration, counters: loop.shared.counters,
-            at: SystemClock.now())
+            isHTTP2: stream != nil, at: SystemClock.now())
     }
 
     /// Builds the pipeline of a newly accepted channel.
@@ -67,7 +70,6 @@ final class ServerConnectionHandler: ChannelDuplexHandler {
         for action in connection.handle(event, at: SystemClock.now()) { actions.append(action) }
     }
 
-    /// Closes the connection after the response to the last request.
     func stop() {
         handle(.unsent(unsentBytes))
         handle(.stop)
@@ -76,17 +78,15 @@ final class ServerConnectionHandler: ChannelDuplexHandler {
     /// Closes the connection because the client is not accepted.
     func refuseClient(_ text: String) {
         notice(.handshakeFailed(remote: connection.remote, text: text))
-        handle(.close)
+        if stream != nil { context?.channel.parent?.close(promise: nil) }
+        close()
     }
 
-    /// Closes the connection without waiting for the client.
-    func drop() {
-        // A close that starts at the TLS handler bypasses it: its closing alert has been sent, and no
-        // response to it is needed.
-        let layer = try? context?.pipeline.syncOperations.context(handlerType: NIOSSLServerHandler.self)
-        handle(.close)
-        layer?.close(promise: nil)
-    }
+    func close() { handle(.close) }
+
+    func drop() { context?.closeWithoutWaiting(close) }
+
+    func idleRank(at now: SteadyTime) -> ServerConnection.IdleRank? { connection.idleRank(at: now) }
 
     /// Reports an event to the operator.
     func notice(_ notice: HTTPServerNotice) { loop.shared.configuration.notice(notice) }
@@ -144,8 +144,19 @@ final class ServerConnectionHandler: ChannelDuplexHandler {
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if case .inputClosed? = event as? ChannelEvent {
             inputHasEnded()
-        } else if case .handshakeCompleted? = event as? TLSUserEvent {
-            handle(.handshakeCompleted)
+        } else if case .handshakeCompleted(let chosen)? = event as? TLSUserEvent {
+            if chosen == "h2" { switchToHTTP2(context) } else { handle(.handshakeCompleted) }
+        }
+    }
+
+    private func switchToHTTP2(_ context: ChannelHandlerContext) {
+        guard !connection.isClosing else { return }
+        do {
+            let successor = HTTP2Connection(loop: loop, remote: connection.remote, admission: admission)
+            try successor.install(on: context.channel)
+            context.pipeline.syncOperations.removeHandler(context: context, promise: nil)
+        } catch {
+            errorCaught(context: context, error: error)
         }
     }
 
@@ -195,6 +206,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler {
         switch action {
         case .handle(let request, let number): pass(request, number)
         case .send(let bytes): output.writeBytes(bytes)
+        case .sendHead(let status, let fields): stream?.writeHead(status: status, fields)
         case .produce(let next, let number): produce(next, number)
         case .subscribe(let next, let number):
             next { [shared = loop.shared, bound = NIOLoopBound(self, eventLoop: loop.eventLoop)] piece in
@@ -253,6 +265,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler {
 
     /// The bytes that the kernel has not taken.
     private var unsentBytes: Int {
+        if let stream { return output.readableBytes + stream.unsentBytes }
         // If the channel cannot report it, assume that nothing is buffered.
         let buffered = (try? context?.channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
         return output.readableBytes + buffered
@@ -296,7 +309,7 @@ extension RequestHead {
         self.init(
             method: head.method.rawValue, target: head.uri,
             fields: head.headers.map { HTTPFields.Field($0.name, $0.value) },
-            isHTTP10: head.version.minor < 1, keepsAlive: head.isKeepAlive)
+            isHTTP10: head.version.major < 2 && head.version.minor < 1, keepsAlive: head.isKeepAlive)
     }
 }
 

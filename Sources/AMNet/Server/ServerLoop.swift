@@ -1,6 +1,29 @@
 import AMSystem
 import AMText
 import NIOCore
+import NIOSSL
+
+/// What the server does with a connection, or with a stream of HTTP/2.
+protocol OpenConnection: AnyObject {
+    /// Closes it after the response to the last request.
+    func stop()
+    /// Closes it, whatever is in progress.
+    func close()
+    /// Closes it without waiting for the client.
+    func drop()
+    /// Nil if a request is in progress.
+    func idleRank(at now: SteadyTime) -> ServerConnection.IdleRank?
+}
+
+extension ChannelHandlerContext {
+    /// Calls `close`, and does not wait for the client's response to the closing alert of TLS.
+    func closeWithoutWaiting(_ close: () -> Void) {
+        // A close that starts at the TLS handler bypasses it.
+        let layer = try? pipeline.syncOperations.context(handlerType: NIOSSLServerHandler.self)
+        close()
+        layer?.close(promise: nil)
+    }
+}
 
 /// The connections of one event loop. Confined to that loop.
 final class ServerLoop {
@@ -10,7 +33,7 @@ final class ServerLoop {
     let tls: ServerTLSSource?
     private(set) var isStopping = false
 
-    private var handlers: [ObjectIdentifier: ServerConnectionHandler] = [:]
+    private var handlers: [ObjectIdentifier: any OpenConnection] = [:]
     private var emptied: EventLoopPromise<Void>?
 
     init(shared: ServerShared, eventLoop: any EventLoop) {
@@ -19,11 +42,11 @@ final class ServerLoop {
         tls = shared.configuration.tls.map(ServerTLSSource.init)
     }
 
-    func add(_ handler: ServerConnectionHandler) {
+    func add(_ handler: any OpenConnection) {
         handlers[ObjectIdentifier(handler)] = handler
     }
 
-    func remove(_ handler: ServerConnectionHandler) {
+    func remove(_ handler: any OpenConnection) {
         handlers[ObjectIdentifier(handler)] = nil
         guard handlers.isEmpty else { return }
         emptied?.succeed(())
@@ -43,7 +66,7 @@ final class ServerLoop {
         } else {
             let bound = NIOLoopBound(self, eventLoop: eventLoop)
             let cut = eventLoop.scheduleTask(deadline: deadline) {
-                for handler in Array(bound.value.handlers.values) { handler.handle(.close) }
+                for handler in Array(bound.value.handlers.values) { handler.close() }
             }
             promise.futureResult.whenComplete { _ in cut.cancel() }
         }
@@ -53,9 +76,9 @@ final class ServerLoop {
     /// Closes the connection that has been idle for longest. Returns: whether there was one.
     func closeLongestIdle() -> Bool {
         let now = SystemClock.now().steady
-        var longest: (handler: ServerConnectionHandler, rank: ServerConnection.IdleRank)?
+        var longest: (handler: any OpenConnection, rank: ServerConnection.IdleRank)?
         for handler in handlers.values {
-            guard let rank = handler.connection.idleRank(at: now) else { continue }
+            guard let rank = handler.idleRank(at: now) else { continue }
             if let longest, longest.rank <= rank { continue }
             longest = (handler, rank)
         }

@@ -48,6 +48,14 @@ package struct ServerTLS: Sendable, Equatable {
     package var cipherSuites: [String] = []
     /// Curves by Go's names, in order of preference; empty: the library's choice.
     package var curves: [String] = []
+    package var allowsHTTP2 = false
+
+    /// Whether clients may choose HTTP/2. They would refuse it with old versions and ciphers.
+    /// Source: RFC 9113 §9.2.
+    package var offersHTTP2: Bool {
+        allowsHTTP2 && !["TLS10", "TLS11"].contains(maxVersion)
+            && !cipherSuites.contains { $0.hasSuffix("_CBC_SHA") }
+    }
 
     package init(certificate: [UInt8], key: [UInt8]) {
         self.certificate = certificate

@@ -24,7 +24,7 @@ struct ServerTLSContext {
         let key = try PEMPair.key(settings.key)
         var tls = TLSConfiguration.makeServerConfiguration(
             certificateChain: chain.map { .certificate($0) }, privateKey: .privateKey(key))
-        tls.applicationProtocols = ["http/1.1"]
+        tls.applicationProtocols = settings.offersHTTP2 ? ["h2", "http/1.1"] : ["http/1.1"]
         tls.shutdownTimeout = .milliseconds(500)
         tls.minimumTLSVersion = try Self.version(settings.minVersion, otherwise: .tlsv12)
         tls.maximumTLSVersion = try Self.version(settings.maxVersion, otherwise: .tlsv13)

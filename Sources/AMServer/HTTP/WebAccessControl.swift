@@ -81,7 +81,11 @@ final class WebAccessControl: @unchecked Sendable {
             switch loaded {
             case .failure(let error): return .failure(HTTPServerError(.tls, error.text))
             case .success(let configuration):
-                return server(configuration.tls)
+                return server(configuration.tls).map { tls in
+                    var tls = tls
+                    tls.allowsHTTP2 = configuration.http.http2
+                    return tls
+                }
             }
         }
     }

@@ -1,0 +1,158 @@
+import AMSystem
+import AMText
+import NIOCore
+import NIOHTTP2
+import NIOSSL
+
+/// A connection on which the client has chosen HTTP/2. Each stream is served as a `ServerConnection` with one
+/// request, so that limits and timeouts are those of HTTP/1.1. This handler only decides when the connection
+/// ends. Confined to its event loop.
+final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2FrameDelegate {
+    typealias InboundIn = HTTP2Frame
+    typealias OutboundOut = HTTP2Frame
+
+    /// How much a client may send ahead. The protocol's 64 KiB would slow distant clients. Unit: bytes.
+    private static let window = 1 << 20
+
+    private let loop: ServerLoop
+    private let remote: String
+    private let admission: ClientAdmission?
+    /// Nil after the channel was closed.
+    private var context: ChannelHandlerContext?
+    private var openStreams = 0
+    private var lastStream = HTTP2StreamID.rootStream
+    /// Nil while a stream is open, and before the client's first frame.
+    private var idleSince: SteadyTime?
+    private var timer: Scheduled<Void>?
+    /// Whether the client was told of a protocol error that ends the connection.
+    private var hasFailed = false
+
+    private var limits: HTTPServerLimits { loop.shared.configuration.limits }
+
+    init(loop: ServerLoop, remote: String, admission: ClientAdmission?) {
+        self.loop = loop
+        self.remote = remote
+        self.admission = admission
+    }
+
+    /// Takes over a channel whose TLS handshake is complete.
+    func install(on channel: any Channel) throws {
+        var configuration = NIOHTTP2Handler.ConnectionConfiguration()
+        configuration.initialSettings = [
+            HTTP2Setting(parameter: .maxConcurrentStreams, value: limits.streams),
+            HTTP2Setting(parameter: .maxHeaderListSize, value: limits.headBytes),
+        ]
+        configuration.maximumSequentialContinuationFrames = limits.headBytes / HTTP2StreamWriter.frameBytes
+        configuration.maximumRecentlyResetStreams = limits.streams
+        let frames = NIOHTTP2Handler(
+            mode: .server, frameDelegate: self, connectionConfiguration: configuration)
+        let bound = NIOLoopBound(self, eventLoop: loop.eventLoop)
+        let streams = HTTP2StreamMultiplexer(mode: .server, channel: channel, targetWindowSize: Self.window) {
+            stream in
+            stream.eventLoop.makeCompletedFuture { try bound.value.serve(stream) }
+        }
+        let pipeline = channel.pipeline.syncOperations
+        let tls = try pipeline.handler(type: NIOSSLServerHandler.self)
+        try pipeline.addHandlers([frames, streams, self], position: .after(tls))
+    }
+
+    private func serve(_ stream: any Channel) throws {
+        let writer = HTTP2StreamWriter()
+        let handler = ServerConnectionHandler(loop: loop, remote: remote, stream: writer)
+        handler.admission = admission
+        try stream.pipeline.syncOperations.addHandlers([
+            HTTP2FramePayloadToHTTP1ServerCodec(), writer, handler,
+        ])
+    }
+
+    // MARK: The server
+
+    /// Asks the client to open no further stream. Those that are on their way are still served.
+    /// Source: RFC 9113 §6.8.
+    func stop() {
+        if openStreams == 0 { closeWhenSent() } else { _ = sendGoAway(after: .maxID) }
+    }
+
+    func close() { context?.close(promise: nil) }
+
+    func drop() {
+        _ = sendGoAway(after: lastStream)
+        context?.closeWithoutWaiting(close)
+    }
+
+    func idleRank(at now: SteadyTime) -> ServerConnection.IdleRank? {
+        idleSince.map { ServerConnection.IdleRank(since: $0, wasUsed: lastStream != .rootStream, at: now) }
+    }
+
+    // MARK: The channel
+
+    func handlerAdded(context: ChannelHandlerContext) {
+        self.context = context
+        loop.add(self)
+        drop(after: limits.headMilliseconds)
+    }
+
+    func channelInactive(context: ChannelHandlerContext) {
+        self.context = nil
+        timer?.cancel()
+        timer = nil
+        loop.remove(self)
+    }
+
+    /// Takes the frames that belong to no stream. The library has answered them.
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        if openStreams == 0, idleSince == nil { becomeIdle() }
+    }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if let created = event as? NIOHTTP2StreamCreatedEvent {
+            openStreams += 1
+            lastStream = created.streamID
+            idleSince = nil
+            timer?.cancel()
+        } else if event is StreamClosedEvent {
+            openStreams -= 1
+            if openStreams == 0 { becomeIdle() }
+        } else if case .inputClosed? = event as? ChannelEvent {
+            close()
+        }
+    }
+
+    /// The library reports errors of one stream and of the connection alike, but sends GOAWAY for the latter.
+    func wroteFrame(_ frame: HTTP2Frame) {
+        if case .goAway(_, let code, _) = frame.payload, code != .noError { hasFailed = true }
+    }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        if hasFailed || !(error is any NIOHTTP2Error || error is NIOHTTP2Errors.StreamError) { close() }
+    }
+
+    // MARK: Closing
+
+    private func becomeIdle() {
+        idleSince = SystemClock.steady()
+        timer?.cancel()
+        if loop.isStopping {
+            closeWhenSent()
+        } else if limits.idleMilliseconds > 0 {
+            drop(after: limits.idleMilliseconds)
+        }
+    }
+
+    private func drop(after milliseconds: Int) {
+        timer = loop.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(Int64(milliseconds))) {
+            self.drop()
+        }
+    }
+
+    private func closeWhenSent() {
+        sendGoAway(after: lastStream)?.assumeIsolated().whenComplete { _ in self.close() }
+    }
+
+    /// The client may send the requests of later streams again, on another connection.
+    private func sendGoAway(after stream: HTTP2StreamID) -> EventLoopFuture<Void>? {
+        let payload = HTTP2Frame.FramePayload.goAway(
+            lastStreamID: stream, errorCode: .noError, opaqueData: nil)
+        return context?.writeAndFlush(wrapOutboundOut(HTTP2Frame(streamID: .rootStream, payload: payload)))
+    }
+}
