@@ -211,6 +211,17 @@ extension Server {
         return generator.next()
     }
 
+    static func configurationFile(
+        _ options: ServerOptions, _ features: FeatureFlags, _ zones: ZoneDatabase,
+        _ log: @escaping @Sendable (LogLine) -> Void
+    ) -> ConfigurationFile {
+        ConfigurationFile(
+            ConfigurationFile.Options(
+                path: options.configFile, retention: options.retention,
+                isStrictWithTemplates: options.isStrictWithTemplates),
+            environment: DecodingEnvironment(dialect: features.dialect, zones: zones), log: log)
+    }
+
     /// Loads the first configuration.
     static func firstConfiguration(
         _ file: ConfigurationFile

@@ -36,11 +36,7 @@ final class Server: Sendable {
         let database = try Self.openJournal(options)
         let cluster = try ClusterSetup.open(
             options.cluster, inbox, at: started.wall, environment: Self.trustEnvironment(), log: log)
-        let file = ConfigurationFile(
-            ConfigurationFile.Options(
-                path: options.configFile, retention: options.retention,
-                isStrictWithTemplates: options.isStrictWithTemplates),
-            environment: DecodingEnvironment(dialect: features.dialect, zones: zones), log: log)
+        let file = Self.configurationFile(options, features, zones, log)
         let configuration = try Self.firstConfiguration(file)
         let configurations = ConfigurationStore(configuration)
         let external = try ExternalURL.determine(
