@@ -88,9 +88,7 @@ extension Alertmanager {
             times.endsAt = now.wall + settings.resolveTimeout
             times.isTimeout = true
         }
-        var alert = Alert(
-            fingerprint: row.body.fingerprint, labels: intern(row.body), details: Array(row.body.details),
-            times: times, routeSet: 0, groups: [], silences: [], inhibitedAs: 0, inhibits: [])
+        var alert = Alert(fingerprint: row.body.fingerprint, content: intern(row.body), times: times)
         probe.load(alert.labels)
         let matched = router.match(probe, labels)
         alert.routeSet = routeSets.number(matched)

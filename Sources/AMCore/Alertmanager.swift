@@ -23,6 +23,7 @@ package struct Alertmanager: Sendable {
     var randomSource: SeededRandom
     var labels: LabelTable
     var alerts = AlertTable()
+    var detailsEncoder = DetailsEncoder()
     var groups = GroupTable()
     var silences = SilenceTable()
     var notificationLog = NotificationLog()

@@ -1,22 +1,31 @@
 /// An alert in the table: its identity and times, and the routes, silences and inhibition rules that it
 /// matches, so that each of them is matched once.
-package struct Alert: Sendable {
+package struct Alert: Sendable, Packable {
+    // In this order the fields take 112 bytes.
+
     package var fingerprint: Fingerprint
-    package var labels: LabelRun
-    /// Annotations and generator URL. Shape: the details of `AlertBody`.
-    package var details: [UInt8]
+    var content: AlertContent
     package var times: AlertTimes
     /// The routes that it matches: a number of `RouteSets`.
-    package var routeSet: UInt32
+    package var routeSet: UInt32 = 0
     /// Groups that hold it, by index. Shape: in the order it was inserted; usually one.
-    package var groups: SlotList
+    package var groups: SlotList = []
+    /// The inhibition rules whose target side it matches: a number of `InhibitionTable`; 0: none.
+    package var inhibitedAs: UInt32 = 0
     /// Numbers of the silences that match it, whatever their state. Shape: ascending, so in order of
     /// creation; deleted silences may still be listed.
-    package var silences: ContiguousArray<UInt32>
-    /// The inhibition rules whose target side it matches: a number of `InhibitionTable`; 0: none.
-    package var inhibitedAs: UInt32
+    package var silences: ContiguousArray<UInt32> = []
     /// Its positions among the sources of inhibition rules.
-    package var inhibits: ContiguousArray<InhibitionPlace>
+    package var inhibits: ContiguousArray<InhibitionPlace> = []
+
+    package var labels: LabelRun { content.labels }
+    /// Annotations and generator URL, decoded at each call. Shape: the details of `AlertBody`.
+    package var details: [UInt8] { content.details }
+
+    var packed: PackedBytes {
+        get { content.labels.bytes }
+        set { content.labels.bytes = newValue }
+    }
 
     /// Annotations and generator URL as text.
     package var annotationsAndURL: (annotations: LabelSet, generatorURL: String) {

@@ -12,7 +12,7 @@ package struct PostedTime: Sendable, Hashable {
 }
 
 /// Builds an `AlertBatch` from the names and values of a request without an allocation for each alert: it
-/// keeps pointers to them and copies them once, into one arena, when their alert is complete.
+/// keeps pointers to them and copies them into one arena when their alert is complete.
 ///
 /// For each alert, add labels and annotations in any order, then call `endAlert`. All bytes must be valid
 /// UTF-8 and must stay in place until then. Source: api/v2/api.go postAlertsHandler, alert/alert.go Validate.
@@ -41,6 +41,15 @@ package struct AlertBatchBuilder: ~Copyable {
             all.removeAll(keepingCapacity: true)
             isSorted = true
             hasEmpty = false
+        }
+
+        /// Appends them as a list in the format of `AlertBody`.
+        func append(to out: inout ByteBuilder) {
+            out.append(varint: all.count)
+            for entry in all {
+                out.append(text: entry.name)
+                out.append(text: entry.value)
+            }
         }
 
         /// Sorts by name, and keeps the last of repeated names.
@@ -83,9 +92,8 @@ package struct AlertBatchBuilder: ~Copyable {
         var fault: Int
     }
 
-    /// Shape: `used` bytes of bodies, then free space.
-    private var arena: [UInt8] = []
-    private var used = 0
+    /// The bodies of the complete alerts.
+    private var arena: ByteBuilder
     private var labels = Entries()
     private var annotations = Entries()
     private var drafts: [Draft] = []
@@ -98,7 +106,7 @@ package struct AlertBatchBuilder: ~Copyable {
     /// A builder for the alerts of one request of about `expectedBytes` bytes.
     package init(dialect: MatcherDialect, expectedBytes: Int = 0) {
         self.dialect = dialect
-        arena.reserveCapacity(expectedBytes)
+        arena = ByteBuilder(capacity: expectedBytes)
         labels.all.reserveCapacity(32)
         annotations.all.reserveCapacity(16)
         drafts.reserveCapacity(expectedBytes / 512)
@@ -133,14 +141,17 @@ package struct AlertBatchBuilder: ~Copyable {
             fingerprint: Fingerprint(rawValue: 0),
             startsAt: startsAt.flatMap { $0.moment.isZero ? nil : $0 },
             endsAt: endsAt.flatMap { $0.moment.isZero ? nil : $0 },
-            bodyStart: used, bodyEnd: used, detailsOffset: 0, fault: -1)
+            bodyStart: arena.count, bodyEnd: arena.count, detailsOffset: 0, fault: -1)
         if let text = fault() {
             draft.fault = faults.count
             faults.append(text)
         } else {
             draft.fingerprint = fingerprint()
-            draft.detailsOffset = write(generatorURL)
-            draft.bodyEnd = used
+            labels.append(to: &arena)
+            draft.detailsOffset = arena.count - draft.bodyStart
+            annotations.append(to: &arena)
+            arena.append(text: generatorURL)
+            draft.bodyEnd = arena.count
         }
         drafts.append(draft)
         labels.clear()
@@ -151,7 +162,7 @@ package struct AlertBatchBuilder: ~Copyable {
     package mutating func endInvalidAlert(because text: String) {
         drafts.append(
             Draft(
-                fingerprint: Fingerprint(rawValue: 0), bodyStart: used, bodyEnd: used, detailsOffset: 0,
+                fingerprint: Fingerprint(rawValue: 0), bodyStart: arena.count, bodyEnd: arena.count, detailsOffset: 0,
                 fault: faults.count))
         faults.append(text)
         labels.clear()
@@ -186,8 +197,7 @@ package struct AlertBatchBuilder: ~Copyable {
                         bodyEnd: draft.bodyEnd, detailsOffset: draft.detailsOffset))
             }
         }
-        arena.removeLast(arena.count - used)
-        batch.bytes = arena
+        batch.bytes = arena.array
         if nameless.count > 0 {
             let fields = [
                 LogField("count", .int(nameless.count)), LogField("alertname", nameless.alertname),
@@ -237,70 +247,5 @@ extension AlertBatchBuilder {
         var hash = FNV1a()
         for entry in labels.all { hash.feed(name: entry.name, value: entry.value) }
         return Fingerprint(rawValue: hash.value)
-    }
-}
-
-// The arena.
-extension AlertBatchBuilder {
-    /// The arena doubles until it grows by steps of this size, because many requests have one small alert.
-    /// Unit: bytes.
-    private static var step: Int { 65_536 }
-
-    /// Writes the current alert in the format of `AlertBody`. Returns: the offset of its details.
-    private mutating func write(_ generatorURL: UnsafeRawBufferPointer) -> Int {
-        var size = generatorURL.count + 30
-        for entry in labels.all { size += entry.name.count + entry.value.count + 20 }
-        for entry in annotations.all { size += entry.name.count + entry.value.count + 20 }
-        if arena.count - used < size {
-            let more = min(max(arena.count, 512), Self.step)
-            arena.append(contentsOf: repeatElement(0, count: max(more, size)))
-        }
-        let start = used
-        var details = 0
-        arena.withUnsafeMutableBytes { all in
-            guard let base = all.baseAddress else { return }
-            var writer = BodyWriter(base + start)
-            writer.write(labels.all.count)
-            for entry in labels.all {
-                writer.write(entry.name)
-                writer.write(entry.value)
-            }
-            details = writer.place - (base + start)
-            writer.write(annotations.all.count)
-            for entry in annotations.all {
-                writer.write(entry.name)
-                writer.write(entry.value)
-            }
-            writer.write(generatorURL)
-            used = start + (writer.place - (base + start))
-        }
-        return details
-    }
-}
-
-/// Writes numbers and texts in the format of `AlertBody` into reserved memory.
-private struct BodyWriter {
-    var place: UnsafeMutableRawPointer
-
-    init(_ place: UnsafeMutableRawPointer) { self.place = place }
-
-    @inline(__always)
-    mutating func write(_ value: Int) {
-        var rest = value
-        while rest >= 0x80 {
-            place.storeBytes(of: UInt8(truncatingIfNeeded: rest) | 0x80, as: UInt8.self)
-            place += 1
-            rest >>= 7
-        }
-        place.storeBytes(of: UInt8(truncatingIfNeeded: rest), as: UInt8.self)
-        place += 1
-    }
-
-    @inline(__always)
-    mutating func write(_ text: UnsafeRawBufferPointer) {
-        write(text.count)
-        guard let base = text.baseAddress else { return }
-        place.copyMemory(from: base, byteCount: text.count)
-        place += text.count
     }
 }

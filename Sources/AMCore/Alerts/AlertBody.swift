@@ -1,5 +1,5 @@
 /// Labels, annotations and generator URL of an alert as bytes. They are parsed once and written to the
-/// journal unchanged; the alert table keeps the part after the labels.
+/// journal unchanged.
 ///
 /// Shape: labels, then details. Both lists: count, then for each entry name and value; details end with the
 /// URL. Counts and lengths are LEB128 varints; entries are sorted by name in byte order, names unique, label
@@ -69,17 +69,22 @@ package struct AlertBody: Sendable, Hashable {
 
 /// Reads the format of `AlertBody` without copying. Every read checks its bounds and returns nil for invalid
 /// bytes.
+@usableFromInline
 package struct BodyCursor {
     @usableFromInline let base: UnsafeRawBufferPointer
     /// How far it has read. Unit: bytes.
-    package var position = 0
+    @usableFromInline package var position = 0
 
     /// A cursor at the start of some bytes, which must outlive it.
     @inlinable
     package init(_ base: UnsafeRawBufferPointer) { self.base = base }
 
-    @inlinable
+    @inlinable @inline(__always)
     package mutating func varint() -> Int? {
+        if position < base.count, base[position] < 0x80 {
+            defer { position &+= 1 }
+            return Int(base[position])
+        }
         var value: UInt64 = 0
         var shift: UInt64 = 0
         while position < base.count, shift < 63 {
@@ -92,7 +97,7 @@ package struct BodyCursor {
         return nil
     }
 
-    @inlinable
+    @inlinable @inline(__always)
     package mutating func text() -> UnsafeRawBufferPointer? {
         guard let n = varint(), n <= base.count - position else { return nil }
         let piece = UnsafeRawBufferPointer(rebasing: base[position..<position + n])

@@ -56,9 +56,7 @@ extension Alertmanager {
 
     /// Adds an alert that is not in the table, and adds it to its groups.
     mutating func insert(_ fingerprint: Fingerprint, _ body: AlertBody, _ times: AlertTimes) -> UInt32 {
-        var alert = Alert(
-            fingerprint: fingerprint, labels: intern(body), details: Array(body.details), times: times,
-            routeSet: 0, groups: [], silences: [], inhibitedAs: 0, inhibits: [])
+        var alert = Alert(fingerprint: fingerprint, content: intern(body), times: times)
         probe.load(alert.labels)
         let matched = router.match(probe, labels)
         alert.routeSet = routeSets.number(matched)
@@ -82,7 +80,7 @@ extension Alertmanager {
         received.updatedAt = max(received.updatedAt, old.updatedAt)
         var (times, keepsNewDetails) = AlertMerge.received(received, over: old, now: now.wall)
         let details = batch.bytes[(posted.bodyStart + posted.detailsOffset)..<posted.bodyEnd]
-        let hasOthers = keepsNewDetails && !Self.same(alerts[slot].details, details)
+        let hasOthers = keepsNewDetails && !details.withUnsafeBytes { alerts[slot].content.has(details: $0) }
         if let held = sharing?.post(
             slot, times, receivedAt: posted.times.updatedAt, details: hasOthers ? details : nil)
         {
@@ -90,7 +88,7 @@ extension Alertmanager {
         }
         let joins = setTimes(slot, times)
         if hasOthers {
-            alerts[slot].details = Array(details)
+            setDetails(slot, details)
             let row = AlertRow(body: batch.body(of: posted), times: times, groups: groupNumbers(slot))
             out.changes.append(.alert(slot: slot, row))
         } else {
@@ -127,9 +125,15 @@ extension Alertmanager {
         }
     }
 
-    private static func same(_ a: [UInt8], _ b: ArraySlice<UInt8>) -> Bool {
-        a.count == b.count
-            && a.withUnsafeBytes { x in b.withUnsafeBytes { y in x.sameBytes(as: y) } }
+    /// Replaces the annotations and the generator URL of an alert.
+    mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>) {
+        let content = content(Array(alerts[slot].labels), details)
+        alerts.setContent(content, of: slot)
+    }
+
+    private mutating func content(_ run: [UInt64], _ details: ArraySlice<UInt8>) -> AlertContent {
+        let alertname = labels.texts.label(named: "alertname", in: run) ?? 0
+        return details.withUnsafeBytes { detailsEncoder.content(labels: run, details: $0, alertname: alertname) }
     }
 
     /// Adds an alert to those groups of its routes that do not hold it. Returns: whether there were any.
@@ -147,9 +151,9 @@ extension Alertmanager {
         return joined
     }
 
-    /// The labels of a body as a run. Adds a reference to each.
-    mutating func intern(_ body: AlertBody) -> LabelRun {
-        var run = LabelRun()
+    /// A body in the form of the table. Adds a reference to each label.
+    mutating func intern(_ body: AlertBody) -> AlertContent {
+        var run: [UInt64] = []
         body.bytes.withUnsafeBytes { raw in
             var cursor = BodyCursor(raw)
             let count = cursor.varint() ?? 0
@@ -159,7 +163,7 @@ extension Alertmanager {
                 run.append(labels.retain(name: labels.internName(name), value: value))
             }
         }
-        return run
+        return content(run, body.details)
     }
 
     /// Numbers of the groups that hold an alert. Shape: ascending.
@@ -213,6 +217,8 @@ extension Alertmanager {
             at: now.steady + (isComplete ? options.alertGCInterval : options.limits.slicePause)
         )
         guard !gone.isEmpty else { return }
+        // It would otherwise keep the details of rules that no longer fire.
+        detailsEncoder = DetailsEncoder()
         labels.removeSlots(gone.map(\.alert.labels), dropped: Set(gone.map(\.slot)))
         for (slot, alert) in gone {
             inhibition.remove(alert)

@@ -1,49 +1,53 @@
-/// The order of a group's alerts in notifications: by `job`, then by `instance`, with those that lack it
-/// last, then by all labels. Source: types.AlertSlice of Alertmanager.
-enum AlertOrder {
-    /// The labels that are compared first, looked up once for each alert.
-    private struct Key {
-        var at: Int
-        var job: UInt64?
-        var instance: UInt64?
+/// The order of a group's alerts in notifications and responses: by `job`, then by `instance`, with those
+/// that lack it last, then by all labels. Source: types.AlertSlice of Alertmanager.
+struct AlertOrder {
+    /// A label with the start of its value, which decides most comparisons.
+    private struct Value {
+        /// The first eight bytes, big-endian. No UTF-8 text has the default, so a missing label sorts last.
+        var head = UInt64.max
+        var label = LabelID.max
     }
+
+    private struct Key {
+        var job: Value
+        var instance: Value
+        var position: UInt32
+    }
+
+    let texts: LabelTexts
+    /// The numbers of the two names; nil: no label has it.
+    let job: UInt32?
+    let instance: UInt32?
 
     static func sort(_ alerts: inout [Flush.FlushAlert], _ labels: borrowing LabelTable) {
-        let job = labels.nameID("job")
-        let instance = labels.nameID("instance")
-        func element(_ name: UInt32?, _ run: LabelRun) -> UInt64? {
-            guard let name else { return nil }
-            return run.first { UInt32($0 >> 32) == name }
+        let order = AlertOrder(texts: labels.texts, job: labels.nameID("job"), instance: labels.nameID("instance"))
+        alerts = order.sorted(alerts) { $0.alert.labels }
+    }
+
+    func sorted<Element>(_ alerts: [Element], labels: (Element) -> LabelRun) -> [Element] {
+        var keys = alerts.indices.map { position in
+            let run = labels(alerts[position])
+            return Key(job: value(job, in: run), instance: value(instance, in: run), position: UInt32(position))
         }
-        var keys: [Key] = []
-        keys.reserveCapacity(alerts.count)
-        for i in alerts.indices {
-            let run = alerts[i].alert.labels
-            keys.append(Key(at: i, job: element(job, run), instance: element(instance, run)))
-        }
-        let texts = labels.texts
         keys.sort { a, b in
-            if a.job != b.job { return isBefore(a.job, b.job, texts) }
-            if a.instance != b.instance { return isBefore(a.instance, b.instance, texts) }
-            return isBefore(alerts[a.at].alert.labels, alerts[b.at].alert.labels, texts)
+            if a.job.label != b.job.label { return isBefore(a.job, b.job) }
+            if a.instance.label != b.instance.label { return isBefore(a.instance, b.instance) }
+            return texts.compare(labels(alerts[Int(a.position)]), labels(alerts[Int(b.position)])) < 0
         }
-        alerts = keys.map { alerts[$0.at] }
+        return keys.map { alerts[Int($0.position)] }
     }
 
-    /// Compares two different values of one name. A missing value sorts last.
-    private static func isBefore(_ a: UInt64?, _ b: UInt64?, _ texts: borrowing LabelTexts) -> Bool {
-        guard let a else { return false }
-        guard let b else { return true }
-        return texts.value(a).precedesByBytes(texts.value(b))
+    private func value(_ name: UInt32?, in run: LabelRun) -> Value {
+        guard let label = run.label(named: name) else { return Value() }
+        let head = texts.withValue(label) { bytes in
+            (0..<8).reduce(UInt64(0)) { $0 << 8 | ($1 < bytes.count ? UInt64(bytes[$1]) : 0) }
+        }
+        return Value(head: head, label: label)
     }
 
-    /// The order of `LabelSet`. Equal numbers stand for equal texts.
-    private static func isBefore(_ a: LabelRun, _ b: LabelRun, _ texts: borrowing LabelTexts) -> Bool {
-        if a.count != b.count { return a.count < b.count }
-        for i in a.indices where a[i] != b[i] {
-            if a[i] >> 32 != b[i] >> 32 { return texts.name(b[i]).precedesByBytes(texts.name(a[i])) }
-            return texts.value(a[i]).precedesByBytes(texts.value(b[i]))
-        }
-        return false
+    /// Compares two different values of one name.
+    @inline(__always)
+    private func isBefore(_ a: Value, _ b: Value) -> Bool {
+        a.head == b.head ? texts.compare(a.label, b.label) < 0 : a.head < b.head
     }
 }

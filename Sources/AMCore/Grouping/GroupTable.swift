@@ -13,7 +13,7 @@ package struct GroupTable: Sendable {
     package init() {}
 
     private static func hash(route: Int, labels: LabelRun) -> UInt64 {
-        labels.withUnsafeBytes {
+        labels.read {
             XXH3_64bits_withSeed($0.baseAddress, $0.count, XXH64_hash_t(UInt64(route)))
         }
     }
@@ -21,8 +21,7 @@ package struct GroupTable: Sendable {
     /// The index of a route's group with these labels.
     package func find(route: Int, labels: LabelRun) -> UInt32? {
         index.find(hash: Self.hash(route: route, labels: labels)) { at in
-            guard let group = slots[Int(at)] else { return false }
-            return group.route == route && group.labels == labels
+            slots[Int(at)]?.route == route && slots[Int(at)]?.labels == labels
         }
     }
 

@@ -10,16 +10,15 @@ package enum AlertHash {
     }
 
     /// The hash of the labels of an alert in the table.
-    static func hash(of run: LabelRun, _ texts: borrowing LabelTexts) -> UInt64 {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(run.count * 32)
+    static func hash(of run: LabelRun, _ texts: LabelTexts) -> UInt64 {
+        var bytes = ByteBuilder()
         for element in run {
-            bytes.append(contentsOf: texts.name(element).utf8)
+            texts.withName(UInt32(element >> 32)) { bytes.append($0) }
             bytes.append(0xFF)
-            bytes.append(contentsOf: texts.value(element).utf8)
+            texts.withValue(LabelID(truncatingIfNeeded: element)) { bytes.append($0) }
             bytes.append(0xFF)
         }
-        return bytes.withUnsafeBytes { hash($0) }
+        return bytes.read { hash($0) }
     }
 
     package static func hash(of labels: LabelSet) -> UInt64 {

@@ -15,17 +15,11 @@ extension String {
         return a.elementsEqual(b)
     }
 
-    /// Whether this text begins with the bytes of another one.
-    func hasBytes(_ prefix: String) -> Bool {
-        guard prefix.utf8.count <= utf8.count else { return false }
-        let result = utf8.withContiguousStorageIfAvailable { x in
-            prefix.utf8.withContiguousStorageIfAvailable { y in
-                UnsafeRawBufferPointer(rebasing: UnsafeRawBufferPointer(x)[..<y.count])
-                    .sameBytes(as: UnsafeRawBufferPointer(y))
-            }
-        }
-        if case .some(.some(let begins)) = result { return begins }
-        return utf8.starts(with: prefix.utf8)
+    /// Calls `body` with the bytes, which it must not keep.
+    @inline(__always)
+    func withBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        var text = self
+        return text.withUTF8 { body(UnsafeRawBufferPointer($0)) }
     }
 
     /// Whether this text sorts before another one by bytes, as Go compares strings.
@@ -36,6 +30,8 @@ extension String {
 }
 
 extension UnsafeRawBufferPointer {
+    func hasPrefix(_ prefix: UnsafeRawBufferPointer) -> Bool { commonPrefix(self, prefix) == prefix.count }
+
     /// Whether both have the same bytes; compared eight at a time.
     @inlinable
     package func sameBytes(as other: UnsafeRawBufferPointer) -> Bool {

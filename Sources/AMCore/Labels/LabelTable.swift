@@ -1,74 +1,5 @@
 internal import CXXHash
 
-/// The number of a label (a name with one value) in the `LabelTable`.
-package typealias LabelID = UInt32
-
-/// A label set in memory. Shape: `nameID << 32 | labelID` for each label, sorted by the bytes of the name.
-package typealias LabelRun = ContiguousArray<UInt64>
-
-/// One label (a name with one value) that is in use.
-package struct LabelEntry: Sendable {
-    /// The number of its name.
-    package var nameID: UInt32
-    /// References from alerts, groups and matchers. At 0 its number can be reused.
-    package var users: UInt32
-    package var value: String
-    /// Slots of alerts that have it. Shape: unsorted; may hold slots of removed alerts until `unpost`.
-    package var slots: SlotList
-}
-
-/// One label name that is in use.
-package struct NameEntry: Sendable {
-    package var name: String
-    /// Its labels, one for each value. Shape: unsorted.
-    package var labels: ContiguousArray<LabelID>
-    /// Part of the hash of each label, so that a value is found without comparing it with all others.
-    /// Shape: one for each of `labels`.
-    package var hashes: ContiguousArray<UInt32> = []
-    /// References from matchers. A name without pins and labels is removed.
-    package var pins: UInt32 = 0
-
-    /// Removes labels.
-    fileprivate mutating func forget(_ gone: Set<LabelID>) {
-        var kept = 0
-        for i in labels.indices where !gone.contains(labels[i]) {
-            labels[kept] = labels[i]
-            hashes[kept] = hashes[i]
-            kept += 1
-        }
-        labels.removeLast(labels.count - kept)
-        hashes.removeLast(hashes.count - kept)
-    }
-}
-
-/// The part of the label table that readers see.
-package struct LabelTexts: Sendable {
-    package var names: Chunked<NameEntry> = Chunked()
-    package var entries: Chunked<LabelEntry> = Chunked()
-
-    package init() {}
-
-    /// The name of one element of a run.
-    package func name(_ element: UInt64) -> String { names[Int(element >> 32)].name }
-    /// The value of one element of a run.
-    package func value(_ element: UInt64) -> String {
-        entries[Int(truncatingIfNeeded: element & 0xFFFF_FFFF)].value
-    }
-
-    package func set(_ run: LabelRun) -> LabelSet {
-        var labels: [Label] = []
-        labels.reserveCapacity(run.count)
-        for element in run { labels.append(Label(name(element), value(element))) }
-        return LabelSet(sorted: labels)
-    }
-
-    /// The value of a name within a run; empty when missing.
-    package func value(of name: String, in run: LabelRun) -> String {
-        for element in run where self.name(element).sameBytes(as: name) { return value(element) }
-        return ""
-    }
-}
-
 /// Stores every label in use once: its text and number, the number of references, and the alerts that have
 /// it.
 ///
@@ -84,6 +15,7 @@ package struct LabelTable: Sendable {
     private var nameIndex = TextIndex()
     private var freeNames: [UInt32] = []
     private var index = TextIndex()
+    private var packer = Packer<LabelEntry>()
     private var dead: [LabelID] = []
     private var free: [LabelID] = []
     private let deadBeforeReuse: Int
@@ -95,18 +27,17 @@ package struct LabelTable: Sendable {
 
     /// The number of a name, if it is in use.
     package func nameID(_ name: String) -> UInt32? {
-        var name = name
-        return name.withUTF8 { lookUpName(UnsafeRawBufferPointer($0)) }
+        name.withBytes { lookUpName($0) }
     }
 
     private func lookUpName(_ name: UnsafeRawBufferPointer) -> UInt32? {
-        nameIndex.find(hash: Self.hash(.max, name)) { id in Self.same(texts.names[Int(id)].name, name) }
+        nameIndex.find(hash: Self.hash(.max, name)) { id in texts.withName(id) { $0.sameBytes(as: name) } }
     }
 
     /// The number of a name; adds the name if it is missing.
     package mutating func internName(_ name: UnsafeRawBufferPointer) -> UInt32 {
         if let known = lookUpName(name) { return known }
-        let entry = NameEntry(name: String(decoding: name, as: UTF8.self), labels: [])
+        let entry = NameEntry(Array(name))
         let id: UInt32
         if let reused = freeNames.popLast() {
             id = reused
@@ -121,8 +52,7 @@ package struct LabelTable: Sendable {
 
     /// The number of a name given as text.
     package mutating func internName(_ name: String) -> UInt32 {
-        var name = name
-        return name.withUTF8 { internName(UnsafeRawBufferPointer($0)) }
+        name.withBytes { internName($0) }
     }
 
     /// The number of a name that a matcher needs. The name stays in the table until `unpin`.
@@ -141,17 +71,15 @@ package struct LabelTable: Sendable {
     private mutating func forgetNameIfUnused(_ id: UInt32) {
         let entry = texts.names[Int(id)]
         guard entry.pins == 0, entry.labels.isEmpty, nameID(entry.name) == id else { return }
-        nameIndex.remove(id, hash: Self.hash(.max, entry.name))
-        texts.names[Int(id)].name = ""
+        nameIndex.remove(id, hash: texts.withName(id) { Self.hash(.max, $0) })
+        texts.names[Int(id)] = NameEntry([])
         freeNames.append(id)
     }
 
     /// The element of a label, if it is in use.
     package func find(name: UInt32, value: String) -> UInt64? {
-        var value = value
-        return value.withUTF8 { bytes in
-            let raw = UnsafeRawBufferPointer(bytes)
-            return lookUp(name, raw, hash: Self.hash(name, raw)).map { UInt64(name) << 32 | UInt64($0) }
+        value.withBytes { raw in
+            lookUp(name, raw, hash: Self.hash(name, raw)).map { UInt64(name) << 32 | UInt64($0) }
         }
     }
 
@@ -163,8 +91,7 @@ package struct LabelTable: Sendable {
             texts.entries[Int(known)].users += 1
             return UInt64(name) << 32 | UInt64(known)
         }
-        let entry = LabelEntry(
-            nameID: name, users: 1, value: String(decoding: value, as: UTF8.self), slots: [])
+        let entry = LabelEntry(packed: PackedBytes(Array(value)), nameID: name)
         let id: LabelID
         if let reused = free.popLast() {
             id = reused
@@ -173,8 +100,9 @@ package struct LabelTable: Sendable {
             id = UInt32(texts.entries.count)
             texts.entries.append(entry)
         }
+        packer.noteChange(at: Int(id), in: &texts.entries)
         texts.names[Int(name)].labels.append(id)
-        texts.names[Int(name)].hashes.append(UInt32(truncatingIfNeeded: hash))
+        texts.names[Int(name)].hashes.append(UInt16(truncatingIfNeeded: hash))
         index.insert(id, hash: hash)
         live += 1
         return UInt64(name) << 32 | UInt64(id)
@@ -183,16 +111,12 @@ package struct LabelTable: Sendable {
     /// The element of a label given as text. Adds a reference.
     package mutating func retain(name: String, value: String) -> UInt64 {
         let id = internName(name)
-        var value = value
-        return value.withUTF8 { retain(name: id, value: UnsafeRawBufferPointer($0)) }
+        return value.withBytes { retain(name: id, value: $0) }
     }
 
     /// A label set as a run. Adds a reference to each label.
     package mutating func retain(_ set: LabelSet) -> LabelRun {
-        var run = LabelRun()
-        run.reserveCapacity(set.labels.count)
-        for label in set.labels { run.append(retain(name: label.name, value: label.value)) }
-        return run
+        LabelRun(set.labels.map { retain(name: $0.name, value: $0.value) })
     }
 
     /// Adds a reference to each label of a run. The labels must be in use.
@@ -239,11 +163,11 @@ package struct LabelTable: Sendable {
         var names = Set<UInt32>()
         var gone = Set<LabelID>()
         for id in dead where texts.entries[Int(id)].users == 0 && gone.insert(id).inserted {
-            names.insert(texts.entries[Int(id)].nameID)
-            let value = texts.entries[Int(id)].value
-            index.remove(id, hash: Self.hash(texts.entries[Int(id)].nameID, value))
-            texts.entries[Int(id)].value = ""
-            texts.entries[Int(id)].slots = []
+            let name = texts.entries[Int(id)].nameID
+            names.insert(name)
+            index.remove(id, hash: texts.withValue(id) { Self.hash(name, $0) })
+            texts.entries[Int(id)] = LabelEntry(packed: PackedBytes(), nameID: name, users: 0)
+            packer.noteChange(at: Int(id), in: &texts.entries)
         }
         for name in names.sorted() {
             texts.names[Int(name)].forget(gone)
@@ -257,40 +181,11 @@ package struct LabelTable: Sendable {
 
     private func lookUp(_ name: UInt32, _ value: UnsafeRawBufferPointer, hash: UInt64) -> LabelID? {
         index.find(hash: hash) { id in
-            texts.entries[Int(id)].nameID == name && Self.same(texts.entries[Int(id)].value, value)
+            texts.entries[Int(id)].nameID == name && texts.withValue(id) { $0.sameBytes(as: value) }
         }
     }
 
-    fileprivate static func same(_ text: String, _ bytes: UnsafeRawBufferPointer) -> Bool {
-        guard text.utf8.count == bytes.count else { return false }
-        let isSame = text.utf8.withContiguousStorageIfAvailable {
-            UnsafeRawBufferPointer($0).sameBytes(as: bytes)
-        }
-        return isSame ?? text.utf8.elementsEqual(bytes)
-    }
-
-    private static func hash(_ name: UInt32, _ value: String) -> UInt64 {
-        var value = value
-        return value.withUTF8 { hash(name, UnsafeRawBufferPointer($0)) }
-    }
-
-    fileprivate static func hash(_ name: UInt32, _ value: UnsafeRawBufferPointer) -> UInt64 {
+    static func hash(_ name: UInt32, _ value: UnsafeRawBufferPointer) -> UInt64 {
         XXH3_64bits_withSeed(value.baseAddress, value.count, XXH64_hash_t(name) &* 0x9E37_79B9_7F4A_7C15)
-    }
-}
-
-extension LabelTexts {
-    /// The label of a name with a value, if some alert, group or matcher uses it.
-    package func find(value: String, of name: UInt32) -> LabelID? {
-        var value = value
-        return value.withUTF8 { wanted in
-            let raw = UnsafeRawBufferPointer(wanted)
-            let hash = UInt32(truncatingIfNeeded: LabelTable.hash(name, raw))
-            let entry = names[Int(name)]
-            for i in entry.hashes.indices where entry.hashes[i] == hash {
-                if LabelTable.same(entries[Int(entry.labels[i])].value, raw) { return entry.labels[i] }
-            }
-            return nil
-        }
     }
 }

@@ -1,71 +1,74 @@
 /// An open-addressed hash table of numbers. The caller compares the texts that they stand for.
 package struct TextIndex: Sendable {
-    private var ids: ContiguousArray<UInt32> = []
-    private var hashes: ContiguousArray<UInt32> = []
-    private var used = 0
-    private static let empty = UInt32.max
-    private static let removed = UInt32.max - 1
+    private struct Entry {
+        /// 32 bits of the hash. They also give the entry its place, so the table grows without the texts.
+        var tag: UInt32 = 0
+        var id = UInt32.max
 
-    package init() { resize(to: 1024) }
+        var isEmpty: Bool { id == .max }
+    }
+
+    /// Shape: at most four fifths are in use; no empty entry is between an entry and its home.
+    private var entries = ContiguousArray(repeating: Entry(), count: 256)
+    private var used = 0
+
+    package init() {}
 
     /// The number with this hash that `isSame` accepts.
+    @inline(__always)
     package func find(hash: UInt64, _ isSame: (UInt32) -> Bool) -> UInt32? {
-        let mask = ids.count - 1
-        let short = UInt32(truncatingIfNeeded: hash >> 32)
-        var at = Int(truncatingIfNeeded: hash) & mask
-        while ids[at] != Self.empty {
-            if ids[at] != Self.removed, hashes[at] == short, isSame(ids[at]) { return ids[at] }
-            at = (at + 1) & mask
-        }
-        return nil
+        position(hash: hash, isSame).map { entries[$0].id }
     }
 
     /// Adds a number that is not in the table.
     package mutating func insert(_ id: UInt32, hash: UInt64) {
-        if (used + 1) * 4 > ids.count * 3 { grow() }
-        place(id, hash: hash)
         used += 1
+        if used * 5 > entries.count * 4 {
+            let old = entries
+            entries = ContiguousArray(repeating: Entry(), count: old.count * 3 / 2)
+            for entry in old where !entry.isEmpty { place(entry) }
+        }
+        place(Entry(tag: Self.tag(hash), id: id))
     }
 
-    /// Removes a number.
+    /// Removes a number, and closes the gap with the entries that had to pass it.
     package mutating func remove(_ id: UInt32, hash: UInt64) {
-        let mask = ids.count - 1
-        var at = Int(truncatingIfNeeded: hash) & mask
-        while ids[at] != Self.empty {
-            if ids[at] == id {
-                ids[at] = Self.removed
-                return
+        guard var gap = position(hash: hash, { $0 == id }) else { return }
+        var at = next(gap)
+        while !entries[at].isEmpty {
+            if steps(from: home(entries[at].tag), to: at) >= steps(from: gap, to: at) {
+                entries[gap] = entries[at]
+                gap = at
             }
-            at = (at + 1) & mask
+            at = next(at)
         }
+        entries[gap] = Entry()
+        used -= 1
     }
 
-    private mutating func place(_ id: UInt32, hash: UInt64) {
-        let mask = ids.count - 1
-        var at = Int(truncatingIfNeeded: hash) & mask
-        while ids[at] != Self.empty { at = (at + 1) & mask }
-        ids[at] = id
-        hashes[at] = UInt32(truncatingIfNeeded: hash >> 32)
-        lows[at] = UInt32(truncatingIfNeeded: hash)
-    }
-
-    /// The lower halves of the hashes, which give an entry its place when the table grows.
-    private var lows: ContiguousArray<UInt32> = []
-
-    private mutating func grow() {
-        let old = (ids, hashes, lows)
-        var live = 0
-        for id in old.0 where id != Self.empty && id != Self.removed { live += 1 }
-        resize(to: live * 2 > old.0.count ? old.0.count * 2 : old.0.count)
-        used = live
-        for i in old.0.indices where old.0[i] != Self.empty && old.0[i] != Self.removed {
-            place(old.0[i], hash: UInt64(old.1[i]) << 32 | UInt64(old.2[i]))
+    @inline(__always)
+    private func position(hash: UInt64, _ isSame: (UInt32) -> Bool) -> Int? {
+        let tag = Self.tag(hash)
+        var at = home(tag)
+        while !entries[at].isEmpty {
+            if entries[at].tag == tag, isSame(entries[at].id) { return at }
+            at = next(at)
         }
+        return nil
     }
 
-    private mutating func resize(to count: Int) {
-        ids = ContiguousArray(repeating: Self.empty, count: count)
-        hashes = ContiguousArray(repeating: 0, count: count)
-        lows = ContiguousArray(repeating: 0, count: count)
+    private mutating func place(_ entry: Entry) {
+        var at = home(entry.tag)
+        while !entries[at].isEmpty { at = next(at) }
+        entries[at] = entry
     }
+
+    /// The bits are mixed, because similar labels have fingerprints with similar upper halves.
+    private static func tag(_ hash: UInt64) -> UInt32 { UInt32((hash &* 0x9E37_79B9_7F4A_7C15) >> 32) }
+
+    private func home(_ tag: UInt32) -> Int { (Int(tag) * entries.count) >> 32 }
+
+    private func next(_ at: Int) -> Int { at + 1 == entries.count ? 0 : at + 1 }
+
+    private func steps(from: Int, to: Int) -> Int { to >= from ? to - from : to + entries.count - from }
 }

@@ -79,7 +79,7 @@ struct CompiledMatcher {
         }
         let at = Int(label) & (Self.cacheSize - 1)
         if results[at] >> 1 == UInt64(label) { return results[at] & 1 == 1 }
-        let result = matcher.matches(table.texts.entries[Int(label)].value)
+        let result = matcher.matches(label, in: table.texts)
         results[at] = UInt64(label) << 1 | (result ? 1 : 0)
         return result
     }

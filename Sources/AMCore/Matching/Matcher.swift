@@ -48,13 +48,17 @@ package struct Matcher: Sendable {
     }
 
     /// Whether a label's value (empty when missing) satisfies the matcher.
-    package func matches(_ text: String) -> Bool {
-        switch op {
-        case .equal: text.sameBytes(as: value)
-        case .notEqual: !text.sameBytes(as: value)
-        case .regexp: regexp?.matchesWhole(text) ?? false
-        case .notRegexp: !(regexp?.matchesWhole(text) ?? true)
-        }
+    package func matches(_ text: String) -> Bool { text.withBytes { matches(bytes: $0) } }
+
+    /// Whether a label of the table satisfies the matcher; nil: the label is missing.
+    func matches(_ label: LabelID?, in texts: LabelTexts) -> Bool {
+        guard let label else { return matches("") }
+        return texts.withValue(label) { matches(bytes: $0) }
+    }
+
+    private func matches(bytes: UnsafeRawBufferPointer) -> Bool {
+        let isMatch = regexp?.matchesWhole(bytes) ?? value.withBytes { $0.sameBytes(as: bytes) }
+        return isMatch == (op == .equal || op == .regexp)
     }
 }
 

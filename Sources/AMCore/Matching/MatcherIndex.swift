@@ -4,12 +4,6 @@
 /// have, too. An equality, or an alternation of literals, is indexed by its labels; any other pattern by its
 /// name and the text that a value must begin with. Lists without such a matcher are always tried.
 struct MatcherIndex {
-    /// The lists indexed by one name, by the text that the value must begin with.
-    private struct Prefixes {
-        var lists: [[UInt8]: [Int]] = [:]
-        /// Unit: bytes. Shape: ascending.
-        var lengths: [Int] = []
-    }
     private struct Prefix: Hashable {
         var name: UInt32
         var bytes: [UInt8]
@@ -20,7 +14,7 @@ struct MatcherIndex {
     }
 
     private var byLabel: [LabelID: [Int]] = [:]
-    private var byName: [UInt32: Prefixes] = [:]
+    private var byName: [UInt32: PrefixTable<Int>] = [:]
     private var others: [Int] = []
 
     /// An index of lists by their positions.
@@ -61,12 +55,7 @@ struct MatcherIndex {
         switch anchor {
         case .labels(let labels): for label in labels { byLabel[label, default: []].append(position) }
         case .prefix(let prefix):
-            var prefixes = byName.removeValue(forKey: prefix.name) ?? Prefixes()
-            prefixes.lists[prefix.bytes, default: []].append(position)
-            if !prefixes.lengths.contains(prefix.bytes.count) {
-                prefixes.lengths = (prefixes.lengths + [prefix.bytes.count]).sorted()
-            }
-            byName[prefix.name] = prefixes
+            byName[prefix.name, default: PrefixTable()].add(position, under: prefix.bytes)
         case nil: others.append(position)
         }
     }
@@ -77,10 +66,8 @@ struct MatcherIndex {
         for element in run {
             if !byLabel.isEmpty, let some = byLabel[LabelID(truncatingIfNeeded: element)] { found += some }
             guard !byName.isEmpty, let prefixes = byName[UInt32(element >> 32)] else { continue }
-            let value = texts.value(element).utf8
-            for length in prefixes.lengths {
-                guard length <= value.count else { break }
-                if let some = prefixes.lists[Array(value.prefix(length))] { found += some }
+            texts.withValue(LabelID(truncatingIfNeeded: element)) { value in
+                prefixes.visit(prefixesOf: value) { found.append($0) }
             }
         }
         found.sort()
@@ -102,6 +89,7 @@ struct MatcherLists {
 
     /// Positions of the lists that match the probed alert. Shape: ascending.
     mutating func matching(_ probe: borrowing LabelProbe, _ labels: borrowing LabelTable) -> [UInt32] {
+        guard !lists.isEmpty else { return [] }
         var found: [UInt32] = []
         for at in index.candidates(probe.run, labels.texts) {
             tried += 1

@@ -76,11 +76,13 @@ struct Router {
 
     /// The labels by which a route groups the probed alert.
     func groupLabels(of route: Int, run: LabelRun, _ probe: borrowing LabelProbe) -> LabelRun {
-        guard let names = nodes[route].groupBy else { return run }
-        var labels = LabelRun()
+        // A copy, because the run of an alert would keep its whole arena in memory.
+        guard let names = nodes[route].groupBy else { return LabelRun(run) }
+        var labels: [UInt64] = []
+        labels.reserveCapacity(names.count)
         for name in names {
             if let label = probe[name] { labels.append(UInt64(name) << 32 | UInt64(label)) }
         }
-        return labels
+        return LabelRun(labels)
     }
 }

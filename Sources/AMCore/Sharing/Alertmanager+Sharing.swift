@@ -91,7 +91,7 @@ extension Alertmanager {
         let old = alerts[slot].times
         let joins = setTimes(slot, times)
         if let details = change.details {
-            alerts[slot].details = Array(details)
+            setDetails(slot, details)
             let row = AlertRow(body: body(of: slot), times: times, groups: groupNumbers(slot))
             out.changes.append(.alert(slot: slot, row))
         } else {

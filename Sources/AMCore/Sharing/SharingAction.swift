@@ -36,10 +36,8 @@ struct AlertReader: Sendable {
 
     /// Labels and details of an alert in encoded form.
     func body(of slot: UInt32) -> AlertBody {
-        var bytes: [UInt8] = []
-        AlertBody.append(labels.set(alerts[slot].labels), to: &bytes)
-        let offset = bytes.count
-        bytes.append(contentsOf: alerts[slot].details)
-        return AlertBody(bytes: bytes[...], detailsOffset: offset)
+        var bytes = ByteBuilder()
+        let offset = alerts[slot].content.appendBody(labels, to: &bytes)
+        return AlertBody(bytes: bytes.array[...], detailsOffset: offset)
     }
 }

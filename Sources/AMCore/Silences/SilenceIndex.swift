@@ -4,9 +4,8 @@ internal import AMText
 ///
 /// Each matcher set is indexed by one matcher that cannot match a missing label, its anchor. An equality (or
 /// an alternation of literals) is indexed by its label, any other regular expression by its name and the
-/// literal text that a value must begin with. Only sets whose anchor matches are tried in full. The results
-/// of a name's regular expressions are cached for each label, so that they run once for a label and not once
-/// for each alert that has it.
+/// literal text that a value must begin with. For a label that several alerts have, the results of these
+/// expressions are cached, so that they do not run for each alert.
 struct SilenceIndex {
     /// One matcher set of one silence.
     struct Anchored: Hashable, Comparable {
@@ -16,35 +15,51 @@ struct SilenceIndex {
     }
     /// The regular expressions of one label name.
     private struct Patterns {
-        var byPrefix: [String: [(Anchored, Matcher)]] = [:]
-        /// Lengths of the prefixes. Unit: bytes. Shape: ascending.
-        var lengths: [Int] = []
+        var byPrefix = PrefixTable<(anchored: Anchored, matcher: Matcher)>()
         var cached: [LabelID: [Anchored]] = [:]
         var generation = 0
 
-        /// The sets whose anchor accepts a value.
-        func matches(_ value: String) -> [Anchored] {
-            var found: [Anchored] = []
-            for length in lengths where length <= value.utf8.count {
-                let prefix = String(decoding: value.utf8.prefix(length), as: UTF8.self)
-                for (anchored, matcher) in byPrefix[prefix] ?? [] where matcher.matches(value) {
-                    found.append(anchored)
+        /// Appends the sets whose anchor may accept a label.
+        mutating func appendCandidates(_ label: LabelID, _ table: borrowing LabelTable, to found: inout [Anchored]) {
+            let texts = table.texts
+            guard !texts.entries[Int(label)].slots.isEmpty else {
+                // Many labels never have a second alert.
+                return texts.withValue(label) { byPrefix.visit(prefixesOf: $0) { found.append($0.anchored) } }
+            }
+            if generation != table.generation || cached.count >= SilenceIndex.cacheLimit {
+                generation = table.generation
+                cached = [:]
+            }
+            if let known = cached[label] { return found += known }
+            var accepted: [Anchored] = []
+            texts.withValue(label) { value in
+                byPrefix.visit(prefixesOf: value) {
+                    if $0.matcher.matches(label, in: texts) { accepted.append($0.anchored) }
                 }
             }
-            return found
+            cached[label] = accepted
+            found += accepted
         }
+    }
+    /// A label or a prefix under which a set could be indexed.
+    private struct Place: Hashable {
+        var name: String
+        var text: String
+        var isPrefix = false
     }
     /// The matcher by which a set is indexed.
     private enum Anchor {
         case elements([UInt64])
-        case pattern(name: UInt32, prefix: String, Matcher)
+        case pattern(name: UInt32, prefix: [UInt8], Matcher)
         case none
     }
 
     private var byLabel: [LabelID: [Anchored]] = [:]
     private var byName: [UInt32: Patterns] = [:]
     private var anywhere: [Anchored] = []
-    private var anchors: [Anchored: Anchor] = [:]
+    private var anchors: [Anchored: (anchor: Anchor, places: [Place])] = [:]
+    /// How many sets could be indexed under each place.
+    private var crowds: [Place: Int] = [:]
 
     /// Limit: cached labels of one name.
     private static let cacheLimit = 200_000
@@ -56,8 +71,11 @@ struct SilenceIndex {
         for (i, set) in silence.matcherSets.enumerated() {
             let anchored = Anchored(number: number, set: Int32(i))
             guard let matchers = set.allUsable else { continue }
-            let anchor = anchor(for: matchers, &table)
-            anchors[anchored] = anchor
+            let choices = matchers.compactMap { matcher in Self.places(of: matcher).map { (matcher, $0) } }
+            let places = choices.flatMap(\.1)
+            for place in places { crowds[place, default: 0] += 1 }
+            let anchor = anchor(among: choices, &table)
+            anchors[anchored] = (anchor, places)
             switch anchor {
             case .elements(let elements):
                 for element in elements {
@@ -65,14 +83,10 @@ struct SilenceIndex {
                 }
             case .pattern(let name, let prefix, let matcher):
                 var patterns = byName.removeValue(forKey: name) ?? Patterns()
-                patterns.byPrefix[prefix, default: []].append((anchored, matcher))
-                if !patterns.lengths.contains(prefix.utf8.count) {
-                    patterns.lengths = (patterns.lengths + [prefix.utf8.count]).sorted()
-                }
+                patterns.byPrefix.add((anchored, matcher), under: prefix)
                 // any order, each of them gets the same
                 let accepted = patterns.cached.keys.filter { label in
-                    let value = table.texts.entries[Int(label)].value
-                    return value.hasBytes(prefix) && matcher.matches(value)
+                    table.texts.value(of: label, hasPrefix: prefix) && matcher.matches(label, in: table.texts)
                 }
                 for label in accepted { patterns.cached[label, default: []].append(anchored) }
                 byName[name] = patterns
@@ -85,7 +99,8 @@ struct SilenceIndex {
     mutating func remove(_ silence: Silence, number: UInt32, _ table: inout LabelTable) {
         for i in silence.matcherSets.indices {
             let anchored = Anchored(number: number, set: Int32(i))
-            guard let anchor = anchors.removeValue(forKey: anchored) else { continue }
+            guard let (anchor, places) = anchors.removeValue(forKey: anchored) else { continue }
+            for place in places { crowds[place] = crowds[place].flatMap { $0 > 1 ? $0 - 1 : nil } }
             switch anchor {
             case .elements(let elements):
                 for element in elements {
@@ -95,8 +110,8 @@ struct SilenceIndex {
                     table.release(element)
                 }
             case .pattern(let name, let prefix, _):
-                byName[name]?.byPrefix[prefix]?.removeAll { $0.0 == anchored }
-                if byName[name]?.byPrefix[prefix]?.isEmpty == true { byName[name]?.byPrefix[prefix] = nil }
+                byName[name]?.byPrefix.remove(under: prefix) { $0.anchored == anchored }
+                if byName[name]?.byPrefix.isEmpty == true { byName[name] = nil }
                 byName[name]?.cached = [:]
                 table.unpin(name)
             case .none: anywhere.removeAll { $0 == anchored }
@@ -110,69 +125,33 @@ struct SilenceIndex {
         for element in run {
             let label = LabelID(truncatingIfNeeded: element)
             if !byLabel.isEmpty, let some = byLabel[label] { found.append(contentsOf: some) }
-            if !byName.isEmpty, byName[UInt32(element >> 32)] != nil {
-                found.append(contentsOf: matchResult(label, name: UInt32(element >> 32), table))
-            }
+            if !byName.isEmpty { byName[UInt32(element >> 32)]?.appendCandidates(label, table, to: &found) }
         }
-        guard found.count > 1 else { return found }
         found.sort()
-        var unique: [Anchored] = []
-        for one in found where unique.last != one { unique.append(one) }
-        return unique
+        return found
     }
 
-    private mutating func matchResult(
-        _ label: LabelID, name: UInt32, _ table: borrowing LabelTable
-    ) -> [Anchored] {
-        if let patterns = byName[name], patterns.generation == table.generation,
-            let known = patterns.cached[label]
-        {
-            return known
-        }
-        guard var patterns = byName.removeValue(forKey: name) else { return [] }
-        if patterns.generation != table.generation || patterns.cached.count >= Self.cacheLimit {
-            patterns.generation = table.generation
-            patterns.cached = [:]
-        }
-        let matches = patterns.matches(table.texts.entries[Int(label)].value)
-        patterns.cached[label] = matches
-        byName[name] = patterns
-        return matches
+    /// Where a set would be indexed with this matcher as its anchor; nil: it cannot be one.
+    private static func places(of matcher: Matcher) -> [Place]? {
+        guard matcher.op == .equal || matcher.op == .regexp, !matcher.matches("") else { return nil }
+        let values = matcher.op == .equal ? [matcher.value] : Regexp.literalAlternatives(of: matcher.value)
+        return values?.map { Place(name: matcher.name, text: $0) }
+            ?? [Place(name: matcher.name, text: Regexp.requiredPrefix(of: matcher.value), isPrefix: true)]
     }
 
-    /// The anchor of a set: of the matchers that require a label, the one by which the fewest sets are
-    /// indexed so far. Often many silences share one label and differ in another.
-    private func anchor(for matchers: [Matcher], _ table: inout LabelTable) -> Anchor {
-        var best: (matcher: Matcher, values: [String]?, prefix: String)?
-        var fewest = Int.max
-        for matcher in matchers
-        where (matcher.op == .equal || matcher.op == .regexp) && !matcher.matches("") {
-            let name = table.nameID(matcher.name)
-            let values =
-                matcher.op == .equal ? [matcher.value] : Regexp.literalAlternatives(of: matcher.value)
-            let prefix = values == nil ? Regexp.requiredPrefix(of: matcher.value) : ""
-            var load = 0
-            if let values, let name {
-                for value in values {
-                    guard let element = table.find(name: name, value: value) else { continue }
-                    load = max(load, byLabel[LabelID(truncatingIfNeeded: element)]?.count ?? 0)
-                }
-            } else if values == nil {
-                // A pattern costs more than a lookup by label.
-                load = Self.patternCost * (1 + (name.flatMap { byName[$0]?.byPrefix[prefix]?.count } ?? 0))
-            }
-            guard load < fewest else { continue }
-            best = (matcher, values, prefix)
-            fewest = load
+    /// The least crowded choice. Often many silences share one label, which many alerts have too, and differ
+    /// in another.
+    private func anchor(among choices: [(matcher: Matcher, places: [Place])], _ table: inout LabelTable) -> Anchor {
+        func cost(_ places: [Place]) -> Int {
+            // A pattern costs more than a lookup by label.
+            places.map { crowds[$0, default: 0] * ($0.isPrefix ? 2 : 1) }.max() ?? 0
         }
-        guard let best else { return .none }
-        guard let values = best.values else {
-            return .pattern(name: table.pin(best.matcher.name), prefix: best.prefix, best.matcher)
+        guard let (matcher, places) = choices.min(by: { cost($0.places) < cost($1.places) }) else { return .none }
+        if let place = places.first, place.isPrefix {
+            return .pattern(name: table.pin(place.name), prefix: Array(place.text.utf8), matcher)
         }
-        return .elements(values.map { table.retain(name: best.matcher.name, value: $0) })
+        return .elements(places.map { table.retain(name: $0.name, value: $0.text) })
     }
-
-    private static let patternCost = 4
 }
 
 extension [SilenceMatcher] {
@@ -186,12 +165,15 @@ extension [SilenceMatcher] {
         return matchers
     }
 
-    /// Whether a run satisfies the whole set.
-    func matches(_ run: LabelRun, _ texts: borrowing LabelTexts) -> Bool {
-        for one in self {
-            guard case .matcher(let matcher) = one, matcher.matches(texts.value(of: matcher.name, in: run))
-            else { return false }
+    /// Whether a run satisfies the whole set. Regular expressions come last, because they cost most.
+    func matches(_ run: LabelRun, _ texts: LabelTexts) -> Bool {
+        func allMatch(regexps: Bool) -> Bool {
+            allSatisfy { one in
+                guard case .matcher(let matcher) = one else { return false }
+                return (matcher.regexp != nil) != regexps
+                    || matcher.matches(texts.label(named: matcher.name, in: run), in: texts)
+            }
         }
-        return true
+        return allMatch(regexps: false) && allMatch(regexps: true)
     }
 }

@@ -103,9 +103,9 @@ package struct SilenceTable: Sendable {
         var found: ContiguousArray<UInt32> = []
         guard !numbers.isEmpty else { return found }
         for candidate in index.candidates(run, labels) where found.last != candidate.number {
-            guard let silence = slots[Int(candidate.number)] else { continue }
+            guard let sets = slots[Int(candidate.number)]?.matcherSets else { continue }
             tried += 1
-            if silence.matcherSets[Int(candidate.set)].matches(run, labels.texts) {
+            if sets[Int(candidate.set)].matches(run, labels.texts) {
                 found.append(candidate.number)
             }
         }

@@ -30,10 +30,10 @@ enum SilencedSlots {
             return Array(Set(values.compactMap { find($0) }))
         }
         // The prefix is checked first: it excludes most values and costs less than the regular expression.
-        let prefix = Regexp.requiredPrefix(of: matcher.value)
-        return labels.texts.names[Int(name)].labels.filter { label in
-            let value = labels.texts.entries[Int(label)].value
-            return value.hasBytes(prefix) && matcher.matches(value)
+        let prefix = Array(Regexp.requiredPrefix(of: matcher.value).utf8)
+        let texts = labels.texts
+        return texts.names[Int(name)].labels.filter {
+            texts.value(of: $0, hasPrefix: prefix) && matcher.matches($0, in: texts)
         }
     }
 

@@ -1,5 +1,6 @@
 /// An array in chunks of 64 that is cheap to copy. After a view has kept a copy, a write copies the list of
 /// chunks once, and each chunk that it changes. Indices are slots and do not change.
+@usableFromInline
 package struct Chunked<Element: Sendable>: Sendable {
     /// Elements of one chunk. A power of two.
     @inlinable

@@ -1,9 +1,11 @@
 /// A short list of slots or indices. It stores the first element inline, because most lists have only one and
 /// then need no allocation.
 package struct SlotList: Sendable, Hashable, RandomAccessCollection, ExpressibleByArrayLiteral {
-    private var first: UInt32 = 0
-    private var isTaken = false
     private var rest: ContiguousArray<UInt32> = []
+    /// `.max`: the list is empty.
+    private var first = UInt32.max
+
+    private var isTaken: Bool { first != .max }
 
     package init() {}
 
@@ -24,7 +26,6 @@ package struct SlotList: Sendable, Hashable, RandomAccessCollection, Expressible
             rest.append(element)
         } else {
             first = element
-            isTaken = true
         }
     }
 

@@ -10,20 +10,19 @@ package struct AlertFilter {
         /// Whether an alert without the label matches.
         let matchesMissing: Bool
         /// A prefix of every value that the regular expression accepts.
-        let prefix: String
+        let prefix: [UInt8]
         /// By label number: 0 not tested, 1 no, 2 yes.
         var results: [UInt8] = []
 
         mutating func matches(_ label: LabelID, _ texts: borrowing LabelTexts) -> Bool {
             let at = Int(label)
             if results.isEmpty { results = Array(repeating: 0, count: texts.entries.count) }
-            if results[at] == 0 { results[at] = matches(texts.entries[at].value) ? 2 : 1 }
+            if results[at] == 0 { results[at] = evaluate(label, texts) ? 2 : 1 }
             return results[at] == 2
         }
 
-        private func matches(_ value: String) -> Bool {
-            if !prefix.isEmpty, !value.hasBytes(prefix) { return matcher.op == .notRegexp }
-            return matcher.matches(value)
+        private func evaluate(_ label: LabelID, _ texts: LabelTexts) -> Bool {
+            texts.value(of: label, hasPrefix: prefix) ? matcher.matches(label, in: texts) : matcher.op == .notRegexp
         }
     }
 
@@ -57,19 +56,18 @@ package struct AlertFilter {
             required.append(UInt64(name) << 32 | UInt64(label))
             return
         }
-        let prefix = matcher.regexp == nil ? "" : Regexp.requiredPrefix(of: matcher.value)
+        let prefix = matcher.regexp == nil ? [] : Array(Regexp.requiredPrefix(of: matcher.value).utf8)
         terms.append(Term(matcher: matcher, name: name, matchesMissing: matchesMissing, prefix: prefix))
     }
 
     package mutating func matches(_ run: LabelRun) -> Bool {
         for element in required where !run.contains(element) { return false }
         for i in terms.indices {
-            let name = terms[i].name
-            guard let element = run.first(where: { UInt32(truncatingIfNeeded: $0 >> 32) == name }) else {
+            guard let label = run.label(named: terms[i].name) else {
                 if terms[i].matchesMissing { continue }
                 return false
             }
-            if !terms[i].matches(LabelID(truncatingIfNeeded: element), texts) { return false }
+            if !terms[i].matches(label, texts) { return false }
         }
         return !isImpossible
     }

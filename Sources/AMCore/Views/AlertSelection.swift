@@ -85,12 +85,26 @@ extension AlertmanagerView {
                 if let print = identity(slot, &receivers) { found.append((print, slot)) }
             }
         }
-        found.sort { $0.fingerprint < $1.fingerprint }
+        Self.sort(&found)
         var slots: [UInt32] = []
         slots.reserveCapacity(found.count)
         // A posting list may contain a slot twice if it was freed and used again.
         for one in found where slots.last != one.slot { slots.append(one.slot) }
         return slots
+    }
+
+    /// Fingerprints are hashes, so a counting sort by their first bits leaves little for the full sort to do.
+    private static func sort(_ found: inout [(fingerprint: UInt64, slot: UInt32)]) {
+        let shift = found.count.leadingZeroBitCount
+        var starts = [UInt32](repeating: 0, count: 1 << (64 - shift) + 1)
+        for one in found { starts[Int(one.fingerprint >> shift) + 1] += 1 }
+        for i in starts.indices.dropFirst() { starts[i] += starts[i - 1] }
+        for one in found {
+            let bucket = Int(one.fingerprint >> shift)
+            found[Int(starts[bucket])] = one
+            starts[bucket] += 1
+        }
+        found.sort { $0.fingerprint < $1.fingerprint }
     }
 
     /// The fingerprint of an alert if its receivers match; nil: they do not.

@@ -1,29 +1,32 @@
 /// The parts of an alert that every response shows. Its status is computed separately.
 package struct ShownAlert: Sendable {
     package var fingerprint: Fingerprint
-    package var labels: LabelRun
-    /// Annotations and generator URL.
-    /// Shape: as in `AlertBody`.
-    package var details: [UInt8]
+    var content: AlertContent
     package var times: AlertTimes
     /// The routes that it matches, as a number of `RouteSets`.
     package var routeSet: UInt32
     /// Whether silences match it or rules may inhibit it. If not, it is active.
     package var mayBeSuppressed: Bool
+
+    package var labels: LabelRun { content.labels }
+    /// Annotations and generator URL, decoded at each call. Shape: as in `AlertBody`.
+    package var details: [UInt8] { content.details }
+    /// A hash that changes when the details of this alert do. It costs less than decoding them.
+    package var storedDetailsHash: UInt64 { content.storedDetailsHash }
+
+    /// Appends the alert in the format of `AlertBody`. Returns: where in `out` its details begin.
+    package func appendBody(_ texts: borrowing LabelTexts, to out: inout ByteBuilder) -> Int {
+        content.appendBody(texts, to: &out)
+    }
 }
 
 extension AlertmanagerView {
     /// The alert in a slot; nil: the slot is free.
     package func shown(_ slot: UInt32) -> ShownAlert? {
-        let at = Int(slot)
-        guard let fingerprint = alerts[at]?.fingerprint, let labels = alerts[at]?.labels,
-            let details = alerts[at]?.details, let times = alerts[at]?.times,
-            let routeSet = alerts[at]?.routeSet
-        else { return nil }
-        let isFree = alerts[at]?.silences.isEmpty ?? true && alerts[at]?.inhibitedAs ?? 0 == 0
+        guard let alert = alerts[Int(slot)] else { return nil }
         return ShownAlert(
-            fingerprint: fingerprint, labels: labels, details: details, times: times, routeSet: routeSet,
-            mayBeSuppressed: !isFree)
+            fingerprint: alert.fingerprint, content: alert.content, times: alert.times, routeSet: alert.routeSet,
+            mayBeSuppressed: !alert.silences.isEmpty || alert.inhibitedAs != 0)
     }
 
     /// The indices of the groups of the alert in a slot.

@@ -9,8 +9,6 @@ struct AlertWriter {
     private let zone: Zone
     private var reader: StatusReader
     private var period: Zone.Period
-    /// By number of the name: the name as a JSON string with its colon; empty: not built yet.
-    private var names: [[UInt8]]
     private var starts = TimeText()
     private var ends = TimeText()
     private var updates = TimeText()
@@ -20,7 +18,6 @@ struct AlertWriter {
         self.zone = zone
         reader = StatusReader(view, at: now)
         period = zone.period(at: now)
-        names = Array(repeating: [], count: view.labels.names.count)
     }
 
     /// - Parameter receivers: The list of receivers as JSON.
@@ -29,121 +26,111 @@ struct AlertWriter {
         slot: UInt32, receivers: [UInt8], mutedBy: [String], to out: inout [UInt8]
     ) {
         guard let alert = view.shown(slot) else { return }
-        var url: UnsafeRawBufferPointer?
-        alert.details.withUnsafeBytes { raw in
-            var cursor = BodyCursor(raw)
-            Self.append("{\"annotations\":{", to: &out)
-            Self.appendList(&cursor, to: &out)
-            url = cursor.text()
-            Self.append("},\"endsAt\":\"", to: &out)
+        var body = ByteBuilder()
+        let detailsOffset = alert.appendBody(view.labels, to: &body)
+        var json = ByteBuilder()
+        BodyTranscoder.with(&body) { texts in
             let times = alert.times
-            ends.append(times.endsAt, offsetSeconds: Int(times.endOffset) * 60, to: &out)
-            Self.append("\",\"fingerprint\":\"", to: &out)
-            Self.append(alert.fingerprint, to: &out)
-            Self.append("\",\"receivers\":", to: &out)
-            out.append(contentsOf: receivers)
-            Self.append(",\"startsAt\":\"", to: &out)
-            starts.append(times.startsAt, offsetSeconds: Int(times.startOffset) * 60, to: &out)
-            Self.append("\",\"status\":", to: &out)
-            appendStatus(alert, slot: slot, mutedBy: mutedBy, to: &out)
-            Self.append(",\"updatedAt\":\"", to: &out)
-            if !period.contains(times.updatedAt) { period = zone.period(at: times.updatedAt) }
-            updates.append(times.updatedAt, offsetSeconds: period.offsetSeconds, to: &out)
-            if let url, !url.isEmpty {
-                Self.append("\",\"generatorURL\":", to: &out)
-                url.withMemoryRebound(to: UInt8.self) { JSONWriter.string($0, to: &out) }
-                Self.append(",\"labels\":", to: &out)
+            texts.cursor.position = detailsOffset
+            json.append(#"{"annotations":"#)
+            texts.appendObject(to: &json)
+            json.append(#","endsAt":""#)
+            ends.append(times.endsAt, offsetSeconds: Int(times.endOffset) * 60, to: &json)
+            json.append(#"","fingerprint":"#)
+            Self.append(alert.fingerprint, to: &json)
+            json.append(#","receivers":"#)
+            json.append(receivers)
+            json.append(#","startsAt":""#)
+            starts.append(times.startsAt, offsetSeconds: Int(times.startOffset) * 60, to: &json)
+            json.append(#"","status":"#)
+            if alert.mayBeSuppressed || !mutedBy.isEmpty {
+                Self.append(reader.status(of: slot), mutedBy: mutedBy, to: &json)
             } else {
-                Self.append("\",\"labels\":", to: &out)
+                json.append(Self.active)
             }
+            json.append(#","updatedAt":""#)
+            if !period.contains(times.updatedAt) { period = zone.period(at: times.updatedAt) }
+            updates.append(times.updatedAt, offsetSeconds: period.offsetSeconds, to: &json)
+            json.append(UInt8(ascii: "\""))
+            if !texts.isAtEmptyText {
+                json.append(#","generatorURL":"#)
+                texts.appendString(to: &json)
+            }
+            json.append(#","labels":"#)
+            texts.cursor.position = 0
+            texts.appendObject(to: &json)
+            json.append(UInt8(ascii: "}"))
         }
-        appendLabels(alert.labels, to: &out)
-        out.append(UInt8(ascii: "}"))
-    }
-
-    private mutating func appendStatus(
-        _ alert: ShownAlert, slot: UInt32, mutedBy: [String], to out: inout [UInt8]
-    ) {
-        let status = alert.mayBeSuppressed ? reader.status(of: slot) : AlertStatus()
-        if status.isActive && mutedBy.isEmpty {
-            Self.append(
-                "{\"inhibitedBy\":[],\"mutedBy\":[],\"silencedBy\":[],\"state\":\"active\"}", to: &out)
-            return
-        }
-        Self.append("{\"inhibitedBy\":[", to: &out)
-        if let source = status.inhibitedBy {
-            out.append(UInt8(ascii: "\""))
-            Self.append(source, to: &out)
-            out.append(UInt8(ascii: "\""))
-        }
-        Self.append("],\"mutedBy\":", to: &out)
-        JSONText.append(list: mutedBy, to: &out)
-        Self.append(",\"silencedBy\":", to: &out)
-        JSONText.append(list: status.silencedBy, to: &out)
-        Self.append(",\"state\":\"suppressed\"}", to: &out)
+        json.read { out.append(contentsOf: $0) }
     }
 
     /// Appends a label set as an object.
-    mutating func appendLabels(_ run: LabelRun, to out: inout [UInt8]) {
-        out.append(UInt8(ascii: "{"))
-        var isFirst = true
-        for element in run {
-            if !isFirst { out.append(UInt8(ascii: ",")) }
-            isFirst = false
-            let name = Int(element >> 32)
-            if names[name].isEmpty {
-                JSONWriter.string(view.labels.names[name].name, to: &names[name])
-                names[name].append(UInt8(ascii: ":"))
-            }
-            out.append(contentsOf: names[name])
-            JSONWriter.string(view.labels.value(element), to: &out)
-        }
-        out.append(UInt8(ascii: "}"))
+    func appendLabels(_ run: LabelRun, to out: inout [UInt8]) { JSONText.append(view.labels.set(run), to: &out) }
+
+    private static var active: StaticString { #"{"inhibitedBy":[],"mutedBy":[],"silencedBy":[],"state":"active"}"# }
+
+    private static func append(_ status: AlertStatus, mutedBy: [String], to json: inout ByteBuilder) {
+        if status.isActive && mutedBy.isEmpty { return json.append(active) }
+        json.append(#"{"inhibitedBy":["#)
+        if let source = status.inhibitedBy { append(source, to: &json) }
+        var lists: [UInt8] = []
+        lists.reserveCapacity(256)
+        lists += #"],"mutedBy":"#.utf8
+        JSONText.append(list: mutedBy, to: &lists)
+        lists += #","silencedBy":"#.utf8
+        JSONText.append(list: status.silencedBy, to: &lists)
+        json.append(lists)
+        json.append(#","state":"suppressed"}"#)
     }
 
-    /// Appends the names and values at the cursor as members of an object, without braces.
-    private static func appendList(_ cursor: inout BodyCursor, to out: inout [UInt8]) {
-        let count = cursor.varint() ?? 0
-        for i in 0..<count {
-            guard let name = cursor.text(), let value = cursor.text() else { return }
-            if i > 0 { out.append(UInt8(ascii: ",")) }
-            name.withMemoryRebound(to: UInt8.self) { JSONWriter.string($0, to: &out) }
-            out.append(UInt8(ascii: ":"))
-            value.withMemoryRebound(to: UInt8.self) { JSONWriter.string($0, to: &out) }
-        }
-    }
-
-    private static func append(_ fingerprint: Fingerprint, to out: inout [UInt8]) {
-        withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 16) { digits in
-            for i in 0..<16 {
-                let nibble = UInt8(truncatingIfNeeded: fingerprint.rawValue >> UInt64(60 - 4 * i)) & 0xF
-                digits[i] = nibble < 10 ? 0x30 + nibble : 0x57 + nibble
-            }
-            out.append(contentsOf: digits)
-        }
-    }
-
-    @inline(__always)
-    private static func append(_ text: StaticString, to out: inout [UInt8]) {
-        out.append(contentsOf: UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
+    /// Appends a fingerprint as a string.
+    private static func append(_ fingerprint: Fingerprint, to json: inout ByteBuilder) {
+        let bytes = unsafeBitCast(fingerprint.rawValue.bigEndian, to: SIMD8<UInt8>.self)
+        var digits = SIMD16<UInt8>()
+        (digits.evenHalf, digits.oddHalf) = (bytes &>> 4, bytes & 0xF)
+        json.append(UInt8(ascii: "\""))
+        json.append(bytesOf: (digits &+ 0x30).replacing(with: digits &+ 0x57, where: digits .> SIMD16(repeating: 9)))
+        json.append(UInt8(ascii: "\""))
     }
 }
 
-/// The text of the last time, because alerts that arrive together often share their times.
-private struct TimeText {
-    private var moment = Timestamp.zero
+/// Writes times in the format of the API. It keeps the text of the last day, which most alerts share.
+struct TimeText {
+    /// Unit: days since 1970, at the offset.
+    private var day = Int64.min
     private var offsetSeconds = 0
-    private var text: [UInt8] = []
+    /// The text before and after `15:04:05.000`.
+    private var date: [UInt8] = []
+    private var zone: [UInt8] = []
 
-    mutating func append(_ moment: Timestamp, offsetSeconds: Int, to out: inout [UInt8]) {
-        if text.isEmpty || moment != self.moment || offsetSeconds != self.offsetSeconds {
-            self.moment = moment
-            self.offsetSeconds = offsetSeconds
-            text.removeAll(keepingCapacity: true)
-            moment.appendAPI(to: &text, offsetSeconds: offsetSeconds)
+    mutating func append(_ moment: Timestamp, offsetSeconds: Int, to out: inout ByteBuilder) {
+        let local = moment.seconds &+ Int64(offsetSeconds)
+        let second = UInt32((local % 86_400 + 86_400) % 86_400)
+        let day = (local &- Int64(second)) / 86_400
+        if day != self.day || offsetSeconds != self.offsetSeconds {
+            (self.day, self.offsetSeconds) = (day, offsetSeconds)
+            date.removeAll(keepingCapacity: true)
+            moment.appendAPI(to: &date, offsetSeconds: offsetSeconds)
+            let clock = date.prefix { $0 != UInt8(ascii: "T") }.count + 1
+            zone.replaceSubrange(0..., with: date.dropFirst(clock + 12))
+            date.removeSubrange(clock...)
         }
-        out.append(contentsOf: text)
+        let millisecond = UInt32(clamping: moment.nanoseconds) / 1_000_000
+        out.append(date)
+        Self.append(second / 3600, then: UInt8(ascii: ":"), to: &out)
+        Self.append(second / 60 % 60, then: UInt8(ascii: ":"), to: &out)
+        Self.append(second % 60, then: UInt8(ascii: "."), to: &out)
+        Self.append(millisecond / 10, then: Self.lastDigit(millisecond), to: &out)
+        out.append(zone)
     }
+
+    /// Appends a number in two digits, and one more byte.
+    @inline(__always)
+    private static func append(_ number: UInt32, then byte: UInt8, to out: inout ByteBuilder) {
+        out.append(bytesOf: (lastDigit(number / 10), lastDigit(number), byte))
+    }
+
+    private static func lastDigit(_ number: UInt32) -> UInt8 { UInt8(ascii: "0") + UInt8(number % 10) }
 }
 
 /// Parts of JSON texts.

@@ -1,0 +1,61 @@
+private import CXXHash
+
+/// The labels and the details of an alert in the table.
+///
+/// The alerts of one rule have nearly the same annotations and generator URL. So an alert refers to the
+/// details of an earlier one, its base, and stores only the difference.
+struct AlertContent: Sendable {
+    /// Its bytes continue with the difference, as `DetailsBase` writes it; none: the base is the details.
+    var labels: LabelRun
+    let base: [UInt8]
+
+    /// Annotations and generator URL. Shape: the details of `AlertBody`.
+    var details: [UInt8] {
+        var out = ByteBuilder()
+        forEachPiece { out.append($0) }
+        return out.array
+    }
+
+    /// A hash that changes when the details do. Equal details with another base may have another hash.
+    var storedDetailsHash: UInt64 {
+        var hash: XXH64_hash_t = 0
+        forEachPiece { hash = XXH3_64bits_withSeed($0.baseAddress, $0.count, hash) }
+        return hash
+    }
+
+    func has(details: UnsafeRawBufferPointer) -> Bool {
+        var rest = details[...]
+        var isSame = true
+        forEachPiece { piece in
+            isSame = isSame && UnsafeRawBufferPointer(rebasing: rest).hasPrefix(piece)
+            rest = rest.dropFirst(piece.count)
+        }
+        return isSame && rest.isEmpty
+    }
+
+    /// Appends the alert in the format of `AlertBody`. Returns: where in `out` its details begin.
+    func appendBody(_ texts: borrowing LabelTexts, to out: inout ByteBuilder) -> Int {
+        texts.append(labels, to: &out)
+        let offset = out.count
+        forEachPiece { out.append($0) }
+        return offset
+    }
+
+    /// Calls `body` with the consecutive pieces of the details.
+    @inline(__always)
+    private func forEachPiece(_ body: (UnsafeRawBufferPointer) -> Void) {
+        base.withUnsafeBytes { base in
+            labels.bytes.read { bytes in
+                guard bytes.count > labels.byteCount else { return body(base) }
+                var cursor = BodyCursor(bytes)
+                cursor.position = labels.byteCount
+                while let text = cursor.text() {
+                    body(text)
+                    guard let start = cursor.varint(), let count = cursor.varint() else { return }
+                    precondition(start + count <= base.count, "a difference belongs to another base")
+                    body(UnsafeRawBufferPointer(rebasing: base[start..<start + count]))
+                }
+            }
+        }
+    }
+}

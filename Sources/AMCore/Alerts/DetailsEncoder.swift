@@ -1,0 +1,85 @@
+/// Stores the details of an alert as the difference from those of a recent alert with the same name.
+struct DetailsEncoder: Sendable {
+    /// By the label `alertname`, modulo their number. Shape: the base that was used last comes first.
+    private var recent = [[DetailsBase]](repeating: [], count: 1021)
+
+    /// Limit: bases for one name. Several rules, or several Prometheus servers, may use it.
+    private static let basesPerName = 4
+
+    /// The content of an alert. If no base is similar enough, its details become one.
+    mutating func content(labels: [UInt64], details: UnsafeRawBufferPointer, alertname: LabelID) -> AlertContent {
+        let list = Int(alertname) % recent.count
+        var difference = ByteBuilder()
+        for i in recent[list].indices {
+            difference.removeAll()
+            guard recent[list][i].appendDifference(of: details, to: &difference) else { continue }
+            if i > 0 { recent[list].insert(recent[list].remove(at: i), at: 0) }
+            let run = LabelRun(labels) { out in difference.read { out.append($0) } }
+            return AlertContent(labels: run, base: recent[list][0].bytes)
+        }
+        let bytes = Array(details)
+        if bytes.count <= DetailsBase.longest {
+            if recent[list].count == Self.basesPerName { recent[list].removeLast() }
+            recent[list].insert(DetailsBase(bytes), at: 0)
+        }
+        return AlertContent(labels: LabelRun(labels), base: bytes)
+    }
+}
+
+/// Details from which others are encoded, with a hash table that finds eight bytes in them.
+private struct DetailsBase: Sendable {
+    let bytes: [UInt8]
+    /// By the hash of eight bytes: where they may stand. Shape: a power of two of them.
+    private let positions: [UInt16]
+
+    /// Limit: longer details are no base. Unit: bytes.
+    static let longest = 8192
+    private static let word = 8
+
+    init(_ bytes: [UInt8]) {
+        self.bytes = bytes
+        var positions = [UInt16](repeating: 0, count: bytes.count < 1024 ? 512 : 2048)
+        bytes.withUnsafeBytes { raw in
+            for at in stride(from: raw.count - Self.word, through: 0, by: -1) {
+                positions[Self.hash(raw, at: at) & (positions.count - 1)] = UInt16(at)
+            }
+        }
+        self.positions = positions
+    }
+
+    private static func hash(_ bytes: UnsafeRawBufferPointer, at: Int) -> Int {
+        Int((bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self) &* 0x9E37_79B9_7F4A_7C15) >> 48)
+    }
+
+    /// Appends how other details are made from these. Returns: false if it would not save half of them.
+    /// Shape: in turns a text, and the start and length of a piece of the base; nothing if they are equal.
+    func appendDifference(of details: UnsafeRawBufferPointer, to out: inout ByteBuilder) -> Bool {
+        bytes.withUnsafeBytes { base in
+            if base.sameBytes(as: details) { return true }
+            let limit = details.count / 2
+            var written = 0
+            var at = 0
+            while at + Self.word <= details.count, out.count + at - written <= limit {
+                var start = Int(positions[Self.hash(details, at: at) & (positions.count - 1)])
+                var count = commonPrefix(
+                    UnsafeRawBufferPointer(rebasing: base[start...]), UnsafeRawBufferPointer(rebasing: details[at...]))
+                guard count >= Self.word else {
+                    at += 1
+                    continue
+                }
+                // The table loses positions whose hashes collide, so the piece may begin earlier.
+                while at > written, start > 0, details[at - 1] == base[start - 1] {
+                    (at, start, count) = (at - 1, start - 1, count + 1)
+                }
+                out.append(text: UnsafeRawBufferPointer(rebasing: details[written..<at]))
+                out.append(varint: start)
+                out.append(varint: count)
+                at += count
+                written = at
+            }
+            guard out.count + details.count - written < limit else { return false }
+            if written < details.count { out.append(text: UnsafeRawBufferPointer(rebasing: details[written...])) }
+            return true
+        }
+    }
+}

@@ -1,0 +1,132 @@
+/// The number of a label (a name with one value) in the `LabelTable`.
+package typealias LabelID = UInt32
+
+/// One label (a name with one value) that is in use.
+package struct LabelEntry: Sendable, Packable {
+    // In this order the fields take 32 bytes.
+
+    /// The bytes of its value.
+    var packed: PackedBytes
+    /// The number of its name.
+    package var nameID: UInt32
+    /// Slots of alerts that have it. Shape: unsorted.
+    package var slots: SlotList = []
+    /// References from alerts, groups and matchers. At 0 its number can be reused.
+    package var users: UInt32 = 1
+
+    package var value: String { packed.read { String(decoding: $0, as: UTF8.self) } }
+}
+
+/// One label name that is in use.
+package struct NameEntry: Sendable {
+    package let name: String
+    /// The same text, for code that compares or copies bytes.
+    let bytes: [UInt8]
+    /// Its labels, one for each value. Shape: unsorted.
+    package var labels: ContiguousArray<LabelID> = []
+    /// Part of the hash of each label, so that a value is found without comparing it with all others.
+    /// Shape: one for each of `labels`.
+    var hashes: ContiguousArray<UInt16> = []
+    /// References from matchers. A name without pins and labels is removed.
+    var pins: UInt32 = 0
+
+    init(_ bytes: [UInt8]) {
+        self.bytes = bytes
+        name = String(decoding: bytes, as: UTF8.self)
+    }
+
+    /// Removes labels.
+    mutating func forget(_ gone: Set<LabelID>) {
+        var kept = 0
+        for i in labels.indices where !gone.contains(labels[i]) {
+            labels[kept] = labels[i]
+            hashes[kept] = hashes[i]
+            kept += 1
+        }
+        labels.removeLast(labels.count - kept)
+        hashes.removeLast(hashes.count - kept)
+    }
+}
+
+/// The part of the label table that readers see.
+package struct LabelTexts: Sendable {
+    package var names: Chunked<NameEntry> = Chunked()
+    package var entries: Chunked<LabelEntry> = Chunked()
+
+    package init() {}
+
+    /// The name of one element of a run.
+    package func name(_ element: UInt64) -> String { names[Int(element >> 32)].name }
+    /// The value of one element of a run.
+    package func value(_ element: UInt64) -> String { entries[Int(element & 0xFFFF_FFFF)].value }
+
+    /// Calls `body` with the bytes of a name.
+    @inline(__always)
+    func withName<Result>(_ name: UInt32, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        names[Int(name)].bytes.withUnsafeBytes(body)
+    }
+
+    /// Calls `body` with the bytes of a label's value. Unlike `value`, it makes no string.
+    @inline(__always)
+    func withValue<Result>(_ label: LabelID, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        entries[Int(label)].packed.read(body)
+    }
+
+    package func set(_ run: LabelRun) -> LabelSet { LabelSet(sorted: run.map { Label(name($0), value($0)) }) }
+
+    /// Appends labels as a list in the format of `AlertBody`.
+    package func append(_ run: LabelRun, to out: inout ByteBuilder) {
+        out.append(varint: run.count)
+        for element in run {
+            withName(UInt32(element >> 32)) { out.append(text: $0) }
+            withValue(LabelID(truncatingIfNeeded: element)) { out.append(text: $0) }
+        }
+    }
+
+    /// The label with a name within a run, if there is one.
+    func label(named name: String, in run: some Sequence<UInt64>) -> LabelID? {
+        name.withBytes { wanted in
+            run.first { withName(UInt32($0 >> 32)) { $0.sameBytes(as: wanted) } }
+                .map { LabelID(truncatingIfNeeded: $0) }
+        }
+    }
+
+    /// The value of a name within a run; empty when missing.
+    package func value(of name: String, in run: LabelRun) -> String {
+        label(named: name, in: run).map { entries[Int($0)].value } ?? ""
+    }
+
+    /// The label of a name with a value, if some alert, group or matcher uses it.
+    package func find(value: String, of name: UInt32) -> LabelID? {
+        value.withBytes { wanted in
+            let hash = UInt16(truncatingIfNeeded: LabelTable.hash(name, wanted))
+            let entry = names[Int(name)]
+            for i in entry.hashes.indices where entry.hashes[i] == hash {
+                if withValue(entry.labels[i], { $0.sameBytes(as: wanted) }) { return entry.labels[i] }
+            }
+            return nil
+        }
+    }
+
+    /// Whether the value of a label begins with some bytes.
+    @inline(__always)
+    func value(of label: LabelID, hasPrefix prefix: [UInt8]) -> Bool {
+        withValue(label) { value in prefix.withUnsafeBytes { value.hasPrefix($0) } }
+    }
+
+    /// The order of the values of two labels: negative, zero or positive.
+    func compare(_ a: LabelID, _ b: LabelID) -> Int {
+        withValue(a) { x in withValue(b) { y in compareBytes(x, y) } }
+    }
+
+    /// The order of label sets (`LabelSet.<`) over runs: negative, zero or positive.
+    func compare(_ a: LabelRun, _ b: LabelRun) -> Int {
+        if a.count != b.count { return a.count - b.count }
+        for (x, y) in zip(a, b) where x != y {
+            // Both are sorted, so the greater of two different names is missing in the other set.
+            if x >> 32 != y >> 32 { return compareTexts(name(y), name(x)) }
+            return compare(LabelID(truncatingIfNeeded: x), LabelID(truncatingIfNeeded: y))
+        }
+        return 0
+    }
+}

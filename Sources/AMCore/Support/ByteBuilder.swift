@@ -1,0 +1,93 @@
+/// A growing buffer for code that appends many short pieces. It has one owner, so an append costs a
+/// comparison and a copy, where an array also checks whether it is shared.
+@usableFromInline
+package struct ByteBuilder: ~Copyable {
+    @usableFromInline var base: UnsafeMutableRawPointer
+    @usableFromInline var capacity: Int
+    /// The bytes below it are initialised. Never above `capacity`.
+    @usableFromInline var used = 0
+
+    @inlinable
+    package init(capacity: Int = 1024) {
+        self.capacity = capacity
+        base = .allocate(byteCount: capacity, alignment: 1)
+    }
+
+    deinit { base.deallocate() }
+
+    @inlinable
+    package var count: Int { used }
+
+    /// A copy of the bytes.
+    package var array: [UInt8] { read { Array($0) } }
+
+    /// Calls `body` with the bytes, which it must not keep.
+    @inlinable @inline(__always)
+    package func read<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        body(UnsafeRawBufferPointer(start: base, count: used))
+    }
+
+    @inlinable
+    package mutating func removeAll() { used = 0 }
+
+    /// Appends a value as it is in memory, or only its first bytes.
+    @inlinable @inline(__always)
+    package mutating func append<Value: BitwiseCopyable>(bytesOf value: Value, first count: UInt = .max) {
+        reserve(MemoryLayout<Value>.size).storeBytes(of: value, as: Value.self)
+        used &+= Int(min(count, UInt(MemoryLayout<Value>.size)))
+    }
+
+    @inlinable @inline(__always)
+    package mutating func append(_ byte: UInt8) { append(bytesOf: byte) }
+
+    @inlinable @inline(__always)
+    package mutating func append(_ bytes: UnsafeRawBufferPointer) {
+        guard let source = bytes.baseAddress else { return }
+        reserve(bytes.count).copyMemory(from: source, byteCount: bytes.count)
+        used &+= bytes.count
+    }
+
+    @inlinable @inline(__always)
+    package mutating func append(_ bytes: [UInt8]) { bytes.withUnsafeBytes { append($0) } }
+
+    @inlinable @inline(__always)
+    package mutating func append(_ text: StaticString) {
+        append(UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
+    }
+
+    /// Appends a number as `BodyCursor.varint` reads it.
+    @inline(__always)
+    mutating func append(varint value: Int) {
+        var rest = value
+        while rest >= 0x80 {
+            append(UInt8(truncatingIfNeeded: rest) | 0x80)
+            rest >>= 7
+        }
+        append(UInt8(truncatingIfNeeded: rest))
+    }
+
+    /// Appends a text as `BodyCursor.text` reads it.
+    @inline(__always)
+    mutating func append(text: UnsafeRawBufferPointer) {
+        append(varint: text.count)
+        append(text)
+    }
+
+    /// The place for the next `count` bytes. Every write goes through it.
+    @inlinable @inline(__always)
+    mutating func reserve(_ count: Int) -> UnsafeMutableRawPointer {
+        if count > capacity &- used {
+            capacity = max(2 * capacity, used + count)
+            base = Self.move(base, count: used, toCapacity: capacity)
+        }
+        return base + used
+    }
+
+    @usableFromInline @inline(never)
+    static func move(_ old: UnsafeMutableRawPointer, count: Int, toCapacity capacity: Int) -> UnsafeMutableRawPointer {
+        let new = UnsafeMutableRawPointer.allocate(byteCount: capacity, alignment: 1)
+        new.copyMemory(from: old, byteCount: count)
+        old.deallocate()
+        return new
+    }
+}

@@ -1,0 +1,80 @@
+/// Immutable bytes that may share their allocation with others.
+///
+/// New bytes have a block of their own. Later a `Packer` copies those of a whole chunk of a table into one
+/// block, an arena, which saves about 50 bytes for each. A block is never written again, so any thread may
+/// read it, and it is freed with the last table, view or flush that refers to it.
+struct PackedBytes: Sendable {
+    fileprivate var block: [UInt8]
+    fileprivate var start: UInt16 = 0
+    /// `.max`: the whole block, which may be longer.
+    private var length: UInt16
+
+    init(_ bytes: [UInt8] = []) {
+        block = bytes
+        length = UInt16(clamping: bytes.count)
+    }
+
+    var count: Int { length == .max ? block.count : Int(length) }
+
+    /// Calls `body` with the bytes, which it must not keep.
+    @inline(__always)
+    func read<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        let count = count
+        return block.withUnsafeBytes {
+            body(UnsafeRawBufferPointer(start: $0.baseAddress?.advanced(by: Int(start)), count: count))
+        }
+    }
+
+    /// The identity and the size of the allocation, for tests that measure memory.
+    var allocation: (address: Int, size: Int) {
+        (block.withUnsafeBytes { Int(bitPattern: $0.baseAddress) }, block.count)
+    }
+}
+
+/// An element of a table that has bytes to pack.
+protocol Packable: Sendable {
+    var packed: PackedBytes { get set }
+}
+
+extension Optional: Packable where Wrapped: Packable {
+    var packed: PackedBytes {
+        get { self?.packed ?? PackedBytes() }
+        set { self?.packed = newValue }
+    }
+}
+
+/// Keeps the bytes of each chunk of a table in one block. It makes the block anew after half as many changes
+/// as the chunk has elements. That drops the bytes of removed elements, at a constant cost for each change.
+struct Packer<Element: Packable>: Sendable {
+    /// By chunk: changes since it was packed.
+    private var changes: [Int] = []
+
+    /// Longer bytes keep their own block, so that positions fit into 16 bits. Unit: bytes.
+    private static var longest: Int { Int(UInt16.max) / Chunked<Element>.chunk }
+
+    /// Call after an element was added or removed, or got other bytes.
+    mutating func noteChange(at index: Int, in table: inout Chunked<Element>) {
+        let size = Chunked<Element>.chunk
+        let chunk = index / size
+        while changes.count <= chunk { changes.append(0) }
+        changes[chunk] += 1
+        // The last chunk waits until it is complete.
+        guard changes[chunk] >= size / 2, (chunk + 1) * size <= table.count else { return }
+        changes[chunk] = 0
+        Self.pack(&table.chunks[chunk])
+    }
+
+    private static func pack(_ elements: inout ContiguousArray<Element>) {
+        let short = elements.indices.filter { (1...longest).contains(elements[$0].packed.count) }
+        var block: [UInt8] = []
+        block.reserveCapacity(short.reduce(0) { $0 + elements[$1].packed.count })
+        for i in short { elements[i].packed.read { block.append(contentsOf: $0) } }
+        var start = 0
+        for i in short {
+            var moved = elements[i].packed
+            (moved.block, moved.start) = (block, UInt16(start))
+            start += moved.count
+            elements[i].packed = moved
+        }
+    }
+}
