@@ -162,7 +162,8 @@ package struct AlertBatchBuilder: ~Copyable {
     package mutating func endInvalidAlert(because text: String) {
         drafts.append(
             Draft(
-                fingerprint: Fingerprint(rawValue: 0), bodyStart: arena.count, bodyEnd: arena.count, detailsOffset: 0,
+                fingerprint: Fingerprint(rawValue: 0), bodyStart: arena.count, bodyEnd: arena.count,
+                detailsOffset: 0,
                 fault: faults.count))
         faults.append(text)
         labels.clear()

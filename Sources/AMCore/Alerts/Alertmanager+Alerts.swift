@@ -133,7 +133,9 @@ extension Alertmanager {
 
     private mutating func content(_ run: [UInt64], _ details: ArraySlice<UInt8>) -> AlertContent {
         let alertname = labels.texts.label(named: "alertname", in: run) ?? 0
-        return details.withUnsafeBytes { detailsEncoder.content(labels: run, details: $0, alertname: alertname) }
+        return details.withUnsafeBytes {
+            detailsEncoder.content(labels: run, details: $0, alertname: alertname)
+        }
     }
 
     /// Adds an alert to those groups of its routes that do not hold it. Returns: whether there were any.

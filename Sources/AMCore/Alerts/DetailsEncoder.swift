@@ -7,7 +7,9 @@ struct DetailsEncoder: Sendable {
     private static let basesPerName = 4
 
     /// The content of an alert. If no base is similar enough, its details become one.
-    mutating func content(labels: [UInt64], details: UnsafeRawBufferPointer, alertname: LabelID) -> AlertContent {
+    mutating func content(labels: [UInt64], details: UnsafeRawBufferPointer, alertname: LabelID)
+        -> AlertContent
+    {
         let list = Int(alertname) % recent.count
         var difference = ByteBuilder()
         for i in recent[list].indices {
@@ -62,7 +64,8 @@ private struct DetailsBase: Sendable {
             while at + Self.word <= details.count, out.count + at - written <= limit {
                 var start = Int(positions[Self.hash(details, at: at) & (positions.count - 1)])
                 var count = commonPrefix(
-                    UnsafeRawBufferPointer(rebasing: base[start...]), UnsafeRawBufferPointer(rebasing: details[at...]))
+                    UnsafeRawBufferPointer(rebasing: base[start...]),
+                    UnsafeRawBufferPointer(rebasing: details[at...]))
                 guard count >= Self.word else {
                     at += 1
                     continue
@@ -78,7 +81,9 @@ private struct DetailsBase: Sendable {
                 written = at
             }
             guard out.count + details.count - written < limit else { return false }
-            if written < details.count { out.append(text: UnsafeRawBufferPointer(rebasing: details[written...])) }
+            if written < details.count {
+                out.append(text: UnsafeRawBufferPointer(rebasing: details[written...]))
+            }
             return true
         }
     }

@@ -20,14 +20,16 @@ struct AlertOrder {
     let instance: UInt32?
 
     static func sort(_ alerts: inout [Flush.FlushAlert], _ labels: borrowing LabelTable) {
-        let order = AlertOrder(texts: labels.texts, job: labels.nameID("job"), instance: labels.nameID("instance"))
+        let order = AlertOrder(
+            texts: labels.texts, job: labels.nameID("job"), instance: labels.nameID("instance"))
         alerts = order.sorted(alerts) { $0.alert.labels }
     }
 
     func sorted<Element>(_ alerts: [Element], labels: (Element) -> LabelRun) -> [Element] {
         var keys = alerts.indices.map { position in
             let run = labels(alerts[position])
-            return Key(job: value(job, in: run), instance: value(instance, in: run), position: UInt32(position))
+            return Key(
+                job: value(job, in: run), instance: value(instance, in: run), position: UInt32(position))
         }
         keys.sort { a, b in
             if a.job.label != b.job.label { return isBefore(a.job, b.job) }

@@ -32,7 +32,9 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
         @inline(__always) get {
             precondition(index >= 0 && index < endIndex, "a run has no such label")
             return bytes.read { raw in
-                if isWide { return raw.loadUnaligned(fromByteOffset: 8 &* index, as: UInt64.self).littleEndian }
+                if isWide {
+                    return raw.loadUnaligned(fromByteOffset: 8 &* index, as: UInt64.self).littleEndian
+                }
                 let label = raw.loadUnaligned(fromByteOffset: 5 &* index, as: UInt32.self).littleEndian
                 return UInt64(raw[5 &* index &+ 4]) << 32 | UInt64(label)
             }

@@ -10,7 +10,9 @@ struct PrefixTable<Entry: Sendable>: Sendable {
 
     mutating func add(_ entry: Entry, under prefix: [UInt8]) {
         let at = levels.firstIndex { $0.length >= prefix.count } ?? levels.count
-        if at == levels.count || levels[at].length != prefix.count { levels.insert((prefix.count, [:]), at: at) }
+        if at == levels.count || levels[at].length != prefix.count {
+            levels.insert((prefix.count, [:]), at: at)
+        }
         levels[at].entries[XXH3_64bits(prefix, prefix.count), default: []].append(entry)
     }
 

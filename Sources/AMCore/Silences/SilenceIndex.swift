@@ -20,7 +20,9 @@ struct SilenceIndex {
         var generation = 0
 
         /// Appends the sets whose anchor may accept a label.
-        mutating func appendCandidates(_ label: LabelID, _ table: borrowing LabelTable, to found: inout [Anchored]) {
+        mutating func appendCandidates(
+            _ label: LabelID, _ table: borrowing LabelTable, to found: inout [Anchored]
+        ) {
             let texts = table.texts
             guard !texts.entries[Int(label)].slots.isEmpty else {
                 // Many labels never have a second alert.
@@ -141,12 +143,16 @@ struct SilenceIndex {
 
     /// The least crowded choice. Often many silences share one label, which many alerts have too, and differ
     /// in another.
-    private func anchor(among choices: [(matcher: Matcher, places: [Place])], _ table: inout LabelTable) -> Anchor {
+    private func anchor(among choices: [(matcher: Matcher, places: [Place])], _ table: inout LabelTable)
+        -> Anchor
+    {
         func cost(_ places: [Place]) -> Int {
             // A pattern costs more than a lookup by label.
             places.map { crowds[$0, default: 0] * ($0.isPrefix ? 2 : 1) }.max() ?? 0
         }
-        guard let (matcher, places) = choices.min(by: { cost($0.places) < cost($1.places) }) else { return .none }
+        guard let (matcher, places) = choices.min(by: { cost($0.places) < cost($1.places) }) else {
+            return .none
+        }
         if let place = places.first, place.isPrefix {
             return .pattern(name: table.pin(place.name), prefix: Array(place.text.utf8), matcher)
         }

@@ -84,7 +84,9 @@ package struct ByteBuilder: ~Copyable {
     }
 
     @usableFromInline @inline(never)
-    static func move(_ old: UnsafeMutableRawPointer, count: Int, toCapacity capacity: Int) -> UnsafeMutableRawPointer {
+    static func move(_ old: UnsafeMutableRawPointer, count: Int, toCapacity capacity: Int)
+        -> UnsafeMutableRawPointer
+    {
         let new = UnsafeMutableRawPointer.allocate(byteCount: capacity, alignment: 1)
         new.copyMemory(from: old, byteCount: count)
         old.deallocate()

@@ -5,7 +5,8 @@ func commonPrefix(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> I
     var at = 0
     while at &+ 8 <= shared {
         let different =
-            a.loadUnaligned(fromByteOffset: at, as: UInt64.self) ^ b.loadUnaligned(fromByteOffset: at, as: UInt64.self)
+            a.loadUnaligned(fromByteOffset: at, as: UInt64.self)
+            ^ b.loadUnaligned(fromByteOffset: at, as: UInt64.self)
         if different != 0 { return at &+ different.littleEndian.trailingZeroBitCount / 8 }
         at &+= 8
     }

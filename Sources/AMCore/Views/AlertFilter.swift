@@ -22,7 +22,8 @@ package struct AlertFilter {
         }
 
         private func evaluate(_ label: LabelID, _ texts: LabelTexts) -> Bool {
-            texts.value(of: label, hasPrefix: prefix) ? matcher.matches(label, in: texts) : matcher.op == .notRegexp
+            texts.value(of: label, hasPrefix: prefix)
+                ? matcher.matches(label, in: texts) : matcher.op == .notRegexp
         }
     }
 

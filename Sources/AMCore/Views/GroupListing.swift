@@ -37,7 +37,8 @@ extension AlertmanagerView {
                 if !slots.isEmpty { listed.append(group.listed(UInt32(at), slots)) }
             }
         }
-        let order = AlertOrder(texts: labels, job: labels.find(name: "job"), instance: labels.find(name: "instance"))
+        let order = AlertOrder(
+            texts: labels, job: labels.find(name: "job"), instance: labels.find(name: "instance"))
         for i in listed.indices where listed[i].alerts.count > 1 {
             listed[i].alerts = order.sorted(listed[i].alerts) { alerts[taken: Int($0)].labels }
         }

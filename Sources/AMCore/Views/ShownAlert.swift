@@ -25,7 +25,8 @@ extension AlertmanagerView {
     package func shown(_ slot: UInt32) -> ShownAlert? {
         guard let alert = alerts[Int(slot)] else { return nil }
         return ShownAlert(
-            fingerprint: alert.fingerprint, content: alert.content, times: alert.times, routeSet: alert.routeSet,
+            fingerprint: alert.fingerprint, content: alert.content, times: alert.times,
+            routeSet: alert.routeSet,
             mayBeSuppressed: !alert.silences.isEmpty || alert.inhibitedAs != 0)
     }
 

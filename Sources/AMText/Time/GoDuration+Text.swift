@@ -1,7 +1,7 @@
 extension GoDuration: CustomStringConvertible {
     /// The duration as Go prints it: `1.400664ms`, `2s`, `120h0m0s`, `0s`.
     /// Source: Go time.Duration.String.
-    package var description: String {
+    @usableFromInline package var description: String {
         var out: [UInt8] = []
         append(to: &out)
         return String(decoding: out, as: UTF8.self)

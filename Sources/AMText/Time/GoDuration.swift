@@ -1,6 +1,7 @@
 /// A duration like Go's `time.Duration`: signed nanoseconds in 64 bits (about ±292 years).
+@usableFromInline
 package struct GoDuration: Hashable, Comparable, Sendable {
-    package var nanoseconds: Int64
+    @usableFromInline package var nanoseconds: Int64
 
     @inlinable
     package init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }

@@ -58,7 +58,7 @@ extension Timestamp {
 
 extension Timestamp: CustomStringConvertible {
     /// RFC 3339 in UTC with as many digits of the fraction as needed.
-    package var description: String { rfc3339Nano() }
+    @usableFromInline package var description: String { rfc3339Nano() }
 }
 
 /// Writes digits at fixed positions in a buffer that is large enough.

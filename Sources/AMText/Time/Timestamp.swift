@@ -1,10 +1,11 @@
 /// A moment with nanosecond precision, like Go's `time.Time` in UTC and protobuf's Timestamp, from the year 1
 /// on. Go's zero time (0001-01-01T00:00:00Z) means "not set".
+@usableFromInline
 package struct Timestamp: Hashable, Sendable {
     /// Whole seconds since 1970-01-01T00:00:00Z, negative before it.
-    package var seconds: Int64
+    @usableFromInline package var seconds: Int64
     /// The fraction of the second. Unit: nanoseconds, 0 ..< 1,000,000,000.
-    package var nanoseconds: Int32
+    @usableFromInline package var nanoseconds: Int32
 
     @inlinable
     package init(seconds: Int64, nanoseconds: Int32 = 0) {

@@ -65,9 +65,13 @@ struct AlertWriter {
     }
 
     /// Appends a label set as an object.
-    func appendLabels(_ run: LabelRun, to out: inout [UInt8]) { JSONText.append(view.labels.set(run), to: &out) }
+    func appendLabels(_ run: LabelRun, to out: inout [UInt8]) {
+        JSONText.append(view.labels.set(run), to: &out)
+    }
 
-    private static var active: StaticString { #"{"inhibitedBy":[],"mutedBy":[],"silencedBy":[],"state":"active"}"# }
+    private static var active: StaticString {
+        #"{"inhibitedBy":[],"mutedBy":[],"silencedBy":[],"state":"active"}"#
+    }
 
     private static func append(_ status: AlertStatus, mutedBy: [String], to json: inout ByteBuilder) {
         if status.isActive && mutedBy.isEmpty { return json.append(active) }
@@ -89,7 +93,8 @@ struct AlertWriter {
         var digits = SIMD16<UInt8>()
         (digits.evenHalf, digits.oddHalf) = (bytes &>> 4, bytes & 0xF)
         json.append(UInt8(ascii: "\""))
-        json.append(bytesOf: (digits &+ 0x30).replacing(with: digits &+ 0x57, where: digits .> SIMD16(repeating: 9)))
+        json.append(
+            bytesOf: (digits &+ 0x30).replacing(with: digits &+ 0x57, where: digits .> SIMD16(repeating: 9)))
         json.append(UInt8(ascii: "\""))
     }
 }

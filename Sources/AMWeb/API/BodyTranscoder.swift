@@ -62,7 +62,9 @@ struct BodyTranscoder {
                 at &+= count
             } else {
                 out.append(bytesOf: block, first: UInt(plain))
-                at += plain + Self.appendSpecial(UnsafeRawBufferPointer(rebasing: text[(at + plain)...]), to: &out)
+                at +=
+                    plain
+                    + Self.appendSpecial(UnsafeRawBufferPointer(rebasing: text[(at + plain)...]), to: &out)
             }
         }
         out.append(UInt8(ascii: "\""))
