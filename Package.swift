@@ -57,7 +57,8 @@ let systemLibraries: [Target] = [
     .target(
         name: "CRE2", cxxSettings: [.treatAllWarnings(as: .error)],
         linkerSettings: [.linkedLibrary("re2")]),
-    .target(name: "CWebUI", exclude: ["ui", "files.inc"], cSettings: [.treatAllWarnings(as: .error)]),
+    .target(
+        name: "CWebUI", exclude: ["ui", "types", "files.inc"], cSettings: [.treatAllWarnings(as: .error)]),
 ]
 
 /// Modules of values, which open no socket.

@@ -1,0 +1,216 @@
+// The server's answers, as far as the interface reads them. Times are RFC 3339, durations are seconds.
+
+type Labels = Record<string, string>;
+
+interface ApiMatcher {
+  name: string;
+  value: string;
+  isRegex: boolean;
+  isEqual?: boolean;
+}
+
+interface ApiAlert {
+  fingerprint: string;
+  labels: Labels;
+  annotations: Labels;
+  startsAt: string;
+  endsAt: string;
+  updatedAt: string;
+  generatorURL?: string;
+  receivers: { name: string }[];
+  status: { silencedBy: string[]; inhibitedBy: string[]; mutedBy?: string[] };
+  routes?: number[];
+}
+
+interface ApiAlertGroup {
+  labels: Labels;
+  receiver: { name: string };
+  alerts: ApiAlert[];
+}
+
+interface ApiAlertChanges {
+  revision: string;
+  full: boolean;
+  generation: number;
+  removed: string[];
+  alerts: ApiAlert[];
+}
+
+interface PostableSilence {
+  id?: string;
+  matchers: ApiMatcher[];
+  startsAt: string;
+  endsAt: string;
+  createdBy: string;
+  comment: string;
+  annotations?: Labels;
+}
+
+interface ApiSilence extends PostableSilence {
+  id: string;
+  updatedAt: string;
+  status: { state: "active" | "pending" | "expired" };
+}
+
+interface ApiBootstrap {
+  features: string[];
+  readOnly: boolean;
+  defaults: Partial<Settings>;
+  now?: string;
+  user?: string;
+}
+
+interface ApiFailure {
+  receiver: string;
+  name: string;
+  since: string;
+  error: string;
+}
+
+interface ApiIntegration {
+  name: string;
+  index: number;
+  receiver?: string;
+  told?: { at: string; reason?: string };
+  failed?: { at: string; since?: string; error: string };
+  repeatAt?: string;
+}
+
+interface ApiGroup {
+  key: string;
+  route: number;
+  receiver: string;
+  labels: Labels;
+  mutedBy: string[];
+  mutedUntil?: string;
+  dueAt?: string;
+  waiting: string;
+  integrations: ApiIntegration[];
+}
+
+interface ApiExplainedGroup {
+  key: string;
+  receiver: string;
+  onCall?: string;
+  integrations: ApiIntegration[];
+  escalation?: { next: { receiver: string; member?: string; at: string; if: string }[] };
+}
+
+interface ApiRoute {
+  id: number;
+  matchers: ApiMatcher[];
+  receiver: string;
+  continue: boolean;
+  groupBy: string[];
+  groupWait: number;
+  groupInterval: number;
+  repeatInterval: number;
+  inherited: string[];
+  muteTimeIntervals: string[];
+  activeTimeIntervals: string[];
+  mutedBy: string[];
+  mutedUntil?: string;
+  groups: number;
+  escalate?: { receiver: string; after: number; if: string }[];
+  routes: ApiRoute[];
+}
+
+interface ApiRouteTest {
+  steps: { route: number; result: "taken" | "passed" | "failed"; matcher?: ApiMatcher }[];
+  matches: { route: number; receiver: string; groupKey: string; mutedBy: string[]; mutedUntil?: string }[];
+  silencedBy: string[];
+}
+
+interface ApiInhibition {
+  index: number;
+  name: string;
+  sourceMatchers: ApiMatcher[];
+  targetMatchers: ApiMatcher[];
+  equal: string[];
+  sourceCount: number;
+  targetCount: number;
+  inhibited: { source: string; target: string }[];
+}
+
+interface ApiInterval {
+  name: string;
+  active: boolean;
+  nextChange?: string;
+  location: string;
+  mutes: number[];
+  activates: number[];
+  calendar: { startsAt: string; endsAt: string }[];
+}
+
+interface ApiPreview {
+  count: number;
+  total: number;
+  bySeverity: Record<string, number>;
+  byState: Record<string, number>;
+  commonLabels: Labels;
+  differingLabels: Record<string, number>;
+  sameAs: string[];
+  warning?: string;
+  alerts: ApiAlert[];
+}
+
+interface ApiStatus {
+  cluster: { name?: string; status: string; peers?: { name: string; address: string }[] };
+  config: { original: string };
+  uptime: string;
+  versionInfo: Record<string, string>;
+  warnings?: string[];
+}
+
+interface ApiServerStatus {
+  version: string;
+  reload: { at: string; success: boolean; error?: string; loadedAt: string };
+  counts: { groups: number; receivers: number };
+  storage: { path: string; sizeBytes: number; retention: number; failure?: string };
+  flags: Record<string, string>;
+}
+
+interface ApiOnCall {
+  receiver: string;
+  shifts: { member: string; endsAt: string | null }[];
+}
+
+interface NotificationRecord {
+  kind: "notification";
+  time: string;
+  receiver: string;
+  integration: string;
+  groupLabels: Labels;
+  reason?: string;
+  outcome: "delivered" | "failed";
+  error?: string;
+  seconds?: number;
+  byPeer?: boolean;
+  alerts: { fingerprint: string; labels: Labels }[];
+}
+
+interface AlertRecord {
+  kind: "alert";
+  time: string;
+  status: "firing" | "resolved";
+  fingerprint: string;
+  labels: Labels;
+  startsAt: string;
+  endsAt?: string;
+}
+
+interface SilenceRecord extends PostableSilence {
+  kind: "silence";
+  time: string;
+  action: "created" | "updated" | "expired";
+  id: string;
+}
+
+interface ServerRecord {
+  kind: "config" | "member";
+  time: string;
+  action: string;
+  address?: string;
+}
+
+type HistoryRecord = NotificationRecord | AlertRecord | SilenceRecord | ServerRecord;

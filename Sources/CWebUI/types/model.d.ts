@@ -1,0 +1,104 @@
+// What the modules pass to each other. Times and durations are milliseconds, except in `Settings`.
+
+type Alert = import("../ui/js/model/alert.js").Alert;
+type AlertList = import("../ui/js/pages/alerts/list.js").AlertList;
+type Group = import("../ui/js/model/groups.js").Group;
+type Silence = import("../ui/js/model/silence.js").Silence;
+type SilenceDraft = import("../ui/js/model/silence-draft.js").SilenceDraft;
+type Calendar = import("../ui/js/text/calendar.js").Calendar;
+
+interface Matcher {
+  name: string;
+  operator: string;
+  value: string;
+}
+
+/** One part of a filter. An invalid one keeps its source in `value`, and matches nothing. */
+interface Term extends Matcher {
+  kind: "label" | "field" | "text" | "invalid";
+  error?: string;
+}
+
+/** What a filter can be applied to. */
+interface Filterable {
+  labels: Labels;
+  startsAt: number;
+  /** In lower case. */
+  readonly searchText: string;
+  /** The values of `@name`. */
+  field(name: string): string[];
+}
+
+/** A value of the severity label. Rank 0 is the worst; `level` chooses shape and colour. */
+interface Severity {
+  name: string;
+  rank: number;
+  level: string;
+  color?: string;
+}
+
+/** The place of an alert in a notification group. API v2 does not name the route. */
+interface Membership {
+  receiver: string;
+  labels: Labels;
+  route?: number;
+}
+
+interface AlertChanges {
+  full: boolean;
+  removed: string[];
+  changed: { raw: ApiAlert; memberships: Membership[] }[];
+}
+
+interface Period {
+  from: number;
+  to: number;
+}
+
+/** A period in which one alert fired. `alert` is set while it still does. */
+interface Episode extends Period {
+  id: string;
+  labels: Labels;
+  severity: Severity;
+  alert?: Alert;
+}
+
+interface Segment extends Period {
+  severity: Severity;
+  state: string;
+}
+
+/** `at` is infinite for what will happen at an unknown time. */
+interface TimelineEvent {
+  at: number;
+  title: string;
+  note?: string;
+  tone?: string;
+}
+
+/** What the server knows about the notifications of one alert. */
+interface AlertFacts {
+  groups: (ApiGroup & ApiExplainedGroup)[];
+  records: HistoryRecord[];
+  rules: ApiInhibition[];
+}
+
+interface Address {
+  page: string;
+  id: string;
+  path: string;
+  query: URLSearchParams;
+}
+
+type QueryValues = Record<string, string | string[] | number | null | undefined>;
+
+interface SavedView {
+  name: string;
+  filter?: string;
+  layout?: string;
+  sort?: string;
+  groupBy?: string[];
+  states?: string[];
+}
+
+type Settings = typeof import("../ui/js/model/settings.js").DEFAULT_SETTINGS;

@@ -1,0 +1,95 @@
+// What can be done to one alert or several.
+
+import { askForText } from "../components/dialog.js";
+import { showToast } from "../components/toast.js";
+import { now } from "../data/clock.js";
+import { serverUrl } from "../data/navigation.js";
+import { changeSettings, settings } from "../data/preferences.js";
+import { store } from "../data/store.js";
+import { equalMatchers, matcherToApi, sortMatchers, writeSelector } from "../filter/matcher.js";
+import { withQuery } from "../model/address.js";
+import { unique } from "../model/collections.js";
+import { coveringMatchers, exactSelectors } from "../model/selectors.js";
+import { isoTime } from "../text/calendar.js";
+import { formatDuration, SECOND } from "../text/duration.js";
+import { alertAsMarkdown, alertAsText, amtoolCommand } from "../text/export.js";
+import { plural } from "../text/words.js";
+import { copyMenu } from "./clipboard.js";
+import { applyChanges, createSilence, updateSilence } from "./write.js";
+
+/**
+ * Acknowledges exactly these alerts, and renews the acknowledgements that they have.
+ * @param {Alert[]} alerts
+ */
+export function acknowledge(alerts) {
+  const firing = alerts.filter((alert) => alert.state === "firing");
+  if (firing.length === 0) showToast("Only firing alerts can be acknowledged");
+  else if (store.user) postAcknowledgements(firing);
+  else {
+    askForText({ title: "Who is working on it?", label: "Your name", action: "Acknowledge" }, (creator) => {
+      changeSettings({ creator });
+      postAcknowledgements(firing);
+    });
+  }
+}
+
+/** @param {Alert[]} alerts */
+function postAcknowledgements(alerts) {
+  const duration = settings.ackDuration * SECOND;
+  const end = now() + duration;
+  const fresh = new Set(alerts.filter((alert) => !alert.acknowledgement));
+  const selectors = fresh.size
+    ? exactSelectors(
+        [...fresh],
+        store.alerts.filter((alert) => !fresh.has(alert)),
+      )
+    : [];
+  const creations = selectors.map(
+    (matchers) => () =>
+      createSilence({
+        matchers: matchers.map(matcherToApi),
+        startsAt: isoTime(now()),
+        endsAt: isoTime(end),
+        createdBy: store.user,
+        comment: "Acknowledged",
+        annotations: { amserver_ack: "true" },
+      }),
+  );
+  const renewals = unique(alerts.flatMap((alert) => alert.acknowledgement ?? [])).map(
+    (silence) => () => updateSilence(silence, { endsAt: isoTime(Math.max(end, silence.endsAt)) }),
+  );
+  applyChanges(
+    [...creations, ...renewals],
+    `${plural(alerts.length, "alert")} acknowledged for ${formatDuration(duration)}`,
+  );
+}
+
+/**
+ * The form for a silence on these alerts. Labels that are usually too narrow are switched off.
+ * @param {Alert[]} alerts
+ */
+export function silenceLink(alerts) {
+  const { on = [], off } = Object.groupBy(sortMatchers(coveringMatchers(alerts)), ({ name }) =>
+    settings.narrowLabels.includes(name) ? "off" : "on",
+  );
+  return withQuery("#/silences/new", { filter: writeSelector(on), off: off && writeSelector(off) });
+}
+
+/** @param {Alert} alert */
+export const alertUrl = (alert) => `${serverUrl}#/alert/${alert.id}`;
+
+/** @param {Alert} alert */
+export function copyAlertMenu(alert) {
+  return copyMenu({
+    Link: () => alertUrl(alert),
+    Text: () => alertAsText(alert, alertUrl(alert)),
+    Markdown: () => alertAsMarkdown(alert, alertUrl(alert)),
+    JSON: () => JSON.stringify(alert.raw, null, 2),
+    "amtool command": () =>
+      amtoolCommand(
+        serverUrl,
+        ["alert", "query", "--active", "--silenced", "--inhibited"],
+        equalMatchers(alert.labels),
+      ),
+  });
+}

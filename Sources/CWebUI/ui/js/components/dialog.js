@@ -1,0 +1,111 @@
+// Dialogs and menus. Both are modal `<dialog>` elements, which hold the focus, return it, and close with Escape.
+
+import { h } from "../dom/h.js";
+import { mount } from "../dom/render.js";
+import { clamp } from "../model/collections.js";
+import { messageOf } from "../text/words.js";
+import { bindText, button, icon, labelled } from "./controls.js";
+
+/**
+ * @param {string} label
+ * @param {string} className
+ * @param {(close: () => void) => Child} view
+ */
+function showModal(label, className, view) {
+  const dialog = Object.assign(document.createElement("dialog"), { className, ariaLabel: label });
+  const unmount = mount(dialog, () => view(() => dialog.close()));
+  dialog.addEventListener("close", () => {
+    unmount();
+    dialog.remove();
+  });
+  document.body.append(dialog);
+  dialog.showModal();
+  return dialog;
+}
+
+/**
+ * If `submit` throws, the dialog stays open and shows the error.
+ * @param {{title: string, content: () => Child, action?: string, submit?: () => unknown}} options
+ */
+export function openDialog({ title, content, action, submit }) {
+  let problem = "";
+  showModal(title, "dialog", (close) => {
+    /** @param {Event} event */
+    const onsubmit = (event) => {
+      event.preventDefault();
+      try {
+        submit?.();
+        close();
+      } catch (error) {
+        problem = messageOf(error);
+      }
+    };
+    return h(
+      "form.stack",
+      { onsubmit },
+      h("h2", title),
+      content(),
+      problem && h("p.bad", { role: "alert" }, problem),
+      h("div.actions", action && h("button.button.main", action), button(action ? "Cancel" : "Close", close)),
+    );
+  });
+}
+
+/**
+ * @param {{title: string, label: string, action: string, type?: string, value?: string}} question `type` is
+ *   that of an input, or "lines"
+ * @param {(text: string) => unknown} accept
+ */
+export function askForText({ title, label, action, type, value = "" }, accept) {
+  const answer = { value };
+  const [tag, shape] = type === "lines" ? ["textarea.field", { rows: 6 }] : ["input.field", { type }];
+  openDialog({
+    title,
+    action,
+    content: () => labelled(label, h(tag, { ...shape, required: true, ...bindText(answer, "value") })),
+    submit: () => accept(answer.value.trim()),
+  });
+}
+
+/**
+ * Opens a menu at the element that handles an event.
+ * @param {Event} event
+ * @param {string} label
+ * @param {() => MenuItem[]} items
+ */
+export function openMenu(event, label, items) {
+  const anchor = /** @type {Element} */ (event.currentTarget).getBoundingClientRect();
+  const menu = showModal(label, "menu", (close) =>
+    items().map((item) => {
+      if (!item) return null;
+      const onclick = () => {
+        close();
+        item.action();
+      };
+      return h("button", { onclick, onkeydown: moveInMenu }, item.label);
+    }),
+  );
+  menu.style.left = `${clamp(anchor.left, 0, document.body.clientWidth - menu.offsetWidth - 8)}px`;
+  menu.style.top = `${clamp(anchor.bottom + 4, 0, innerHeight - menu.offsetHeight - 8)}px`;
+  menu.addEventListener("click", () => menu.close());
+}
+
+/**
+ * @param {string} label
+ * @param {() => MenuItem[]} items
+ * @param {Props} [props]
+ */
+export function menuButton(label, items, props) {
+  return button([label, icon("down")], (event) => openMenu(event, label, items), {
+    "aria-haspopup": "dialog",
+    ...props,
+  });
+}
+
+/** @param {KeyboardEvent} event */
+function moveInMenu(event) {
+  const item = /** @type {Element} */ (event.currentTarget);
+  const next = { ArrowDown: item.nextElementSibling, ArrowUp: item.previousElementSibling }[event.key];
+  if (next !== undefined) event.preventDefault();
+  if (next instanceof HTMLElement) next.focus();
+}

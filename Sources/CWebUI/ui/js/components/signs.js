@@ -1,0 +1,64 @@
+// How bad an alert is, at a glance. The more corners a sign has, the more urgent it is.
+
+import { h } from "../dom/h.js";
+import { withQuery } from "../model/address.js";
+import { countSeverities } from "../model/severity.js";
+import { formatNumber } from "../text/words.js";
+import { ageText } from "./content.js";
+import { icon } from "./controls.js";
+
+/**
+ * Filled while firing, a coloured outline once acknowledged, a grey one otherwise.
+ * @param {Pick<Severity, "level" | "color">} severity
+ * @param {string} [label]
+ */
+export function severitySign({ level, color }, label, condition = "firing") {
+  const look = { firing: "", acknowledged: "acknowledged" }[condition] ?? "quiet";
+  return icon(level, label, { class: ["sign", level, look], style: look ? undefined : { "--fill": color } });
+}
+
+/** @param {Alert} alert */
+export const alertSign = ({ severity, condition }) =>
+  severitySign(severity, `${severity.name}, ${condition}`, condition);
+
+/**
+ * The number of alerts of each severity.
+ * @param {Alert[]} alerts
+ */
+export function tally(alerts) {
+  return h(
+    "span.tally",
+    alerts.length === 0 && h("span.faint", "no alerts"),
+    countSeverities(alerts).map(([severity, count]) =>
+      h("span", severitySign(severity, severity.name), formatNumber(count)),
+    ),
+  );
+}
+
+/**
+ * The texture of a state.
+ * @param {string} state
+ */
+export const swatch = (state) => h("span.swatch", { class: state });
+
+/**
+ * An alert in one short line that leads to its details.
+ * @param {Alert} alert
+ * @param {Props} [link]
+ */
+export function alertLine(alert, link) {
+  return h(
+    "div.row.short",
+    { class: [alert.state !== "firing" && "suppressed"] },
+    alertSign(alert),
+    h("a.summary", { href: `#/alert/${alert.id}`, title: alert.name, ...link }, alert.summary),
+    ageText(alert.startsAt),
+  );
+}
+
+/**
+ * The alerts in any state that a filter finds.
+ * @param {string} filter
+ */
+export const alertsLink = (filter) =>
+  withQuery("#/alerts", { filter, silenced: "true", inhibited: "true", muted: "true" });

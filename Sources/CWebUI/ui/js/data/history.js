@@ -1,0 +1,77 @@
+// Reads the server's history.
+
+import { memoize } from "../model/collections.js";
+import { episodeSegments, pastEpisodes, recordedSilences } from "../model/episodes.js";
+import { labelsKey, pickLabels } from "../model/labels.js";
+import { routeFinder } from "../model/routes.js";
+import { silenceFinder } from "../model/silence.js";
+import { isoTime } from "../text/calendar.js";
+import { DAY, MINUTE } from "../text/duration.js";
+import { now } from "./clock.js";
+import { API_OWN, getJson } from "./http.js";
+import { severityScale } from "./preferences.js";
+import { Query } from "./query.js";
+import { store } from "./store.js";
+
+export const MOST_RECORDS = 5000;
+
+/**
+ * The newest records, at most `most`; none if the server keeps no history.
+ * @param {QueryValues} query
+ */
+export async function fetchRecords(query, most = MOST_RECORDS) {
+  /** @type {HistoryRecord[]} */
+  const records = [];
+  if (!store.has("history")) return records;
+  /** @type {string | undefined} */
+  let cursor;
+  do {
+    const page = await getJson(`${API_OWN}/history`, { ...query, limit: most, cursor });
+    records.push(...page.records);
+    cursor = page.cursor;
+  } while (cursor && records.length < most);
+  return records.slice(0, most);
+}
+
+/**
+ * Prepares records for lanes.
+ * @param {HistoryRecord[]} records
+ * @param {Silence[]} current the silences that have not expired
+ * @param {ApiRoute} root
+ * @param {typeof severityScale} scale
+ */
+export function indexRecords(records, current, root, scale) {
+  const episodes = pastEpisodes(records, scale);
+  const findRoute = routeFinder(root);
+  const findSilences = silenceFinder([
+    ...current,
+    ...recordedSilences(records).filter(({ id }) => !store.silencesById.has(id)),
+  ]);
+  /** @param {Labels} labels */
+  const groupLabelsOf = (labels) => pickLabels(labels, findRoute(labels).groupBy);
+  return {
+    episodes,
+    groupLabelsOf,
+    byGroup: Map.groupBy(episodes, ({ labels }) => labelsKey(groupLabelsOf(labels))),
+    /** @param {Episode} episode */
+    segmentsOf: (episode) => episodeSegments(episode, findSilences(episode.labels), now()),
+  };
+}
+
+const recentRecords = new Query(async () => {
+  const start = isoTime(now() - DAY);
+  const lists = await Promise.all([
+    fetchRecords({ start, kind: "alert", status: "resolved" }),
+    fetchRecords({ start, kind: "silence" }, 500),
+  ]);
+  return lists.flat();
+}, MINUTE);
+const indexRecent = memoize(indexRecords);
+
+/** The last 24 hours, once they are loaded. */
+export function recentHistory() {
+  const records = store.has("history") ? recentRecords.read(null) : undefined;
+  return records && indexRecent(records, store.silences, store.routes[0], severityScale);
+}
+
+export const lastDay = () => ({ from: now() - DAY, to: now() });

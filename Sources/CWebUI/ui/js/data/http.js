@@ -1,0 +1,83 @@
+// Requests to the server. URLs are relative, so the page works under any prefix.
+
+import { withQuery } from "../model/address.js";
+import { SECOND } from "../text/duration.js";
+import { joinPresent } from "../text/words.js";
+import { readJson } from "./json.js";
+
+export const API_V2 = "api/v2";
+export const API_OWN = "api/amserver/v1";
+
+const TIMEOUT = 30 * SECOND;
+const SIGN_IN = "You may have to sign in again: reload the page.";
+
+export class HttpError extends Error {
+  /**
+   * @param {number} status
+   * @param {string} message
+   */
+  constructor(status, message) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/**
+ * Throws an error in words for people unless the request succeeded.
+ * @param {string} url
+ * @param {RequestInit} [options]
+ */
+export async function request(url, options) {
+  const response = await fetch(url, {
+    redirect: "manual",
+    signal: AbortSignal.timeout(TIMEOUT),
+    ...options,
+  }).catch((error) => {
+    throw new Error(
+      error.name === "TimeoutError" ? "The server took too long to answer." : "The server cannot be reached.",
+    );
+  });
+  if (response.type === "opaqueredirect") throw new Error(`The request was redirected. ${SIGN_IN}`);
+  if (response.status === 304) return response;
+  if (!response.ok) throw new HttpError(response.status, await refusal(response));
+  if (response.headers.get("Content-Type")?.includes("html"))
+    throw new Error(`A web page came instead of data. ${SIGN_IN}`);
+  return response;
+}
+
+/**
+ * @param {string} path
+ * @param {QueryValues} query
+ */
+export const getJson = async (path, query = {}) => readJson(await request(withQuery(path, query)));
+
+/**
+ * @param {string} path
+ * @param {object} body
+ */
+export async function postJson(path, body) {
+  return readJson(
+    await request(path, {
+      method: "POST",
+      headers: { "Content-Type": "application/json" },
+      body: JSON.stringify(body),
+    }),
+  );
+}
+
+/**
+ * For `catch`: turns "not found" into null.
+ * @param {unknown} error
+ */
+export function nullIfMissing(error) {
+  if (error instanceof HttpError && error.status === 404) return null;
+  throw error;
+}
+
+/** @param {Response} response */
+async function refusal(response) {
+  const body = await response.json().catch(() => null);
+  const reason = typeof body === "string" ? body : body?.message;
+  const status = `The server answered ${joinPresent([response.status, response.statusText], " ")}.`;
+  return reason || (response.status === 401 ? `${status} ${SIGN_IN}` : status);
+}

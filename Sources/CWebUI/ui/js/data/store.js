@@ -1,0 +1,120 @@
+// What the server has told us. Lists are replaced when anything in them changes, so views can memoize on them.
+
+import { Alert, byPriority } from "../model/alert.js";
+import { indexBy } from "../model/collections.js";
+import { Silence } from "../model/silence.js";
+import { now } from "./clock.js";
+import { settings, severityScale } from "./preferences.js";
+
+class Store extends EventTarget {
+  isLoaded = false;
+  /** @type {ApiBootstrap} */
+  server = { features: [], readOnly: false, defaults: {} };
+  /**
+   * By priority.
+   * @type {Alert[]}
+   */
+  alerts = [];
+  /**
+   * The firing alerts, without the watchdog.
+   * @type {Alert[]}
+   */
+  firing = [];
+  /** @type {Alert | undefined} */
+  watchdog;
+  /** @type {Map<string, Alert>} */
+  alertsById = new Map();
+  /** @type {Map<string, Alert[]>} */
+  alertsBySilence = new Map();
+  /**
+   * Active and pending.
+   * @type {Silence[]}
+   */
+  silences = [];
+  /** @type {Map<string, Silence>} */
+  silencesById = new Map();
+  /**
+   * By id; the root is first.
+   * @type {ApiRoute[]}
+   */
+  routes = [];
+  /** @type {ApiFailure[]} */
+  failures = [];
+
+  /**
+   * Whether the server has a feature beyond API v2.
+   * @param {string} feature
+   */
+  has(feature) {
+    return this.server.features.includes(feature);
+  }
+
+  get canWrite() {
+    return this.isLoaded && !this.server.readOnly;
+  }
+
+  get canAcknowledge() {
+    return this.canWrite && this.has("ack");
+  }
+
+  get user() {
+    return this.server.user || settings.creator;
+  }
+
+  /** @param {ApiSilence[]} silences */
+  setSilences(silences) {
+    this.silences = silences.filter((raw) => raw.status.state !== "expired").map((raw) => new Silence(raw));
+    this.silencesById = new Map(this.silences.map((silence) => [silence.id, silence]));
+  }
+
+  /** @param {AlertChanges} changes */
+  changeAlerts({ full, changed, removed }) {
+    const gone = new Set(full ? this.alertsById.keys() : removed);
+    const added = [];
+    for (const { raw, memberships } of changed) {
+      const known = this.alertsById.get(raw.fingerprint);
+      const alert = known ?? new Alert(raw, memberships, severityScale.of(raw.labels));
+      if (this.isLoaded && (!known || visiblePart(known.raw) !== visiblePart(raw))) alert.changedAt = now();
+      if (known) known.update(raw, memberships);
+      else added.push(alert);
+      this.alertsById.set(alert.id, alert);
+      gone.delete(alert.id);
+    }
+    for (const id of gone) {
+      this.alertsById.get(id)?.resolve();
+      this.alertsById.delete(id);
+    }
+    this.alerts = this.alerts.filter((alert) => alert.state !== "resolved").concat(added);
+    this.isLoaded = true;
+  }
+
+  /** Works out states and order after a change of alerts, silences or settings, and sends "change". */
+  index() {
+    for (const alert of this.alerts) {
+      alert.severity = severityScale.of(alert.labels);
+      alert.classify(this.silencesById);
+    }
+    this.alerts = this.alerts.toSorted(byPriority);
+    this.firing = this.alerts.filter((alert) => alert.state === "firing" && alert.name !== settings.watchdog);
+    this.watchdog = this.alerts.find((alert) => alert.name === settings.watchdog);
+    this.alertsBySilence = indexBy(this.alerts, (alert) => alert.raw.status.silencedBy);
+    this.dispatchEvent(new Event("change"));
+  }
+
+  /**
+   * The alerts that a silence holds, or would hold if it were active.
+   * @param {Silence} silence
+   */
+  alertsOf(silence) {
+    if (silence.state === "active") return this.alertsBySilence.get(silence.id) ?? [];
+    return this.alerts.filter((alert) => silence.matches(alert.labels));
+  }
+}
+
+/**
+ * Leaves out the times that change whenever Prometheus sends the alert again.
+ * @param {ApiAlert} raw
+ */
+const visiblePart = (raw) => JSON.stringify([raw.status, raw.annotations]);
+
+export const store = new Store();

@@ -1,0 +1,76 @@
+// Problems that concern every page: no connection, failing integrations, a missing watchdog.
+
+import { icon, textButton } from "../components/controls.js";
+import { now } from "../data/clock.js";
+import { connection } from "../data/connection.js";
+import { calendar, settings } from "../data/preferences.js";
+import { store } from "../data/store.js";
+import { h } from "../dom/h.js";
+import { escapeRegex } from "../filter/regex.js";
+import { withQuery } from "../model/address.js";
+import { formatDuration } from "../text/duration.js";
+import { plural } from "../text/words.js";
+
+const MOST_FAILURES = 2;
+
+export function banners() {
+  return h(
+    "aside",
+    { "aria-label": "Problems" },
+    connection.outage ? outageBanner(connection.outage) : [failureBanners(), watchdogBanner()],
+  );
+}
+
+/** @param {{error: string, retryAt: number}} outage */
+function outageBanner({ error, retryAt }) {
+  return h(
+    "div.banner.outage",
+    icon("close"),
+    h("strong", { role: "alert" }, error),
+    h(
+      "span",
+      store.isLoaded && `Showing data from ${calendar.moment(connection.updatedAt)}. `,
+      connection.mode !== "off" && `Next attempt in ${formatDuration(retryAt - now())}.`,
+    ),
+    textButton("Retry now", () => connection.refresh()),
+  );
+}
+
+function failureBanners() {
+  const more = store.failures.length - MOST_FAILURES;
+  return [
+    store.failures
+      .slice(0, MOST_FAILURES)
+      .map(({ receiver, name, since, error }) =>
+        h(
+          "div.banner",
+          icon("close"),
+          h(
+            "strong",
+            h(
+              "a",
+              { href: withQuery("#/alerts", { receiver: escapeRegex(receiver) }) },
+              `${receiver} failing since ${calendar.moment(since)}`,
+            ),
+          ),
+          h("span.cut-off.not-phone", { title: error }, `${name}: ${error}`),
+        ),
+      ),
+    more > 0 &&
+      h("div.banner", icon("close"), h("a", { href: "#/status" }, `and ${plural(more, "more integration")}`)),
+  ];
+}
+
+function watchdogBanner() {
+  return (
+    store.isLoaded &&
+    settings.watchdog &&
+    !store.watchdog &&
+    h(
+      "div.banner",
+      icon("close"),
+      h("strong", `${settings.watchdog} is not firing`),
+      h("span", "Alerts may not be reaching this server."),
+    )
+  );
+}

@@ -1,0 +1,101 @@
+// The bar says three things on every page: where you are, how bad it is, and how old the data is.
+
+import { icon, iconButton } from "../components/controls.js";
+import { openMenu } from "../components/dialog.js";
+import { filterTerms } from "../components/filter-chips.js";
+import { severitySign } from "../components/signs.js";
+import { connection } from "../data/connection.js";
+import { address, navigate } from "../data/navigation.js";
+import { calendar, toggleTheme } from "../data/preferences.js";
+import { store } from "../data/store.js";
+import { h } from "../dom/h.js";
+import { focusOn } from "../dom/render.js";
+import { writeFilter } from "../filter/terms.js";
+import { withQuery } from "../model/address.js";
+import { capitalize, formatNumber } from "../text/words.js";
+import { savedViewsMenu } from "./saved-views.js";
+import { showShortcuts } from "./shortcut-list.js";
+
+const TABS = [
+  { page: "alerts", key: "a" },
+  { page: "silences", key: "s" },
+  { page: "history", key: "h", isOptional: true },
+  { page: "routes", key: "r", isOptional: true },
+  { page: "status", key: "t" },
+];
+
+export const availableTabs = () => TABS.filter(({ page, isOptional }) => !isOptional || store.has(page));
+
+export function topBar() {
+  /** @type {Record<string, number>} */
+  const counts = {
+    alerts: store.firing.length,
+    silences: store.silences.filter(({ state }) => state === "active").length,
+  };
+  const current = address.page.startsWith("silence") ? "silences" : address.page;
+  return h(
+    "header.bar",
+    h("button.skip", { onclick: () => focusOn("main") }, "Skip to content"),
+    h(
+      "a.brand",
+      { href: "#/", "aria-label": "AMServer" },
+      severitySign(store.firing[0]?.severity ?? { level: "none" }),
+      h("span", "AMServer"),
+    ),
+    h(
+      "nav",
+      { "aria-label": "Pages" },
+      availableTabs().map(({ page }) =>
+        h(
+          "a",
+          { href: `#/${page}`, "aria-current": page === current ? "page" : undefined },
+          icon(page),
+          capitalize(page),
+          counts[page] > 0 && h("span.count", formatNumber(counts[page])),
+        ),
+      ),
+    ),
+    h(
+      "div.bar-end",
+      freshness(),
+      current === "alerts" &&
+        iconButton("find", "Find alerts", () => focusOn("filter"), { class: "phone-only" }),
+      iconButton("menu", "Menu", (event) => openMenu(event, "Menu", mainMenu)),
+      store.canWrite && h("a.button.not-phone", { href: "#/silences/new" }, "New silence"),
+      store.server.readOnly && h("span.faint.not-phone", "Read-only"),
+    ),
+  );
+}
+
+function freshness() {
+  const { outage, isPaused, isLive, updatedAt, mode } = connection;
+  if (!updatedAt) return null;
+  const time = calendar.moment(updatedAt);
+  const prefix = isLive ? "live," : "as of";
+  return h(
+    "button.freshness",
+    {
+      class: [outage && "old", mode === "off" && "paused"],
+      title: isPaused ? "Resume updates (p)" : "Pause updates (p)",
+      onclick: () => connection.togglePause(),
+    },
+    `${isPaused ? "paused," : prefix} ${time}`,
+  );
+}
+
+function mainMenu() {
+  return [
+    ...savedViewsMenu(),
+    { label: "Refresh", action: () => connection.refresh() },
+    {
+      label: "Wall board",
+      action: () =>
+        navigate(
+          withQuery("#/board", { filter: address.page === "alerts" ? writeFilter(filterTerms().on) : null }),
+        ),
+    },
+    { label: "Light or dark theme", action: toggleTheme },
+    { label: "Keyboard shortcuts", action: showShortcuts },
+    { label: "Settings", action: () => navigate("#/settings") },
+  ];
+}

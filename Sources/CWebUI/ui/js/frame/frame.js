@@ -1,0 +1,45 @@
+// What surrounds every page, including the title and the icon of the browser's tab.
+
+import { toastView } from "../components/toast.js";
+import { connection } from "../data/connection.js";
+import { address } from "../data/navigation.js";
+import { store } from "../data/store.js";
+import { h } from "../dom/h.js";
+import { elementById } from "../dom/layout.js";
+import { memoize } from "../model/collections.js";
+import { banners } from "./banners.js";
+import { topBar } from "./bar.js";
+import { currentPage } from "./router.js";
+
+export function frameView() {
+  const page = currentPage();
+  const isBoard = address.page === "board" && store.isLoaded;
+  updateTab(page.title);
+  return [
+    !isBoard && [topBar(), banners()],
+    h(
+      "main",
+      { key: address.page, id: "main", tabindex: -1, class: [connection.outage && !isBoard && "stale"] },
+      page.view(),
+    ),
+    h("div", { role: "status" }, toastView()),
+  ];
+}
+
+/** @param {string} pageTitle */
+function updateTab(pageTitle) {
+  const { firing } = store;
+  const title = `${firing.length ? `(${firing.length}) ` : ""}${pageTitle} · AMServer`;
+  if (document.title !== title) document.title = title;
+  setTabIcon(firing.length, firing[0]?.severity.level);
+}
+
+const setTabIcon = memoize((/** @type {number} */ count, /** @type {string} */ level) => {
+  const color =
+    { critical: "#c4170c", error: "#b84300", warning: "#8a5a00", info: "#1f5fae" }[level] ?? "#5f6a64";
+  const svg = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16">
+    <rect width="16" height="16" rx="4" fill="${color}"/>
+    <text x="8" y="12" fill="#fff" text-anchor="middle" font-family="sans-serif" font-weight="bold"
+      font-size="${count > 99 ? 8 : 11}">${count > 99 ? "99+" : count}</text></svg>`;
+  elementById("tab-icon").setAttribute("href", `data:image/svg+xml,${encodeURIComponent(svg)}`);
+});

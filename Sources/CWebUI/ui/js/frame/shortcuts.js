@@ -1,0 +1,50 @@
+// Keyboard shortcuts: those of the frame, then those of the page.
+
+import { undoLast } from "../components/toast.js";
+import { connection } from "../data/connection.js";
+import { navigate } from "../data/navigation.js";
+import { settings, toggleTheme } from "../data/preferences.js";
+import { store } from "../data/store.js";
+import { focusOn, redraw } from "../dom/render.js";
+import { availableTabs } from "./bar.js";
+import { currentPage } from "./router.js";
+import { showShortcuts } from "./shortcut-list.js";
+
+let previousKey = "";
+
+/** @type {Shortcuts} */
+const GLOBAL = {
+  "/": () => focusOn("filter"),
+  "?": () => showShortcuts(),
+  n: () => store.canWrite && navigate("#/silences/new"),
+  r: () => connection.refresh(),
+  p: () => connection.togglePause(),
+  t: () => toggleTheme(),
+  u: () => undoLast(),
+};
+
+/** @param {KeyboardEvent} event */
+export function handleShortcut(event) {
+  const { key, target } = event;
+  if (
+    event.ctrlKey ||
+    event.metaKey ||
+    event.altKey ||
+    event.defaultPrevented ||
+    document.querySelector("dialog[open]")
+  )
+    return;
+  if (target instanceof Element && target.matches("input:not([type=checkbox]), textarea, select")) {
+    if (key === "Escape") focusOn("main", { preventScroll: true });
+    return;
+  }
+  if (key.length === 1 && !settings.keyboardShortcuts) return;
+  const tab = previousKey === "g" && availableTabs().find((one) => one.key === key);
+  const action = tab ? () => navigate(`#/${tab.page}`) : (GLOBAL[key] ?? currentPage().shortcuts?.[key]);
+  previousKey = key;
+  if (!action) return;
+  event.preventDefault();
+  // A key that is held down must not write to the server again and again.
+  if (!(event.repeat && "ae".includes(key))) action(event);
+  redraw();
+}

@@ -1,0 +1,45 @@
+// Starts the interface. docs/internals/web-interface.md explains the folders.
+
+import { connection } from "./data/connection.js";
+import { addressEvents } from "./data/navigation.js";
+import { settingsEvents } from "./data/preferences.js";
+import { store } from "./data/store.js";
+import { elementById } from "./dom/layout.js";
+import { mount, redraw } from "./dom/render.js";
+import { frameView } from "./frame/frame.js";
+import { loadOtherPages } from "./frame/router.js";
+import { notifyOfNewAlerts } from "./frame/saved-views.js";
+import { handleShortcut } from "./frame/shortcuts.js";
+import { SECOND } from "./text/duration.js";
+
+/** How often ages are brought up to date. */
+const TICK = 5 * SECOND;
+
+let ticker = 0;
+
+/** Redraws regularly while the page is visible: each second during the countdown of an outage. */
+function tick() {
+  clearTimeout(ticker);
+  if (document.hidden) return;
+  ticker = setTimeout(tick, connection.outage ? SECOND : TICK);
+  redraw();
+}
+
+mount(elementById("app"), frameView);
+addEventListener("keydown", handleShortcut);
+addEventListener("resize", redraw);
+addressEvents.addEventListener("change", () => connection.schedule());
+store.addEventListener("change", notifyOfNewAlerts);
+settingsEvents.addEventListener("change", () => {
+  store.index();
+  connection.schedule();
+  redraw();
+});
+document.addEventListener("visibilitychange", () => {
+  connection.schedule();
+  tick();
+});
+
+await connection.refresh();
+tick();
+loadOtherPages();

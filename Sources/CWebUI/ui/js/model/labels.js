@@ -1,0 +1,60 @@
+// Label sets.
+
+import { labelValue } from "../filter/matcher.js";
+import { compareText } from "../text/words.js";
+import { unique } from "./collections.js";
+
+/**
+ * Equal for equal sets, in whatever order.
+ * @param {Labels} labels
+ */
+export const labelsKey = (labels) =>
+  JSON.stringify(Object.entries(labels).sort(([a], [b]) => compareText(a, b)));
+
+/**
+ * @param {Labels} labels
+ * @param {string[]} names "..." stands for all, as in `group_by`
+ */
+export function pickLabels(labels, names) {
+  if (names.includes("...")) return labels;
+  return Object.fromEntries(
+    names.filter((name) => labelValue(labels, name)).map((name) => [name, labels[name]]),
+  );
+}
+
+/** @param {{labels: Labels}[]} items */
+export function commonLabels(items) {
+  return Object.fromEntries(
+    Object.entries(items[0]?.labels ?? {}).filter(([name, value]) =>
+      items.every(({ labels }) => labels[name] === value),
+    ),
+  );
+}
+
+/**
+ * "cluster=eu-1, team=db"
+ * @param {Labels} labels
+ */
+export const labelsText = (labels) =>
+  Object.entries(labels)
+    .map((pair) => pair.join("="))
+    .join(", ");
+
+/**
+ * What a group with these labels is called.
+ * @param {Labels} labels
+ */
+export function groupTitle({ alertname, ...others }) {
+  if (alertname) return { title: alertname, subtitle: Object.values(others).join(", ") };
+  return { title: labelsText(others) || "Ungrouped", subtitle: "" };
+}
+
+/**
+ * @param {Labels} labels
+ * @param {string[]} first the names to put in front
+ */
+export function orderedLabels(labels, first) {
+  return unique([...first, ...Object.keys(labels)])
+    .map((name) => [name, labelValue(labels, name)])
+    .filter(([, value]) => value);
+}

@@ -1,0 +1,37 @@
+// Matchers for alerts that somebody has selected.
+
+import { labelsTest, labelValue, oneOf } from "../filter/matcher.js";
+import { unique } from "./collections.js";
+
+/**
+ * The narrowest single selector: each label that all of them have, with its values.
+ * @param {{labels: Labels}[]} alerts
+ */
+export function coveringMatchers(alerts) {
+  return Object.keys(alerts[0].labels).flatMap((name) => {
+    const values = unique(alerts.map(({ labels }) => labelValue(labels, name)));
+    return values.includes("") ? [] : oneOf(name, values.sort());
+  });
+}
+
+/**
+ * Selectors that together match the selected alerts and none of the others.
+ * @param {{labels: Labels}[]} selected
+ * @param {{labels: Labels}[]} others
+ * @returns {Matcher[][]}
+ */
+export function exactSelectors(selected, others) {
+  const matchers = coveringMatchers(selected);
+  const matches = labelsTest(matchers);
+  const caught = others.filter(({ labels }) => matches(labels));
+  if (matchers.length && caught.length === 0) return [matchers];
+  if (selected.length > 1) {
+    const half = Math.ceil(selected.length / 2);
+    return [selected.slice(0, half), selected.slice(half)].flatMap((part) => exactSelectors(part, caught));
+  }
+  // The others have all labels of this alert, and more.
+  const extra = unique(caught.flatMap(({ labels }) => Object.keys(labels))).filter(
+    (name) => !labelValue(selected[0].labels, name),
+  );
+  return [[...matchers, ...extra.map((name) => oneOf(name, [""]))]];
+}

@@ -1,0 +1,164 @@
+// What the silence form holds, and what keeps it from being saved.
+
+import { matcherToApi } from "../filter/matcher.js";
+import { parseFilter } from "../filter/parse.js";
+import { isoTime } from "../text/calendar.js";
+import { parseDuration, SECOND, writeDuration } from "../text/duration.js";
+import { termsOfQuery } from "./address.js";
+import { unique } from "./collections.js";
+
+export class SilenceDraft {
+  /** @type {(Matcher & {enabled: boolean})[]} */
+  rows = [];
+  /**
+   * Parts of a link's filter that a silence cannot have. Leaving them out would silence more.
+   * @type {Term[]}
+   */
+  refused = [];
+  /**
+   * Null is the moment of saving.
+   * @type {number | null}
+   */
+  start = null;
+  /**
+   * A duration as it was typed, or a time.
+   * @type {string | number}
+   */
+  end = "";
+  createdBy = "";
+  comment = "";
+  /** @type {[string, string][]} */
+  annotations = [];
+  /**
+   * The silence to change.
+   * @type {string | undefined}
+   */
+  id;
+
+  /**
+   * @param {URLSearchParams} query
+   * @param {Settings} settings
+   */
+  static fromLink(query, settings) {
+    const draft = new SilenceDraft();
+    const [start, end] = [query.get("start"), query.get("end")];
+    draft.addTerms(termsOfQuery(query));
+    draft.addTerms(query.getAll("off").flatMap(parseFilter), false);
+    if (draft.rows.length === 0) draft.addRow();
+    draft.start = start ? Date.parse(start) : null;
+    draft.end = end
+      ? Date.parse(end)
+      : (query.get("duration") ?? writeDuration(settings.silenceDuration * SECOND));
+    draft.createdBy = query.get("createdBy") ?? settings.creator;
+    draft.comment = query.get("comment") ?? "";
+    return draft;
+  }
+
+  /**
+   * Edits a silence, or repeats an expired one from now on.
+   * @param {Silence} silence
+   * @param {Settings} settings
+   */
+  static fromSilence(silence, settings) {
+    const draft = SilenceDraft.fromLink(new URLSearchParams(), settings);
+    const isOver = silence.state === "expired";
+    draft.rows = silence.matchers.map((matcher) => ({ ...matcher, enabled: true }));
+    draft.comment = silence.raw.comment;
+    draft.annotations = Object.entries(silence.raw.annotations ?? {}).filter(
+      ([name]) => !isOver || !/^amserver_(ack|matched)$/.test(name),
+    );
+    if (isOver) return draft;
+    draft.id = silence.id;
+    draft.start = silence.startsAt;
+    draft.end = silence.endsAt;
+    draft.createdBy = silence.raw.createdBy;
+    return draft;
+  }
+
+  addRow() {
+    this.rows.push({ name: "", operator: "=", value: "", enabled: true });
+  }
+
+  /** @param {Term[]} terms */
+  addTerms(terms, enabled = true) {
+    this.rows = this.rows.filter((row) => row.name || row.value);
+    for (const term of terms) {
+      if (term.kind === "label") this.rows.push({ ...term, enabled });
+      else this.refused.push(term);
+    }
+  }
+
+  get matchers() {
+    return this.rows.filter((row) => row.enabled && row.name);
+  }
+
+  /**
+   * What is still to come: for a silence that has begun, a duration counts from now.
+   * @param {number} now
+   * @returns {Period}
+   */
+  period(now) {
+    const from = Math.max(this.start ?? now, now);
+    return { from, to: typeof this.end === "number" ? this.end : from + parseDuration(this.end) };
+  }
+
+  /**
+   * Messages by field, in the order of the form.
+   * @param {number} now
+   */
+  problems(now) {
+    const { from, to } = this.period(now);
+    const names = this.annotations.filter(([name, value]) => name || value).map(([name]) => name);
+    /** @type {Record<string, string>} */
+    const problems = {};
+    if (this.refused.length) problems.matchers = "Remove the parts of the filter that a silence cannot have.";
+    else if (this.rows.some((row) => row.enabled && row.value && !row.name))
+      problems.matchers = "A matcher has no label name.";
+    else if (this.matchers.length === 0) problems.matchers = "Add at least one matcher.";
+    if (Number.isNaN(from)) problems.start = "Enter a start, or leave it empty for now.";
+    else if (Number.isNaN(to)) problems.duration = "Enter a duration such as 2h or 1d 12h.";
+    else if (to <= from)
+      problems.end = to <= now ? "The end is in the past." : "The end is not after the start.";
+    if (!this.comment.trim()) problems.comment = "Say why in the comment.";
+    if (!this.createdBy.trim()) problems.creator = "Enter your name.";
+    if (names.includes("") || unique(names).length < names.length)
+      problems.annotations = "Each annotation needs a name of its own.";
+    return problems;
+  }
+
+  /**
+   * @param {number} now
+   * @returns {PostableSilence}
+   */
+  toApi(now) {
+    return {
+      id: this.id,
+      matchers: this.matchers.map(matcherToApi),
+      startsAt: isoTime(this.start ?? now),
+      endsAt: isoTime(this.period(now).to),
+      createdBy: this.createdBy.trim(),
+      comment: this.comment.trim(),
+      annotations: Object.fromEntries(this.annotations.filter(([name]) => name)),
+    };
+  }
+}
+
+/**
+ * Common values for `SilenceDraft.end`, with their labels.
+ * @param {Calendar} calendar
+ * @returns {[string | number, string][]}
+ */
+export function endPresets(calendar) {
+  const now = calendar.now();
+  const isEarly = now < calendar.dayAt(now, 0, 9);
+  const daysToMonday = (8 - calendar.weekday(now)) % 7 || 7;
+  return [
+    ["30m", "30 min"],
+    ["1h", "1 h"],
+    ["2h", "2 h"],
+    ["4h", "4 h"],
+    [calendar.dayAt(now, isEarly ? 0 : 1, 9), isEarly ? "until 9:00" : "until tomorrow 9:00"],
+    [calendar.dayAt(now, daysToMonday, 9), "until Monday 9:00"],
+    ["7d", "1 week"],
+  ];
+}

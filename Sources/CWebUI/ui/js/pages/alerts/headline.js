@@ -1,0 +1,106 @@
+// The headline answers how bad it is, the chart beside it since when.
+
+import { ageText } from "../../components/content.js";
+import { timeScale } from "../../components/lane.js";
+import { severitySign } from "../../components/signs.js";
+import { now } from "../../data/clock.js";
+import { lastDay, recentHistory } from "../../data/history.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { quoteIfNeeded } from "../../filter/terms.js";
+import { withQuery } from "../../model/address.js";
+import { Memo } from "../../model/collections.js";
+import { countPerSlot, currentEpisode } from "../../model/episodes.js";
+import { countSeverities, severityCount } from "../../model/severity.js";
+import { SECOND } from "../../text/duration.js";
+import { formatNumber } from "../../text/words.js";
+
+const SLOTS = 96;
+
+/** @type {Memo<Child>} */
+const drawn = new Memo();
+
+export function headline() {
+  const past = recentHistory()?.episodes;
+  return drawn.get([store.alerts, past, Math.floor(now() / (5 * SECOND))], () =>
+    h(
+      "div.headline",
+      h("div", h("h1", store.firing.length ? severityLinks() : "All quiet"), h("p", situation())),
+      past && dayChart(past),
+    ),
+  );
+}
+
+function severityLinks() {
+  return countSeverities(store.firing).map(([severity, count]) =>
+    h(
+      "a",
+      {
+        class: severity.level,
+        href: withQuery("#/alerts", { filter: `@severity=${quoteIfNeeded(severity.name)}` }),
+      },
+      severitySign(severity),
+      severityCount(severity, count),
+    ),
+  );
+}
+
+function situation() {
+  const { firing, alerts, watchdog } = store;
+  const suppressed = alerts.filter((alert) => alert.state !== "firing").length;
+  const rest = suppressed > 0 && `${formatNumber(suppressed)} suppressed.`;
+  if (firing.length === 0)
+    return [watchdog ? `Nothing is firing except ${watchdog.name}. ` : "Nothing is firing. ", rest];
+  const latest = firing.reduce((a, b) => (b.startsAt > a.startsAt ? b : a));
+  return [
+    store.has("ack") && unacknowledged(),
+    "Latest: ",
+    h("bdi", latest.name),
+    ", ",
+    ageText(latest.startsAt, " ago"),
+    ". ",
+    rest,
+  ];
+}
+
+function unacknowledged() {
+  const [{ severity }] = store.firing;
+  if (severity.rank > 0) return null;
+  const count = store.firing.filter((alert) => alert.priority === 0).length;
+  if (count === 0) return `All ${severity.name} alerts are acknowledged. `;
+  const filter = `@severity=${quoteIfNeeded(severity.name)} @state=unacknowledged`;
+  return [
+    h("a", { href: withQuery("#/alerts", { filter }) }, `${severityCount(severity, count)} not acknowledged`),
+    ". ",
+  ];
+}
+
+/**
+ * Stacked bars of the last 24 hours, the worst at the bottom.
+ * @param {Episode[]} past
+ */
+function dayChart(past) {
+  const period = lastDay();
+  const bySeverity = Map.groupBy([...past, ...store.firing.map(currentEpisode)], ({ severity }) => severity);
+  const heights = new Array(SLOTS).fill(0);
+  const layers = [...bySeverity]
+    .sort(([a], [b]) => a.rank - b.rank)
+    .map(([{ level, color }, episodes]) => {
+      const bars = countPerSlot(episodes, period, SLOTS).map((count, slot) => {
+        heights[slot] += count;
+        return count ? `M${slot} ${-heights[slot]}h.76v${count}h-.76z` : "";
+      });
+      return h("path", { class: level, style: { "--fill": color }, d: bars.join("") });
+    });
+  const top = Math.max(8, ...heights);
+  return h(
+    "a.day",
+    { href: "#/history", title: "Alerts in the last 24 hours" },
+    h(
+      "svg",
+      { viewBox: `0 ${-top} ${SLOTS} ${top}`, preserveAspectRatio: "none", "aria-hidden": true },
+      layers,
+    ),
+    timeScale(period, 5),
+  );
+}

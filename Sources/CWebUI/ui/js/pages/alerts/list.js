@@ -1,0 +1,175 @@
+// The state of the list of alerts: what is listed, folded, selected and under the cursor.
+
+import { address, chosenInQuery, navigate } from "../../data/navigation.js";
+import { changeSettings, settings } from "../../data/preferences.js";
+import { isPhone, rem } from "../../dom/layout.js";
+import { focusOn, redraw } from "../../dom/render.js";
+import { VirtualList } from "../../dom/virtual-list.js";
+import { groupingOfQuery } from "../../model/alert-query.js";
+import { clamp, Memo, memoize } from "../../model/collections.js";
+import { describeChanges, Group, groupAlerts, sortAlerts } from "../../model/groups.js";
+import { SETTING_CHOICES } from "../../model/settings.js";
+import { detailsLink } from "./details.js";
+
+export const ORDERS = {
+  severity: "Most severe first",
+  age: "Newest first",
+  name: "By name",
+  update: "Last updated first",
+  count: "Most alerts first",
+};
+export const MOST_RECEIVERS = 4;
+
+export class AlertList {
+  /** @type {Alert[]} */
+  alerts = [];
+  /**
+   * In a table, one group has all alerts.
+   * @type {VirtualList<Group>}
+   */
+  groups = new VirtualList("alert-list", "Alerts");
+  /** What has changed since, while the list stands still to be read. */
+  news = "";
+  /** @type {Set<Alert>} */
+  selected = new Set();
+  /** @type {Alert | undefined} */
+  cursor;
+  isMoving = false;
+  /**
+   * Groups that the user has collapsed (true) or expanded in full (false).
+   * @type {Map<string, boolean>}
+   */
+  #folds = new Map();
+  /** @type {boolean | undefined} */
+  #allFolded = settings.expandAll ? false : undefined;
+  /** @type {string | undefined} */
+  #request;
+  #changes = memoize(describeChanges);
+  /** @type {Memo<Group[]>} */
+  #grouped = new Memo();
+
+  get isTable() {
+    return chosenInQuery("view", SETTING_CHOICES.layout, settings.layout) === "table";
+  }
+
+  /** In pixels. */
+  get sizes() {
+    if (isPhone()) return { row: rem(2.875), padding: rem(0.25), heading: rem(1.75) };
+    const isDense = settings.density === "dense";
+    return { row: rem(isDense ? 1.5 : 2), padding: rem(isDense ? 0.125 : 0.5), heading: 0 };
+  }
+
+  get cursorGroup() {
+    const { cursor } = this;
+    return cursor && this.groups.items.find((group) => group.alerts.includes(cursor));
+  }
+
+  /** What a command applies to. */
+  get targets() {
+    if (this.selected.size) return [...this.selected];
+    if (!this.cursor) return [];
+    const group = this.cursorGroup;
+    return group && !address.id && this.rowCount(group) === 0 ? group.alerts : [this.cursor];
+  }
+
+  /**
+   * New data waits while the list is scrolled or has the focus; a new request does not.
+   * @param {Alert[]} alerts
+   * @param {string} request
+   */
+  update(alerts, request) {
+    const isNewRequest = request !== this.#request;
+    const isBeingRead = this.alerts.length > 0 && (this.groups.hasFocus || scrollY > rem(2));
+    if (isNewRequest || !isBeingRead) this.alerts = alerts;
+    if (isNewRequest && !address.id && this.cursor && !alerts.includes(this.cursor)) this.cursor = undefined;
+    this.#request = request;
+    this.news = alerts === this.alerts ? "" : this.#changes(this.alerts, alerts);
+    const { isTable, sizes } = this;
+    const groups = this.#grouped.get([this.alerts, request, isTable], () => {
+      const order = chosenInQuery("sort", ORDERS);
+      const sorted = sortAlerts(this.alerts, order);
+      return isTable
+        ? [new Group("table", sorted, [])]
+        : groupAlerts(sorted, groupingOfQuery(address.query), order);
+    });
+    this.groups.setItems(groups, (group) =>
+      isTable ? group.alerts.length * sizes.row : this.#heightOf(group, sizes),
+    );
+  }
+
+  showNews() {
+    this.#request = undefined;
+    scrollTo(0, 0);
+  }
+
+  /**
+   * How many alerts of a group have a row. The more alerts there are, the fewer of each group.
+   * @param {Group} group
+   */
+  rowCount({ key, alerts }) {
+    if (key === "table") return alerts.length;
+    const isFolded = this.#folds.get(key) ?? this.#allFolded;
+    if (isFolded) return 0;
+    const first = this.alerts.length > 300 ? 3 : 8;
+    return isFolded === false || alerts.length <= first + 1 || this.groups.items.length === 1
+      ? alerts.length
+      : first;
+  }
+
+  /**
+   * @param {Group} group
+   * @param {boolean} isFolded
+   */
+  fold(group, isFolded) {
+    this.#folds.set(group.key, isFolded);
+  }
+
+  /** @param {boolean} isFolded */
+  foldAtCursor(isFolded) {
+    if (this.cursorGroup) this.fold(this.cursorGroup, isFolded);
+    this.focusCursor();
+  }
+
+  /** @param {boolean} isFolded */
+  foldAll(isFolded) {
+    this.#folds.clear();
+    this.#allFolded = isFolded;
+    changeSettings({ expandAll: !isFolded });
+    this.focusCursor();
+  }
+
+  /**
+   * Moves the cursor, and open details with it. A collapsed group is one step.
+   * @param {number} step
+   */
+  move(step) {
+    const stops = this.groups.items.flatMap((group) =>
+      group.alerts.slice(0, Math.max(1, this.rowCount(group))),
+    );
+    this.cursor = stops[clamp(this.cursor ? stops.indexOf(this.cursor) + step : 0, 0, stops.length - 1)];
+    if (address.id && this.cursor) navigate(detailsLink(this.cursor.id), { replace: true });
+    this.focusCursor();
+  }
+
+  async focusCursor() {
+    this.isMoving = true;
+    await redraw();
+    this.isMoving = false;
+    const group = this.cursorGroup;
+    if (!group || !this.cursor) return;
+    const row = clamp(group.alerts.indexOf(this.cursor), 0, this.rowCount(group) - 1);
+    this.groups.reveal(this.groups.items.indexOf(group), row * this.sizes.row);
+    await focusOn(`alert-${group.alerts[row].id}`, { preventScroll: true });
+  }
+
+  /**
+   * @param {Group} group
+   * @param {AlertList["sizes"]} sizes
+   */
+  #heightOf(group, { row, padding, heading }) {
+    const rows = Math.min(this.rowCount(group) + 1, group.alerts.length) * row;
+    const receivers = group.groupBy ? 1 : Math.min(group.alerts[0].receivers.length, MOST_RECEIVERS);
+    const beside = heading ? 0 : row + rem(Math.max(0.625, 1.25 * (receivers - 1)));
+    return heading + Math.max(rows, beside) + 2 * padding + 1;
+  }
+}

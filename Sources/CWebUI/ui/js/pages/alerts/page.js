@@ -1,0 +1,136 @@
+// The alerts: a headline, the filter, the list, and the details of one alert beside it.
+
+import { acknowledge, alertUrl, silenceLink } from "../../actions/alerts.js";
+import { copyText } from "../../actions/clipboard.js";
+import { extendSilences } from "../../actions/silences.js";
+import { emptyState } from "../../components/content.js";
+import { button, selectionBar, textButton } from "../../components/controls.js";
+import { FilterBox } from "../../components/filter-box.js";
+import { connection } from "../../data/connection.js";
+import { address, changeQuery, navigate } from "../../data/navigation.js";
+import { calendar } from "../../data/preferences.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { isPhone } from "../../dom/layout.js";
+import { focusOn } from "../../dom/render.js";
+import { stateParameter, statesOfQuery } from "../../model/alert-query.js";
+import { countBy, Memo, toggleAll, unique } from "../../model/collections.js";
+import { HOUR } from "../../text/duration.js";
+import { formatNumber } from "../../text/words.js";
+import { closeDetails, detailsLink, detailsPanel } from "./details.js";
+import { headline } from "./headline.js";
+import { AlertList } from "./list.js";
+import { alertListView } from "./list-view.js";
+import { layoutChoice, silenceTheseButton, stateSwitches } from "./toolbar.js";
+
+/** @implements {Page} */
+export class AlertsPage {
+  title = "Alerts";
+  /** @type {FilterBox<Alert>} */
+  #filter = new FilterBox("Filter: cluster=eu-1, @age>1h or any word");
+  #list = new AlertList();
+  /** @type {Memo<Alert[]>} */
+  #shown = new Memo();
+  #openId = "";
+
+  /** @type {Shortcuts} */
+  shortcuts = {
+    j: () => this.#list.move(1),
+    k: () => this.#list.move(-1),
+    ArrowDown: () => this.#list.move(1),
+    ArrowUp: () => this.#list.move(-1),
+    h: () => this.#list.foldAtCursor(true),
+    l: () => this.#list.foldAtCursor(false),
+    H: () => this.#list.foldAll(true),
+    L: () => this.#list.foldAll(false),
+    ArrowLeft: (event) => this.shortcuts[event.shiftKey ? "H" : "h"](event),
+    ArrowRight: (event) => this.shortcuts[event.shiftKey ? "L" : "l"](event),
+    x: () => this.#list.cursor && toggleAll(this.#list.selected, [this.#list.cursor]),
+    X: () => toggleAll(this.#list.selected, this.#list.cursorGroup?.alerts ?? []),
+    o: () => this.#list.cursor && navigate(detailsLink(this.#list.cursor.id)),
+    c: () => copyText("Link", this.#list.cursor ? alertUrl(this.#list.cursor) : location.href),
+    s: () => this.#silence(),
+    a: () => this.#acknowledge(),
+    e: () => this.#extend(),
+    Escape: () => (address.id ? closeDetails() : this.#list.selected.clear()),
+  };
+
+  view() {
+    const list = this.#list;
+    const matching = this.#filter.apply(store.alerts);
+    const states = statesOfQuery(address.query, this.#filter.terms);
+    const shown = this.#shown.get([matching, states.join()], () =>
+      matching.filter((alert) => states.includes(alert.state)),
+    );
+    list.update(shown, `${address.query} ${this.#filter.text}`);
+    this.#followDetails();
+    const actions = [
+      store.canAcknowledge && button("Acknowledge", () => this.#acknowledge()),
+      store.canWrite && button("Silence", () => this.#silence()),
+    ];
+    return [
+      headline(),
+      h(
+        "div.tools",
+        this.#filter.view(store.alerts),
+        silenceTheseButton(this.#filter.text),
+        stateSwitches(matching, states),
+        layoutChoice(list),
+      ),
+      h(
+        "div.split",
+        h(
+          "div.list",
+          { inert: Boolean(address.id) && isPhone() },
+          list.alerts.length ? alertListView(list) : this.#nothing(matching),
+        ),
+        address.id && detailsPanel(address.id),
+      ),
+      selectionBar(list.selected.size, actions, () => list.selected.clear()),
+    ];
+  }
+
+  /** The focus goes into the details when they open, and back to their row when they close. */
+  #followDetails() {
+    if (address.id === this.#openId) return;
+    this.#openId = address.id;
+    if (address.id) this.#list.cursor = store.alertsById.get(address.id);
+    if (address.id && !this.#list.isMoving) focusOn("details", { preventScroll: true });
+    else this.#list.focusCursor();
+  }
+
+  /** @param {Alert[]} hidden what passes the filter, in states that are switched off */
+  #nothing(hidden) {
+    const switches = Array.from(
+      countBy(hidden, (alert) => alert.state),
+      ([state, count]) =>
+        textButton(`Show ${formatNumber(count)} ${state}`, () =>
+          changeQuery({ [stateParameter(state)]: "true" }),
+        ),
+    );
+    if (this.#filter.terms.length) return this.#filter.nothingFound(store.alerts, "alerts", switches);
+    return emptyState(
+      store.firing.length ? "No alerts in these states" : "Nothing is firing",
+      `As of ${calendar.moment(connection.updatedAt)}.`,
+      switches,
+      store.has("history") && h("a.link", { href: "#/history" }, "Show the last 24 hours"),
+    );
+  }
+
+  #silence() {
+    const { targets } = this.#list;
+    if (store.canWrite && targets.length) navigate(silenceLink(targets));
+  }
+
+  #acknowledge() {
+    const { targets, selected } = this.#list;
+    if (!store.canAcknowledge || targets.length === 0) return;
+    acknowledge(targets);
+    selected.clear();
+  }
+
+  #extend() {
+    const silences = unique(this.#list.targets.flatMap((alert) => alert.silences.slice(0, 1)));
+    if (store.canWrite && silences.length) extendSilences(silences, HOUR);
+  }
+}

@@ -1,0 +1,127 @@
+// One alert on one line.
+
+import { ageText } from "../../components/content.js";
+import { icon } from "../../components/controls.js";
+import { labelFilterProps } from "../../components/filter-chips.js";
+import { alertSign, swatch } from "../../components/signs.js";
+import { now } from "../../data/clock.js";
+import { address } from "../../data/navigation.js";
+import { settings, severityScale } from "../../data/preferences.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { isPhone } from "../../dom/layout.js";
+import { listItem } from "../../dom/virtual-list.js";
+import { labelValue } from "../../filter/matcher.js";
+import { toggleAll } from "../../model/collections.js";
+import { orderedLabels, pickLabels } from "../../model/labels.js";
+import { roughDuration, SECOND } from "../../text/duration.js";
+import { detailsLink } from "./details.js";
+
+const MOST_LABELS = 4;
+const HIGHLIGHT_TIME = 2 * SECOND;
+
+/**
+ * @param {AlertList} list
+ * @param {Group} group
+ * @param {Alert} alert
+ * @param {number} index
+ */
+export function alertRow(list, group, alert, index) {
+  const hasColumns = list.isTable && !isPhone();
+  const isSelected = list.selected.has(alert);
+  const elsewhere = list.isTable
+    ? pickLabels(alert.labels, hasColumns ? settings.columns : [])
+    : group.common;
+  const classes = [
+    alert.state !== "firing" && "suppressed",
+    alert.priority === 0 && "urgent",
+    (isSelected || alert.id === address.id) && "selected",
+    now() - alert.changedAt < HIGHLIGHT_TIME && "changed",
+  ];
+  return h(
+    "div.row",
+    { key: alert.id, class: classes, ...listItem(index, group.alerts.length) },
+    h(
+      "button.mark",
+      {
+        tabindex: -1,
+        title: "Select (x)",
+        "aria-pressed": isSelected,
+        onclick: () => toggleAll(list.selected, [alert]),
+      },
+      isSelected ? icon("done", "selected", { class: "check" }) : alertSign(alert),
+    ),
+    hasColumns && h("b.cut-off", alert.name),
+    h(
+      "a.summary",
+      { href: detailsLink(alert.id), ...cursorProps(list, alert) },
+      !hasColumns && !group.labels.alertname && h("b", alert.name),
+      alert.summary,
+    ),
+    hasColumns && settings.columns.map((name) => h("span.soft.cut-off", labelValue(alert.labels, name))),
+    h(
+      "div.labels",
+      alert.condition !== "firing" &&
+        h(
+          "span.reason",
+          alert.state !== "resolved" && !alert.acknowledgement && swatch(alert.state),
+          h("span.cut-off", conditionText(alert)),
+        ),
+      shownLabels(alert.labels, elsewhere).slice(0, MOST_LABELS).map(labelButton),
+    ),
+    hasColumns && h("span.receivers.cut-off", alert.receivers.join(", ")),
+    ageText(alert.startsAt),
+  );
+}
+
+/**
+ * The list is one stop for Tab: the cursor's row, or else the first.
+ * @param {AlertList} list
+ * @param {Alert} alert
+ * @returns {Props}
+ */
+export function cursorProps(list, alert) {
+  const isStop = alert === list.cursor || (!list.groups.hasFocus && alert === list.groups.items[0].alerts[0]);
+  return {
+    id: `alert-${alert.id}`,
+    tabindex: isStop ? 0 : -1,
+    onfocus: () => {
+      list.cursor = alert;
+    },
+  };
+}
+
+/**
+ * The labels that are neither hidden nor shown elsewhere.
+ * @param {Labels} labels
+ * @param {Labels} elsewhere
+ */
+export function shownLabels(labels, elsewhere) {
+  const hidden = ["alertname", ...settings.hiddenLabels, ...Object.keys(elsewhere)];
+  if (severityScale.of(labels).rank < settings.severities.length) hidden.push(settings.severityLabel);
+  return orderedLabels(labels, settings.firstLabels).filter(([name]) => !hidden.includes(name));
+}
+
+/**
+ * On a phone the whole row is one target.
+ * @param {string[]} label
+ */
+function labelButton([name, value]) {
+  const text = [h("i", name), value];
+  return isPhone()
+    ? h("span.cut-off", text)
+    : h("button.cut-off", { tabindex: -1, ...labelFilterProps(name, value) }, text);
+}
+
+/**
+ * Why nobody is notified, in few words.
+ * @param {Alert} alert
+ */
+function conditionText({ condition, silences, raw: { status } }) {
+  const silence = silences.find((one) => one.isAcknowledgement === (condition === "acknowledged"));
+  if (condition === "inhibited")
+    return `inhibited by ${store.alertsById.get(status.inhibitedBy[0])?.name ?? "another alert"}`;
+  if (condition === "muted") return `muted by ${status.mutedBy?.join(", ")}`;
+  if (condition === "resolved" || !silence) return condition;
+  return `${condition} by ${silence.raw.createdBy}, ${roughDuration(silence.endsAt - now())} left`;
+}

@@ -1,0 +1,98 @@
+// Why nobody is notified of an alert: who or what holds it, for how long, and what can be done about it.
+
+import { expireSilences, extendMenu } from "../../actions/silences.js";
+import { linkedText, matcherChips, timeText } from "../../components/content.js";
+import { textButton } from "../../components/controls.js";
+import { openMenu } from "../../components/dialog.js";
+import { now } from "../../data/clock.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { labelsTest, matcherFromApi } from "../../filter/matcher.js";
+import { formatDuration } from "../../text/duration.js";
+import { capitalize, listWords } from "../../text/words.js";
+import { detailsLink } from "./details.js";
+
+/**
+ * @param {Alert} alert
+ * @param {AlertFacts} facts
+ */
+export function suppressions(alert, { rules, groups }) {
+  const { inhibitedBy, mutedBy } = alert.raw.status;
+  return [
+    alert.silences.map(silenceBox),
+    inhibitedBy.map((id) => inhibitionBox(id, rules)),
+    mutedBy?.map((name) => intervalBox(name, groups)),
+  ];
+}
+
+/** @param {Silence} silence */
+function silenceBox(silence) {
+  const state = silence.isAcknowledgement ? "acknowledged" : "silenced";
+  return h(
+    "div.suppression",
+    { key: silence.id, class: state },
+    h(
+      "p",
+      h("strong", `${capitalize(state)} by ${silence.raw.createdBy}`),
+      ", ",
+      timeText(silence.endsAt, `${formatDuration(silence.endsAt - now())} left`),
+    ),
+    h("p.soft", linkedText(silence.raw.comment)),
+    h(
+      "div.actions",
+      store.canWrite && [
+        textButton("Extend", (event) => openMenu(event, "Extend", () => extendMenu([silence]))),
+        textButton("Expire", () => expireSilences([silence])),
+      ],
+      h("a.link", { href: `#/silences/${silence.id}` }, "Details"),
+    ),
+  );
+}
+
+/**
+ * @param {string} id of the inhibiting alert
+ * @param {ApiInhibition[]} rules
+ */
+function inhibitionBox(id, rules) {
+  const source = store.alertsById.get(id);
+  const applying = rules.filter(
+    (rule) => source && labelsTest(rule.sourceMatchers.map(matcherFromApi))(source.labels),
+  );
+  return h(
+    "div.suppression.inhibited",
+    h("p", h("strong", "Inhibited by "), h("a.link", { href: detailsLink(id) }, source?.name ?? id)),
+    h("p.soft", source?.summary),
+    applying.map(inhibitionRule),
+  );
+}
+
+/** @param {ApiInhibition} rule */
+export function inhibitionRule({ sourceMatchers, targetMatchers, equal }) {
+  const [sources, targets] = [sourceMatchers, targetMatchers].map((matchers) =>
+    matchers.length ? matcherChips(matchers.map(matcherFromApi)) : h("span", "any alert"),
+  );
+  return h(
+    "p.matchers",
+    sources,
+    h("span.soft", "inhibits"),
+    targets,
+    equal.length > 0 && h("span.soft", `with the same ${listWords(equal)}`),
+  );
+}
+
+/**
+ * @param {string} name
+ * @param {ApiGroup[]} groups
+ */
+function intervalBox(name, groups) {
+  const until = groups.find((group) => group.mutedBy.includes(name))?.mutedUntil;
+  return h(
+    "div.suppression.muted",
+    h("p", h("strong", "Muted", until && [" until ", timeText(until)])),
+    h(
+      "p.soft",
+      "Time interval: ",
+      store.has("intervals") ? h("a", { href: "#/routes?tab=intervals" }, name) : name,
+    ),
+  );
+}

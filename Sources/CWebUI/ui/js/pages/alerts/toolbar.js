@@ -1,0 +1,144 @@
+// The controls above the list: states, layout, order and grouping.
+
+import { choice, icon } from "../../components/controls.js";
+import { askForText, menuButton } from "../../components/dialog.js";
+import { filterTerms } from "../../components/filter-chips.js";
+import { swatch } from "../../components/signs.js";
+import { address, changeQuery, chosenInQuery } from "../../data/navigation.js";
+import { changeSettings, settings } from "../../data/preferences.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { parseFilter } from "../../filter/parse.js";
+import { frequentNames } from "../../filter/suggest.js";
+import { writeFilter } from "../../filter/terms.js";
+import { withQuery } from "../../model/address.js";
+import { STATES } from "../../model/alert.js";
+import { groupingOfQuery, groupingValues, stateParameter } from "../../model/alert-query.js";
+import { countBy } from "../../model/collections.js";
+import { capitalize, formatNumber, splitList } from "../../text/words.js";
+import { ORDERS } from "./list.js";
+
+/** @type {Record<string, string>} */
+const STATE_HINTS = {
+  firing: "Not suppressed",
+  silenced: "Silenced by a person",
+  inhibited: "Suppressed by another alert",
+  muted: "Muted by a time interval",
+};
+
+/**
+ * @param {Alert[]} matching
+ * @param {string[]} states those that are switched on
+ */
+export function stateSwitches(matching, states) {
+  const counts = countBy(matching, (alert) => alert.state);
+  return h(
+    "div.states",
+    { role: "group", "aria-label": "States shown" },
+    STATES.map((state) => {
+      const isOn = states.includes(state);
+      return h(
+        "button",
+        {
+          "aria-pressed": isOn,
+          title: STATE_HINTS[state],
+          onclick: () => changeQuery({ [stateParameter(state)]: String(!isOn) }),
+        },
+        swatch(state),
+        h("span.word", capitalize(state)),
+        h("span", formatNumber(counts.get(state) ?? 0)),
+      );
+    }),
+  );
+}
+
+/** @param {AlertList} list */
+export function layoutChoice(list) {
+  return choice(
+    "Layout",
+    { groups: [icon("groups"), "Groups"], table: [icon("table"), "Table"] },
+    list.isTable ? "table" : "groups",
+    (layout) => {
+      // Going back has to return to the layout that is shown now, not to the remembered one.
+      changeQuery({ view: list.isTable ? "table" : "groups" }, { replace: true });
+      changeQuery({ view: layout });
+      changeSettings({ layout });
+    },
+  );
+}
+
+/** @param {string} typed what is in the filter box besides the chips */
+export function silenceTheseButton(typed) {
+  const { on } = filterTerms();
+  return (
+    store.canWrite &&
+    on.some((term) => !term.error) &&
+    h(
+      "a.button",
+      { href: withQuery("#/silences/new", { filter: writeFilter([...on, ...parseFilter(typed)]) }) },
+      "Silence these",
+    )
+  );
+}
+
+/**
+ * @param {AlertList} list
+ * @param {boolean} hasExtras
+ */
+export function groupHeadings(list, hasExtras) {
+  const groupBy = groupingOfQuery(address.query);
+  const label = groupBy ? `Grouped by ${groupBy.join(", ") || "nothing"}` : "Notification groups";
+  return h(
+    "div.headings",
+    menuButton(label, () => groupingMenu(list)),
+    h("div.row-headings", h("span"), orderButton(), h("span", "Labels"), ageHeading()),
+    hasExtras && [
+      store.has("history") && h("span", "Last 24 h"),
+      h("span", store.has("groups") && !groupBy ? "Notified" : "Receivers"),
+    ],
+  );
+}
+
+export function tableHeadings() {
+  return h(
+    "div.headings",
+    h(
+      "div.row-headings",
+      h("span"),
+      orderButton(),
+      ["Summary", ...settings.columns, "Labels"].map((name) => h("span.cut-off", name)),
+      h("span.receivers", "Receivers"),
+      ageHeading(),
+    ),
+  );
+}
+
+const ageHeading = () => h("span.right", settings.times === "relative" ? "Age" : "Since");
+
+function orderButton() {
+  const labels = new Map(Object.entries(ORDERS));
+  return menuButton(labels.get(chosenInQuery("sort", ORDERS)) ?? "", () =>
+    Array.from(labels, ([sort, label]) => ({ label, action: () => changeQuery({ sort }) })),
+  );
+}
+
+/** @param {AlertList} list */
+function groupingMenu(list) {
+  /** @param {string[] | null} names */
+  const groupBy = (names) => changeQuery(groupingValues(names));
+  const question = {
+    title: "Group by",
+    label: "Label names, separated by commas",
+    action: "Group",
+    value: address.query.get("group") ?? "",
+  };
+  return [
+    { label: "Notification groups", action: () => groupBy(null) },
+    ...frequentNames(list.alerts)
+      .slice(0, 6)
+      .map(([name]) => ({ label: `By ${name}`, action: () => groupBy([name]) })),
+    { label: "By other labels…", action: () => askForText(question, (text) => groupBy(splitList(text))) },
+    { label: "Expand all", action: () => list.foldAll(false) },
+    { label: "Collapse all", action: () => list.foldAll(true) },
+  ];
+}

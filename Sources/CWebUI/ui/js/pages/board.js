@@ -1,0 +1,117 @@
+// The wall board: no controls, readable from across the room. Escape or a click on the clock leaves it.
+
+import { timeText } from "../components/content.js";
+import { icon } from "../components/controls.js";
+import { filterTerms } from "../components/filter-chips.js";
+import { alertSign, severitySign, swatch } from "../components/signs.js";
+import { now } from "../data/clock.js";
+import { connection } from "../data/connection.js";
+import { address, navigate } from "../data/navigation.js";
+import { calendar, settings } from "../data/preferences.js";
+import { store } from "../data/store.js";
+import { h } from "../dom/h.js";
+import { applyFilter, writeFilter } from "../filter/terms.js";
+import { unique } from "../model/collections.js";
+import { groupAlerts } from "../model/groups.js";
+import { groupTitle } from "../model/labels.js";
+import { countSeverities, severityCount } from "../model/severity.js";
+import { roughDuration } from "../text/duration.js";
+import { formatNumber, listWords, plural } from "../text/words.js";
+
+/** Five rows of four. The tile of a critical group takes two. */
+const CELLS = 20;
+
+/** @implements {Page} */
+export class BoardPage {
+  title = "Wall board";
+  shortcuts = { Escape: () => navigate("#/alerts") };
+
+  view() {
+    const terms = filterTerms().on;
+    const label = address.query.get("by") ?? settings.boardLabel;
+    const alerts = applyFilter(store.alerts, terms, now()).filter(({ name }) => name !== settings.watchdog);
+    const firing = alerts.filter(({ state }) => state === "firing");
+    const groups = groupAlerts(alerts, label ? [label] : null);
+    const shown = fittingGroups(groups);
+    const problem = boardProblem(terms);
+    const counts = countSeverities(firing)
+      .slice(0, 3)
+      .map(([severity, count]) =>
+        h("span", { class: severity.level }, severitySign(severity), severityCount(severity, count)),
+      );
+    return h(
+      "div.board",
+      h(
+        "header",
+        h("h1", firing.length ? counts : "Alerts"),
+        h("a.clock", { href: "#/alerts", title: "Leave the wall board" }, calendar.clock(now())),
+      ),
+      firing.length
+        ? h("div.tiles", { class: [connection.outage && "stale"] }, shown.map(tile))
+        : h("p.calm", problem ? "Unknown" : "All quiet"),
+      problem
+        ? h("p.alarm", { role: "alert" }, problem)
+        : h(
+            "footer",
+            h("span", `Updated ${roughDuration(now() - connection.updatedAt)} ago`),
+            store.watchdog && h("span.good", icon("done"), store.watchdog.name),
+            alerts.length > firing.length &&
+              h("span", swatch("silenced"), `${formatNumber(alerts.length - firing.length)} suppressed`),
+            store.failures.length > 0 &&
+              h(
+                "span.bad",
+                icon("close"),
+                `${listWords(unique(store.failures.map(({ receiver }) => receiver)))} failing`,
+              ),
+            terms.length > 0 && h("span", writeFilter(terms)),
+            firing.length > 0 &&
+              groups.length > shown.length &&
+              h("span.end", `and ${plural(groups.length - shown.length, "more group")}`),
+          ),
+    );
+  }
+}
+
+/**
+ * Why the board cannot be trusted.
+ * @param {Term[]} terms
+ */
+function boardProblem(terms) {
+  const invalid = terms.find((term) => term.error);
+  if (connection.outage)
+    return `No answer from the server. This data is from ${calendar.moment(connection.updatedAt)}.`;
+  if (invalid) return `The filter ${invalid.value} is not valid: ${invalid.error}.`;
+  return (
+    settings.watchdog &&
+    !store.watchdog &&
+    `${settings.watchdog} is not firing. Alerts may not be reaching the server.`
+  );
+}
+
+/** @param {Alert} alert */
+const lookOf = ({ state, severity }) => (state === "firing" ? severity.level : "suppressed");
+
+/** @param {Group[]} groups */
+function fittingGroups(groups) {
+  let used = 0;
+  return groups.slice(0, CELLS).filter(({ worst }) => {
+    used += lookOf(worst) === "critical" ? 2 : 1;
+    return used <= CELLS;
+  });
+}
+
+/** @param {Group} group */
+function tile({ key, worst, alerts, labels }) {
+  const { title, subtitle } = groupTitle(labels);
+  const owner = worst.acknowledgement?.raw.createdBy;
+  return h(
+    "article.tile",
+    { key, class: [lookOf(worst), owner && "acknowledged"] },
+    alertSign(worst),
+    h("b", title),
+    timeText(worst.startsAt, roughDuration(now() - worst.startsAt)),
+    h("p", alerts.length > 1 && h("strong", `${plural(alerts.length, "alert")}: `), worst.summary),
+    lookOf(worst) === "critical" &&
+      h("i.cut-off", owner ? [icon("acknowledged", "acknowledged by"), " ", owner] : subtitle),
+  );
+}

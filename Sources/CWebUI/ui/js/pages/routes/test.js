@@ -1,0 +1,105 @@
+// Tries labels on the route tree, at any time.
+
+import { copyText } from "../../actions/clipboard.js";
+import { labelled, textButton } from "../../components/controls.js";
+import { menuButton } from "../../components/dialog.js";
+import { API_OWN, postJson } from "../../data/http.js";
+import { address, changeQuery, serverUrl } from "../../data/navigation.js";
+import { calendar } from "../../data/preferences.js";
+import { Query } from "../../data/query.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { equalMatchers, writeMatcher } from "../../filter/matcher.js";
+import { parseLabels } from "../../model/routes.js";
+import { isoTime } from "../../text/calendar.js";
+import { amtoolCommand } from "../../text/export.js";
+import { plural } from "../../text/words.js";
+import { mutedNote } from "./tree.js";
+
+const MOST_EXAMPLES = 15;
+
+export class RouteTest {
+  /** @type {Query<{labels: Labels, at?: string}, ApiRouteTest>} */
+  #query = new Query((body) => postJson(`${API_OWN}/routes/test`, body));
+
+  run() {
+    const { labels, problem } = parseLabels(address.query.get("labels") ?? "");
+    const time = Date.parse(address.query.get("at") ?? "");
+    if (problem || Object.keys(labels).length === 0) return { labels, time, problem };
+    const result = this.#query.read({ labels, at: time ? isoTime(time) : undefined }) ?? this.#query.latest;
+    return { labels, time, result, problem: this.#query.error };
+  }
+
+  /** @param {ReturnType<RouteTest["run"]>} trial */
+  view({ labels, time, result, problem }) {
+    /** @param {FieldEvent} event */
+    const setTime = ({ target }) => {
+      const at = calendar.fromField(target.value);
+      changeQuery({ at: at ? isoTime(at) : null }, { replace: true });
+    };
+    return h(
+      "section.panel.result",
+      { "aria-label": "Test" },
+      h("h2", "Test labels"),
+      h("textarea.field.mono", {
+        "aria-label": "Labels",
+        rows: 5,
+        spellcheck: "false",
+        autocapitalize: "off",
+        placeholder: "severity=critical\nteam=db",
+        value: address.query.get("labels") ?? "",
+        oninput: ({ target }) => changeQuery({ labels: target.value || null }, { replace: true }),
+      }),
+      store.alerts.length > 0 && menuButton("Use the labels of an alert", examples),
+      labelled(
+        "At another time",
+        h("input.field", { type: "datetime-local", value: calendar.toField(time), oninput: setTime }),
+      ),
+      h(
+        "div.stack",
+        { "aria-live": "polite" },
+        problem && h("p.bad", problem),
+        result && outcome(result, labels),
+      ),
+    );
+  }
+}
+
+function examples() {
+  return [...Map.groupBy(store.alerts, (alert) => alert.name)]
+    .slice(0, MOST_EXAMPLES)
+    .map(([label, [alert]]) => ({
+      label,
+      action: () => changeQuery({ labels: equalMatchers(alert.labels).map(writeMatcher).join("\n") }),
+    }));
+}
+
+/**
+ * @param {ApiRouteTest} result
+ * @param {Labels} labels
+ */
+function outcome({ matches, silencedBy }, labels) {
+  return [
+    h("h3", `Goes to ${plural(matches.length, "receiver")}`),
+    h(
+      "ol.stack",
+      matches.map((match) =>
+        h(
+          "li",
+          h("p.matchers", h("strong", match.receiver), mutedNote(match)),
+          h("code.soft", { title: "Group key" }, match.groupKey),
+        ),
+      ),
+    ),
+    silencedBy.map((id) =>
+      h(
+        "a.link",
+        { href: `#/silences/${id}` },
+        `Silenced by ${store.silencesById.get(id)?.raw.createdBy ?? id}`,
+      ),
+    ),
+    textButton("Copy amtool command", () =>
+      copyText("Command", amtoolCommand(serverUrl, ["config", "routes", "test"], equalMatchers(labels))),
+    ),
+  ];
+}

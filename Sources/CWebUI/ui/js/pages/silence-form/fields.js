@@ -1,0 +1,142 @@
+// The times and the reason in the silence form.
+
+import { bindText, button, dataList, iconButton, labelled, textButton } from "../../components/controls.js";
+import { now } from "../../data/clock.js";
+import { calendar, settings } from "../../data/preferences.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { focusOn } from "../../dom/render.js";
+import { endPresets } from "../../model/silence-draft.js";
+import { MINUTE, writeDuration } from "../../text/duration.js";
+import { joinPresent } from "../../text/words.js";
+
+/**
+ * Annotations that the server acts on, each with an example.
+ * @type {Map<string, string>}
+ */
+const KNOWN_ANNOTATIONS = new Map([
+  ["amserver_until_resolved", "10m"],
+  ["amserver_repeat", "tue,thu Europe/Berlin"],
+]);
+
+/**
+ * @param {SilenceDraft} draft
+ * @param {(id: string) => Props} field
+ */
+export function timeFields(draft, field) {
+  const { from, to } = draft.period(now());
+  /** @param {string | number} end */
+  const setEnd = (end) => {
+    draft.end = end;
+  };
+  /** @param {FieldEvent} event */
+  const setStart = ({ target }) => {
+    draft.start = target.value ? calendar.fromField(target.value) : null;
+  };
+  const remaining = to > from ? writeDuration(Math.ceil((to - from) / MINUTE) * MINUTE) : "";
+  return [
+    h(
+      "div.presets",
+      endPresets(calendar).map(([end, label]) =>
+        button(label, () => setEnd(end), { "aria-pressed": end === draft.end }),
+      ),
+    ),
+    h(
+      "div.times",
+      labelled(
+        "Start",
+        h("input.field", {
+          ...field("start"),
+          type: "datetime-local",
+          value: calendar.toField(draft.start ?? now()),
+          oninput: setStart,
+        }),
+      ),
+      labelled(
+        "Duration",
+        h("input.field", {
+          ...field("duration"),
+          value: typeof draft.end === "string" ? draft.end : remaining,
+          oninput: ({ target }) => setEnd(target.value),
+        }),
+      ),
+      labelled(
+        "End",
+        h("input.field", {
+          ...field("end"),
+          type: "datetime-local",
+          value: calendar.toField(to),
+          oninput: ({ target }) => setEnd(calendar.fromField(target.value)),
+        }),
+      ),
+    ),
+    h(
+      "p.small.faint",
+      draft.start === null && "Starts when you save. ",
+      Number.isFinite(to) && `Ends ${calendar.full(to)}.`,
+    ),
+  ];
+}
+
+/**
+ * @param {SilenceDraft} draft
+ * @param {(id: string) => Props} field
+ */
+export function reasonFields(draft, field) {
+  /** @param {string} text */
+  const useTemplate = (text) => {
+    draft.comment = joinPresent([draft.comment, text], "\n");
+    focusOn("comment");
+  };
+  return [
+    labelled(
+      "Comment",
+      h("textarea.field", {
+        ...field("comment"),
+        required: true,
+        placeholder: "What is known, who is working on it, the ticket",
+        ...bindText(draft, "comment"),
+      }),
+    ),
+    settings.commentTemplates.length > 0 &&
+      h(
+        "div.presets",
+        settings.commentTemplates.map((text) => button(text, () => useTemplate(text))),
+      ),
+    labelled(
+      "Created by",
+      h("input.field", {
+        ...field("creator"),
+        required: true,
+        readonly: Boolean(store.server.user),
+        ...bindText(draft, "createdBy"),
+      }),
+    ),
+    h(
+      "div.stack",
+      { ...field("annotations"), role: "group", "aria-label": "Annotations", tabindex: -1 },
+      draft.annotations.map((pair, index) =>
+        h(
+          "div.annotation",
+          h("input.field", {
+            "aria-label": `Name of annotation ${index + 1}`,
+            placeholder: "name",
+            list: "annotation-names",
+            ...bindText(pair, 0),
+          }),
+          h("input.field", {
+            "aria-label": `Text of annotation ${index + 1}`,
+            placeholder: KNOWN_ANNOTATIONS.get(pair[0]) ?? "text",
+            ...bindText(pair, 1),
+          }),
+          iconButton("close", `Remove annotation ${index + 1}`, () => draft.annotations.splice(index, 1)),
+        ),
+      ),
+      h(
+        "p",
+        textButton("Add annotation", () => draft.annotations.push(["", ""])),
+      ),
+    ),
+    dataList("annotation-names", store.has("ack") ? [...KNOWN_ANNOTATIONS.keys()] : []),
+  ];
+}

@@ -1,0 +1,184 @@
+// The rows of matchers in the silence form.
+
+import { bindText, dataList, dropdown, iconButton, labelled, textButton } from "../../components/controls.js";
+import { openDialog } from "../../components/dialog.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { focusOn } from "../../dom/render.js";
+import { isNegative, labelsTest, OPERATORS, oneOf, valueTest } from "../../filter/matcher.js";
+import { parseFilter } from "../../filter/parse.js";
+import { frequentNames, frequentValues } from "../../filter/suggest.js";
+import { negateTerm, writeTerm } from "../../filter/terms.js";
+import { memoize, toggleAll } from "../../model/collections.js";
+import { formatNumber, plural } from "../../text/words.js";
+
+const MOST_OFFERED = 200;
+
+const offeredNames = memoize((/** @type {Alert[]} */ alerts) =>
+  dataList(
+    "label-names",
+    frequentNames(alerts)
+      .slice(0, MOST_OFFERED)
+      .map(([name]) => name),
+  ),
+);
+const offeredValues = memoize((/** @type {Alert[]} */ alerts, /** @type {string} */ name) =>
+  dataList(
+    "label-values",
+    frequentValues(alerts, name)
+      .slice(0, MOST_OFFERED)
+      .map(([value]) => value),
+  ),
+);
+
+/** The label whose value is being typed. */
+let focusedName = "";
+
+/**
+ * @param {SilenceDraft} draft
+ * @param {(id: string) => Props} field
+ */
+export function matcherFields(draft, field) {
+  const addRow = () => {
+    draft.addRow();
+    focusOn(`name-${draft.rows.length - 1}`);
+  };
+  return [
+    draft.refused.map((term, index) =>
+      h(
+        "p.matchers",
+        h("span.chip.invalid", writeTerm(term)),
+        h("span.bad", term.error ?? "A silence can only match labels, not fields or free text."),
+        textButton("Remove", () => draft.refused.splice(index, 1)),
+      ),
+    ),
+    h(
+      "div.stack",
+      { ...field("matchers"), role: "group", "aria-label": "Matchers", tabindex: -1 },
+      draft.rows.map((_, index) => matcherRow(draft, index)),
+    ),
+    h("p", textButton("Add matcher", addRow), h("span.faint", ' or paste {a="b", c=~"d"} as a label')),
+    offeredNames(store.alerts),
+    offeredValues(store.alerts, focusedName),
+  ];
+}
+
+/**
+ * @param {SilenceDraft} draft
+ * @param {number} index
+ */
+function matcherRow(draft, index) {
+  const row = draft.rows[index];
+  const name = row.name || `matcher ${index + 1}`;
+  const matches = labelsTest([row]);
+  const plain = { autocapitalize: "off", spellcheck: "false" };
+  return h(
+    "div.matcher",
+    { class: [!row.enabled && "off"] },
+    h("input", {
+      type: "checkbox",
+      "aria-label": `Use ${name}`,
+      checked: row.enabled,
+      onchange: ({ target }) => {
+        row.enabled = target.checked;
+      },
+    }),
+    h("input.field", {
+      id: `name-${index}`,
+      list: "label-names",
+      placeholder: "label",
+      "aria-label": `Label ${index + 1}`,
+      ...plain,
+      ...bindText(row, "name"),
+      onpaste: (event) => pasteSelector(event, draft),
+    }),
+    dropdown(
+      `Operator of ${name}`,
+      OPERATORS.map((operator) => [operator]),
+      row.operator,
+      (operator) => {
+        row.operator = operator;
+      },
+    ),
+    h("input.field.value", {
+      list: "label-values",
+      placeholder: "value",
+      "aria-label": `Value of ${name}`,
+      ...plain,
+      ...bindText(row, "value"),
+      onfocus: () => {
+        focusedName = row.name;
+      },
+    }),
+    iconButton("alerts", `Choose values of ${name}`, () => chooseValues(row), {
+      class: "choose",
+      disabled: !row.name,
+    }),
+    iconButton(
+      "any",
+      `Match any ${name}`,
+      () => Object.assign(row, { operator: "=~", value: ".+", enabled: true }),
+      { class: "any", disabled: !row.name },
+    ),
+    h(
+      "span.small.faint.right",
+      { title: "What this matcher alone matches" },
+      row.name && plural(store.alerts.filter(({ labels }) => matches(labels)).length, "alert"),
+    ),
+    iconButton("close", `Remove ${name}`, () => draft.rows.splice(index, 1)),
+  );
+}
+
+/**
+ * @param {ClipboardEvent} event
+ * @param {SilenceDraft} draft
+ */
+function pasteSelector(event, draft) {
+  const terms = parseFilter(event.clipboardData?.getData("text") ?? "");
+  if (terms.every(({ kind }) => kind === "text")) return;
+  event.preventDefault();
+  draft.addTerms(terms);
+}
+
+/**
+ * Several values become one regular expression.
+ * @param {Matcher} row
+ */
+function chooseValues(row) {
+  const values = frequentValues(store.alerts, row.name);
+  const chosen = new Set(values.map(([value]) => value).filter(valueTest(row)));
+  const search = { text: "" };
+  openDialog({
+    title: `Values of ${row.name}`,
+    action: "Use these",
+    content: () => [
+      labelled("Search", h("input.field", bindText(search, "text"))),
+      h(
+        "div.values",
+        values
+          .filter(([value]) => value.includes(search.text))
+          .slice(0, MOST_OFFERED)
+          .map(([value, count]) =>
+            h(
+              "label",
+              { key: value },
+              h("input", {
+                type: "checkbox",
+                checked: chosen.has(value),
+                onchange: () => toggleAll(chosen, [value]),
+              }),
+              h("span.cut-off", value),
+              h("span.faint", formatNumber(count)),
+            ),
+          ),
+      ),
+    ],
+    submit() {
+      if (chosen.size === 0) throw new Error("Choose at least one value.");
+      const matcher = oneOf(row.name, [...chosen].sort());
+      Object.assign(row, isNegative(row) ? negateTerm({ ...matcher, kind: "label" }) : matcher, {
+        enabled: true,
+      });
+    },
+  });
+}

@@ -1,0 +1,136 @@
+// Shows, while the form is being filled in, which alerts the silence will hold.
+
+import { pairs } from "../../components/content.js";
+import { textButton } from "../../components/controls.js";
+import { alertLine, alertsLink, severitySign } from "../../components/signs.js";
+import { now } from "../../data/clock.js";
+import { API_OWN, postJson } from "../../data/http.js";
+import { settings, severityScale } from "../../data/preferences.js";
+import { Query } from "../../data/query.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { isRegex, matcherToApi, writeSelector } from "../../filter/matcher.js";
+import { compileRegex } from "../../filter/regex.js";
+import { byPriority, STATES } from "../../model/alert.js";
+import { labelsText } from "../../model/labels.js";
+import { severityCount } from "../../model/severity.js";
+import { previewLocally, silenceWarnings } from "../../model/silence-preview.js";
+import { formatNumber, joinPresent, plural } from "../../text/words.js";
+
+const FIRST_ALERTS = 10;
+const MOST_ALERTS = 200;
+
+export class SilencePreview {
+  #limit = FIRST_ALERTS;
+  #query = new Query(fetchPreview);
+
+  get summary() {
+    return this.#query.latest && plural(this.#query.latest.count, "alert");
+  }
+
+  /** @param {SilenceDraft} draft */
+  view(draft) {
+    const { matchers } = draft;
+    const invalid = matchers.find((matcher) => isRegex(matcher) && !compileRegex(matcher.value));
+    if (draft.refused.length) return unavailable("Remove the parts in red first.");
+    if (matchers.length === 0) return unavailable("Add a matcher to see which alerts it silences.");
+    if (invalid) return unavailable(`The value of ${invalid.name} is not a regular expression.`);
+    const preview =
+      this.#query.read({ matchers, limit: this.#limit, total: store.alerts.length }) ?? this.#query.latest;
+    if (!preview) return unavailable(this.#query.error || "Loading…");
+
+    const { from, to } = draft.period(now());
+    const alerts = preview.alerts
+      .flatMap(({ fingerprint }) => store.alertsById.get(fingerprint) ?? [])
+      .sort(byPriority);
+    return [
+      h(
+        "h2",
+        { "aria-live": "polite" },
+        preview.count ? `${this.summary} will be silenced` : "No alerts match now",
+      ),
+      preview.count > 0 && shares(preview),
+      silenceWarnings(preview, { duration: to - from, id: draft.id }, settings).map(
+        ({ level, text, silenceId }) =>
+          h(
+            "p.caution",
+            severitySign({ level }),
+            silenceId ? h("a", { href: `#/silences/${silenceId}` }, text) : text,
+          ),
+      ),
+      h(
+        "div",
+        alerts.map((alert) => alertLine(alert, { target: "_blank" })),
+      ),
+      preview.count > preview.alerts.length && this.#showMore(matchers),
+      preview.count > 1 &&
+        pairs([
+          ["In common", labelsText(preview.commonLabels)],
+          [
+            "Different",
+            Object.entries(preview.differingLabels)
+              .map(([name, count]) => `${name} (${formatNumber(count)})`)
+              .join(", "),
+          ],
+        ]),
+    ];
+  }
+
+  /** @param {Matcher[]} matchers */
+  #showMore(matchers) {
+    if (this.#limit === MOST_ALERTS)
+      return h(
+        "a.link",
+        { href: alertsLink(writeSelector(matchers)), target: "_blank" },
+        "Show all in a new tab",
+      );
+    return textButton("Show more", () => {
+      this.#limit = MOST_ALERTS;
+    });
+  }
+}
+
+/** @param {string} reason */
+const unavailable = (reason) => [h("h2", "Preview"), h("p.soft", reason)];
+
+/**
+ * `total` is part of the input so that the preview is renewed when alerts come or go.
+ * @param {{matchers: Matcher[], limit: number, total: number}} input
+ * @returns {Promise<ApiPreview>}
+ */
+async function fetchPreview({ matchers, limit }) {
+  if (!store.has("preview")) return previewLocally(matchers, store, limit);
+  return postJson(`${API_OWN}/silences/preview`, {
+    matchers: matchers.map(matcherToApi),
+    limit,
+    severityLabel: settings.severityLabel,
+  });
+}
+
+/**
+ * The matching alerts by severity and state, and their share of all.
+ * @param {ApiPreview} preview
+ */
+function shares({ bySeverity, byState, count, total }) {
+  const parts = Object.entries(bySeverity)
+    .map(([name, alerts]) => ({ severity: severityScale.named(name), alerts }))
+    .sort((a, b) => a.severity.rank - b.severity.rank);
+  const already = joinPresent(
+    STATES.map((state) => byState[state] && `${formatNumber(byState[state])} ${state}`),
+  );
+  return [
+    h(
+      "p.soft",
+      `${parts.map(({ severity, alerts }) => severityCount(severity, alerts)).join(", ")}. `,
+      already && `${already} already.`,
+    ),
+    h(
+      "div.share",
+      { "aria-hidden": true },
+      parts.map(({ severity, alerts }) =>
+        h("i", { class: severity.level, style: { "flex-grow": alerts, "--fill": severity.color } }),
+      ),
+      h("i.rest", { style: { "flex-grow": total - count } }),
+    ),
+  ];
+}

@@ -1,0 +1,110 @@
+// One silence: what it holds, what it would have matched, and who changed it.
+
+import { copyText } from "../../actions/clipboard.js";
+import { copySilencesMenu, extendSilences } from "../../actions/silences.js";
+import { linkedText, matcherChips, pageHead, pairs, timeline } from "../../components/content.js";
+import { menuButton } from "../../components/dialog.js";
+import { alertLine, alertsLink } from "../../components/signs.js";
+import { now } from "../../data/clock.js";
+import { fetchRecords, recentHistory } from "../../data/history.js";
+import { address, navigate } from "../../data/navigation.js";
+import { calendar } from "../../data/preferences.js";
+import { Query } from "../../data/query.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { writeSelector } from "../../filter/matcher.js";
+import { withQuery } from "../../model/address.js";
+import { describeRecord } from "../../model/records.js";
+import { formatDuration, HOUR } from "../../text/duration.js";
+import { plural } from "../../text/words.js";
+import { withSilence } from "./lookup.js";
+import { silenceButtons } from "./row.js";
+
+const MOST_ALERTS = 20;
+
+/** @implements {Page} */
+export class SilencePage {
+  title = "Silence";
+  #changes = new Query(() => fetchRecords({ kind: "silence" }, 1000));
+
+  /** @type {Shortcuts} */
+  shortcuts = {
+    c: () => copyText("Link", location.href),
+    e: () => {
+      const silence = store.silencesById.get(address.id);
+      if (silence && store.canWrite) extendSilences([silence], HOUR);
+    },
+    Escape: () => navigate("#/silences"),
+  };
+
+  view() {
+    return withSilence((silence) => [
+      pageHead(heading(silence), null, [
+        silenceButtons(silence),
+        menuButton("Copy", () => copySilencesMenu([silence])),
+      ]),
+      h(
+        "div.split",
+        h("div.pad.stack", facts(silence), h("h2", "Timeline"), this.#timeline(silence)),
+        matchingAlerts(silence),
+      ),
+    ]);
+  }
+
+  /** @param {Silence} silence */
+  #timeline({ id, state, startsAt, endsAt }) {
+    const records =
+      this.#changes.read(null)?.filter((record) => record.kind === "silence" && record.id === id) ?? [];
+    const past = records.map(describeRecord);
+    const coming = [];
+    if (state === "pending") coming.push({ at: startsAt, title: "Starts" });
+    else past.push({ at: startsAt, title: "Started" });
+    if (state === "expired") past.push({ at: endsAt, title: "Ended" });
+    else coming.push({ at: endsAt, title: "Ends" });
+    return timeline(past, coming);
+  }
+}
+
+/** @param {Silence} silence */
+function heading({ state, startsAt, endsAt, isAcknowledgement }) {
+  if (state === "pending") return `Starts ${calendar.moment(startsAt)}`;
+  if (state === "expired") return `Expired ${calendar.moment(endsAt)}`;
+  return `${isAcknowledgement ? "Acknowledged" : "Silenced"} for another ${formatDuration(endsAt - now())}`;
+}
+
+/** @param {Silence} silence */
+function facts({ id, raw, matchers, startsAt, endsAt }) {
+  return pairs([
+    ["Matchers", h("span.matchers", matcherChips(matchers))],
+    ["Comment", linkedText(raw.comment)],
+    ["Created by", raw.createdBy],
+    ...Object.entries(raw.annotations ?? {}).map(([name, text]) => [name, linkedText(text)]),
+    ["Start", calendar.full(startsAt)],
+    ["End", calendar.full(endsAt)],
+    ["Updated", calendar.full(Date.parse(raw.updatedAt))],
+    ["ID", h("code", id)],
+  ]);
+}
+
+/** @param {Silence} silence */
+function matchingAlerts(silence) {
+  const alerts = store.alertsOf(silence);
+  const filter = writeSelector(silence.matchers);
+  const resolved = recentHistory()?.episodes.filter(({ labels }) => silence.matches(labels)).length ?? 0;
+  return h(
+    "section.panel.result",
+    { "aria-label": "Matching alerts" },
+    h("h2", `${silence.state === "active" ? "Holds" : "Would hold"} ${plural(alerts.length, "alert")}`),
+    h(
+      "div",
+      alerts.slice(0, MOST_ALERTS).map((alert) => alertLine(alert)),
+    ),
+    alerts.length > MOST_ALERTS && h("a.link", { href: alertsLink(filter) }, "Show all"),
+    resolved > 0 &&
+      h(
+        "a.link",
+        { href: withQuery("#/history", { filter }) },
+        `Also matches ${plural(resolved, "alert")} that resolved in the last 24 hours`,
+      ),
+  );
+}

@@ -1,0 +1,185 @@
+// Whether the server is well, in one line; then who is on call, the facts, and the configuration.
+
+import { pageHead, pairs, timeText } from "../../components/content.js";
+import { now } from "../../data/clock.js";
+import { connection } from "../../data/connection.js";
+import { API_OWN, API_V2, getJson } from "../../data/http.js";
+import { calendar } from "../../data/preferences.js";
+import { Query } from "../../data/query.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { countBy, unique } from "../../model/collections.js";
+import { isoTime } from "../../text/calendar.js";
+import { formatDuration, SECOND, WEEK } from "../../text/duration.js";
+import { formatNumber, joinPresent, plural } from "../../text/words.js";
+import { configurationView } from "./configuration.js";
+
+/** @type {Record<string, string>} */
+const CLUSTER_STATES = {
+  ready: "Ready: silences and notifications are shared with the peers.",
+  settling: "Settling: notifications wait until the peers are found.",
+  disabled: "Not clustered: this server runs alone.",
+};
+
+/** @implements {Page} */
+export class StatusPage {
+  title = "Status";
+  #query = new Query(fetchStatus);
+
+  view() {
+    const answer = this.#query.read(null);
+    if (!answer) return pageHead("Status", this.#query.error || "Loading…");
+    const [status, own, onCall] = answer;
+    const problems = problemsOf(status, own);
+    const verdict = problems.length
+      ? `The server has ${plural(problems.length, "problem")}`
+      : "The server is healthy";
+    return [
+      pageHead(
+        connection.outage || this.#query.error ? "The state of the server is unknown" : verdict,
+        `Up for ${formatDuration(now() - Date.parse(status.uptime))}.`,
+      ),
+      h(
+        "div.split",
+        h(
+          "div",
+          problems.length > 0 &&
+            h(
+              "section.strip",
+              h("h2", "Problems"),
+              h(
+                "ul.stack",
+                problems.map((text) => h("li.bad", text)),
+              ),
+            ),
+          onCall.length > 0 &&
+            h("section.strip", h("h2", "On call"), h("dl.on-call", onCall.map(shiftsView))),
+          h("div.facts", serverFacts(status, own), clusterFacts(status.cluster), dataFacts(own)),
+          own &&
+            h(
+              "details.flags",
+              h("summary", "Flags"),
+              pairs(
+                Object.entries(own.flags).map(([name, value]) => [h("code", `--${name}`), value || '""']),
+              ),
+            ),
+          configurationView(status.config.original),
+        ),
+      ),
+    ];
+  }
+}
+
+/** @returns {Promise<[ApiStatus, ApiServerStatus | undefined, ApiOnCall[]]>} */
+function fetchStatus() {
+  return Promise.all([
+    getJson(`${API_V2}/status`),
+    store.has("status") ? getJson(`${API_OWN}/status`) : undefined,
+    store.has("oncall") ? getJson(`${API_OWN}/oncall`, { end: isoTime(now() + 5 * WEEK) }) : [],
+  ]);
+}
+
+/**
+ * @param {ApiStatus} status
+ * @param {ApiServerStatus} [own]
+ */
+function problemsOf(status, own) {
+  return [
+    own &&
+      !own.reload.success &&
+      `The last reload failed, so the configuration of ${calendar.moment(own.reload.loadedAt)} is in force: ${own.reload.error}`,
+    own?.storage.failure && `The storage fails: ${own.storage.failure}`,
+    ...store.failures.map(
+      ({ receiver, name, since, error }) =>
+        `${receiver} (${name}) has been failing since ${calendar.moment(since)}: ${error}`,
+    ),
+    ...(status.warnings ?? []),
+  ].filter(Boolean);
+}
+
+/** @param {ApiOnCall} onCall */
+function shiftsView({ receiver, shifts: [current, next] }) {
+  /** @param {{endsAt: string | null}} shift */
+  const until = ({ endsAt }) => endsAt && [" until ", timeText(endsAt)];
+  return h(
+    "div",
+    h("dt", receiver),
+    h(
+      "dd",
+      h("strong", current.member),
+      h("span.soft", until(current)),
+      next && h("p.soft", `then ${next.member}`, until(next)),
+    ),
+  );
+}
+
+/**
+ * @param {ApiStatus} status
+ * @param {ApiServerStatus} [own]
+ */
+function serverFacts({ versionInfo, uptime }, own) {
+  return h(
+    "section",
+    h("h2", "Server"),
+    pairs([
+      [
+        "Version",
+        own
+          ? `${own.version}, compatible with Alertmanager ${versionInfo.version}`
+          : `Alertmanager ${versionInfo.version}`,
+      ],
+      ["Build", joinPresent(unique([versionInfo.revision, versionInfo.branch, versionInfo.buildDate]))],
+      ["Started", timeText(uptime)],
+      [
+        "Last reload",
+        own && [
+          own.reload.success ? h("span.good", "succeeded") : h("span.bad", "failed"),
+          ", ",
+          timeText(own.reload.at),
+        ],
+      ],
+    ]),
+  );
+}
+
+/** @param {ApiStatus["cluster"]} cluster */
+function clusterFacts({ name, status, peers }) {
+  return h(
+    "section",
+    h("h2", "Cluster"),
+    pairs([
+      ["State", CLUSTER_STATES[status] ?? status],
+      ...(peers ?? []).map((peer) => [
+        peer.address,
+        [h("code", peer.name), peer.name === name && " (this server)"],
+      ]),
+    ]),
+  );
+}
+
+/** @param {ApiServerStatus} [own] */
+function dataFacts(own) {
+  /** @param {{state: string}[]} items */
+  const byState = (items) =>
+    Array.from(
+      countBy(items, ({ state }) => state),
+      ([state, count]) => `${formatNumber(count)} ${state}`,
+    ).join(", ") || "none";
+  return h(
+    "section",
+    h("h2", "Data"),
+    pairs([
+      ["Alerts", byState(store.alerts)],
+      ["Silences", byState(store.silences)],
+      [
+        "Routing",
+        own && `${plural(own.counts.groups, "group")}, ${plural(own.counts.receivers, "receiver")}`,
+      ],
+      [
+        "Storage",
+        own && `${own.storage.path}, ${formatNumber(Math.ceil(own.storage.sizeBytes / 1000))}\u00a0kB`,
+      ],
+      ["Retention", own && formatDuration(own.storage.retention * SECOND)],
+    ]),
+  );
+}

@@ -1,0 +1,65 @@
+// Alerts and silences as text for tickets, chats and shells.
+
+import { writeMatcher } from "../filter/matcher.js";
+import { writeDuration } from "./duration.js";
+
+/** @param {string[]} words */
+export function shellCommand(words) {
+  return words
+    .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
+    .join(" ");
+}
+
+/** @param {Alert} alert */
+const factsOf = (alert) => [
+  ["since", alert.raw.startsAt],
+  ...Object.entries(alert.labels),
+  ...Object.entries(alert.annotations),
+];
+
+/** @param {string} text */
+const escapeMarkdown = (text) => text.replace(/[\\`*_[\]<>|~&]/g, "\\$&").replace(/[\r\n]+/g, " ");
+
+/**
+ * @param {Alert} alert
+ * @param {string} url
+ */
+export function alertAsText(alert, url) {
+  return [`${alert.name}: ${alert.summary}`, ...factsOf(alert).map((fact) => fact.join(": ")), url].join(
+    "\n",
+  );
+}
+
+/**
+ * @param {Alert} alert
+ * @param {string} url
+ */
+export function alertAsMarkdown(alert, url) {
+  const facts = factsOf(alert).map((fact) => `- ${escapeMarkdown(fact.join(": "))}`);
+  return [`**[${escapeMarkdown(alert.name)}](${url})**: ${escapeMarkdown(alert.summary)}`, "", ...facts].join(
+    "\n",
+  );
+}
+
+/**
+ * @param {string} server its URL
+ * @param {string[]} words
+ * @param {Matcher[]} matchers
+ */
+export function amtoolCommand(server, words, matchers) {
+  return shellCommand(["amtool", `--alertmanager.url=${server}`, ...words, ...matchers.map(writeMatcher)]);
+}
+
+/**
+ * @param {Silence} silence
+ * @param {string} server
+ */
+export function silenceAsCommand({ raw, matchers, state, startsAt, endsAt }, server) {
+  const flags = [
+    `--author=${raw.createdBy}`,
+    `--comment=${raw.comment}`,
+    `--duration=${writeDuration(endsAt - startsAt)}`,
+  ];
+  if (state === "pending") flags.push(`--start=${raw.startsAt}`);
+  return amtoolCommand(server, ["silence", "add", ...flags], matchers);
+}
