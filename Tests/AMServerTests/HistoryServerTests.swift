@@ -89,6 +89,6 @@ import Testing
         let sizes = ["1048576", "1.5GiB", "2MB", "3Mi", "0", "1KiB", "-1GiB", "1 cat", "99999999999TiB"].map {
             (try? TestNode.options(["--history.max-bytes=" + $0]).history.maxBytes).map { $0 >> 20 }
         }
-        #expect(sizes == [1, 1536, 2, 3, nil, nil, nil, nil, nil])
+        #expect(sizes == [1, 1536, 2, 3, Int.max >> 20, nil, nil, nil, nil])
     }
 }

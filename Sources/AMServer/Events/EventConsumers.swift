@@ -72,14 +72,14 @@ extension ServerOptions {
             },
             .value(
                 "history.max-bytes", \.history.maxBytes, default: "256MiB",
-                help: "The largest size of history.db; the oldest records go first."
+                help: "The largest size of history.db; the oldest records go first. 0: no limit."
             ) { text in
-                guard let bytes = size(text), bytes >= HistoryOptions.leastBytes else {
+                guard let bytes = size(text), bytes == 0 || bytes >= HistoryOptions.leastBytes else {
                     throw FlagError(
                         "--history.max-bytes must be a size such as 256MiB or 2GiB, at least 1MiB, not "
                             + Quote.quote(text))
                 }
-                return bytes
+                return bytes == 0 ? .max : bytes
             },
         ]
     }
