@@ -125,6 +125,16 @@ import Testing
         #expect(try names(file) { ($0.kinds, $0.isDelivered) = ([.alert], true) } == [])
     }
 
+    @Test func `a name of a label is not confused with the same text elsewhere`() throws {
+        let file = try file()
+        let events = [notification("n", [["a": "n", "b": "c"]]), notification("same", [["n": "n"]])]
+        try file.append([EventBatch(events, at: now)], at: now)
+        for (value, expected) in [("b", []), ("key of n", []), ("n", ["same"]), ("", ["n"])] {
+            let matcher = try Matcher(name: "n", op: .equal, value: value)
+            #expect(try names(file) { $0.matchers = [matcher] } == expected)
+        }
+    }
+
     @Test func `a notification lists 100 alerts, is found by the others, and keeps no URL`() throws {
         let alerts: [LabelSet] = (0..<150).map { ["n": "\($0)"] }
         let file = try file()

@@ -59,46 +59,11 @@ final class HistoryBlockWriter {
     }
 }
 
-/// The texts and labels of a block.
-private struct TextPool {
-    private(set) var bytes: [UInt8] = []
-    /// By hash: the offset of the latest entry. After a collision an entry is merely stored twice.
-    private var offsets = [UInt32](repeating: 0, count: 4096)
-
-    mutating func offset(of entry: UnsafeRawBufferPointer) -> UInt64 {
-        var hash = RowSum(0)
-        hash.add(entry)
-        let slot = Int(hash.value) & (offsets.count - 1)
-        let known = Int(offsets[slot])
-        let isKnown = bytes.withUnsafeBytes {
-            known + entry.count <= $0.count
-                && entry.sameBytes(as: UnsafeRawBufferPointer(rebasing: $0[known..<known + entry.count]))
-        }
-        if isKnown { return UInt64(known) }
-        offsets[slot] = UInt32(truncatingIfNeeded: bytes.count)
-        defer { bytes.append(contentsOf: entry.assumingMemoryBound(to: UInt8.self)) }
-        return UInt64(bytes.count)
-    }
-
-    /// Writes references to labels that are encoded as at the start of an `AlertBody`.
-    mutating func addLabels(_ encoded: UnsafeRawBufferPointer, to fields: inout RowWriter) {
-        var reader = RowReader(encoded)
-        let count = reader.count(ofSize: 2)
-        fields.number(UInt64(count))
-        for _ in 0..<count {
-            let start = reader.position
-            _ = (reader.piece(), reader.piece())
-            fields.number(offset(of: UnsafeRawBufferPointer(rebasing: encoded[start..<reader.position])))
-        }
-    }
-}
-
 /// Writes the fields of records. Those that queries ask about come first.
 private struct RecordEncoder {
-    private(set) var texts = TextPool()
+    private(set) var texts = HistoryTexts()
     /// Those of the latest record.
     private(set) var fields = RowWriter()
-    private var scratch = RowWriter()
 
     /// Limit: the alerts of a delivered notification of which only the fingerprint is kept.
     private static let mostFingerprints = 10_000
@@ -115,9 +80,9 @@ private struct RecordEncoder {
             add(change.action.rawValue)
             fields.byte(change.isByPeer ? 1 : 0)
             add(change.silence.id)
-            scratch.clear()
-            SilenceRowCodec.write(change.silence, to: &scratch)
-            fields.piece(scratch.bytes)
+            var row = RowWriter()
+            SilenceRowCodec.write(change.silence, to: &row)
+            fields.piece(row.bytes)
         case .configuration(let action): add(action.rawValue)
         case .member(let member):
             fields.byte(member.hasJoined ? 1 : 0)
@@ -130,7 +95,7 @@ private struct RecordEncoder {
 
     private mutating func add(_ alert: EventAlert, isResolved: Bool) {
         fields.fixed(alert.fingerprint.rawValue)
-        alert.body.bytes.withUnsafeBytes { texts.addLabels($0, to: &fields) }
+        alert.body.bytes.withUnsafeBytes { addLabels(ofBody: $0) }
         fields.byte(isResolved ? 1 : 0)
         fields.moment(alert.times.startsAt)
         if isResolved { fields.moment(alert.times.endsAt) }
@@ -181,16 +146,25 @@ private struct RecordEncoder {
     }
 
     private mutating func add(_ text: String) {
-        scratch.clear()
-        scratch.text(text)
-        let encoded = scratch.bytes
-        fields.number(encoded.withUnsafeBytes { texts.offset(of: $0) })
+        var text = text
+        fields.number(text.withUTF8 { texts.offset(of: UnsafeRawBufferPointer($0), nil) })
     }
 
     private mutating func add(_ labels: LabelSet) {
-        scratch.clear()
-        scratch.labels(labels)
-        let encoded = scratch.bytes
-        encoded.withUnsafeBytes { texts.addLabels($0, to: &fields) }
+        fields.number(UInt64(labels.labels.count))
+        for label in labels.labels {
+            var (name, value) = (label.name, label.value)
+            let offset = name.withUTF8 { name in
+                value.withUTF8 { texts.offset(of: UnsafeRawBufferPointer(name), UnsafeRawBufferPointer($0)) }
+            }
+            fields.number(offset)
+        }
+    }
+
+    private mutating func addLabels(ofBody body: UnsafeRawBufferPointer) {
+        var reader = RowReader(body)
+        let count = reader.count(ofSize: 2)
+        fields.number(UInt64(count))
+        for _ in 0..<count { fields.number(texts.offset(of: reader.piece(), reader.piece())) }
     }
 }

@@ -32,7 +32,7 @@ struct HistoryFilter {
 
     /// Visits the records of a block that the query selects.
     mutating func select(in block: HistoryBlock, _ visit: (HistoryPosition, RowReader) -> Void) {
-        if !conditions.isEmpty { labels = Array(repeating: .unknown, count: block.texts.count + 1) }
+        if !conditions.isEmpty, block.kind != .silence, !matchLabels(in: block.texts) { return }
         if query.receiver != nil { receivers = Array(repeating: .unknown, count: block.texts.count + 1) }
         block.forEachRecord { position, fields in
             if position >= query.start, position < query.end, matches(fields, block) {
@@ -75,14 +75,15 @@ struct HistoryFilter {
     }
 
     /// Reads an alert to its end.
+    @inline(__always)
     private mutating func matchesAlert(_ fields: inout RowReader, _ block: HistoryBlock) -> Bool {
         let fingerprint = fields.fixed()
         var matches = fingerprint == query.fingerprint?.rawValue ?? fingerprint
         var missing = requiredCount
         for _ in 0..<fields.count(ofSize: 1) {
-            let offset = block.offset(&fields)
-            guard matches, !conditions.isEmpty else { continue }
-            if labels[offset] == .unknown { labels[offset] = verdict(on: block.entry(at: offset)) }
+            let reference = fields.number()
+            guard matches, reference < labels.count else { continue }
+            let offset = Int(reference)
             if labels[offset] == .fails { matches = false }
             if labels[offset] == .passesRequired { missing -= 1 }
         }
@@ -91,13 +92,26 @@ struct HistoryFilter {
         return matches && missing == 0
     }
 
-    private func verdict(on label: RowReader) -> Verdict {
-        var label = label
-        let name = label.piece()
-        let index = conditions.firstIndex { $0.name.withUnsafeBytes { $0.sameBytes(as: name) } }
-        guard let index else { return .passes }
-        let value = label.text()
-        guard conditions[index].matchers.allSatisfy({ $0.matches(value) }) else { return .fails }
-        return conditions[index].isRequired ? .passesRequired : .passes
+    /// Matches each text that follows the name of a condition; the values of its labels are among them.
+    /// Returns: whether an alert of the block can match.
+    private mutating func matchLabels(in texts: UnsafeRawBufferPointer) -> Bool {
+        labels = Array(repeating: .passes, count: texts.count)
+        for condition in conditions {
+            var canPass = !condition.isRequired
+            var reader = RowReader(texts)
+            condition.name.withUnsafeBytes { name in
+                while reader.hasMore {
+                    let (offset, text) = (reader.position, reader.piece())
+                    guard text.count == name.count, text.sameBytes(as: name) else { continue }
+                    var rest = reader
+                    let value = rest.text()
+                    let passes = condition.matchers.allSatisfy { $0.matches(value) }
+                    labels[offset] = !passes ? .fails : condition.isRequired ? .passesRequired : .passes
+                    canPass = canPass || passes
+                }
+            }
+            guard canPass else { return false }
+        }
+        return true
     }
 }

@@ -35,6 +35,7 @@ struct RowReader {
     /// Marks the row as damaged.
     mutating func reject() { isBroken = true }
 
+    @inline(__always)
     mutating func byte() -> UInt8 {
         guard !isBroken, position < base.count else {
             isBroken = true
@@ -44,6 +45,7 @@ struct RowReader {
         return base[position]
     }
 
+    @inline(__always)
     mutating func number() -> UInt64 {
         var value: UInt64 = 0
         var shift: UInt64 = 0
@@ -77,6 +79,7 @@ struct RowReader {
 
     /// The number of following elements, each of which takes at least `size` bytes. A number that cannot fit
     /// is an error.
+    @inline(__always)
     mutating func count(ofSize size: Int) -> Int {
         let value = number()
         guard !isBroken, value <= UInt64((base.count - position) / size) else {
@@ -87,6 +90,7 @@ struct RowReader {
     }
 
     /// The bytes of a text, not copied.
+    @inline(__always)
     mutating func piece() -> UnsafeRawBufferPointer {
         let length = count(ofSize: 1)
         defer { position += length }
