@@ -22,7 +22,7 @@ import Testing
         let view = scene.value.view()
         return view.explain(0, at: scene.now.wall).map { group in
             let due = group.dueAt.map { "\(($0 - EngineScene.epoch.wall).inSeconds)" } ?? "now"
-            let state = ["unprocessed", "active", "suppressed"][Int(group.state.rawValue)]
+            let state = ["unprocessed", "active", "suppressed"][Int(group.state?.rawValue ?? 9)]
             let heads = "\(group.key) \(group.receiver) \(group.alertCount) \(state) \(due) \(group.mutedBy)"
             return ([heads] + group.lastNotifications.map { text($0, EngineScene.epoch.wall) }).joined(
                 separator: "; ")
