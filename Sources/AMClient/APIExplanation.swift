@@ -32,6 +32,8 @@ public struct APIExplanation: Sendable, Hashable {
         public var told: Told?
         /// The last attempt, if it failed.
         public var failed: Failed?
+        /// Its receiver, if that is a member on call or that of an escalation step; otherwise empty.
+        public var receiver = ""
     }
 
     /// A group that contains the alert.
@@ -53,11 +55,17 @@ public struct APIExplanation: Sendable, Hashable {
         public var dueAt: APITime?
         /// The integrations of the receiver.
         public var integrations: [Integration]
+        /// The member who is on call; empty: the receiver is no on-call receiver.
+        public var onCall = ""
+        /// Nil: no escalation runs.
+        public var escalation: APIEscalation?
     }
 
     public var alert: APIAlert
     /// The groups that contain the alert; empty before it is routed.
     public var groups: [Group]
+    /// Who has acknowledged the alert; empty: nobody.
+    public var acknowledgedBy = ""
 }
 
 // JSON.
@@ -66,6 +74,7 @@ extension APIExplanation {
         var groups: [Group] = []
         for group in try members.objects("groups") { groups.append(try Group(group)) }
         self.init(alert: try APIAlert(try members.object("alert")), groups: groups)
+        acknowledgedBy = try members.text("acknowledgedBy")
     }
 }
 
@@ -80,6 +89,8 @@ extension APIExplanation.Group {
             labels: try members.labels("labels"), alertCount: try members.count("alerts"),
             state: try members.text("state"), mutedBy: try members.texts("mutedBy"),
             dueAt: members.has("dueAt") ? try members.time("dueAt") : nil, integrations: integrations)
+        onCall = try members.text("onCall")
+        if members.has("escalation") { escalation = try APIEscalation(try members.object("escalation")) }
     }
 
     /// The group in the server's JSON format.
@@ -92,6 +103,8 @@ extension APIExplanation.Group {
         out.texts("mutedBy", mutedBy)
         out.text("receiver", receiver)
         out.text("state", state)
+        out.textIfAny("onCall", onCall)
+        if let escalation { out.object("escalation", escalation.json) }
         out.objects("integrations", integrations.map(\.json))
         return out
     }
@@ -100,6 +113,7 @@ extension APIExplanation.Group {
 extension APIExplanation.Integration {
     init(_ members: ResponseMembers) throws(ClientError) {
         self.init(name: try members.text("name"), index: try members.count("index"), told: nil, failed: nil)
+        receiver = try members.text("receiver")
         if members.has("told") {
             let told = try members.object("told")
             self.told = Told(
@@ -116,6 +130,7 @@ extension APIExplanation.Integration {
         var out = JSONObject()
         out.text("name", name)
         out.integer("index", index)
+        out.textIfAny("receiver", receiver)
         if let told {
             var object = JSONObject()
             object.text("at", told.at.description)

@@ -34,6 +34,8 @@ struct Operation {
         method: "DELETE", path: "/silence/{silenceID}", name: "deleteSilence", documented: [404, 500],
         silent: [404])
 
+    static let onCall = Operation(
+        method: "GET", path: "/api/amserver/v1/oncall", name: "getOnCall", documented: [400], isOwn: true)
     static let explain = Operation(
         method: "GET", path: "/api/amserver/v1/explain", name: "explain", documented: [400], isOwn: true)
 

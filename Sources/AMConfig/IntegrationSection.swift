@@ -82,9 +82,13 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
             return { (resources) throws(ConfigError) in try make(written.base, resources) }
         }
         reference = { section, index in
-            IntegrationRef(
+            let written = section as? Written
+            var reference = IntegrationRef(
                 kind: Entry.kind, index: index, sendResolved: section.sendResolved,
-                notifyMissed: (section as? Written)?.notifyMissed ?? false)
+                notifyMissed: written?.notifyMissed ?? false)
+            reference.notifyAcknowledged = written?.notifyAcknowledged ?? false
+            reference.notifyResolvedWhenMuted = written?.notifyResolvedWhenMuted ?? false
+            return reference
         }
         list = FieldType(
             name: "[]*" + Entry.typeName, zero: [], isEmpty: \.isEmpty,

@@ -94,7 +94,8 @@ extension Alertmanager {
         }
         // any order, the faults are sorted at the end
         for (_, flush) in flushes {
-            for cursor in flush.cursors where (cursor.seen ?? flush.snapshot).count != flush.snapshot.count {
+            for cursor in flush.cursors
+            where !cursor.isOutdated && (cursor.seen ?? flush.snapshot).count != flush.snapshot.count {
                 faults.append("a cursor of flush \(flush.number) lost alerts")
             }
         }

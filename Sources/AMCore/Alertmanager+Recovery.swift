@@ -23,6 +23,7 @@ extension Alertmanager {
             }
             if silence.isBroken { counters.silenceCompileErrors += 1 }
             _ = silences.insert(silence, &labels)
+            silenceChanged(silence)
         }
         for entry in contents.logEntries.values.sorted(by: { a, b in
             a.timestamp == b.timestamp
@@ -67,6 +68,10 @@ extension Alertmanager {
         groups[at].keyHash = NotificationLog.hash(key(of: groups[at]))
         groups[at].lastNotifications = lastNotifications(of: groups[at])
         schedule(at, in: left)
+        if let stored = row.watch {
+            watch(at, from: stored)
+            scheduleReview(at, in: .zero)
+        }
         return at
     }
 

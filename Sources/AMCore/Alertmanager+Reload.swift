@@ -10,6 +10,7 @@ extension Alertmanager {
         settings = new
         sharing?.configuration = new.contentHash
         routes = RouteTable(new)
+        reviewAfterReload()
         if !keepsInhibition { replaceInhibition(new) }
         guard !routes.routesAlike(old) else {
             // Every alert keeps its route. Only receivers, intervals and templates can have changed.
@@ -85,16 +86,17 @@ extension Alertmanager {
     private mutating func refreshFlush(_ at: UInt32) {
         guard let number = groups.slots[Int(at)]?.flush, var flush = flushes[number] else { return }
         let entry = routes.entries[groups[at].route]
-        flush.receiver = entry.receiver
         flush.repeatInterval = entry.route.repeatInterval
         if flush.isHeld {
             flush.routeLabels = entry.route.labels
             flush.muteTimeIntervals = entry.route.muteTimeIntervals
             flush.activeTimeIntervals = entry.route.activeTimeIntervals
         }
-        for i in flush.cursors.indices where flush.cursors[i].state == .waiting {
+        for i in flush.cursors.indices {
+            flush.cursors[i].receiver = entry.recipient(named: flush.cursors[i].receiver.name)
+            guard flush.cursors[i].state == .waiting else { continue }
             let integration = flush.cursors[i].integration
-            let stays = entry.receiver.integrations.first {
+            let stays = flush.cursors[i].receiver.integrations.first {
                 $0.kind == integration.kind && $0.index == integration.index
             }
             if let stays { flush.cursors[i].integration = stays } else { flush.cursors[i].state = .done }

@@ -84,17 +84,8 @@ extension Alertmanager {
     /// The changes that build this state from an empty journal.
     package func wholeState() -> [Change] {
         var all: [Change] = []
-        groups.slots.forEach { _, group in
-            guard let group else { return }
-            let flush = group.flush.flatMap { flushes[$0] }
-            all.append(
-                .group(
-                    GroupRow(
-                        number: group.number, route: routes.entries[group.route].identity,
-                        labels: labels.texts.set(group.labels), dueAt: group.dueWall,
-                        wasFlushed: group.wasFlushed,
-                        flush: flush.map { FlushRow(startedAt: $0.startedAt.wall, done: $0.done) },
-                        missed: group.missed)))
+        for at in 0..<groups.slots.count where groups.slots[at] != nil {
+            all.append(.group(row(of: UInt32(at))))
         }
         alerts.slots.forEach { slot, alert in
             guard let alert else { return }

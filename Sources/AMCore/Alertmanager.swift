@@ -27,6 +27,11 @@ package struct Alertmanager: Sendable {
     var groups = GroupTable()
     var silences = SilenceTable()
     var notificationLog = NotificationLog()
+    var watches = WatchTable()
+    /// The silences that end themselves or return, by number.
+    var silenceWatches: [UInt32: SilenceWatch] = [:]
+    /// Whether any silence since the start was an acknowledgement.
+    var hasAcknowledgements = false
     var router: Router
     var routeSets = RouteSets()
     var inhibition: InhibitionRules
@@ -92,6 +97,7 @@ package struct Alertmanager: Sendable {
                 own: settings.gossip.name, limits: options.limits.sharing,
                 configuration: self.settings.contentHash, at: now)
         }
+        watches.configuredAt = now.wall
         timers.add(.alive, at: now.steady + options.limits.aliveInterval)
         timers.add(.collectAlerts, at: now.steady + options.alertGCInterval)
         timers.add(.maintain, at: now.steady + options.maintenanceInterval)
@@ -189,6 +195,8 @@ package struct Alertmanager: Sendable {
             groups.slots[Int(index)].map { $0.number == number && $0.timer == timer } ?? false
         case .retry(let flush, _, _), .deadline(let flush): flushes[flush] != nil
         case .regroup: regrouping != nil
+        case .reviewGroup(let index): watches.reviewTimes[index] != nil
+        case .reviewSilence(let number): silenceWatches[number] != nil
         case .writeRefreshes, .alive, .collectAlerts, .maintain:
             true
         }
@@ -198,7 +206,7 @@ package struct Alertmanager: Sendable {
     private func weight(_ item: TimerQueue.Item) -> Int {
         let group: UInt32? =
             switch item {
-            case .group(let index, _, _): index
+            case .group(let index, _, _), .reviewGroup(let index): index
             case .retry(let flush, _, _), .deadline(let flush): flushes[flush]?.group
             default: nil
             }
@@ -212,6 +220,8 @@ package struct Alertmanager: Sendable {
         case .group(let index, let number, let timer): groupIsDue(index, number: number, timer: timer)
         case .retry(let flush, let cursor, let attempt): retry(flush, cursor, attempt: attempt)
         case .deadline(let flush): deadlinePassed(flush)
+        case .reviewGroup(let index): reviewIsDue(index)
+        case .reviewSilence(let number): reviewIsDue(silence: number)
         case .writeRefreshes: writeRefreshes()
         case .alive: stayAlive()
         case .regroup: regroup()
@@ -230,6 +240,7 @@ package struct Alertmanager: Sendable {
     private func view(_ counters: Counters) -> AlertmanagerView {
         AlertmanagerView(
             labels: labels.texts, alerts: alerts.slots, alertCount: alerts.count, groups: groups.slots,
+            watches: watches.slots,
             silences: silences.slots, inhibition: inhibition.table, routeSets: routeSets,
             settings: settings, generation: generation,
             routes: routes, counters: counters, journalFailure: journalFailure,
@@ -245,6 +256,7 @@ package struct Alertmanager: Sendable {
         view.alerts = Chunked()
         view.alertCount = 0
         view.groups = Chunked()
+        view.watches = Chunked()
         view.silences = Chunked()
         view.inhibition = InhibitionTable(InhibitionPlan([]) { _ in 0 })
         return view

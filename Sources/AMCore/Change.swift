@@ -39,12 +39,14 @@ package struct GroupRow: Sendable, Hashable {
     package var flush: FlushRow?
     /// Integrations that failed to report firing alerts and must report their end.
     package var missed: [MissedNotification]
+    package var watch: GroupWatch?
 
     package init(
         number: UInt64, route: String, labels: LabelSet, dueAt: Timestamp, wasFlushed: Bool,
-        flush: FlushRow? = nil, missed: [MissedNotification] = []
+        flush: FlushRow? = nil, missed: [MissedNotification] = [], watch: GroupWatch? = nil
     ) {
         self.missed = missed
+        self.watch = watch
         self.number = number
         self.route = route
         self.labels = labels

@@ -24,6 +24,8 @@ package struct EngineOptions: Sendable {
     /// Lines below this level are not logged.
     package var logLevel = LogLevel.info
     package var limits = Limits()
+    /// The time zones that repeating silences may name.
+    package var zones = ZoneDatabase { _ in nil }
     /// Settings of the cluster; nil: the node runs alone.
     package var cluster: ClusterSettings?
     /// Whether the two snapshot files of Alertmanager are written at each maintenance and at the stop.

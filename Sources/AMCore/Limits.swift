@@ -78,6 +78,13 @@ package struct Limits: Sendable {
     package var clockSkew: GoDuration = .seconds(10)
     /// How long a warning about the cluster is shown after its cause was last seen.
     package var warningKept: GoDuration = .minutes(5)
+    /// How long after an alert ended its acknowledgements and escalations are reviewed, so that many alerts
+    /// share one review.
+    package var reviewDelay: GoDuration = .seconds(1)
+    /// What waits for a time of the wall clock is reviewed at least this often, because that clock may jump.
+    package var longestReviewPause: GoDuration = .minutes(1)
+    /// How often inhibited alerts of routes with `notify_when_unmuted` are looked at.
+    package var inhibitionReview: GoDuration = .seconds(5)
     /// Limits of sharing alerts between AMServer nodes.
     package var sharing = SharingLimits()
 

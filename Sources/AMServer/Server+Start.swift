@@ -98,6 +98,7 @@ extension Server {
             routePrefix: options.routePrefix.isEmpty ? externalPath : options.routePrefix,
             version: Version.info, startedAt: started.wall)
         web.dialect = features.dialect
+        web.hasAckLinks = !options.ackKeyFile.isEmpty
         web.localZone = zones.local
         web.integrations = IntegrationCatalogue.known.names
         web.namesReceivers = features.namesReceivers
@@ -135,10 +136,12 @@ extension Server {
     }
 
     static func engineOptions(
-        _ options: ServerOptions, _ features: FeatureFlags, _ started: Now, _ cluster: ClusterSettings?
+        _ options: ServerOptions, _ features: FeatureFlags, _ started: Now, _ cluster: ClusterSettings?,
+        _ zones: ZoneDatabase
     ) -> EngineOptions {
         var engine = EngineOptions(dispatchAt: started.steady + options.dispatchDelay)
         engine.cluster = cluster
+        engine.zones = zones
         engine.exportsFiles = true
         engine.retention = options.retention
         engine.maintenanceInterval = options.maintenanceInterval
@@ -218,7 +221,7 @@ extension Server {
         ConfigurationFile(
             ConfigurationFile.Options(
                 path: options.configFile, retention: options.retention,
-                isStrictWithTemplates: options.isStrictWithTemplates),
+                isStrictWithTemplates: options.isStrictWithTemplates, ackKeyFile: options.ackKeyFile),
             environment: DecodingEnvironment(dialect: features.dialect, zones: zones), log: log)
     }
 

@@ -59,7 +59,7 @@ final class Server: Sendable {
         running = Running(inbox: inbox, clients: clients, cluster: cluster?.connection, log: log)
             .withEvents(options, features, cluster?.settings, configuration)
         let engine = try running.startEngine(
-            Self.engineOptions(options, features, started, cluster?.settings), configuration.settings,
+            Self.engineOptions(options, features, started, cluster?.settings, zones), configuration.settings,
             database, sender, retryInterval: options.journalProbe)
         let reloader = Reloader { [running] in
             interface.reload(log: log)

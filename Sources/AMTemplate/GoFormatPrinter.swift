@@ -148,12 +148,13 @@ struct GoFormatPrinter {
         if flags.isGoSyntax { out.append(contentsOf: type.name.utf8) }
         put("{")
         for (place, field) in type.fields.enumerated() {
+            let member = object.field(place)
+            if field.isOmitted(member) { continue }
             if place > 0 { separate() }
             if flags.isGoSyntax || flags.namesFields {
                 out.append(contentsOf: field.name.utf8)
                 out.append(UInt8(ascii: ":"))
             }
-            let member = object.field(place)
             if field.isExported {
                 self.member(member, verb, depth: depth + 1)
             } else {

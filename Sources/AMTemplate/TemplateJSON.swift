@@ -85,11 +85,13 @@ package enum TemplateJSON {
             var isFirst = true
             for (place, field) in object.type.fields.enumerated() {
                 guard let name = field.json else { continue }
+                let member = object.field(place)
+                if field.isOmitted(member) { continue }
                 if !isFirst { out.append(UInt8(ascii: ",")) }
                 isFirst = false
                 JSONWriter.string(name, to: &out)
                 out.append(UInt8(ascii: ":"))
-                try append(object.field(place), depth: depth + 1)
+                try append(member, depth: depth + 1)
             }
             out.append(UInt8(ascii: "}"))
         }

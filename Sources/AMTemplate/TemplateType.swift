@@ -200,7 +200,15 @@ package struct TemplateField: Sendable {
     /// The key of the name, for `TemplateName`.
     let key: UInt64
 
-    package init(_ name: String, json: String?) {
+    /// Whether the field is left out of the printed struct and of its JSON while it is an empty text.
+    private let omitsEmpty: Bool
+
+    func isOmitted(_ value: TemplateValue) -> Bool {
+        if omitsEmpty, case .string(let text, _) = value { text == "" } else { false }
+    }
+
+    package init(_ name: String, json: String?, omitsEmpty: Bool = false) {
+        self.omitsEmpty = omitsEmpty
         self.name = name
         self.json = json
         key = TemplateName(name).key

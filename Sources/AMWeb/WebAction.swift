@@ -64,6 +64,8 @@ package indirect enum WebAction: Sendable {
     case read(@Sendable (ResponseContext) -> HTTPResponse)
     /// Take a view and perform the returned action, on a thread for readers: decoding a body may take long.
     case decode(@Sendable (ResponseContext) -> WebAction)
+    /// Take a view with all alerts and perform the returned action, on a thread for readers.
+    case inspect(@Sendable (ResponseContext) -> WebAction)
     /// Submit the input to the engine, then send the response that is built from the reply.
     case input(@Sendable (RequestID) -> Input, answer: @Sendable (Reply) -> HTTPResponse)
     /// Load the configuration again, then send the response.
@@ -77,6 +79,7 @@ package indirect enum WebAction: Sendable {
         case .answer(let response): .answer(change(response))
         case .read(let make): .read { change(make($0)) }
         case .decode(let next): .decode { next($0).mapAnswer(change) }
+        case .inspect(let next): .inspect { next($0).mapAnswer(change) }
         case .input(let make, let answer): .input(make) { change(answer($0)) }
         case .reload(let answer): .reload { change(answer($0)) }
         case .scrape(let make): .scrape { change(make($0, $1)) }

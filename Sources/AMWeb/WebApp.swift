@@ -48,6 +48,8 @@ package struct WebOptions: Sendable {
     package var namesGroups = false
     /// nil: there is no history.
     package var history: HistorySource?
+    /// Whether `--web.ack-key-file` is given.
+    package var hasAckLinks = false
     /// The feature `alert-names-in-metrics`.
     package var namesAlerts = false
     /// The value of `--alerts.per-alertname-limit`.
@@ -81,6 +83,7 @@ package struct WebApp: Sendable {
         }
         // A redirect to the clean path would lose posted data: most clients follow with a GET or not at all.
         let target = sent.cleaned
+        if let link = AckEndpoint(request, target, options) { return link.route() }
         if target.path == options.routePrefix + "/api/v2" {
             return WebRoute(
                 .answer(Responses.redirect(301, to: target.path + "/" + target.querySuffix, request.method)))

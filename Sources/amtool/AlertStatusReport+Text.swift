@@ -33,7 +33,10 @@ extension OutputFormats {
         var out = report.silences.map { silence in
             let words = silence.content.comment.isEmpty ? "" : ": " + Self.plain(silence.content.comment)
             let author = Self.plain(silence.content.createdBy)
-            return "silenced by \(silence.id) of \(author) until \(date(silence.content.endsAt))\(words)"
+            let what =
+                silence.isAcknowledgement
+                ? "acknowledged by \(author) (\(silence.id))" : "silenced by \(silence.id) of \(author)"
+            return "\(what) until \(date(silence.content.endsAt))\(words)"
         }
         // Silences that ended between the two requests.
         let shown = Set(report.silences.map(\.id))
@@ -63,8 +66,10 @@ extension OutputFormats {
             out.append(paint("quiet now by \(status.mutedBy.joined(separator: ", "))", .yellow))
         }
         guard let group = status.group else { return out }
+        if !group.onCall.isEmpty { out.append("on call now: \(Self.plain(group.onCall))") }
         for integration in group.integrations {
-            let name = "\(Self.plain(integration.name))[\(integration.index)]: "
+            let owner = integration.receiver.isEmpty ? "" : Self.plain(integration.receiver) + "/"
+            let name = owner + "\(Self.plain(integration.name))[\(integration.index)]: "
             if let last = integration.told {
                 let why = last.reason.isEmpty ? "" : Self.plain(last.reason) + ", "
                 let counts = "\(last.firing) firing, \(last.resolved) resolved"
@@ -75,6 +80,11 @@ extension OutputFormats {
             if let failed = integration.failed {
                 out.append(paint(name + "failed \(date(failed.at)): \(Self.plain(failed.error))", .red))
             }
+        }
+        for step in group.escalation?.next ?? [] {
+            let name = Self.plain(step.receiver + (step.member.isEmpty ? "" : " (\(step.member))"))
+            let unless = step.condition == "failed" ? "delivered" : "acknowledged"
+            out.append("escalates to \(name) \(date(step.at)) unless \(unless)")
         }
         out.append(group.dueAt.map { "looked at next \(date($0))" } ?? "being looked at now")
         return out
@@ -116,6 +126,7 @@ extension Route {
         if !muteTimeIntervals.isEmpty {
             parts.append("not within \(muteTimeIntervals.joined(separator: ", "))")
         }
+        parts += escalation.map(\.words)
         return parts.joined(separator: "; ")
     }
 }

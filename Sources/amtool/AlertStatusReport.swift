@@ -51,7 +51,9 @@ struct AlertStatusFinder {
     func report(on labels: LabelSet) -> AlertStatusReport {
         AlertStatusReport(
             labels: labels, alert: nil,
-            silences: silences.filter { $0.state == "active" && $0.content.matches(labels) },
+            silences: silences.filter {
+                $0.state == "active" && !$0.isAcknowledgement && $0.content.matches(labels)
+            },
             inhibitors: inhibitors(of: labels), groups: groupStatuses(of: labels))
     }
 

@@ -43,23 +43,24 @@ extension Tool {
         if options.requiresComment && options.comment.isEmpty {
             throw ToolError("comment required by config")
         }
+        let own = [
+            (SilenceAnnotation.untilResolved, options.untilResolved),
+            (SilenceAnnotation.repetition, options.repetition),
+        ].filter { !$0.1.isEmpty }
         let silence = PostableSilence(
-            matchers: matchers.map { matcher in
-                APIMatcher(
-                    name: matcher.name, value: matcher.value,
-                    isRegex: matcher.op == .regexp || matcher.op == .notRegexp,
-                    isEqual: matcher.op == .equal || matcher.op == .regexp)
-            },
-            startsAt: start, endsAt: end,
-            createdBy: options.author.isEmpty ? system.userName() : options.author,
-            comment: options.comment, annotations: try annotations())
+            matchers: matchers.map(APIMatcher.init), startsAt: start, endsAt: end, createdBy: author,
+            comment: options.comment,
+            annotations: APILabels(try annotations().pairs.map { ($0.name, $0.value) } + own))
         let client = try await client()
+        if !own.isEmpty { try await requireOnCall(client) }
         let id = try await ask { () async throws(ClientError) in try await client.post(silence) }
         if let text = SilenceContradiction.warning(about: matchers) { warn("Warning: " + text) }
         write(id + "\n")
     }
 
-    private static func end(of start: APITime, after text: String) throws(ToolError) -> APITime {
+    var author: String { options.author.isEmpty ? system.userName() : options.author }
+
+    static func end(of start: APITime, after text: String) throws(ToolError) -> APITime {
         let length: GoDuration
         do throws(TimeError) {
             length = try GoDuration.parsePrometheus(text)
@@ -147,5 +148,14 @@ extension Tool {
             }
         }
         if failures > 0 { throw ToolError("couldn't \(verb) \(failures) out of \(ids.count) silences") }
+    }
+}
+
+extension APIMatcher {
+    init(_ matcher: Matcher) {
+        self.init(
+            name: matcher.name, value: matcher.value,
+            isRegex: matcher.op == .regexp || matcher.op == .notRegexp,
+            isEqual: matcher.op == .equal || matcher.op == .regexp)
     }
 }

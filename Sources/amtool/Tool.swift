@@ -38,6 +38,8 @@ struct Tool: Sendable {
         case "silence export": try await exportSilences()
         case "silence extend": try await extendSilences()
         case "silence preview": try await previewSilence()
+        case "ack": try await acknowledge()
+        case "oncall": try await showOnCall()
         case "check-config": try checkConfig()
         case "history": try await showHistory()
         case "cluster show": try await showCluster()

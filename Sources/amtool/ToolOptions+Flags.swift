@@ -10,7 +10,9 @@ extension ToolOptions {
         var program = Command<ToolOptions>("amtool", help: Self.help)
         program.runsAlone = false
         program.flags = globalFlags
-        program.commands = [alert, silence, historyCommand, checkConfig, cluster, config, template]
+        program.commands = [
+            alert, silence, ack, onCall, historyCommand, checkConfig, cluster, config, template,
+        ]
         return FlagSet(program, version: ProgramVersion.text(of: "amtool"), initial: ToolOptions())
     }
 
@@ -117,7 +119,7 @@ extension ToolOptions {
 
     /// The help of a command that takes matchers.
     /// - Parameter flags: What each example has after its matchers.
-    private static func help(_ summary: String, matchersOf command: String, flags: String = "") -> String {
+    static func help(_ summary: String, matchersOf command: String, flags: String = "") -> String {
         """
         \(summary)
 
@@ -231,6 +233,12 @@ extension ToolOptions {
                 .short("d"),
                 startFlag, endFlag,
                 .string("comment", \.comment, help: "The reason.").short("c"), annotation,
+                .string(
+                    "until-resolved", \.untilResolved,
+                    help: "End early when its alerts have been over for this long: 10m."),
+                .string(
+                    "repeat", \.repetition,
+                    help: "Return on these days at the same local times: 'tue,thu Europe/Berlin'."),
             ],
             arguments: [matchers])
     }

@@ -43,6 +43,8 @@ struct ToolOptions {
     var author = ""
     var comment = ""
     var duration = ""
+    var untilResolved = ""
+    var repetition = ""
     var requiresComment = true
     var createsAll = false
     var workers = 32

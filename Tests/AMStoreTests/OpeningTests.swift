@@ -81,12 +81,12 @@ import Testing
 
     @Test func `a file of a newer version is refused and left alone`() throws {
         let (folder, _) = try Self.filled()
-        Self.sql(folder, "PRAGMA user_version = 3")
+        Self.sql(folder, "PRAGMA user_version = 4")
         let before = folder.read("amserver.db")
         let text = Self.refusal(of: folder.path)
         #expect(
             text == "\(folder.path)/amserver.db was written by a newer version of AMServer "
-                + "(format 3, this one knows 2)")
+                + "(format 4, this one knows 3)")
         #expect(folder.read("amserver.db") == before && folder.names == ["amserver.db", "amserver.lock"])
     }
 

@@ -133,7 +133,7 @@ import Testing
             _ = try SQLiteJournal.start(directory: folder.path, at: .epoch)
         }
         first.close()
-        OpeningTests.sql(folder, "PRAGMA user_version = 3")
+        OpeningTests.sql(folder, "PRAGMA user_version = 4")
         let newer = Self.failure { () throws(JournalFailure) in
             _ = try SQLiteJournal.start(directory: folder.path, at: .epoch)
         }
@@ -144,7 +144,7 @@ import Testing
             inUse == "\(folder.path) is in use by another process (pid \(getpid()))",
             second == "\(folder.path) is in use by another process",
             newer == "\(folder.path)/amserver.db was written by a newer version of AMServer "
-                + "(format 3, this one knows 2)",
+                + "(format 4, this one knows 3)",
             below == "mkdir \(folder.path)/amserver.db: not a directory",
         ]
         #expect(facts.allSatisfy { $0 }, "\(facts) \(second ?? "") \(newer ?? "") \(below ?? "")")

@@ -74,7 +74,20 @@ struct RandomChanges {
         return GroupRow(
             number: UInt64(number(0...9)), route: text(), labels: labels(), dueAt: moment(),
             wasFlushed: number(0...1) == 1, flush: number(0...1) == 1 ? flush : nil,
-            missed: (0..<number(0...2)).map { MissedNotification(kind: text(), index: $0) })
+            missed: (0..<number(0...2)).map { MissedNotification(kind: text(), index: $0) },
+            watch: number(0...1) == 1 ? watch() : nil)
+    }
+
+    private mutating func watch() -> GroupWatch {
+        var watch = GroupWatch()
+        if number(0...1) == 1 { watch.escalation.unacknowledgedSince = moment() }
+        watch.escalation.failures = (0..<number(0...2)).map {
+            .init(receiver: text(), integration: .init(kind: "sns", index: $0), since: moment())
+        }
+        (watch.escalation.hasEnded, watch.wasInMuteTime) = (number(0...1) == 1, number(0...1) == 1)
+        (watch.reviewedAt, watch.handledUpTo, watch.unmutedAt) = (moment(), moment(), moment())
+        (watch.inhibitedAlerts, watch.keptAlerts) = (groups(), groups())
+        return watch
     }
 
     mutating func silenceID() -> String { pick(["s1", "s2", "s3", "", "ß"]) }
@@ -130,6 +143,7 @@ struct RandomChanges {
             key: logKey(), timestamp: moment(), firing: (0..<number(0...9)).map { _ in generator.next() },
             resolved: groups(), receiverValues: Array(pairs.prefix(number(0...3))), expiresAt: moment())
         entry.unknownFields = foreign()
+        entry.stillOpen = groups()
         return entry
     }
 }

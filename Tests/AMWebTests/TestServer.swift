@@ -44,6 +44,7 @@ struct TestServer {
             let argument = parts.count > 1 ? parts[1] : ""
             switch parts[0] {
             case "--cluster.listen-address": break
+            case "--web.ack-key-file": web.hasAckLinks = true
             case "--enable-feature":
                 if argument.contains("classic-mode") { options.dialect = .classic }
                 if argument.contains("utf8-strict-mode") { options.dialect = .utf8 }
@@ -136,7 +137,7 @@ struct TestServer {
         switch action {
         case .answer(let answer): return answer
         case .read(let make): return make(context)
-        case .decode(let next): return perform(next(context))
+        case .decode(let next), .inspect(let next): return perform(next(context))
         case .input(let make, let answer):
             let id = RequestID(number: nextRequest)
             nextRequest += 1

@@ -65,7 +65,7 @@ struct FuzzServer: Sendable {
         switch action {
         case .answer(let answer): drain(answer)
         case .read(let make): drain(make(context))
-        case .decode(let next): perform(next(context), &value, now)
+        case .decode(let next), .inspect(let next): perform(next(context), &value, now)
         case .input(let make, let answer):
             let id = RequestID(number: 9)
             let turn = value.turn([make(id)], at: now)

@@ -54,8 +54,10 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         of document: DocumentSettings, _ route: Route, source: [UInt8], _ decoding: Decoding
     ) throws(ConfigError) -> Configuration<Integration> {
         var document = document
+        let intervals = (document.muteTimeIntervals + document.timeIntervals).map(\.interval)
+        let rotations = document.rotations(intervals)
         var used: Set<String> = []
-        Self.collectReceivers(of: route, into: &used)
+        Self.collectReceivers(of: route, rotations, into: &used)
         for index in document.receivers.indices where used.contains(document.receivers[index].name) {
             document.receivers[index].completeForUse()
         }
@@ -66,10 +68,9 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             rules.append(
                 try DocumentSettings.within(path) { () throws(ConfigError) in try rule.rule() })
         }
-        let intervals = document.muteTimeIntervals + document.timeIntervals
-        let settings = Settings(
+        var settings = Settings(
             resolveTimeout: (document.global ?? .standard).resolveTimeout, route: route, inhibitRules: rules,
-            timeIntervals: intervals.map(\.interval),
+            timeIntervals: intervals,
             receivers: zip(document.receivers, receivers).map { written, configured in
                 Receiver(
                     name: written.name,
@@ -77,6 +78,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
                         written.labels.filter { $0.key != "name" }.map { Label($0.key, $0.value) }),
                     integrations: configured.integrations.map(\.reference))
             })
+        settings.rotations = rotations
         return Configuration(
             settings: settings, receivers: receivers,
             usedReceivers: document.receivers.map(\.name).filter(used.contains),
@@ -102,8 +104,10 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         return ConfiguredReceiver(name: receiver.name, integrations: entries)
     }
 
-    private static func collectReceivers(of route: Route, into names: inout Set<String>) {
-        names.insert(route.receiver)
-        for child in route.children { collectReceivers(of: child, into: &names) }
+    private static func collectReceivers(
+        of route: Route, _ rotations: [Rotation], into names: inout Set<String>
+    ) {
+        names.formUnion(route.receiverNames(rotations))
+        for child in route.children { collectReceivers(of: child, rotations, into: &names) }
     }
 }

@@ -72,6 +72,7 @@ struct DocumentSettings: Sendable {
         try Self.within(ConfigPath().key("route")) { () throws(ConfigError) in
             try route.checkTimeIntervals(known)
         }
+        try checkOnCall(intervals: known)
     }
 
     /// Runs a check of a value; its errors get the path of the value.

@@ -6,11 +6,14 @@ extension ConfigReview {
     mutating func reviewSilentReceivers(_ source: [UInt8]) {
         var used: Set<[UInt8]> = []
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in
-            used.insert(Array(route.receiver.utf8))
+            // A route that escalates may well begin with nobody.
+            for name in route.receiverNames(settings.rotations).dropFirst(route.escalation.isEmpty ? 0 : 1) {
+                used.insert(Array(name.utf8))
+            }
         }
         let silent = settings.receivers.enumerated().filter { _, receiver in
             receiver.integrations.isEmpty && used.contains(Array(receiver.name.utf8))
-                && !Self.isMeantSilent(receiver.name)
+                && !Self.isMeantSilent(receiver.name) && settings.rotation(named: receiver.name) == nil
         }
         guard !silent.isEmpty else { return }
         let comments = CommentedIntegrations(source)

@@ -5,9 +5,10 @@ extension ConfigReview {
     /// Finds receivers and time intervals that no route names.
     mutating func reviewUse() {
         var receivers: Set<[UInt8]> = []
-        var intervals: Set<[UInt8]> = []
+        let shifts = written.document.receivers.flatMap { $0.shifts ?? [] }
+        var intervals = Set(shifts.flatMap(\.activeTimeIntervals).map { Array($0.utf8) })
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in
-            receivers.insert(Array(route.receiver.utf8))
+            for name in route.receiverNames(settings.rotations) { receivers.insert(Array(name.utf8)) }
             for name in route.muteTimeIntervals + route.activeTimeIntervals {
                 intervals.insert(Array(name.utf8))
             }

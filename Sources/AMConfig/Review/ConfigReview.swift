@@ -25,6 +25,7 @@ extension Configuration {
         review.reviewRoutes()
         review.reviewTimes()
         review.reviewUse()
+        review.reviewOnCall()
         review.reviewInhibition()
         review.reviewIntervals()
         review.reviewSecrets()

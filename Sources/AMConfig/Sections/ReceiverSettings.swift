@@ -6,6 +6,8 @@ struct ReceiverSettings: Sendable {
     var labels: [String: String] = [:]
     /// The entries of each kind. Shape: one list for each kind of the catalogue, in its order.
     var entries: [[(any IntegrationSection)?]] = []
+    /// `on_call`; nil: it is an ordinary receiver.
+    var shifts: [ShiftSettings]?
 
     /// An entry of `receivers` with the integrations of a catalogue.
     static func section<Integration>(_ catalogue: IntegrationCatalogue<Integration>) -> Section<
@@ -21,6 +23,7 @@ struct ReceiverSettings: Sendable {
             "config.plain", zero: zero,
             fields: [
                 Field("name", \.name, .string, print: .always), Field("labels", \.labels, .map(.string)),
+                Field("on_call", \.shifts, .nullableList(ShiftSettings.section.type)).own(),
             ]
                 + fields
         ) { (receiver, _) throws(ConfigError) in

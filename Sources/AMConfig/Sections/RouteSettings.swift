@@ -14,6 +14,8 @@ struct RouteSettings: Sendable {
     var groupInterval: GoDuration?
     var repeatInterval: GoDuration?
     var labels: [String: String] = [:]
+    var escalation: [EscalationStep] = []
+    var notifyWhenUnmuted: Bool?
 
     /// The entry of `group_by` that stands for every label.
     static let allLabels = "..."
@@ -39,6 +41,8 @@ extension RouteSettings {
             Field("group_interval", \.groupInterval, .optional(.duration)),
             Field("repeat_interval", \.repeatInterval, .optional(.duration)),
             Field("labels", \.labels, .labelSet),
+            Field("escalate", \.escalation, .list(EscalationStep.section.type)).own(),
+            Field("notify_when_unmuted", \.notifyWhenUnmuted, .optional(.bool)).own(),
         ]
     ) { (route, decoding) throws(ConfigError) in
         try route.check(decoding)
@@ -84,6 +88,8 @@ extension RouteSettings {
         route.repeatInterval = repeatInterval ?? route.repeatInterval
         route.matchers = try keys.combined()
         route.continues = continues
+        route.escalation = escalation
+        route.notifyWhenUnmuted = notifyWhenUnmuted ?? parent?.notifyWhenUnmuted ?? false
         route.muteTimeIntervals = muteTimeIntervals
         route.activeTimeIntervals = activeTimeIntervals
         route.labels = LabelSet(
@@ -98,7 +104,7 @@ extension RouteSettings {
     }
 
     /// Calls `body` for each child; its errors get the path of the child.
-    private func eachChild(
+    func eachChild(
         _ body: (RouteSettings?) throws(ConfigError) -> Void
     ) throws(ConfigError) {
         for (index, child) in routes.enumerated() {

@@ -5,6 +5,10 @@ struct SharedKeys<Base: IntegrationSection>: Sendable {
     var base: Base
     /// Whether to report resolved alerts for which no firing notification could be sent.
     var notifyMissed = false
+    /// Whether to report that somebody acknowledged alerts.
+    var notifyAcknowledged = false
+    /// Whether to report the end of notified alerts even if they are muted by then.
+    var notifyResolvedWhenMuted = false
 }
 
 extension SharedKeys: IntegrationSection {
@@ -16,13 +20,22 @@ extension SharedKeys: IntegrationSection {
     static var section: Section<SharedKeys> {
         Base.section.extended(
             SharedKeys(base: Base.section.zero), \.base,
-            by: [Field("notify_missed", \SharedKeys.notifyMissed, .bool).own()])
+            by: [
+                Field("notify_missed", \SharedKeys.notifyMissed, .bool).own(),
+                Field("notify_acknowledged", \SharedKeys.notifyAcknowledged, .bool).own(),
+                Field("notify_resolved_when_muted", \SharedKeys.notifyResolvedWhenMuted, .bool).own(),
+            ])
     }
 
     var sendResolved: Bool { base.sendResolved }
 
     mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         try base.inherit(from: &global)
+        if notifyResolvedWhenMuted, !sendResolved {
+            throw ConfigError(
+                "notify_resolved_when_muted needs send_resolved: true",
+                at: ConfigPath().key("notify_resolved_when_muted"))
+        }
     }
 
     mutating func resolvePaths(in folder: String) { base.resolvePaths(in: folder) }

@@ -125,7 +125,7 @@ extension FieldType where Value == TimeInterval.Range {
 
 extension FieldType where Value == TimeInterval? {
     /// The time zone of an element: `Europe/Berlin`, `UTC`, `Local`; empty means UTC.
-    fileprivate static let location = FieldType.text(
+    static let location = FieldType.text(
         zero: nil, isEmpty: { $0 == nil },
         print: { .text($0.map { $0.location.isEmpty ? "UTC" : $0.location } ?? "") }
     ) { (name, value, decoding) throws(ConfigError) in

@@ -106,6 +106,7 @@ extension Alertmanager {
         let wasResolved = alerts[slot].times.isResolved(at: now.wall)
         if wasResolved || times.isResolved(at: now.wall) { emitChange(of: slot, to: times) }
         alerts[slot].times = times
+        if wasResolved != times.isResolved(at: now.wall) { alertChanged(slot) }
         if !alerts[slot].inhibits.isEmpty { inhibition.refresh(alerts[slot]) }
         let routeCount = routeSets.lists[Int(alerts[slot].routeSet)].count
         // A group that released the alert does not take it back when its end is only repeated.

@@ -55,6 +55,7 @@ extension Alertmanager {
                 if silence.isBroken { counters.silenceCompileErrors += 1 }
                 out.changes.append(.silence(silence))
                 emitMerged(silence, isNew: changedAt == nil)
+                silenceChanged(silence)
             }
             isChanged = true
         }
@@ -76,13 +77,12 @@ extension Alertmanager {
     mutating func merge(entries: [LogEntry], _ data: [UInt8]) {
         var isChanged = false
         if let newest = entries.map(\.timestamp).max() { pass(.newest(newest)) }
-        for entry in entries {
+        for var entry in entries {
             checkCrossing(entry)
-            guard LogMerge.isNews(entry, known: notificationLog[entry.key], now: now.wall),
-                notificationLog.put(entry)
-            else {
-                continue
-            }
+            guard LogMerge.isNews(entry, known: notificationLog[entry.key], now: now.wall) else { continue }
+            carryOpenAlerts(into: &entry)
+            guard notificationLog.put(entry) else { continue }
+            for at in watches.groups(withKey: entry.key.groupKey) { scheduleReview(at, in: .zero) }
             out.changes.append(.logEntry(entry))
             emitMerged(entry)
             isChanged = true

@@ -133,7 +133,7 @@ extension Alertmanager {
             attempt.failure = text.isEmpty ? Self.deadlineExceeded : text
         }
         var event = NotificationEvent(
-            group: EventGroup(key: flush.groupKey, labels: flush.groupLabels, receiver: flush.receiver.name),
+            group: EventGroup(key: flush.groupKey, labels: flush.groupLabels, receiver: state.receiver.name),
             integration: (state.integration.kind, state.integration.index), alerts: state.sentAlerts,
             origin: .own(attempt))
         if options.events == .all, attempt.failure == nil {

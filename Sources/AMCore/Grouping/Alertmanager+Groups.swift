@@ -42,31 +42,32 @@ extension Alertmanager {
     }
 
     /// Begins a flush when a group's timer fires. While another flush runs, it notes that the group is
-    /// overdue.
+    /// overdue, unless the new one is urgent.
     mutating func groupIsDue(_ at: UInt32, number: UInt64, timer: UInt32) {
         guard !isStopping, let group = groups.slots[Int(at)], group.number == number, group.timer == timer
         else {
             return
         }
-        guard group.flush == nil else {
+        if group.flush != nil, !watches.urgentGroups.contains(at) {
             groups[at].isOverdue = true
-            return
+        } else if group.flush != nil, cluster?.isHoldingNotifications == true {
+            schedule(at, in: options.limits.reviewDelay)
+        } else {
+            beginFlush(at)
         }
-        beginFlush(at)
     }
 
     /// Writes a group's row.
-    mutating func writeGroup(_ at: UInt32) {
+    mutating func writeGroup(_ at: UInt32) { out.changes.append(.group(row(of: at))) }
+
+    func row(of at: UInt32) -> GroupRow {
         let group = groups[at]
         let flush = group.flush.flatMap { flushes[$0] }
-        out.changes.append(
-            .group(
-                GroupRow(
-                    number: group.number, route: routes.entries[group.route].identity,
-                    labels: labels.texts.set(group.labels), dueAt: group.dueWall,
-                    wasFlushed: group.wasFlushed,
-                    flush: flush.map { FlushRow(startedAt: $0.startedAt.wall, done: $0.done) },
-                    missed: group.missed)))
+        return GroupRow(
+            number: group.number, route: routes.entries[group.route].identity,
+            labels: labels.texts.set(group.labels), dueAt: group.dueWall, wasFlushed: group.wasFlushed,
+            flush: flush.map { FlushRow(startedAt: $0.startedAt.wall, done: $0.done) }, missed: group.missed,
+            watch: watches[at])
     }
 
     /// The key of a group in the notification log and in messages.
@@ -89,6 +90,7 @@ extension Alertmanager {
     mutating func dropGroup(_ at: UInt32) {
         let group = groups[at]
         groups.remove(at)
+        watches.remove(at, keyHash: group.keyHash)
         labels.release(group.labels)
         out.changes.append(.dropGroup(number: group.number))
     }

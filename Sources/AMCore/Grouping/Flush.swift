@@ -10,7 +10,17 @@ package struct Flush: Sendable {
         package var hash: UInt64
     }
 
-    /// The progress of one integration of the receiver.
+    /// Why a receiver takes part.
+    enum Role: Sendable, Equatable {
+        /// It is the route's receiver, or the member who is on call for it.
+        case own
+        /// An escalation step is due. It names this receiver, or an on-call one that stands for it.
+        indirect case step(named: String, since: Timestamp, NotifyReason)
+        /// It was one of these, and only waits for the end of its open alerts.
+        case former
+    }
+
+    /// The progress of one integration of a receiver.
     package struct Cursor: Sendable {
         /// What it waits for.
         package enum State: Sendable, Hashable {
@@ -22,8 +32,10 @@ package struct Flush: Sendable {
             /// Nothing: it failed.
             case failed(String)
         }
+        package var receiver: Receiver
+        var role = Role.own
         package var integration: IntegrationRef
-        package var state: State
+        package var state = State.waiting
         /// When the current attempt began.
         package var startedAt: SteadyTime
         package var attempts = 0
@@ -44,6 +56,13 @@ package struct Flush: Sendable {
         package var seen: [FlushAlert]?
         /// What the integration stored at its last success.
         package var receiverValues: [LogEntry.ReceiverPair] = []
+        /// Positions of the alerts of its message; nil: `remaining`.
+        var selected: [Int]?
+        /// Whether the attempt under way has the alerts of a flush that this one replaced.
+        var isOutdated = false
+
+        /// From now on it has the alerts of the flush.
+        mutating func forgetAlerts() { (seen, selected, isOutdated) = (nil, nil, false) }
     }
 
     /// Counted from 1.
@@ -55,7 +74,6 @@ package struct Flush: Sendable {
     package var groupLabels: LabelSet
     package var startedAt: Now
     package var deadline: SteadyTime
-    package var receiver: Receiver
     package var repeatInterval: GoDuration
     package var routeLabels: LabelSet
     package var muteTimeIntervals: [String]
@@ -64,7 +82,9 @@ package struct Flush: Sendable {
     package var snapshot: [FlushAlert]
     /// Positions in the snapshot of the alerts that no stage removed.
     package var remaining: [Int]
-    /// Shape: one for each integration of the receiver; empty until the flush reaches them.
+    /// Shape: one for each of the snapshot if the group is watched, otherwise none.
+    var alertMarks: [AlertMarks] = []
+    /// Shape: one for each integration of its receivers; empty until the flush reaches them.
     package var cursors: [Cursor] = []
     /// How many of the stages for the whole group it has passed.
     package var stage = 0
@@ -76,15 +96,18 @@ package struct Flush: Sendable {
     /// The alerts as an integration sees them. Shape: one for each of the snapshot, in its order.
     package func alerts(of cursor: Int) -> [FlushAlert] { cursors[cursor].seen ?? snapshot }
 
+    /// Positions in `alerts(of:)` of those that an integration reports.
+    package func positions(of cursor: Int) -> [Int] { cursors[cursor].selected ?? remaining }
+
     /// Hashes of the remaining alerts that fire, or that are resolved, as an integration sees them.
     package func hashes(_ cursor: Int, resolved: Bool) -> [UInt64] {
         let alerts = alerts(of: cursor)
-        return remaining.filter { alerts[$0].isResolved == resolved }.map { alerts[$0].hash }
+        return positions(of: cursor).filter { alerts[$0].isResolved == resolved }.map { alerts[$0].hash }
     }
 
-    /// Hashes of the remaining alerts that fired, or that were resolved, when the flush began.
-    package func hashes(resolved: Bool) -> [UInt64] {
-        remaining.filter { snapshot[$0].isResolved == resolved }.map { snapshot[$0].hash }
+    /// Hashes of the remaining alerts that fire, or that are resolved, in one state of the snapshot.
+    package func hashes(of alerts: [FlushAlert], resolved: Bool) -> [UInt64] {
+        remaining.filter { alerts[$0].isResolved == resolved }.map { alerts[$0].hash }
     }
 
     /// Whether a condition holds for the alerts as every integration sees them.

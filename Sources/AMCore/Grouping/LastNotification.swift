@@ -22,6 +22,8 @@ package struct LastNotification: Sendable, Hashable {
         package var since: Timestamp
     }
 
+    /// The integration's receiver; it is a member or a step's if the route has such.
+    package var receiver: String
     /// The integration's kind, and its index among those of its kind in the receiver.
     package var kind: String
     package var index: Int
@@ -31,8 +33,8 @@ package struct LastNotification: Sendable, Hashable {
     package var failure: Failure?
 
     /// Whether it belongs to an integration.
-    package func isOf(_ integration: IntegrationRef) -> Bool {
-        kind == integration.kind && index == integration.index
+    package func isOf(_ integration: IntegrationRef, _ receiver: Receiver) -> Bool {
+        kind == integration.kind && index == integration.index && self.receiver.sameBytes(as: receiver.name)
     }
 }
 
@@ -42,17 +44,19 @@ extension Alertmanager {
         let sendsResolved = flush.cursors[cursor].integration.sendResolved
         var success = LastNotification.Success(
             at: now.wall, reason: flush.cursors[cursor].reason, firing: 0, resolved: 0)
-        for i in flush.remaining {
-            if !flush.snapshot[i].isResolved {
+        let alerts = flush.alerts(of: cursor)
+        for i in flush.positions(of: cursor) {
+            if !alerts[i].isResolved {
                 success.firing += 1
             } else if sendsResolved {
                 success.resolved += 1
             }
         }
-        groups[flush.group].note(flush.cursors[cursor].integration) { last in
+        groups[flush.group].note(flush.cursors[cursor]) { last in
             last.success = success
             last.failure = nil
         }
+        noteForEscalation(flush, cursor, hasFailed: false)
     }
 
     /// Limit: how much of a failure's text is kept. Unit: characters.
@@ -61,35 +65,37 @@ extension Alertmanager {
     /// Records an attempt that failed.
     mutating func noteFailed(_ flush: borrowing Flush, _ cursor: Int, _ text: String) {
         let (at, text) = (now.wall, String(text.prefix(Self.failureLength)))
-        groups[flush.group].note(flush.cursors[cursor].integration) {
+        groups[flush.group].note(flush.cursors[cursor]) {
             $0.failure = LastNotification.Failure(at: at, text: text, since: $0.failure?.since ?? at)
         }
+        noteForEscalation(flush, cursor, hasFailed: true)
     }
 
     /// What the notification log says of a group.
     func lastNotifications(of group: borrowing Group) -> [LastNotification] {
         let key = key(of: group)
-        let receiver = routes.entries[group.route].receiver
-        return receiver.integrations.compactMap { integration in
-            let entry = notificationLog[
-                LogKey(
-                    groupKey: key, receiver: receiver.name, integration: integration.kind,
-                    index: integration.index)]
-            guard let entry else { return nil }
-            let success = LastNotification.Success(
-                at: entry.timestamp, reason: nil, firing: entry.firing.count, resolved: entry.resolved.count)
-            return LastNotification(kind: integration.kind, index: integration.index, success: success)
+        return routes.entries[group.route].recipients.flatMap { receiver in
+            receiver.integrations.compactMap { integration -> LastNotification? in
+                guard let entry = notificationLog[LogKey(key, receiver, integration)] else { return nil }
+                let success = LastNotification.Success(
+                    at: entry.timestamp, reason: nil, firing: entry.firing.count,
+                    resolved: entry.resolved.count)
+                return LastNotification(
+                    receiver: receiver.name, kind: integration.kind, index: integration.index,
+                    success: success)
+            }
         }
     }
 }
 
 extension Group {
-    fileprivate mutating func note(_ integration: IntegrationRef, _ change: (inout LastNotification) -> Void)
-    {
-        if let at = lastNotifications.firstIndex(where: { $0.isOf(integration) }) {
+    fileprivate mutating func note(_ cursor: Flush.Cursor, _ change: (inout LastNotification) -> Void) {
+        let integration = cursor.integration
+        if let at = lastNotifications.firstIndex(where: { $0.isOf(integration, cursor.receiver) }) {
             change(&lastNotifications[at])
         } else {
-            var last = LastNotification(kind: integration.kind, index: integration.index)
+            var last = LastNotification(
+                receiver: cursor.receiver.name, kind: integration.kind, index: integration.index)
             change(&last)
             lastNotifications.append(last)
         }

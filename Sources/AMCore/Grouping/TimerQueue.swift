@@ -13,6 +13,10 @@ package struct TimerQueue: Sendable {
         case retry(flush: UInt64, cursor: Int, attempt: Int)
         /// The deadline of a flush.
         case deadline(flush: UInt64)
+        /// Look at a watched group between its flushes.
+        case reviewGroup(index: UInt32)
+        /// Look at a silence that ends itself or returns.
+        case reviewSilence(number: UInt32)
         /// Write postponed refreshes.
         case writeRefreshes
         /// Write that the node is alive.

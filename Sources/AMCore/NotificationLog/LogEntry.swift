@@ -16,6 +16,12 @@ package struct LogKey: Sendable, Hashable {
         self.index = index
     }
 
+    init(_ groupKey: String, _ receiver: Receiver, _ integration: IntegrationRef) {
+        self.init(
+            groupKey: groupKey, receiver: receiver.name, integration: integration.kind,
+            index: integration.index)
+    }
+
     /// Compared byte by byte: Swift's own comparison of texts takes composed and decomposed characters for
     /// equal.
     package static func == (a: LogKey, b: LogKey) -> Bool {
@@ -59,6 +65,12 @@ package struct LogEntry: Sendable, Hashable {
     package var expiresAt: Timestamp
     /// Fields from a peer or a file that this version does not know.
     package var unknownFields = UnknownFields()
+    /// Hashes of alerts that earlier notifications reported as firing and that none has named since, because
+    /// they were muted. Each node derives them for its watched groups; they are not sent to peers.
+    package var stillOpen: [UInt64] = []
+
+    /// Hashes of the alerts that were reported as firing and not yet as resolved.
+    package var openAlerts: [UInt64] { stillOpen.isEmpty ? firing : firing + stillOpen }
 
     /// A named value of an integration.
     package struct ReceiverPair: Sendable, Hashable {

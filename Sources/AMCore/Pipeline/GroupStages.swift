@@ -33,16 +33,20 @@ extension Alertmanager {
         return .drop
     }
 
-    /// Removes alerts that an active silence matches.
+    /// Removes alerts that an active silence matches. Acknowledged ones stay in the message.
     mutating func dropSilenced(_ flush: inout Flush) -> StageResult {
         counters.silenceQueries += UInt64(flush.remaining.count)
         for i in flush.remaining {
             counters.silencesScanned += UInt64(alerts[flush.snapshot[i].slot].silences.count)
         }
         let moment = flush.startedAt.wall
+        // Such a route is flushed at the very end of a silence, which otherwise still belongs to it.
+        let flushesAtEnd = routes.entries[groups[flush.group].route].route.notifyWhenUnmuted
         return suppress(&flush, .silence) { state, one in
             state.alerts[one.slot].silences.contains { number in
-                state.silences.slots[Int(number)]?.state(at: moment) == .active
+                guard let silence = state.silences.slots[Int(number)] else { return false }
+                return silence.state(at: moment) == .active && silence.acknowledgesUpTo == nil
+                    && !(flushesAtEnd && silence.endsAt == moment)
             }
         }
     }
@@ -58,7 +62,7 @@ extension Alertmanager {
         return kept.isEmpty ? .drop : .pass
     }
 
-    private func elements(_ name: String) -> [TimeInterval] {
+    func elements(_ name: String) -> [TimeInterval] {
         settings.timeIntervals.first { $0.name.sameBytes(as: name) }?.elements ?? []
     }
 

@@ -3,10 +3,7 @@ internal import AMText
 /// The stages that each integration goes through on its own.
 extension Alertmanager {
     private func logKey(_ flush: borrowing Flush, _ cursor: Int) -> LogKey {
-        let integration = flush.cursors[cursor].integration
-        return LogKey(
-            groupKey: flush.groupKey, receiver: flush.receiver.name, integration: integration.kind,
-            index: integration.index)
+        LogKey(flush.groupKey, flush.cursors[cursor].receiver, flush.cursors[cursor].integration)
     }
 
     /// Drops the notification if the notification log shows that nothing new has to be reported.
@@ -19,25 +16,41 @@ extension Alertmanager {
             sendResolved: flush.cursors[cursor].integration.sendResolved,
             owesMissed: groups[flush.group].missed.contains(
                 MissedNotification(flush.cursors[cursor].integration)))
-        let reason = dedup.reason(
-            previous: previous, firing: flush.hashes(cursor, resolved: false),
-            resolved: flush.hashes(cursor, resolved: true), now: flush.startedAt.wall)
-        guard let reason else { return .drop }
-        if flush.cursors[cursor].seen != nil {
-            // A change during the wait is no reason by itself, because the members before this one had no
-            // time to report it. The next flush reports it.
-            let before = dedup.reason(
-                previous: previous, firing: flush.hashes(resolved: false),
-                resolved: flush.hashes(resolved: true), now: flush.startedAt.wall)
-            if before == nil { return .drop }
+        let current = decide(flush.alerts(of: cursor), flush, cursor, dedup, previous)
+        guard let reason = current.reason else { return .drop }
+        // A change during the wait is no reason by itself, because the members before this one had no time to
+        // report it. The next flush reports it.
+        if flush.cursors[cursor].seen != nil,
+            decide(flush.snapshot, flush, cursor, dedup, previous).reason == nil
+        {
+            return .drop
         }
+        flush.cursors[cursor].selected = current.selected
+        if current.beginsEscalation { beginEscalation(flush.group) }
         if flush.cursors[cursor].attempts == 0, !flush.cursors[cursor].wasLate {
             count(flush, cursor) { $0.notifications += 1 }
         }
         flush.cursors[cursor].reason = reason
-        flush.cursors[cursor].receiverValues =
-            reason == .firstNotification ? [] : previous?.receiverValues ?? []
+        let isFirst =
+            reason == .firstNotification || reason != .allAlertsResolved && previous?.firing.isEmpty == true
+        flush.cursors[cursor].receiverValues = isFirst ? [] : previous?.receiverValues ?? []
         return .pass
+    }
+
+    /// Why an integration would be notified of the flush's alerts in this state, and of which.
+    private func decide(
+        _ alerts: [Flush.FlushAlert], _ flush: Flush, _ cursor: Int, _ dedup: Dedup, _ previous: LogEntry?
+    ) -> (reason: NotifyReason?, selected: [Int]?, beginsEscalation: Bool) {
+        guard flush.alertMarks.isEmpty else {
+            let state = flush.cursors[cursor]
+            let onCall = OnCallDedup(alerts, of: flush, state, previous: previous)
+            let reason = onCall.reason(dedup, rotation: rotation(of: state, in: flush.group))
+            return (reason, onCall.selected, onCall.hasFreeAlerts && state.role == .own)
+        }
+        let reason = dedup.reason(
+            previous: previous, firing: flush.hashes(of: alerts, resolved: false),
+            resolved: flush.hashes(of: alerts, resolved: true), now: flush.startedAt.wall)
+        return (reason, nil, false)
     }
 
     /// Creates the notification for this attempt. If it has no alerts to send, only the log entry is written.
@@ -45,7 +58,7 @@ extension Alertmanager {
         let state = flush.cursors[cursor]
         let sendsResolved = state.integration.sendResolved
         let alerts = flush.alerts(of: cursor)
-        let sent = flush.remaining.filter { sendsResolved || !alerts[$0].isResolved }
+        let sent = flush.positions(of: cursor).filter { sendsResolved || !alerts[$0].isResolved }
         guard !sent.isEmpty else {
             flush.cursors[cursor].startedAt = now.steady
             record(&flush, cursor, keep: nil)
@@ -54,12 +67,17 @@ extension Alertmanager {
         let id = DeliveryID(number: nextDelivery)
         nextDelivery += 1
         var notification = Notification(
-            id: id, generation: generation, receiver: flush.receiver.name,
-            receiverLabels: flush.receiver.labels, integration: state.integration,
+            id: id, generation: generation, receiver: state.receiver.name,
+            receiverLabels: state.receiver.labels, integration: state.integration,
             groupKey: flush.groupKey, groupLabels: flush.groupLabels, routeLabels: flush.routeLabels,
             alerts: sent.map { notified(alerts[$0]) }, reason: state.reason,
             flushedAt: flush.startedAt.wall, deadline: flush.deadline, attempt: state.attempts + 1,
             repeatInterval: flush.repeatInterval, receiverValues: state.receiverValues)
+        if !flush.alertMarks.isEmpty {
+            for (i, position) in sent.enumerated() where !alerts[position].isResolved {
+                notification.alerts[i].acknowledgedBy = flush.alertMarks[position].acknowledgedBy ?? ""
+            }
+        }
         if !state.wasLate { notification.latestDeparture = latestDeparture }
         if flush.routeLabels.labels.contains(where: { $0.value.utf8.contains(UInt8(ascii: "{")) }) {
             notification.flushAlerts = alerts.map(notified)
@@ -79,18 +97,23 @@ extension Alertmanager {
         let key = logKey(flush, cursor)
         let expiresAt = LogMerge.expiry(
             writtenAt: now.wall, retention: options.retention, repeatInterval: flush.repeatInterval)
-        let entry = LogEntry(
+        var entry = LogEntry(
             key: key, timestamp: notifiedAt(flush, cursor, key),
             firing: flush.hashes(cursor, resolved: false),
             resolved: flush.hashes(cursor, resolved: true),
             receiverValues: keep ?? flush.cursors[cursor].receiverValues, expiresAt: expiresAt)
+        carryOpenAlerts(into: &entry)
         let replaced = notificationLog[key]
         if notificationLog.put(entry) {
             out.changes.append(.logEntry(entry))
             publishWhenWritten(.entry(entry))
             noteSent(entry, flush, replaced: replaced)
         }
-        groups[flush.group].missed.removeAll { $0 == MissedNotification(flush.cursors[cursor].integration) }
+        if flush.cursors[cursor].role == .own {
+            groups[flush.group].missed.removeAll {
+                $0 == MissedNotification(flush.cursors[cursor].integration)
+            }
+        }
         flush.cursors[cursor].state = .done
     }
 
@@ -99,16 +122,19 @@ extension Alertmanager {
         // If the node stood still, notifications that others sent meanwhile are newer than this one.
         let start = flush.cursors[cursor].startedAt
         if stoodStill(since: start) { return now.wall + (start - now.steady) }
+        // The event that replaced its flush is newer than this notification.
+        let sentAt = flush.cursors[cursor].isOutdated ? now.wall + (start - now.steady) : now.wall
         // If the clock was set back, the entry must still replace the previous one. Otherwise the
         // notification would be repeated forever.
-        return max(now.wall, notificationLog[key].map { $0.timestamp + GoDuration(nanoseconds: 1) } ?? .zero)
+        return max(sentAt, notificationLog[key].map { $0.timestamp + GoDuration(nanoseconds: 1) } ?? .zero)
     }
 
     /// Changes the counters of a cursor's integration.
     mutating func count(_ flush: Flush, _ cursor: Int, _ change: (inout Counters.NotificationCounts) -> Void)
     {
         let target = Counters.Target(
-            integration: flush.cursors[cursor].integration.kind, receiver: flush.receiver.name)
+            integration: flush.cursors[cursor].integration.kind, receiver: flush.cursors[cursor].receiver.name
+        )
         change(&counters.notifications[target, default: Counters.NotificationCounts()])
     }
 

@@ -1,15 +1,5 @@
 package import AMText
 
-/// Why a notification is sent, as templates and the webhook's body show it.
-package enum NotifyReason: String, Sendable, Hashable, CaseIterable {
-    case firstNotification = "first notification"
-    case newAlertsAdded = "new alerts added"
-    case allAlertsResolved = "all alerts resolved"
-    case someAlertsResolved = "some alerts resolved"
-    case repeatIntervalElapsed = "repeat interval elapsed"
-    case unknown = "unknown"
-}
-
 /// Identifies one attempt to send a notification to one integration.
 package struct DeliveryID: Sendable, Hashable, Comparable {
     package var number: UInt64
@@ -29,6 +19,8 @@ package struct NotifiedAlert: Sendable, Hashable {
     package var startOffset: Int16
     package var endOffset: Int16
     package var isResolved: Bool
+    /// Who holds it while it fires; empty: nobody.
+    package var acknowledgedBy = ""
 
     package init(
         fingerprint: Fingerprint, labels: LabelSet, annotations: LabelSet, generatorURL: String,
@@ -66,6 +58,8 @@ package struct Notification: Sendable {
     /// Shape: sorted as the dispatcher sorts; empty where no label of the route is a template.
     package var flushAlerts: [NotifiedAlert] = []
     package var reason: NotifyReason
+    /// The link that acknowledges its alerts, set when it is sent; empty: none.
+    package var ackURL = ""
     /// When the group's timer fired.
     package var flushedAt: Timestamp
     /// The attempt is cancelled at this time.

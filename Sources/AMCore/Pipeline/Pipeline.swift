@@ -61,6 +61,9 @@ extension Alertmanager {
         schedule(at, in: route.route.groupInterval)
         guard !groups[at].alerts.isEmpty else { return }
         var flush = flush(of: at, route)
+        if let running = groups[at].flush.flatMap({ flushes.removeValue(forKey: $0) }) {
+            flush.takeOver(running)
+        }
         groups[at].flush = flush.number
         groups[at].keyHash = NotificationLog.hash(flush.groupKey)
         logFlush(flush)
@@ -89,10 +92,17 @@ extension Alertmanager {
             if stage.decidesStates { active = flush.remaining }
             if case .drop = result { break }
         }
+        if needsWatch(flush.group) {
+            let fresh = address(&flush)
+            noteStates(flush, active: active.filter { flush.alertMarks[$0].acknowledgedBy == nil })
+            for i in fresh { advance(&flush, i) }
+            return
+        }
         noteStates(flush, active: active)
         guard !flush.remaining.isEmpty else { return }
-        flush.cursors = flush.receiver.integrations.map {
-            Flush.Cursor(integration: $0, state: .waiting, startedAt: now.steady)
+        let receiver = routes.entries[groups[flush.group].route].receiver
+        flush.cursors = receiver.integrations.map {
+            Flush.Cursor(receiver: receiver, integration: $0, startedAt: now.steady)
         }
         for i in flush.cursors.indices { advance(&flush, i) }
     }
@@ -115,7 +125,7 @@ extension Alertmanager {
         return Flush(
             number: number, group: at, groupNumber: group.number, groupKey: key(of: group),
             groupLabels: labels.texts.set(group.labels), startedAt: now, deadline: now.steady + deadline,
-            receiver: route.receiver, repeatInterval: route.route.repeatInterval,
+            repeatInterval: route.route.repeatInterval,
             routeLabels: route.route.labels,
             muteTimeIntervals: route.route.muteTimeIntervals,
             activeTimeIntervals: route.route.activeTimeIntervals, snapshot: snapshot,
@@ -155,6 +165,7 @@ extension Alertmanager {
         if outcome.wasTooLate {
             flush.cursors[cursor].state = .waiting
             flush.cursors[cursor].wasLate = true
+            if flush.cursors[cursor].isOutdated { flush.cursors[cursor].forgetAlerts() }
             flushes[number] = flush
             return retry(number, cursor, attempt: flush.cursors[cursor].attempts)
         }
@@ -170,8 +181,19 @@ extension Alertmanager {
             attemptFailed(
                 &flush, cursor, text, retry: retry ? max(.zero, outcome.retryAfter) : nil, reason: reason)
         }
+        if flush.cursors[cursor].isOutdated { catchUp(&flush, cursor) }
         flushes[number] = flush
         settle(flush)
+    }
+
+    /// Gives an integration the alerts of the flush that began during its attempt.
+    private mutating func catchUp(_ flush: inout Flush, _ cursor: Int) {
+        flush.cursors[cursor].forgetAlerts()
+        let old = flush.cursors[cursor]
+        guard old.state == .done, isConfigured(old.integration, old.receiver) else { return }
+        flush.cursors[cursor] = Flush.Cursor(
+            receiver: old.receiver, role: old.role, integration: old.integration, startedAt: now.steady)
+        advance(&flush, cursor)
     }
 
     private mutating func attemptFailed(
@@ -204,7 +226,7 @@ extension Alertmanager {
         guard !isStopping, flushes[number]?.awaits(attempt, of: cursor, at: now.steady) == true,
             var flush = flushes.removeValue(forKey: number)
         else { return }
-        if isConfigured(flush.cursors[cursor].integration, flush.receiver) {
+        if isConfigured(flush.cursors[cursor].integration, flush.cursors[cursor].receiver) {
             updateAlerts(&flush, cursor)
             advance(&flush, cursor)
         } else {
@@ -221,7 +243,10 @@ extension Alertmanager {
 
     /// Ends a flush at its deadline and cancels what is still under way.
     mutating func deadlinePassed(_ number: UInt64) {
-        guard var flush = flushes.removeValue(forKey: number) else { return }
+        // A flush that took the place of another one has its number and a later deadline.
+        guard flushes[number].map({ $0.deadline <= now.steady || $0.isOver }) == true,
+            var flush = flushes.removeValue(forKey: number)
+        else { return }
         if hadNoTime(flush), !flush.isDelivering {
             // Its alerts may have changed, so the flush begins again.
             groups[flush.group].flush = nil
@@ -269,7 +294,7 @@ extension Alertmanager {
     private mutating func fail(_ flush: inout Flush, _ cursor: Int, _ text: String, _ reason: FailureReason) {
         let integration = flush.cursors[cursor].integration
         flush.cursors[cursor].state = .failed(
-            "\(flush.receiver.name)/\(integration.kind)[\(integration.index)]: \(text)")
+            "\(flush.cursors[cursor].receiver.name)/\(integration.kind)[\(integration.index)]: \(text)")
         count(flush, cursor) { $0.failed[reason, default: 0] += 1 }
     }
 
@@ -288,7 +313,8 @@ extension Alertmanager {
         let integration = flush.cursors[cursor].integration
         let name = MissedNotification(integration)
         guard integration.notifyMissed, integration.sendResolved, !groups[flush.group].missed.contains(name),
-            flush.remaining.contains(where: { !flush.alerts(of: cursor)[$0].isResolved })
+            flush.cursors[cursor].role == .own,
+            flush.positions(of: cursor).contains(where: { !flush.alerts(of: cursor)[$0].isResolved })
         else { return }
         groups[flush.group].missed.append(name)
     }
@@ -302,7 +328,9 @@ extension Alertmanager {
         if let failure = flush.failure {
             logFailure(flush, failure)
         } else {
-            releaseAlerts(reportedAsResolved(flush), from: at)
+            var gone = reportedAsResolved(flush)
+            keepOpenAlerts(of: &gone, after: flush)
+            releaseAlerts(gone, from: at)
         }
         if groups[at].alerts.isEmpty {
             dropGroup(at)

@@ -10,7 +10,7 @@ extension Alertmanager {
     private func integrationFields(_ flush: borrowing Flush, _ cursor: Int) -> [LogField] {
         let integration = flush.cursors[cursor].integration
         return [
-            LogField("receiver", flush.receiver.name),
+            LogField("receiver", flush.cursors[cursor].receiver.name),
             LogField("integration", "\(integration.kind)[\(integration.index)]"),
             LogField("aggrGroup", flush.groupKey),
         ]
@@ -39,7 +39,7 @@ extension Alertmanager {
             integrationFields(flush, cursor) + [
                 LogField("attempts", .int(attempts)),
                 LogField("duration", .duration(GoDuration(nanoseconds: Int64(seconds * 1e9)))),
-                LogField("numAlerts", .int(flush.remaining.count)),
+                LogField("numAlerts", .int(flush.positions(of: cursor).count)),
             ] + (attempts > 1 ? [] : [alertsField(flush)])
         log(LogLine(level, "Notify success", component: "dispatcher", fields))
     }

@@ -26,6 +26,10 @@ package struct Route: Sendable {
     /// Route labels, inherited ones included. Shape: sorted by name.
     package var labels: LabelSet
     package var children: [Route]
+    /// Not inherited.
+    package var escalation: [EscalationStep] = []
+    /// Whether alerts that still fire are notified as soon as their last mute ends.
+    package var notifyWhenUnmuted = false
 
     /// A route with the root's defaults.
     package init(receiver: String) {
@@ -53,6 +57,10 @@ package struct IntegrationRef: Sendable, Hashable {
     package var sendResolved: Bool
     /// Whether it reports the end of alerts about whose beginning it could not notify.
     package var notifyMissed: Bool
+    /// Whether it reports that somebody acknowledged alerts that are open here.
+    package var notifyAcknowledged = false
+    /// Whether it reports the end of open alerts even if they are muted.
+    package var notifyResolvedWhenMuted = false
     package init(kind: String, index: Int, sendResolved: Bool, notifyMissed: Bool = false) {
         self.kind = kind
         self.index = index
@@ -113,6 +121,10 @@ package struct Settings: Sendable {
     package var timeIntervals: [NamedTimeInterval]
     /// All receivers in file order.
     package var receivers: [Receiver]
+    /// The shifts of the on-call receivers among them, which have no integrations.
+    package var rotations: [Rotation] = []
+    /// The keys of acknowledgement links, which are loaded with the configuration; nil: there are no links.
+    package var ackKeys: AckKeys?
     /// A hash of the file's text, by which the nodes of a cluster notice that their files differ; 0: unknown.
     package var contentHash: UInt64 = 0
     package init(

@@ -16,6 +16,17 @@ package struct RouteTable: Sendable {
         /// Positions of its children in order.
         package var children: [Int]
         package var receiver: Receiver
+        /// Its receiver, those of its escalation steps, and the members of the on-call ones among them.
+        package var recipients: [Receiver] = []
+        /// Whether the route or one of its receivers has an on-call key.
+        var usesOnCall = false
+        /// If so, the receivers of all routes whose groups have the same keys, and so the same log entries.
+        var receiversOfSameKey: [String] = []
+
+        /// One of `recipients`; without integrations if a reload has removed it.
+        func recipient(named name: String) -> Receiver {
+            recipients.first { $0.name.sameBytes(as: name) } ?? Receiver(name: name)
+        }
     }
 
     /// Shape: pre-order, so each route stands before its children; the root is 0.
@@ -26,6 +37,29 @@ package struct RouteTable: Sendable {
         let receivers = Dictionary(settings.receivers.map { (ByteKey($0.name), $0) }) { first, _ in first }
         var seen: [ByteKey: Int] = [:]
         add(settings.route, parent: nil, position: 0, receivers: receivers, seen: &seen)
+        addRecipients(settings, receivers)
+    }
+
+    private mutating func addRecipients(_ settings: Settings, _ receivers: [ByteKey: Receiver]) {
+        for (i, entry) in entries.enumerated() {
+            entries[i].recipients = entry.route.receiverNames(settings.rotations).compactMap {
+                receivers[ByteKey($0)]
+            }
+            entries[i].usesOnCall =
+                entries[i].recipients.count > 1 || entry.route.notifyWhenUnmuted
+                || entry.receiver.integrations.contains {
+                    $0.notifyAcknowledged || $0.notifyResolvedWhenMuted
+                }
+        }
+        guard entries.contains(where: \.usesOnCall) else { return }
+        let byRouteKey = Dictionary(grouping: entries) { ByteKey($0.key) }
+        for (i, entry) in entries.enumerated() where entry.usesOnCall {
+            entries[i].receiversOfSameKey = (byRouteKey[ByteKey(entry.key)] ?? [])
+                .filter {
+                    $0.route.groupBy == entry.route.groupBy && ($0.route.continues || entry.route.continues)
+                }
+                .map(\.receiver.name)
+        }
     }
 
     /// The positions of the routes by identity.

@@ -3,7 +3,7 @@ package import AMText
 extension TimeInterval {
     /// The next time at which the interval may begin or end: at one of its times of day, at midnight, or when
     /// its time zone changes the offset.
-    fileprivate func boundary(after moment: Timestamp) -> Timestamp {
+    func boundary(after moment: Timestamp) -> Timestamp {
         let period = (zone ?? .utc).period(at: moment)
         let local = CivilTime(moment, offsetSeconds: period.offsetSeconds)
         let later = (times ?? []).flatMap { [$0.begin, $0.end] }.filter { $0 > local.minuteOfDay }

@@ -10,15 +10,14 @@ extension Alertmanager {
             answer(request, .unavailable(Self.notWritable))
             return
         }
-        let decision = SilenceUpdate.decide(
-            draft,
-            known: SilenceUpdate.Known(
-                existing: draft.id.isEmpty ? nil : silences[draft.id], count: silences.count),
-            rules: silenceRules, now: now.wall, newID: UUIDText.make(using: &randomSource))
-        switch decision {
+        switch decide(draft) {
         case .refused(.notFound): answer(request, .notFound)
         case .refused(.invalid(let text)): answer(request, .refused(text))
         case .update(var silence):
+            // An acknowledgement that takes in more alerts begins anew, so that this is announced.
+            if silence.acknowledgesUpTo ?? .zero > silences[silence.id]?.acknowledgesUpTo ?? .zero {
+                silence.startsAt = now.wall
+            }
             orderAfterKnown(&silence)
             silences.update(silence)
             publish(silence, .updated)
@@ -35,6 +34,20 @@ extension Alertmanager {
             logWarning(draft.warning, about: silence)
             answer(request, .silence(id: silence.id))
         }
+    }
+
+    private mutating func decide(_ posted: SilenceDraft) -> SilenceUpdate.Decision {
+        var draft = posted
+        do throws(SilenceError) {
+            try completeAnnotations(&draft)
+        } catch {
+            return .refused(error)
+        }
+        return SilenceUpdate.decide(
+            draft,
+            known: SilenceUpdate.Known(
+                existing: draft.id.isEmpty ? nil : silences[draft.id], count: silences.count),
+            rules: silenceRules, now: now.wall, newID: UUIDText.make(using: &randomSource))
     }
 
     private mutating func logWarning(_ warning: String?, about silence: Silence) {
@@ -65,12 +78,17 @@ extension Alertmanager {
             answer(request, .notFound)
             return
         }
+        expire(silence)
+        answer(request, .done)
+    }
+
+    /// Ends a silence now, unless it has ended.
+    mutating func expire(_ silence: Silence) {
         if var expired = SilenceUpdate.expire(silence, now: now.wall, silenceRules) {
             orderAfterKnown(&expired)
             silences.update(expired)
             publish(expired, .expired)
         }
-        answer(request, .done)
     }
 
     /// Adds a silence, and records it in the alerts that it matches.
@@ -79,10 +97,11 @@ extension Alertmanager {
         for slot in SilencedSlots.find(silence, labels, alerts) { alerts[slot].silences.append(number) }
     }
 
-    private mutating func publish(_ silence: Silence, _ action: SilenceEvent.Action) {
+    mutating func publish(_ silence: Silence, _ action: SilenceEvent.Action) {
         emit(.silence(SilenceEvent(action, silence)))
         out.changes.append(.silence(silence))
         publishWhenWritten(.silence(silence))
+        silenceChanged(silence)
         if options.logSilences {
             let message =
                 switch action {

@@ -6,6 +6,8 @@ package struct AlertmanagerView: Sendable {
     package var alerts: Chunked<Alert?>
     package var alertCount: Int
     package var groups: Chunked<Group?>
+    /// By the index of the group; it may be shorter than `groups`.
+    package var watches: Chunked<GroupWatch?>
     /// Silences by number; nil: the silence was deleted.
     package var silences: Chunked<Silence?>
     package var inhibition: InhibitionTable

@@ -56,6 +56,8 @@ package struct Counters: Sendable {
     package var groups = 0
     package var notifications: [Target: NotificationCounts] = [:]
     package var suppressed: [Suppression: UInt64] = [:]
+    /// Delivered notifications whose reason is an escalation step.
+    package var escalations: [EscalationStep.Condition: UInt64] = [:]
     package var silenceQueries: UInt64 = 0
     package var silencesScanned: UInt64 = 0
     package var silencesSkipped: UInt64 = 0

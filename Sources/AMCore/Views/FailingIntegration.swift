@@ -21,7 +21,8 @@ extension AlertmanagerView {
             else { continue }
             let receiver = routes.entries[group.route].receiver
             // A reload may have removed the integration.
-            for last in group.lastNotifications where receiver.integrations.contains(where: last.isOf) {
+            for last in group.lastNotifications
+            where receiver.integrations.contains(where: { last.isOf($0, receiver) }) {
                 guard let failure = last.failure else { continue }
                 let first = FailingIntegration(
                     receiver: receiver.name, kind: last.kind, index: last.index, failure: failure)

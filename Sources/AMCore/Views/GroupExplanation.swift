@@ -16,8 +16,12 @@ package struct GroupExplanation: Sendable {
     /// When the next flush is due; nil: a flush is under way.
     package var dueAt: Timestamp?
     /// The last notifications of the receiver's integrations.
-    /// Shape: in the receiver's order, including integrations that sent nothing yet.
+    /// Shape: in the receiver's order, including integrations that sent nothing yet; then those of
+    /// escalation steps and former members.
     package var lastNotifications: [LastNotification]
+    /// The member who is on call, if the receiver is an on-call one.
+    package var onCall: String?
+    package var escalation: EscalationOutlook?
 }
 
 extension AlertmanagerView {
@@ -25,25 +29,28 @@ extension AlertmanagerView {
     package func explain(_ slot: UInt32, at now: Timestamp) -> [GroupExplanation] {
         groups(of: slot).compactMap { index in
             guard let group = groups[Int(index)] else { return nil }
-            var explanation = explain(group, at: now)
+            var explanation = explain(group, index: index, at: now)
             explanation.state = zip(group.alerts, group.states).first { $0.0 == slot }?.1 ?? .unprocessed
             return explanation
         }
     }
 
     /// Explains the state of a group.
-    package func explain(_ group: Group, at now: Timestamp) -> GroupExplanation {
+    package func explain(_ group: Group, index: UInt32, at now: Timestamp) -> GroupExplanation {
         let entry = routes.entries[group.route]
         let set = labels.set(group.labels)
+        let member = settings.rotation(named: entry.receiver.name)?.member(at: now)
+        let own = member.map(entry.recipient) ?? entry.receiver
         return GroupExplanation(
             key: GroupKey.text(routeKey: entry.key, labels: set), receiver: entry.receiver.name,
             labels: set, alertCount: group.alerts.count,
             mutedBy: settings.intervals(muting: entry.route, at: now),
             dueAt: group.flush == nil ? group.dueWall : nil,
-            lastNotifications: entry.receiver.integrations.map { integration in
-                group.lastNotifications.first { $0.isOf(integration) }
-                    ?? LastNotification(kind: integration.kind, index: integration.index)
-            })
+            lastNotifications: own.integrations.map { integration in
+                group.lastNotifications.first { $0.isOf(integration, own) }
+                    ?? LastNotification(receiver: own.name, kind: integration.kind, index: integration.index)
+            } + group.lastNotifications.filter { !$0.receiver.sameBytes(as: own.name) },
+            onCall: member, escalation: escalation(of: index, entry.route, at: now))
     }
 }
 

@@ -26,7 +26,9 @@ struct GroupLabelCheck {
         for (path, route) in configuration.placedRoutes {
             let names: [String]? = if case .names(let names) = route.groupBy { names } else { nil }
             let place = Place(path: path, names: names)
-            routes[route.receiver, default: []].append(place)
+            for name in route.receiverNames(configuration.settings.rotations) {
+                routes[name, default: []].append(place)
+            }
             byPath[path] = place
         }
         var labels: [String: [String]] = [:]

@@ -33,6 +33,7 @@ package enum DeliveryAttempt {
         let last = LastAnswer()
         let seen = SeenSecrets(secrets, over: context)
         var observed = seen.observing(to: context)
+        if !notification.ackURL.isEmpty { observed.noteSecret(notification.ackURL) }
         observed.http = { request in
             seen.note(request)
             var request = request

@@ -25,10 +25,11 @@ package struct LoadedConfiguration: Sendable {
     /// Throws: the first receiver whose integrations cannot be created, with the errors of all of them.
     package init(
         _ configuration: Configuration<any Integration>, _ resources: IntegrationResources,
-        receivers: Set<String>? = nil
+        receivers: Set<String>? = nil, ackKeys: AckKeys? = nil
     ) throws(ReceiverError) {
         var settings = configuration.settings
         settings.contentHash = Self.hash(configuration.source)
+        settings.ackKeys = ackKeys
         self.settings = settings
         eventRecorder = configuration.eventRecorder
         original = configuration.original
@@ -74,6 +75,9 @@ extension LoadedConfiguration {
             index: notification.integration.index)
         guard let integration = integrations[id] else { return .notConfigured(notification) }
         var notification = notification
+        if let keys = settings.ackKeys, let link = AckLink(notification, sentAt: context.machine.now()) {
+            notification.ackURL = context.externalURL + AckLink.path + keys.token(for: link)
+        }
         if !notification.routeLabels.isEmpty {
             let group = RouteLabels.Group(
                 receiver: notification.receiver, groupLabels: notification.groupLabels,

@@ -25,7 +25,7 @@ struct MessageJSON {
     func bytes(showing limit: Int = .max) -> [UInt8] {
         var out: [UInt8] = []
         out.reserveCapacity(512 + alerts.count * 640)
-        field("{\"receiver\":", ReceiverText.quoteMeta(notification.receiver), &out)
+        field("{\"receiver\":", Regexp.quoteMeta(notification.receiver), &out)
         let isFiring = alerts.contains { !$0.isResolved }
         field(",\"status\":", isFiring ? "firing" : "resolved", &out)
         raw(",\"alerts\":[", &out)
@@ -35,10 +35,11 @@ struct MessageJSON {
         }
         field("],\"notification_reason\":", notification.reason.rawValue, &out)
         map(",\"groupLabels\":", notification.groupLabels, &out)
-        map(",\"commonLabels\":", Common.of(alerts.map(\.labels)), &out)
-        map(",\"commonAnnotations\":", Common.of(alerts.map(\.annotations)), &out)
+        map(",\"commonLabels\":", LabelSet(commonTo: alerts.map(\.labels)), &out)
+        map(",\"commonAnnotations\":", LabelSet(commonTo: alerts.map(\.annotations)), &out)
         map(",\"routeLabels\":", notification.routeLabels, &out)
         field(",\"externalURL\":", externalURL, &out)
+        if !notification.ackURL.isEmpty { field(",\"ackURL\":", notification.ackURL, &out) }
         field(",\"version\":", version, &out)
         field(",\"groupKey\":", notification.groupKey, &out)
         raw(",\"truncatedAlerts\":\(truncated)}\n", &out)
@@ -56,6 +57,7 @@ struct MessageJSON {
         alert.endsAt.appendRFC3339Nano(to: &out, offsetSeconds: endOffset)
         field("\",\"generatorURL\":", alert.generatorURL, &out)
         field(",\"fingerprint\":", alert.fingerprint.description, &out)
+        if !alert.acknowledgedBy.isEmpty { field(",\"acknowledgedBy\":", alert.acknowledgedBy, &out) }
         raw("}", &out)
     }
 
@@ -77,32 +79,4 @@ struct MessageJSON {
         }
         raw("}", &out)
     }
-}
-
-/// The labels that all of some sets share.
-enum Common {
-    static func of(_ sets: [LabelSet]) -> LabelSet {
-        guard var common = sets.first?.labels else { return LabelSet() }
-        for set in sets.dropFirst() {
-            if common.isEmpty { break }
-            common.removeAll { label in set[label.name].map { !$0.sameBytes(as: label.value) } ?? true }
-        }
-        return LabelSet(sorted: common)
-    }
-}
-
-/// Receiver names as templates and webhooks see them.
-enum ReceiverText {
-    /// The name with the metacharacters of regular expressions quoted. Source: Go's regexp.QuoteMeta.
-    static func quoteMeta(_ name: String) -> String {
-        guard name.utf8.contains(where: { meta.contains($0) }) else { return name }
-        var out: [UInt8] = []
-        for byte in name.utf8 {
-            if meta.contains(byte) { out.append(0x5C) }
-            out.append(byte)
-        }
-        return String(decoding: out, as: UTF8.self)
-    }
-
-    private static let meta = Array("\\.+*?()|[]{}^$".utf8)
 }

@@ -21,7 +21,7 @@ struct PlainMessage {
         let status = firing == 0 ? "RESOLVED" : "FIRING:\(firing)"
         let labels =
             notification.groupLabels.isEmpty
-            ? Common.of(notification.alerts.map(\.labels)) : notification.groupLabels
+            ? LabelSet(commonTo: notification.alerts.map(\.labels)) : notification.groupLabels
         return ("[\(status)] " + values(labels)).trimmingWhiteSpace()
     }
 
@@ -31,7 +31,7 @@ struct PlainMessage {
         var lines = [title, ""]
         append("Alerts Firing", listed.filter { !$0.isResolved }, to: &lines)
         append("Alerts Resolved", listed.filter(\.isResolved), to: &lines)
-        let receiver = URLEscape.queryComponent(ReceiverText.quoteMeta(notification.receiver))
+        let receiver = URLEscape.queryComponent(Regexp.quoteMeta(notification.receiver))
         lines.append("Alertmanager: \(externalURL)/#/alerts?receiver=\(receiver)")
         if let error { lines.append("The template of this message failed: \(error)") }
         return lines.joined(separator: "\n")

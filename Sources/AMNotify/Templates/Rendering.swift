@@ -23,7 +23,7 @@ package struct Rendering: Sendable {
             TemplateData.Sources(
                 receiver: notification.receiver, alerts: notification.alerts, reason: notification.reason,
                 groupLabels: notification.groupLabels, routeLabels: notification.routeLabels,
-                externalURL: context.externalURL, localZone: context.localZone),
+                externalURL: context.externalURL, localZone: context.localZone, ackURL: notification.ackURL),
             routeLabelsAreRendered: true)
     }
 

@@ -13,6 +13,7 @@ package final class TemplateAlert: TemplateObject {
             TemplateField("Annotations", json: "annotations"), TemplateField("StartsAt", json: "startsAt"),
             TemplateField("EndsAt", json: "endsAt"), TemplateField("GeneratorURL", json: "generatorURL"),
             TemplateField("Fingerprint", json: "fingerprint"),
+            TemplateField("AcknowledgedBy", json: "acknowledgedBy", omitsEmpty: true),
         ])
 
     /// `template.Alerts`.
@@ -68,7 +69,8 @@ package final class TemplateAlert: TemplateObject {
                 alert.endsAt, offsetSeconds: alert.endsAt.isZero ? 0 : Int(alert.endOffset) * 60,
                 local: local)
         case 5: .text(alert.generatorURL)
-        default: .text(alert.fingerprint.description)
+        case 6: .text(alert.fingerprint.description)
+        default: .text(alert.acknowledgedBy)
         }
     }
 

@@ -17,6 +17,7 @@ extension TemplateData {
                 try members.text("notification_reason"), try members.labels("groupLabels"),
                 try members.labels("commonLabels"), try members.labels("commonAnnotations"),
                 try members.labels("routeLabels"), try members.text("externalURL"),
+                try members.text("ackURL"),
             ], routeLabelsAreRendered: false)
     }
 }
@@ -33,7 +34,7 @@ extension TemplateAlert {
                 try members.labels("labels"), try members.labels("annotations"),
                 try members.moment("startsAt"),
                 try members.moment("endsAt"), try members.text("generatorURL"),
-                try members.text("fingerprint"),
+                try members.text("fingerprint"), try members.text("acknowledgedBy"),
             ])
     }
 }

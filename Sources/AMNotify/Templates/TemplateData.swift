@@ -17,6 +17,7 @@ package final class TemplateData: TemplateObject {
             TemplateField("CommonAnnotations", json: "commonAnnotations"),
             TemplateField("RouteLabels", json: "routeLabels"),
             TemplateField("ExternalURL", json: "externalURL"),
+            TemplateField("AckURL", json: "ackURL", omitsEmpty: true),
             // Whether the labels of the route are rendered, or still templates.
             TemplateField("routeLabelsRendered", json: nil),
         ])
@@ -65,6 +66,7 @@ extension TemplateData {
         var externalURL: String
         /// The server's time zone.
         var localZone: Zone
+        var ackURL = ""
     }
 
     /// Source: template/template.go Template.Data.
@@ -74,12 +76,13 @@ extension TemplateData {
         let local = GoLocation.local(sources.localZone)
         self.init(
             [
-                .text(ReceiverText.quoteMeta(sources.receiver)), .text(isFiring ? "firing" : "resolved"),
+                .text(Regexp.quoteMeta(sources.receiver)), .text(isFiring ? "firing" : "resolved"),
                 Self.list(alerts, local),
                 .text(sources.reason.rawValue), KeyValues.value(sources.groupLabels),
-                KeyValues.value(Common.of(alerts.map(\.labels))),
-                KeyValues.value(Common.of(alerts.map(\.annotations))), KeyValues.value(sources.routeLabels),
-                .text(sources.externalURL),
+                KeyValues.value(LabelSet(commonTo: alerts.map(\.labels))),
+                KeyValues.value(LabelSet(commonTo: alerts.map(\.annotations))),
+                KeyValues.value(sources.routeLabels),
+                .text(sources.externalURL), .text(sources.ackURL),
             ], routeLabelsAreRendered: routeLabelsAreRendered)
     }
 }

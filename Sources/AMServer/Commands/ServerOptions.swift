@@ -21,6 +21,7 @@ struct ServerOptions {
     var listenAddresses: [String] = []
     var usesSystemdSocket = false
     var webConfigFile = ""
+    var ackKeyFile = ""
     var externalURL = ""
     var routePrefix = ""
     var getConcurrency = 0
@@ -163,6 +164,9 @@ extension ServerOptions {
             .string(
                 "web.config.file", \.webConfigFile, default: "",
                 help: "A file with TLS, users and headers for HTTP."),
+            .string(
+                "web.ack-key-file", \.ackKeyFile,
+                help: "A file with keys, one a line, that sign acknowledgement links for messages."),
             .string(
                 "web.external-url", \.externalURL,
                 help: "The URL under which people reach this server, for links in messages."),

@@ -163,6 +163,11 @@ extension TestReceiverCommand {
         } catch {
             throw StartFailure("failed to parse templates: \(error.text)")
         }
+        if let members = configuration.settings.rotation(named: receiver.name)?.members {
+            throw StartFailure(
+                "\(Quote.quote(receiver.name)) is an on-call receiver; test its members: "
+                    + members.joined(separator: ", "))
+        }
         do throws(LoadedConfiguration.ReceiverError) {
             let resources = IntegrationResources(files: environment.files, templates: templates)
             let loaded = try LoadedConfiguration(configuration, resources, receivers: [receiver.name])

@@ -12,6 +12,7 @@ struct ConfigurationFile: Sendable {
         var retention: GoDuration
         /// Whether a template that cannot work is refused, instead of only logged.
         var isStrictWithTemplates: Bool
+        var ackKeyFile = ""
     }
 
     private let options: Options
@@ -62,10 +63,11 @@ struct ConfigurationFile: Sendable {
             let words = "skipping creation of receiver not referenced by any route"
             log(LogLine(.info, words, component: "configuration", [LogField("receiver", receiver.name)]))
         }
+        let ackKeys = try readAckKeys()
         let loaded: LoadedConfiguration
         do throws(LoadedConfiguration.ReceiverError) {
             loaded = try LoadedConfiguration(
-                configuration, IntegrationResources(files: .system, templates: templates))
+                configuration, IntegrationResources(files: .system, templates: templates), ackKeys: ackKeys)
         } catch {
             throw LoadFailure(step: .applying, text: error.text)
         }
@@ -82,6 +84,22 @@ struct ConfigurationFile: Sendable {
         }
         if let text = configuration.unsupported.first { throw LoadFailure(step: .reading, text: text) }
         return configuration
+    }
+
+    private func readAckKeys() throws(LoadFailure) -> AckKeys? {
+        guard !options.ackKeyFile.isEmpty else { return nil }
+        let bytes: [UInt8]
+        do throws(FileAccess.Failure) {
+            bytes = try FileAccess.system.read(options.ackKeyFile)
+        } catch {
+            throw LoadFailure(step: .reading, text: "--web.ack-key-file: \(error.text)")
+        }
+        do throws(AckKeys.Invalid) {
+            return try AckKeys(file: bytes)
+        } catch {
+            throw LoadFailure(
+                step: .reading, text: "--web.ack-key-file: \(options.ackKeyFile): \(error.text)")
+        }
     }
 
     private func loadTemplates(

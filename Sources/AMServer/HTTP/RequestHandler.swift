@@ -67,7 +67,8 @@ final class RequestHandler: @unchecked Sendable {
     }
 
     func handle(_ request: HTTPRequest, _ responder: HTTPResponder) {
-        switch parts.accessControl.decide(request, at: SystemClock.now().steady) {
+        let isSigned = parts.app.isForAckLink(request)
+        switch parts.accessControl.decide(request, isSigned: isSigned, at: SystemClock.now().steady) {
         case .denied(let answer): responder.respond(answer)
         case .allowed(let security): admit(request, responder, security)
         case .slow(let security, let question):
@@ -120,6 +121,7 @@ final class RequestHandler: @unchecked Sendable {
                 perform(next(context(parts.views.bareView)), request, finish)
             }
             if request.body.count <= Self.smallBody { decode() } else { decoders.run(decode) }
+        case .inspect(let next): read { [self] in perform(next($0), request, finish) }
         case .input(let make, let answer):
             if !parts.inbox.submit(make, reply: { finish(answer($0)) }) { finish(ServerResponses.overloaded) }
         case .reload(let answer): parts.reload { finish(answer($0)) }

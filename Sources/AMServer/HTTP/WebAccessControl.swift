@@ -109,7 +109,8 @@ final class WebAccessControl: @unchecked Sendable {
     }
 
     /// Whether a request is allowed.
-    func decide(_ request: HTTPRequest, at now: SteadyTime) -> Decision {
+    /// - Parameter isSigned: Whether its handler checks a signature, so that it needs no user.
+    func decide(_ request: HTTPRequest, isSigned: Bool = false, at now: SteadyTime) -> Decision {
         guard !path.isEmpty else { return .allowed(WebSecurity()) }
         return lock.inside {
             refresh()
@@ -118,6 +119,7 @@ final class WebAccessControl: @unchecked Sendable {
                 return .denied(ServerResponses.misconfigured)
             }
             if bucket?.allow(at: now) == false { return .denied(WebSecurity.tooManyRequests) }
+            if isSigned { return .allowed(security) }
             switch security.decide(request, cache) {
             case .allowed: return .allowed(security)
             case .denied(let answer): return .denied(answer)

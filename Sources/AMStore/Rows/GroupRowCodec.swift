@@ -3,16 +3,17 @@ import AMText
 
 /// Encodes a group as a row; its number is the key.
 /// Shape: flags, route, labels, time of the next flush; of a running flush its start and the positions that
-/// are done; of missed notifications their kinds and indexes; checksum.
+/// are done; of missed notifications their kinds and indexes; of a watched group its watch; checksum.
 enum GroupRowCodec {
     private static let flushed: UInt8 = 1
     private static let flushing: UInt8 = 2
     private static let hasMissed: UInt8 = 4
+    private static let watched: UInt8 = 8
 
     static func write(_ group: GroupRow, to row: inout RowWriter) {
         row.byte(
             (group.wasFlushed ? flushed : 0) | (group.flush != nil ? flushing : 0)
-                | (group.missed.isEmpty ? 0 : hasMissed))
+                | (group.missed.isEmpty ? 0 : hasMissed) | (group.watch == nil ? 0 : watched))
         row.text(group.route)
         row.labels(group.labels)
         row.moment(group.dueAt)
@@ -28,6 +29,7 @@ enum GroupRowCodec {
                 row.signed(Int64(missed.index))
             }
         }
+        if let watch = group.watch { write(watch, to: &row) }
         row.seal(RowSum(group.number))
     }
 
@@ -35,7 +37,7 @@ enum GroupRowCodec {
     static func read(_ bytes: UnsafeRawBufferPointer, number: UInt64) -> GroupRow? {
         var row = RowReader(sealed: bytes, RowSum(number))
         let flags = row.byte()
-        if flags & ~(flushed | flushing | hasMissed) != 0 { row.reject() }
+        if flags & ~(flushed | flushing | hasMissed | watched) != 0 { row.reject() }
         let route = row.text()
         let labels = row.labels()
         var group = GroupRow(
@@ -51,6 +53,40 @@ enum GroupRowCodec {
                 group.missed.append(MissedNotification(kind: row.text(), index: Int(row.signed())))
             }
         }
+        if flags & watched != 0 { group.watch = watch(&row) }
         return row.isWhole ? group : nil
+    }
+
+    private static func write(_ watch: GroupWatch, to row: inout RowWriter) {
+        let since = watch.escalation.unacknowledgedSince
+        for flag in [watch.wasInMuteTime, watch.escalation.hasEnded, since != nil] { row.byte(flag ? 1 : 0) }
+        if let since { row.moment(since) }
+        row.number(UInt64(watch.escalation.failures.count))
+        for failure in watch.escalation.failures {
+            row.text(failure.receiver)
+            row.text(failure.integration.kind)
+            row.signed(Int64(failure.integration.index))
+            row.moment(failure.since)
+        }
+        for moment in [watch.reviewedAt, watch.handledUpTo, watch.unmutedAt] { row.moment(moment) }
+        row.hashes(watch.inhibitedAlerts)
+        row.hashes(watch.keptAlerts)
+    }
+
+    private static func watch(_ row: inout RowReader) -> GroupWatch {
+        var watch = GroupWatch()
+        watch.wasInMuteTime = row.byte() != 0
+        watch.escalation.hasEnded = row.byte() != 0
+        if row.byte() != 0 { watch.escalation.unacknowledgedSince = row.moment() }
+        for _ in 0..<row.count(ofSize: 5) {
+            watch.escalation.failures.append(
+                Escalation.Failure(
+                    receiver: row.text(),
+                    integration: MissedNotification(kind: row.text(), index: Int(row.signed())),
+                    since: row.moment()))
+        }
+        (watch.reviewedAt, watch.handledUpTo, watch.unmutedAt) = (row.moment(), row.moment(), row.moment())
+        (watch.inhibitedAlerts, watch.keptAlerts) = (row.hashes(), row.hashes())
+        return watch
     }
 }

@@ -3,7 +3,7 @@ import AMText
 
 /// Encodes an entry of the notification log as a row, and its key as the key of the row.
 /// Shape: times, hashes of firing and of resolved alerts (eight bytes each), values of the integration,
-/// unknown fields if there are any, checksum.
+/// unknown fields and hashes of other open alerts if there are any, checksum.
 enum LogEntryRowCodec {
     static func writeKey(_ key: LogKey, to row: inout RowWriter) {
         row.text(key.groupKey)
@@ -15,10 +15,8 @@ enum LogEntryRowCodec {
     static func write(_ entry: LogEntry, to row: inout RowWriter) {
         row.moment(entry.timestamp)
         row.moment(entry.expiresAt)
-        for hashes in [entry.firing, entry.resolved] {
-            row.number(UInt64(hashes.count))
-            for hash in hashes { row.fixed(hash) }
-        }
+        row.hashes(entry.firing)
+        row.hashes(entry.resolved)
         row.number(UInt64(entry.receiverValues.count))
         for pair in entry.receiverValues {
             row.text(pair.key)
@@ -34,7 +32,8 @@ enum LogEntryRowCodec {
                 row.fixed(double.bitPattern)
             }
         }
-        row.unknownFields(entry.unknownFields)
+        row.unknownFields(entry.unknownFields, isLast: entry.stillOpen.isEmpty)
+        if !entry.stillOpen.isEmpty { row.hashes(entry.stillOpen) }
         row.seal(sum(entry.key))
     }
 
@@ -63,8 +62,8 @@ enum LogEntryRowCodec {
         var row = RowReader(sealed: bytes, sum(key))
         let timestamp = row.moment()
         let expiresAt = row.moment()
-        let firing = hashes(&row)
-        let resolved = hashes(&row)
+        let firing = row.hashes()
+        let resolved = row.hashes()
         var pairs: [LogEntry.ReceiverPair] = []
         for _ in 0..<row.count(ofSize: 2) {
             let name = row.text()
@@ -79,14 +78,7 @@ enum LogEntryRowCodec {
             key: key, timestamp: timestamp, firing: firing, resolved: resolved, receiverValues: pairs,
             expiresAt: expiresAt)
         entry.unknownFields = row.unknownFields()
+        if row.hasMore { entry.stillOpen = row.hashes() }
         return row.isWhole ? entry : nil
-    }
-
-    private static func hashes(_ row: inout RowReader) -> [UInt64] {
-        let count = row.count(ofSize: 8)
-        var hashes: [UInt64] = []
-        hashes.reserveCapacity(count)
-        for _ in 0..<count { hashes.append(row.fixed()) }
-        return hashes
     }
 }

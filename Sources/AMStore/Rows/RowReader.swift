@@ -89,6 +89,8 @@ struct RowReader {
         return Int(value)
     }
 
+    mutating func hashes() -> [UInt64] { (0..<count(ofSize: 8)).map { _ in fixed() } }
+
     /// The bytes of a text, not copied.
     @inline(__always)
     mutating func piece() -> UnsafeRawBufferPointer {
@@ -99,7 +101,7 @@ struct RowReader {
 
     mutating func text() -> String { String(decoding: piece(), as: UTF8.self) }
 
-    /// Fields that this version does not know, if the row has any; they are its end.
+    /// Fields that this version does not know, if the row has any.
     mutating func unknownFields() -> UnknownFields {
         var fields = UnknownFields()
         guard hasMore else { return fields }

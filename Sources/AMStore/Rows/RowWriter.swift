@@ -21,6 +21,11 @@ struct RowWriter {
         withUnsafeBytes(of: value.littleEndian) { bytes.append(contentsOf: $0) }
     }
 
+    mutating func hashes(_ values: [UInt64]) {
+        number(UInt64(values.count))
+        for value in values { fixed(value) }
+    }
+
     /// Ends the row with its checksum, which begins with the row's key.
     mutating func seal(_ key: RowSum) {
         var sum = key
@@ -35,9 +40,9 @@ struct RowWriter {
         bytes.append(contentsOf: value)
     }
 
-    /// Fields that this version does not know; nothing is written if there are none.
-    mutating func unknownFields(_ fields: UnknownFields) {
-        guard fields != UnknownFields() else { return }
+    /// Fields that this version does not know; nothing is written if there are none and nothing follows.
+    mutating func unknownFields(_ fields: UnknownFields, isLast: Bool = true) {
+        guard fields != UnknownFields() || !isLast else { return }
         for part in [fields.inner, fields.outer, fields.matchers] { piece(part) }
     }
 

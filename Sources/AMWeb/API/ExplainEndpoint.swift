@@ -22,11 +22,13 @@ private struct ExplanationList: ResponseWriter {
     private let slots: [UInt32]
     private var next = 0
     private var writer: AlertWriter
+    private var statuses: StatusReader
 
     init(_ context: ResponseContext, _ slots: [UInt32], zone: Zone) {
         view = context.view
         now = context.now.wall
         self.slots = slots
+        statuses = StatusReader(view, at: now)
         writer = AlertWriter(view, zone: zone, at: now)
     }
 
@@ -40,6 +42,9 @@ private struct ExplanationList: ResponseWriter {
         next += 1
         let names = view.routeSet(of: slot).map { view.receivers(routeSet: $0) } ?? []
         writer.append(slot: slot, receivers: JSONText.receivers(names), mutedBy: [], to: &out)
+        if let name = statuses.status(of: slot).acknowledgedBy {
+            JSONText.append("acknowledgedBy", name, to: &out)
+        }
         out.append(contentsOf: ",\"groups\":[".utf8)
         for (i, group) in view.explain(slot, at: now).enumerated() {
             if i > 0 { out.append(UInt8(ascii: ",")) }
@@ -63,14 +68,19 @@ extension ExplainEndpoint {
         out.texts("mutedBy", group.mutedBy)
         out.text("receiver", group.receiver)
         if let state = group.state { out.text("state", word(state)) }
-        out.objects("integrations", group.lastNotifications.map { object($0, repeatTime) })
+        out.addOnCall(of: group)
+        out.objects(
+            "integrations", group.lastNotifications.map { object($0, of: group.receiver, repeatTime) })
         return out
     }
 
-    private static func object(_ notification: LastNotification, _ repeatTime: RepeatTime) -> JSONObject {
+    private static func object(
+        _ notification: LastNotification, of receiver: String, _ repeatTime: RepeatTime
+    ) -> JSONObject {
         var out = JSONObject()
         out.text("name", notification.kind)
         out.integer("index", Int64(notification.index))
+        if notification.receiver != receiver { out.text("receiver", notification.receiver) }
         if let success = notification.success {
             var sent = JSONObject()
             sent.text("at", success.at.apiText())

@@ -6,7 +6,7 @@ internal import AMText
 struct ExtensionRouter {
     enum Endpoint: String, CaseIterable {
         case alerts, bootstrap, explain, failures, groups, history, inhibitions, intervals, routes
-        case silences, status, stream
+        case oncall, silences, status, stream
         case routeTest = "routes/test"
         case silencePreview = "silences/preview"
 
@@ -50,6 +50,8 @@ struct ExtensionRouter {
         case .history: try HistoryEndpoint(options: options).get(request, &reader)
         case .inhibitions: try InhibitionsEndpoint.get(reader.query)
         case .intervals: IntervalsEndpoint.get(from: try reader.query.time("from"))
+        case .oncall:
+            OnCallEndpoint.get(from: try reader.query.time("start"), to: try reader.query.time("end"))
         case .routes: RoutesEndpoint.tree()
         case .routeTest: RoutesEndpoint.test(request)
         case .silences:

@@ -16,10 +16,11 @@ enum NotificationsEndpoint {
                     view.groups(query, muted: true, at: now).map(\.index)
                 }
             var muting = MutingReader(view, at: now)
-            let groups = indices.compactMap { view.groups[Int($0)] }
-                .map { ($0, muting.muting(route: $0.route).until) }
-            return ObjectList(groups) { group, mutedUntil in
-                var out = ExplainEndpoint.object(view.explain(group, at: now)) {
+            let groups = indices.compactMap { index in
+                view.groups[Int(index)].map { ($0, index, muting.muting(route: $0.route).until) }
+            }
+            return ObjectList(groups) { group, index, mutedUntil in
+                var out = ExplainEndpoint.object(view.explain(group, index: index, at: now)) {
                     view.repeatTime(of: $0, in: group)
                 }
                 out.integer("route", group.route)

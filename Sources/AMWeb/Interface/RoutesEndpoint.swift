@@ -41,7 +41,10 @@ struct RoutesEndpoint {
             out.objects("matches", steps.filter { $0.outcome == .taken }.map { endpoint.match($0, labels) })
             var active = SilenceQuery()
             (active.pending, active.expired) = (false, false)
-            out.texts("silencedBy", view.silences(active, at: moment).filter { $0.matches(labels) }.map(\.id))
+            out.texts(
+                "silencedBy",
+                view.silences(active, at: moment).filter { $0.acknowledgesUpTo == nil && $0.matches(labels) }
+                    .map(\.id))
             return Responses.json(200, out.body())
         }
     }

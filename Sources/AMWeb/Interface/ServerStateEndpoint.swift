@@ -5,7 +5,8 @@ internal import AMText
 /// What the web interface learns about the server itself.
 struct ServerStateEndpoint {
     private static let features = [
-        "alerts", "explain", "failures", "groups", "inhibitions", "intervals", "preview", "routes", "status",
+        "ack", "alerts", "explain", "failures", "groups", "inhibitions", "intervals", "preview", "routes",
+        "status",
         "stream",
     ]
 
@@ -17,6 +18,7 @@ struct ServerStateEndpoint {
         return .read { context in
             var features = Self.features
             if options.history != nil { features.append("history") }
+            if !context.view.settings.rotations.isEmpty { features.append("oncall") }
             var out = head(context)
             out.texts("features", features.sorted())
             out.bool("readOnly", interface.isReadOnly)

@@ -151,6 +151,11 @@ enum MetricCatalogue {
     static let deliveriesInFlight = gauge("amserver_deliveries_in_flight", "Notifications being sent.")
     static let turns = counter("amserver_turns_total", "Turns of the engine.")
     static let inputs = counter("amserver_inputs_total", "Inputs processed by the engine.")
+    static let acknowledged = gauge(
+        "amserver_alerts_acknowledged", "Firing alerts that are acknowledged and not muted.")
+    static let escalations = counter(
+        "amserver_escalations_total", "Notifications delivered because an escalation step was due.")
+    static let onCall = gauge("amserver_on_call", "Whether a member of an on-call receiver is on call now.")
     static let alertsStored = gauge("amserver_alerts_stored", "Alerts in memory, resolved ones too.")
     static let logEntries = gauge("amserver_notification_log_entries", "Entries of the notification log.")
 

@@ -18,6 +18,7 @@ struct MetricsPage {
         addNotifications(&page)
         addSilences(&page)
         addLog(&page)
+        addOnCall(&page)
         addSnapshots(&page)
         addConfiguration(&page)
         addCluster(&page)
@@ -91,7 +92,7 @@ struct MetricsPage {
     /// The receivers that a route uses, each once. Shape: in the order of the routes.
     var usedReceivers: [Receiver] {
         var seen: Set<String> = []
-        return view.routes.entries.map(\.receiver).filter { seen.insert($0.name).inserted }
+        return view.routes.entries.flatMap(\.recipients).filter { seen.insert($0.name).inserted }
     }
 
     private func addNotifications(_ page: inout Exposition) {

@@ -80,7 +80,7 @@ enum Responses {
         }
     }
 
-    private static func escapeHTML(_ text: String) -> String {
+    static func escapeHTML(_ text: String) -> String {
         var out = ""
         for character in text.unicodeScalars {
             switch character {

@@ -115,6 +115,8 @@ extension Route {
         compare("repeat_interval", old.repeatInterval.prometheusText, repeatInterval.prometheusText)
         compare("mute_time_intervals", Self.list(old.muteTimeIntervals), Self.list(muteTimeIntervals))
         compare("active_time_intervals", Self.list(old.activeTimeIntervals), Self.list(activeTimeIntervals))
+        compare("escalate", Self.list(old.escalation.map(\.words)), Self.list(escalation.map(\.words)))
+        compare("notify_when_unmuted", "\(old.notifyWhenUnmuted)", "\(notifyWhenUnmuted)")
         compare("labels", old.labels.description, labels.description)
         return lines
     }

@@ -5,7 +5,7 @@ import AMText
 import Synchronization
 
 /// A server in simulated time: the engine with the integrations of a configuration. Requests are recorded
-/// and not sent, and each of them succeeds at once.
+/// and not sent, and each of them succeeds at once, except in an outage.
 struct Simulation {
     struct Setup: Sendable {
         var configuration: LoadedConfiguration
@@ -95,8 +95,9 @@ struct Simulation {
         while let next = nextMoment, next <= test.end {
             now = Now(wall: next, steady: now.steady + (next - now.wall))
             environment.now.withLock { $0 = next }
-            var inputs = madeSilences()
-            inputs += dueAlerts()
+            // An acknowledgement needs the alerts that begin at the same time.
+            var inputs = dueAlerts()
+            inputs += madeSilences()
             inputs.append(.wake)
             await turn(inputs)
         }
@@ -155,7 +156,7 @@ extension Simulation {
             silences.removeLast()
             let draft = SilenceDraft(
                 matchers: silence.matchers, startsAt: silence.window.from, endsAt: silence.window.to,
-                createdBy: silence.createdBy, comment: silence.comment)
+                createdBy: silence.createdBy, comment: silence.comment, annotations: silence.annotations)
             if let text = draft.requestError(now: now.wall) {
                 outcome.refusals.append(SourceError(silence.place, text))
             } else {
@@ -238,6 +239,13 @@ extension Simulation {
 // Output.
 extension Simulation {
     private mutating func deliver(_ notification: Notification) async -> DeliveryOutcome {
+        for outage in test.outages
+        where outage.receiver.text == notification.receiver && outage.window.from <= now.wall
+            && now.wall < outage.window.to
+        {
+            let failure = DeliveryOutcome.Result.failed(text: "outage", retry: true, reason: .serverError)
+            return DeliveryOutcome(id: notification.id, result: failure, seconds: 0)
+        }
         let dryRun = DryRun(behind: setup.redactor)
         let notes = NoteBox()
         var context = dryRun.recordingContext(in: context())

@@ -22,7 +22,14 @@ struct SuiteBinding {
         receivers = Dictionary(settings.receivers.map { ($0.name, $0) }) { first, _ in first }
         for test in suite.routes { for one in test.receivers { _ = check(one) } }
         for test in suite.tests {
-            for one in test.ignored { _ = check(one) }
+            let named = test.ignored + test.outages.map(\.receiver)
+            for one in named { _ = check(one) }
+            var listed: Set<TestSuite.Named> = []
+            for one in named + test.expected.map(\.receiver) where listed.insert(one).inserted {
+                guard let members = settings.rotation(named: one.text)?.members else { continue }
+                let text = "\(one.text) is an on-call receiver; notifications go to its members: "
+                problems.append(SourceError(one.place, text + members.joined(separator: ", ")))
+            }
             // With `every`, one expectation of the file occurs many times.
             var seen: Set<SourceLocation> = []
             for expected in test.expected where seen.insert(expected.place).inserted {

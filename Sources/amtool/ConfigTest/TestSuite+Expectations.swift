@@ -46,7 +46,7 @@ extension TestSuite.Expectation {
     ) -> NotifyReason? {
         guard let member, let text = reader.text(member) else { return nil }
         if let reason = NotifyReason(rawValue: text) { return reason }
-        let all = NotifyReason.allCases.map(\.rawValue).joined(separator: ", ")
+        let all = NotifyReason.examples.map(\.rawValue).joined(separator: ", ")
         reader.refuse(member.value.place, "\(Quote.quote(text)) is no reason; there are: \(all)")
         return nil
     }

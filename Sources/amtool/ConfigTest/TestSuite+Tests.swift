@@ -4,7 +4,9 @@ import AMText
 
 // Parsing of tests.
 extension TestSuite.Test {
-    private static let keys = ["name", "start", "until", "alerts", "silences", "ignore", "expect"]
+    private static let keys = [
+        "name", "start", "until", "alerts", "silences", "acks", "outages", "ignore", "expect",
+    ]
     /// How long a test without `until` continues after the last time in it.
     private static let defaultRest = GoDuration.hours(1)
 
@@ -33,7 +35,19 @@ extension TestSuite.Test {
             if let alert = TestSuite.Alert.read(node, clock, &reader) { test.alerts.append(alert) }
         }
         for node in reader.list(keys["silences"]) {
-            if let silence = TestSuite.Silence.read(node, clock, &reader) { test.silences.append(silence) }
+            if let silence = TestSuite.Silence.read(node, "a silence", clock, &reader) {
+                test.silences.append(silence)
+            }
+        }
+        for node in reader.list(keys["acks"]) {
+            guard var ack = TestSuite.Silence.read(node, "an acknowledgement", clock, &reader) else {
+                continue
+            }
+            ack.annotations = [SilenceAnnotation.acknowledgement: "true"]
+            test.silences.append(ack)
+        }
+        for node in reader.list(keys["outages"]) {
+            test.outages += TestSuite.Outage.read(node, clock, &reader)
         }
         for node in reader.list(keys["expect"]) {
             test.expected += TestSuite.Expectation.read(node, clock, &reader)
@@ -53,6 +67,7 @@ extension TestSuite.Test {
             for post in alert.posts { last = max(last, max(post.at, post.endsAt ?? post.at)) }
         }
         for silence in silences { last = max(last, silence.window.to) }
+        for outage in outages { last = max(last, outage.window.to) }
         for expected in expected { last = max(last, expected.window.to) }
         return last
     }
@@ -147,9 +162,9 @@ extension TestSuite.Silence {
     private static let keys = ["matchers", "active", "comment", "created_by"]
 
     static func read(
-        _ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader
+        _ node: SourceNode, _ what: String, _ clock: SuiteClock, _ reader: inout SuiteReader
     ) -> TestSuite.Silence? {
-        guard let keys = reader.keys(node, "a silence", Self.keys) else { return nil }
+        guard let keys = reader.keys(node, what, Self.keys) else { return nil }
         var matchers: [SilenceDraft.DraftMatcher] = []
         for node in reader.elements(keys["matchers"]) {
             guard let text = reader.text(node, "a matcher") else { continue }
@@ -161,21 +176,45 @@ extension TestSuite.Silence {
             case .failure(let error): reader.refuse(node.place, error.text)
             }
         }
-        if matchers.isEmpty { reader.refuse(node.place, "a silence needs matchers") }
-        guard let active = keys["active"], let text = reader.text(active) else {
-            reader.refuse(node.place, "active is missing: 1h to 2h, or from 1h for 2h")
-            return nil
-        }
-        let window = reader.read(active.value.place) { () throws(SuiteClock.InvalidTime) in
-            try clock.window(text)
-        }
-        guard let window else { return nil }
-        if window.from == window.to {
-            reader.refuse(active.value.place, "\(Quote.quote(text)) has no length: write 1h to 2h")
-        }
+        if matchers.isEmpty { reader.refuse(node.place, "\(what) needs matchers") }
+        guard let window = reader.active(keys, of: node, clock) else { return nil }
         return TestSuite.Silence(
             place: node.place, matchers: matchers, window: window,
             comment: reader.text(keys["comment"]) ?? "a test",
             createdBy: reader.text(keys["created_by"]) ?? "amtool")
+    }
+}
+
+extension TestSuite.Outage {
+    /// Returns: one outage for each receiver.
+    static func read(_ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader) -> [TestSuite
+        .Outage]
+    {
+        guard let keys = reader.keys(node, "an outage", ["receivers", "active"]),
+            let window = reader.active(keys, of: node, clock)
+        else { return [] }
+        let receivers = reader.names(keys["receivers"])
+        if receivers.isEmpty { reader.refuse(node.place, "an outage needs receivers") }
+        return receivers.map { TestSuite.Outage(receiver: $0, window: window) }
+    }
+}
+
+extension SuiteReader {
+    /// Reads the key `active`, which must be there and have a length.
+    fileprivate mutating func active(
+        _ keys: [String: SourceNode.Member], of node: SourceNode, _ clock: SuiteClock
+    ) -> SuiteClock.Window? {
+        guard let active = keys["active"], let text = text(active) else {
+            refuse(node.place, "active is missing: 1h to 2h, or from 1h for 2h")
+            return nil
+        }
+        let window = read(active.value.place) { () throws(SuiteClock.InvalidTime) in
+            try clock.window(text)
+        }
+        guard let window else { return nil }
+        if window.from == window.to {
+            refuse(active.value.place, "\(Quote.quote(text)) has no length: write 1h to 2h")
+        }
+        return window
     }
 }

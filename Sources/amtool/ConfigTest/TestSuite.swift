@@ -31,6 +31,13 @@ struct TestSuite: Sendable {
         /// Receivers whose notifications are not checked.
         var ignored: [Named]
         var expected: [Expectation]
+        var outages: [Outage] = []
+    }
+
+    /// A time in which every attempt to notify a receiver fails.
+    struct Outage: Sendable {
+        var receiver: Named
+        var window: SuiteClock.Window
     }
 
     /// A test of routing only.
@@ -70,13 +77,14 @@ struct TestSuite: Sendable {
         var endsAt: Timestamp?
     }
 
-    /// A silence that is created at its start.
+    /// A silence or an acknowledgement that is created at its start.
     struct Silence: Sendable {
         var place: SourceLocation
         var matchers: [SilenceDraft.DraftMatcher]
         var window: SuiteClock.Window
         var comment: String
         var createdBy: String
+        var annotations = LabelSet()
     }
 
     /// An expected notification.

@@ -152,7 +152,7 @@ package struct OpsGenie: Integration {
 
     /// The common labels and the configured details, as much of them as OpsGenie accepts.
     private func detailTexts(_ rendering: Rendering) -> [(name: String, value: String)] {
-        let labels = Common.of(rendering.notification.alerts.map(\.labels)).labels
+        let labels = LabelSet(commonTo: rendering.notification.alerts.map(\.labels)).labels
         var all = labels.map { (name: $0.name, value: $0.value) }
         for (name, template) in details {
             all.removeAll { $0.name == name }

@@ -1,9 +1,9 @@
-import AMText
+package import AMText
 import Glibc
 
 /// The time zones of the machine that runs the tests.
-enum SystemZones {
-    static let database = ZoneDatabase { name in
+package enum SystemZones {
+    package static let database = ZoneDatabase { name in
         guard let file = fopen("/usr/share/zoneinfo/" + name, "rb") else { return nil }
         defer { fclose(file) }
         var bytes = [UInt8](repeating: 0, count: 1 << 16)

@@ -1,0 +1,115 @@
+package import AMText
+
+/// Who is on call for an on-call receiver. Only AMServer provides it.
+public struct APIOnCall: Sendable, Hashable {
+    /// A time in which one member is on call.
+    public struct Shift: Sendable, Hashable {
+        /// The name of the member's receiver.
+        public var member: String
+        /// When the member takes over; nil: more than 90 days before the range.
+        public var startsAt: APITime?
+        /// When the next one does; nil: more than 90 days after the range.
+        public var endsAt: APITime?
+
+        package init(member: String, startsAt: APITime?, endsAt: APITime?) {
+            self.member = member
+            self.startsAt = startsAt
+            self.endsAt = endsAt
+        }
+    }
+
+    /// The name of the on-call receiver.
+    public var receiver: String
+    /// In order, without gaps.
+    public var shifts: [Shift]
+
+    package init(receiver: String, shifts: [Shift]) {
+        self.receiver = receiver
+        self.shifts = shifts
+    }
+
+    init(_ members: ResponseMembers) throws(ClientError) {
+        receiver = try members.text("receiver")
+        shifts = try members.objects("shifts").map { (shift) throws(ClientError) in
+            Shift(
+                member: try shift.text("member"),
+                startsAt: shift.has("startsAt") ? try shift.time("startsAt") : nil,
+                endsAt: shift.has("endsAt") ? try shift.time("endsAt") : nil)
+        }
+    }
+
+    /// In the server's JSON format.
+    package var json: JSONObject {
+        var out = JSONObject()
+        out.text("receiver", receiver)
+        out.objects(
+            "shifts",
+            shifts.map { shift in
+                var out = JSONObject()
+                out.text("member", shift.member)
+                out.value("startsAt", shift.startsAt.map { .string($0.description) } ?? .null)
+                out.value("endsAt", shift.endsAt.map { .string($0.description) } ?? .null)
+                return out
+            })
+        return out
+    }
+}
+
+/// The running escalation of a group.
+public struct APIEscalation: Sendable, Hashable {
+    /// A step that is still to come.
+    public struct Step: Sendable, Hashable {
+        /// The receiver that the step names.
+        public var receiver: String
+        /// Who is on call for it then; empty: it is no on-call receiver.
+        public var member: String
+        /// When it is due.
+        public var at: APITime
+        /// `unacknowledged` or `failed`.
+        public var condition: String
+    }
+
+    /// From when the steps are counted.
+    public var since: APITime
+    /// In the order in which they are due.
+    public var next: [Step]
+
+    init(_ members: ResponseMembers) throws(ClientError) {
+        since = try members.time("since")
+        next = try members.objects("next").map { (step) throws(ClientError) in
+            Step(
+                receiver: try step.text("receiver"), member: try step.text("member"), at: try step.time("at"),
+                condition: try step.text("if"))
+        }
+    }
+
+    var json: JSONObject {
+        var out = JSONObject()
+        out.text("since", since.description)
+        out.objects(
+            "next",
+            next.map { step in
+                var out = JSONObject()
+                out.text("receiver", step.receiver)
+                out.textIfAny("member", step.member)
+                out.text("at", step.at.description)
+                out.text("if", step.condition)
+                return out
+            })
+        return out
+    }
+}
+
+extension AlertmanagerClient {
+    /// The shifts of all on-call receivers that touch a range of at most 90 days. Without a start the range
+    /// begins now, and without an end it is one moment. Other Alertmanagers refuse the request.
+    public func onCall(from start: APITime? = nil, to end: APITime? = nil) async throws(ClientError)
+        -> [APIOnCall]
+    {
+        let parameters = [("start", start), ("end", end)].compactMap { name, time in
+            time.map { (name, $0.description) }
+        }
+        return try ResponseMembers.list(try await sendJSON(.onCall, parameters: parameters)).map(
+            APIOnCall.init)
+    }
+}

@@ -1,0 +1,31 @@
+internal import AMCore
+internal import AMText
+
+extension ConfigReview {
+    /// Finds shifts that never count, and escalation steps that child routes do not get.
+    mutating func reviewOnCall() {
+        for (place, receiver) in written.document.receivers.enumerated() {
+            guard let always = receiver.shifts?.dropLast().firstIndex(where: \.activeTimeIntervals.isEmpty)
+            else { continue }
+            let path = ConfigPath().key("receivers").index(place).key("on_call")
+            add(
+                .warning, "shift-unreachable", at: path.index(always + 1),
+                "this shift never counts: \(inWords(path.index(always))) comes first and always does",
+                suggestion: "Put shifts with active_time_intervals first, and only one without them last.")
+        }
+        var without: [ConfigPath] = []
+        walk(settings.route, at: ConfigPath().key("route")) { route, path in
+            guard !route.escalation.isEmpty else { return }
+            for (index, child) in route.children.enumerated()
+            where child.escalation.isEmpty && child.receiver.sameBytes(as: route.receiver) {
+                without.append(path.key("routes").index(index))
+            }
+        }
+        for path in without {
+            add(
+                .note, "escalation-not-inherited", at: path,
+                "this route has the receiver of its parent, but not its escalation steps",
+                suggestion: "Repeat escalate here if its alerts are to be escalated.")
+        }
+    }
+}

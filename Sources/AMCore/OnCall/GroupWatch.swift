@@ -1,0 +1,60 @@
+package import AMText
+
+/// What is kept of a group whose route uses an on-call key, or whose alerts were acknowledged. Other groups
+/// have none of it. Times are zero for "never".
+package struct GroupWatch: Sendable, Hashable {
+    package var escalation = Escalation()
+    /// When the group's alerts were last looked at.
+    package var reviewedAt = Timestamp.zero
+    /// The time of the latest event that a flush has seen.
+    package var handledUpTo = Timestamp.zero
+    /// With `notify_when_unmuted`: whether a time interval muted the group then, and the fingerprints of the
+    /// alerts that were inhibited.
+    package var wasInMuteTime = false
+    package var inhibitedAlerts: [UInt64] = []
+    /// When such a mute, which has ended since, was last seen. Unlike the time at which a node notices the
+    /// end, this is before every notification that follows it, whichever node sends it.
+    package var unmutedAt = Timestamp.zero
+    /// Hashes of resolved alerts that stay in the group only for integrations that still wait for their end.
+    package var keptAlerts: [UInt64] = []
+
+    package init() {}
+}
+
+/// The watches of groups, by the group's index.
+package struct WatchTable: Sendable {
+    /// Views copy it. Shape: no longer than the last watched group needs.
+    private(set) var slots: Chunked<GroupWatch?> = Chunked()
+    /// The watched groups by the hash of their key. Routes with equal matchers share keys.
+    private var byKeyHash: [UInt64: [UInt32]] = [:]
+    /// When each group is reviewed next.
+    var reviewTimes: [UInt32: SteadyTime] = [:]
+    /// Groups whose next flush does not wait for the running one.
+    var urgentGroups: Set<UInt32> = []
+    /// When the configuration was loaded. Older notifications begin no escalation.
+    var configuredAt = Timestamp.zero
+
+    var isEmpty: Bool { byKeyHash.isEmpty }
+
+    subscript(_ at: UInt32) -> GroupWatch? {
+        get { Int(at) < slots.count ? slots[Int(at)] : nil }
+        set { if Int(at) < slots.count { slots[Int(at)] = newValue } }
+    }
+
+    func groups(withKey key: String) -> [UInt32] { isEmpty ? [] : byKeyHash[NotificationLog.hash(key)] ?? [] }
+
+    mutating func insert(_ watch: GroupWatch, at: UInt32, keyHash: UInt64) {
+        while slots.count <= Int(at) { slots.append(nil) }
+        self[at] = watch
+        byKeyHash[keyHash, default: []].append(at)
+    }
+
+    mutating func remove(_ at: UInt32, keyHash: UInt64) {
+        guard self[at] != nil else { return }
+        self[at] = nil
+        byKeyHash[keyHash]?.removeAll { $0 == at }
+        if byKeyHash[keyHash]?.isEmpty == true { byKeyHash[keyHash] = nil }
+        reviewTimes[at] = nil
+        urgentGroups.remove(at)
+    }
+}

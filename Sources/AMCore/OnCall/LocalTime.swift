@@ -1,0 +1,30 @@
+package import AMText
+
+/// What the calendar and the clock show in some time zone.
+package struct LocalTime: Sendable, Hashable {
+    package static let secondsPerDay = 86_400
+
+    /// Unit: days since 1970-01-01.
+    package var day: Int
+    /// Unit: seconds on the clock since midnight; more than a day reaches into the following days.
+    package var second: Int
+
+    package init(day: Int, second: Int) {
+        self.day = day
+        self.second = second
+    }
+
+    package init(_ moment: Timestamp, in zone: Zone) {
+        let civil = zone.civil(at: moment)
+        self.init(day: civil.date.daysSinceEpoch, second: civil.minuteOfDay * 60 + civil.second)
+    }
+
+    /// When the clocks of a zone show this time. Of a time that they show twice it is the first; one that
+    /// they skip is late by the length of the gap. Source: RFC 5545 §3.3.5.
+    package func moment(in zone: Zone) -> Timestamp {
+        let shown = Timestamp(seconds: Int64(day * Self.secondsPerDay + second))
+        let offsets = [shown - .hours(24), shown + .hours(24)].map { zone.offset(at: $0) }
+        let valid = offsets.first { zone.offset(at: shown - .seconds(Int64($0))) == $0 }
+        return shown - .seconds(Int64(valid ?? offsets[0]))
+    }
+}

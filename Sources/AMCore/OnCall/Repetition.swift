@@ -1,0 +1,106 @@
+internal import AMText
+
+/// The days on which a silence returns: `tue,thu Europe/Berlin`.
+struct Repetition {
+    /// Sunday is 0. Shape: at least one.
+    private var weekdays: [Int] = []
+    private let zone: Zone
+
+    init(_ text: String, zones: ZoneDatabase) throws(SilenceError) {
+        let words = text.split(separator: " ")
+        guard (1...2).contains(words.count) else {
+            throw Self.error(
+                "\(Quote.quote(text)) is not days and a time zone such as \"tue,thu Europe/Berlin\"")
+        }
+        for word in words[0].lowercased().split(separator: ",", omittingEmptySubsequences: false) {
+            let found = CivilDate.weekdayNames.firstIndex {
+                word.count >= 3 && $0.lowercased().hasPrefix(word)
+            }
+            guard let found else {
+                throw Self.error("\(Quote.quote(String(word))) is not one of mon,tue,wed,thu,fri,sat,sun")
+            }
+            if !weekdays.contains(found) { weekdays.append(found) }
+        }
+        let name = words.count == 2 ? String(words[1]) : "UTC"
+        if name == "Local" { throw Self.error("Local may differ between nodes; name the time zone") }
+        do throws(TimeError) {
+            zone = try zones.zone(named: name)
+        } catch {
+            throw Self.error(error.text)
+        }
+    }
+
+    private static func error(_ problem: String) -> SilenceError {
+        .annotation(SilenceAnnotation.repetition, problem)
+    }
+
+    /// The id of the occurrence after a silence. Every node computes the same.
+    static func id(after id: String) -> String {
+        UUIDText.make(high: NotificationLog.hash("next " + id), low: NotificationLog.hash("after " + id))
+    }
+
+    /// Checks a posted silence. If its start has passed it begins now, but later occurrences begin as posted.
+    func prepare(_ silence: inout Silence, now: Timestamp) throws(SilenceError) {
+        var (day, start, end) = usualTimes(of: silence)
+        guard start < end else {
+            throw Self.error("the local time of the end must be after that of the start")
+        }
+        if silence.startsAt.seconds < now.seconds {
+            silence.annotations.set(SilenceAnnotation.usualTimes, to: Self.text(day, start, end))
+        }
+        for _ in 0...weekdays.count {
+            let next = self.day(after: day)
+            if end - start > (next - day) * LocalTime.secondsPerDay {
+                throw Self.error("the silence lasts beyond the start of its next occurrence")
+            }
+            day = next
+        }
+    }
+
+    /// The first occurrence after a silence that has not ended yet. Its time of change follows from the
+    /// silence's, so that every change by a user is later.
+    func occurrence(after silence: Silence, now: Timestamp, retention: GoDuration) -> Silence {
+        var (day, start, end) = usualTimes(of: silence)
+        end = max(end, start + 1)
+        var next = silence
+        // No occurrence lasts longer than a week.
+        day = max(day, LocalTime(now, in: zone).day - 9)
+        repeat {
+            day = self.day(after: day)
+            next.startsAt = LocalTime(day: day, second: start).moment(in: zone)
+            next.endsAt = LocalTime(day: day, second: end).moment(in: zone)
+            if next.endsAt <= next.startsAt { next.endsAt = next.startsAt + .seconds(Int64(end - start)) }
+        } while next.endsAt <= now
+        next.id = Self.id(after: silence.id)
+        next.updatedAt = silence.updatedAt + GoDuration(nanoseconds: 1)
+        next.expiresAt = next.endsAt + retention
+        next.annotations.set(SilenceAnnotation.matched, to: nil)
+        next.annotations.set(SilenceAnnotation.usualTimes, to: nil)
+        if usualTimes(of: next) != (day, start, end) {
+            next.annotations.set(SilenceAnnotation.usualTimes, to: Self.text(day, start, end))
+        }
+        return next
+    }
+
+    private func day(after day: Int) -> Int {
+        var next = day + 1
+        while !weekdays.contains(CivilDate.weekday(daysSinceEpoch: next)) { next += 1 }
+        return next
+    }
+
+    /// The day of an occurrence, and its start and end in seconds on the clock since that day's midnight.
+    private func usualTimes(of silence: Silence) -> (day: Int, start: Int, end: Int) {
+        var times = (silence.annotations[SilenceAnnotation.usualTimes] ?? "").split(separator: " ")
+            .compactMap { Timestamp(rfc3339: $0 + "Z") }.map { LocalTime($0, in: .utc) }
+        if times.count != 2 { times = [silence.startsAt, silence.endsAt].map { LocalTime($0, in: zone) } }
+        // A peer may send any end.
+        let days = min(max(times[1].day - times[0].day, 0), 8)
+        return (times[0].day, times[0].second, days * LocalTime.secondsPerDay + times[1].second)
+    }
+
+    /// Two local times: `2026-03-29T02:30:00 2026-03-29T04:00:00`.
+    private static func text(_ day: Int, _ start: Int, _ end: Int) -> String {
+        [start, end].map { LocalTime(day: day, second: $0).moment(in: .utc).rfc3339Nano().dropLast() }
+            .joined(separator: " ")
+    }
+}

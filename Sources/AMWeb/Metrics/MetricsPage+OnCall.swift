@@ -1,0 +1,22 @@
+internal import AMCore
+internal import AMText
+
+extension MetricsPage {
+    func addOnCall(_ page: inout Exposition) {
+        let (view, now) = (context.view, context.now.wall)
+        page.add(MetricCatalogue.acknowledged, Double(view.acknowledgedCount(at: now)))
+        for condition in EscalationStep.Condition.allCases {
+            page.add(
+                MetricCatalogue.escalations, view.counters.escalations[condition] ?? 0,
+                ("if", condition.rawValue))
+        }
+        for rotation in view.settings.rotations {
+            let current = rotation.member(at: now)
+            for member in rotation.members {
+                page.add(
+                    MetricCatalogue.onCall, member.sameBytes(as: current) ? 1.0 : 0.0,
+                    labels: [("member", member), ("receiver", rotation.name)])
+            }
+        }
+    }
+}

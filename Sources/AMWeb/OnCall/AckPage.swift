@@ -1,0 +1,160 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// The pages behind an acknowledgement link. Each is one response without scripts, because the link gives
+/// access to nothing else. Times are relative, since the reader's time zone is not known.
+struct AckPage {
+    let linked: LinkedAlerts
+    let now: Timestamp
+
+    /// The alerts and the form.
+    func question(_ status: Int = 200, problem: String? = nil) -> HTTPResponse {
+        let holder = linked.acknowledgements.last
+        var body = heading(isHeld: holder != nil)
+        if let holder { body += held(by: holder.createdBy, until: holder.endsAt) }
+        if let problem {
+            body += "<p class=\"box bad\" role=\"alert\"><b>Not acknowledged:</b> \(Self.text(problem)).</p>"
+        }
+        return Self.response(status, title, body + newer + form(linked.receiver, isHeld: holder != nil))
+    }
+
+    func confirmation(_ draft: SilenceDraft) -> HTTPResponse {
+        let body = heading(isHeld: true) + held(by: draft.createdBy, until: draft.endsAt) + newer
+        return Self.response(200, "Acknowledged: " + title, body + form(draft.createdBy, isHeld: true))
+    }
+
+    var over: HTTPResponse {
+        let title = linked.newerCount == 0 ? "Nothing fires any more" : "These alerts are over"
+        let body = """
+            <p class="state"><b class="good">Resolved</b></p><h1>\(title)</h1>
+            <p>The alerts of this notification have ended, so there is nothing to acknowledge.</p>
+            """
+        return Self.response(200, title, body + newer)
+    }
+
+    static func notice(_ status: Int, _ title: String, _ advice: String) -> HTTPResponse {
+        response(status, title, "<h1>\(text(title))</h1><p>\(text(advice))</p>")
+    }
+
+    private var title: String { linked.groupLabels["alertname"] ?? "Alerts" }
+
+    private func heading(isHeld: Bool) -> String {
+        let count = linked.labelSets.count
+        let chips = linked.groupLabels.labels.filter { $0.name != "alertname" }
+            .map { "<li>\(Self.text($0.name))=<b>\(Self.text($0.value))</b></li>" }
+        return """
+            <p class="state"><i\(isHeld ? " class=\"held\"" : "") aria-hidden="true">!</i>
+            <b class="bad">\(count) \(count == 1 ? "alert" : "alerts") firing</b>
+            for \(Self.words(now - (linked.since ?? now)))</p>
+            <h1>\(Self.text(title))</h1><ul>\(chips.joined())</ul>
+            """
+    }
+
+    private func held(by author: String, until end: Timestamp) -> String {
+        """
+        <p class="box" role="status">\
+        <b class="good">Acknowledged\(author.isEmpty ? "" : " by " + Self.text(author))</b><br>
+        Whoever is on call is notified again in \(Self.words(end - now)) if it still fires.</p>
+        """
+    }
+
+    private var newer: String {
+        guard linked.newerCount > 0 else { return "" }
+        let alerts = linked.newerCount == 1 ? "1 newer alert fires" : "\(linked.newerCount) newer alerts fire"
+        return
+            "<p class=\"box\"><b>\(alerts) in this group.</b><br>Use the link of a later message.</p>"
+    }
+
+    private func form(_ author: String, isHeld: Bool) -> String {
+        let choices = [GoDuration.minutes(30), .hours(1), .hours(4), .hours(12)].map { duration in
+            """
+            <label><input type="radio" name="duration" value="\(duration.prometheusText)"\
+            \(duration == .hours(1) ? " checked" : "")><span>\(Self.words(duration))</span></label>
+            """
+        }
+        return """
+            <form method="post">
+            <label>Your name<input name="createdBy" value="\(Self.text(author))" \
+            maxlength="\(AckEndpoint.longestName)" autocomplete="name"></label>
+            <fieldset><legend>\(isHeld ? "From now, for" : "For")</legend>\(choices.joined())</fieldset>
+            \(isHeld ? "<button>Extend</button>" : "<button class=\"main\">Acknowledge</button>")
+            <p>Stops repeats and escalation. New alerts are still notified.</p>
+            </form>
+            """
+    }
+
+    private static func text(_ text: String) -> String { Responses.escapeHTML(VisibleText.line(text)) }
+
+    private static func words(_ duration: GoDuration) -> String {
+        let minutes = Int((duration.inSeconds / 60).rounded())
+        if minutes < 1 { return "less than a minute" }
+        if minutes < 60 { return "\(minutes) min" }
+        if minutes >= 48 * 60 { return "\(minutes / (24 * 60)) days" }
+        return "\(minutes / 60) h" + (minutes % 60 == 0 ? "" : " \(minutes % 60) min")
+    }
+
+    private static func response(_ status: Int, _ title: String, _ body: String) -> HTTPResponse {
+        let page = """
+            <!doctype html>
+            <html lang="en"><meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>\(text(title)) · AMServer</title><link rel="icon" href="data:,"><style>\(style)</style>
+            <main>\(body)</main></html>
+
+            """
+        return HTTPResponse(status: status, headers: headers, body: .bytes(Array(page.utf8)))
+    }
+
+    private static let headers = HTTPFields([
+        .init("Content-Type", "text/html; charset=utf-8"), .init("Cache-Control", "no-store"),
+        .init("Referrer-Policy", "no-referrer"), .init("X-Content-Type-Options", "nosniff"),
+        .init("X-Robots-Tag", "noindex"),
+        .init(
+            "Content-Security-Policy",
+            "default-src 'none'; style-src 'sha256-\(Base64.standard.encode(Digest.sha256(style)))'; "
+                + "img-src data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"),
+    ])
+
+    /// The colours and measures of the web interface.
+    private static let style = """
+        :root { color-scheme: light dark; --sheet: #fcfdfc; --raised: #fff; --tint: #f3f5f3;
+          --select: #e3e8e4; --ink: #141917; --ink-2: #4a534f; --edge: #7c8680; --good: #1c7347;
+          --critical: #c4170c; }
+        @media (prefers-color-scheme: dark) { :root { --sheet: #131817; --raised: #1b2220; --tint: #1a201e;
+          --select: #26302c; --ink: #e6ebe8; --ink-2: #aab4af; --edge: #6f7b75; --good: #6ac893;
+          --critical: #ff7468; } }
+        * { box-sizing: border-box; margin: 0; padding: 0; min-width: 0; }
+        html { font: 100%/1.5 system-ui, "Segoe UI", "Noto Sans", sans-serif; background: var(--sheet);
+          color: var(--ink); overflow-wrap: anywhere; }
+        main, form { display: grid; gap: 1rem; }
+        main { max-width: 28rem; margin: auto; padding: 2rem 1rem; }
+        form { margin-top: .5rem; }
+        h1 { font-size: 1.75rem; line-height: 2.125rem; letter-spacing: -.018em; }
+        h1, b { font-weight: 600; }
+        p { color: var(--ink-2); }
+        form p { font-size: .8125rem; }
+        .state { display: flex; flex-wrap: wrap; align-items: center; gap: .5rem; }
+        i { width: 1.125rem; border: 1px solid var(--critical); border-radius: 50%; text-align: center;
+          background: var(--critical); color: var(--sheet); font: 700 .75rem/1rem sans-serif; }
+        i.held { background: none; color: var(--critical); }
+        .bad { color: var(--critical); }
+        .good { color: var(--good); }
+        .box { padding: .75rem 1rem; border-radius: 10px; background: var(--tint); }
+        ul { display: flex; flex-wrap: wrap; gap: .375rem; list-style: none; }
+        ul:empty { display: none; }
+        li { padding: .25rem .5rem; border-radius: 4px; background: var(--select);
+          font: .8125rem/1rem ui-monospace, "Noto Sans Mono", monospace; }
+        label, legend { display: grid; gap: .25rem; font-size: .875rem; font-weight: 500; }
+        legend { margin-bottom: .25rem; }
+        fieldset { display: grid; grid-template-columns: repeat(4, 1fr); gap: .5rem; border: 0; }
+        input, span, button { min-height: 3rem; border: 1px solid var(--edge); border-radius: 5px;
+          background: var(--raised); color: inherit; font: inherit; font-size: 1rem; }
+        input { padding: 0 .75rem; font-weight: 400; }
+        span, button { display: grid; place-content: center; cursor: pointer; font-weight: 500; }
+        [type=radio] { position: absolute; opacity: 0; }
+        :checked + span { border: 2px solid var(--ink); background: var(--select); font-weight: 600; }
+        :focus-visible, :focus-visible + span { outline: 2px solid var(--ink); outline-offset: 2px; }
+        .main { min-height: 3.5rem; border-color: var(--ink); background: var(--ink); color: var(--sheet); }
+        """
+}

@@ -1,0 +1,53 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// GET /api/amserver/v1/oncall: who is on call for each on-call receiver, now or in a range of time.
+enum OnCallEndpoint {
+    static func get(from start: Timestamp?, to end: Timestamp?) -> WebAction {
+        .read { context in
+            let start = start ?? context.now.wall
+            let end = end ?? start
+            if let text = Rotation.rangeError(from: start, to: end) { return Responses.problem(400, text) }
+            var body = Array("[".utf8)
+            for rotation in context.view.settings.rotations {
+                if body.count > 1 { body.append(UInt8(ascii: ",")) }
+                var out = JSONObject()
+                out.text("receiver", rotation.name)
+                out.objects("shifts", rotation.periods(from: start, to: end).map(object))
+                out.append(to: &body)
+            }
+            return Responses.json(200, body + "]\n".utf8)
+        }
+    }
+
+    private static func object(_ period: Rotation.Period) -> JSONObject {
+        var out = JSONObject()
+        out.text("member", period.member)
+        for (key, time) in [("startsAt", period.startsAt), ("endsAt", period.endsAt)] {
+            if let time { out.text(key, time.apiText()) } else { out.null(key) }
+        }
+        return out
+    }
+}
+
+extension JSONObject {
+    /// Adds who is on call for a group and which escalation steps are to come, where there are such.
+    mutating func addOnCall(of group: GroupExplanation) {
+        if let member = group.onCall { text("onCall", member) }
+        guard let outlook = group.escalation else { return }
+        var escalation = JSONObject()
+        escalation.text("since", outlook.since.apiText())
+        escalation.objects(
+            "next",
+            outlook.coming.map { running, member in
+                var out = JSONObject()
+                out.text("receiver", running.step.receiver)
+                if let member { out.text("member", member) }
+                out.text("at", running.dueAt.apiText())
+                out.text("if", running.step.condition.rawValue)
+                return out
+            })
+        object("escalation", escalation)
+    }
+}

@@ -1,0 +1,126 @@
+import AMClient
+import AMCore
+import AMText
+
+// `amtool ack` and `amtool oncall`.
+extension Tool {
+    func acknowledge() async throws(ToolError) {
+        let matchers = try matchers()
+        guard !matchers.isEmpty else {
+            let running = try await silences(expired: false).filter {
+                $0.isAcknowledgement && $0.state == "active"
+            }
+            return write(
+                options.isQuiet ? running.map { $0.id + "\n" }.joined() : try formats.text(running),
+                isPainted: true)
+        }
+        let now = APITime(system.now())
+        let silence = PostableSilence(
+            matchers: matchers.map(APIMatcher.init), startsAt: now,
+            endsAt: try Self.end(of: now, after: options.duration),
+            createdBy: author, comment: options.comment.isEmpty ? "Acknowledged." : options.comment,
+            annotations: APILabels([(SilenceAnnotation.acknowledgement, "true")]))
+        let client = try await client()
+        try await requireOnCall(client)
+        do throws(ClientError) {
+            write(try await client.post(silence) + "\n")
+        } catch {
+            throw ToolError(error.kind == .refused(status: 400) ? error.message : error.description)
+        }
+    }
+
+    /// Another Alertmanager would accept the annotations and make an ordinary silence.
+    func requireOnCall(_ client: AlertmanagerClient) async throws(ToolError) {
+        _ = try await onCall(client, from: nil, to: nil)
+    }
+
+    func showOnCall() async throws(ToolError) {
+        let (start, end) = (try time(options.start), try time(options.end))
+        let first = start?.moment ?? system.now()
+        let last = end?.moment ?? first
+        if let text = Rotation.rangeError(from: first, to: last) { throw ToolError(text) }
+        let all: [APIOnCall]
+        if options.configFile.isEmpty {
+            all = try await onCall(try await client(), from: start, to: end)
+        } else {
+            all = try await settings().rotations.map { rotation in
+                let shifts = rotation.periods(from: first, to: last).map {
+                    APIOnCall.Shift(
+                        member: $0.member, startsAt: $0.startsAt.map { APITime($0) },
+                        endsAt: $0.endsAt.map { APITime($0) })
+                }
+                return APIOnCall(receiver: rotation.name, shifts: shifts)
+            }
+        }
+        write(formats.text(all), isPainted: true)
+        if all.isEmpty { warn("Warning: no receiver of the configuration has on_call.") }
+    }
+
+    private func onCall(_ client: AlertmanagerClient, from start: APITime?, to end: APITime?)
+        async throws(ToolError) -> [APIOnCall]
+    {
+        do throws(ClientError) {
+            return try await client.onCall(from: start, to: end)
+        } catch {
+            guard error.kind == .refused(status: 404) else { throw ToolError(error.description) }
+            throw ToolError("this needs AMServer's on-call API, which the server at this URL does not have")
+        }
+    }
+}
+
+extension APISilence {
+    var isAcknowledgement: Bool { content.annotations[SilenceAnnotation.acknowledgement] != nil }
+}
+
+extension OutputFormats {
+    fileprivate func text(_ all: [APIOnCall]) -> String {
+        if output == .json { return Self.list(all.map(\.json)) }
+        let rows = all.flatMap { one in
+            one.shifts.map {
+                [one.receiver, $0.member, $0.startsAt.map(date) ?? "-", $0.endsAt.map(date) ?? "-"]
+            }
+        }
+        return table(
+            ([["Receiver", "On Call", "Starts At", "Ends At"]] + rows).map { $0.map { FittedTable.Cell($0) } }
+        )
+    }
+}
+
+extension EscalationStep {
+    var words: String { "\(receiver) after \(after.prometheusText) if \(condition.rawValue)" }
+}
+
+extension ToolOptions {
+    static var ack: ToolCommand {
+        leaf(
+            "ack",
+            help(
+                """
+                Acknowledge the firing alerts that match, and print the ID. Without matchers, show what is \
+                acknowledged.
+
+                Repeats and escalation stop; new alerts and the end are still notified. \
+                `amtool silence expire ID` takes it back.
+                """, matchersOf: "ack"),
+            flags: [
+                .string("author", \.author, help: "Who has the alerts. Default: the current user.").short(
+                    "a"),
+                .string(
+                    "duration", \.duration, default: "1h", help: "After this time they are notified again."
+                ).short("d"),
+                .string("comment", \.comment, help: "A note for the others.").short("c"),
+                .toggle("quiet", \.isQuiet, help: "Print IDs only.").short("q"),
+            ], arguments: [matchers])
+    }
+
+    static var onCall: ToolCommand {
+        leaf(
+            "oncall", "Show who is on call.",
+            flags: [
+                .string("start", \.start, help: "From this time: 2006-01-02T15:04:05Z. Default: now."),
+                .string("end", \.end, help: "Until this time, at most 90 days later. Default: the start."),
+                .string(
+                    "config.file", \.configFile, help: "Use this configuration file instead of a server."),
+            ])
+    }
+}

@@ -1,0 +1,78 @@
+import AMCore
+import AMNotify
+import AMTesting
+import AMText
+import Testing
+
+@testable import AMConfig
+
+struct OnCallKeysTests {
+    private static func file(route: String = "", receiver: String = "on_call: [{receivers: [b]}]") -> String {
+        """
+        route: {receiver: a, \(route)}
+        receivers: [{name: a, \(receiver)}, {name: b, webhook_configs: [{url: 'http://x/'}]}]
+        time_intervals: [{name: day, time_intervals: [{weekdays: [monday]}]}]
+        """
+    }
+
+    private static func findings(_ text: String) throws -> [String] {
+        let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
+        return try Loading.load(text).review(ReviewOptions(looksForFiles: false), files: files).map(\.code)
+    }
+
+    @Test func `the example uses all receivers, has no findings, and is printed so that it reads again`()
+        throws
+    {
+        let text = try VectorFile.text("../../examples/on-call.yml")
+        let loaded = try Loading.load(text)
+        #expect(loaded.usedReceivers == loaded.receivers.map(\.name) && loaded.ownKeys.count == 5)
+        #expect(try Self.findings(text) == [])
+        #expect(try Loading.load(loaded.original).original == loaded.original)
+    }
+
+    @Test func `notify_when_unmuted is inherited and escalate is not`() throws {
+        let text = Self.file(
+            route: "notify_when_unmuted: true, escalate: [{receiver: b, after: 1m}], "
+                + "routes: [{matchers: [x=y]}, {notify_when_unmuted: false}]")
+        let children = try Loading.load(text).settings.route.children
+        #expect(children.map(\.notifyWhenUnmuted) == [true, false] && children.flatMap(\.escalation).isEmpty)
+        #expect(try Self.findings(text).contains("escalation-not-inherited"))
+    }
+
+    @Test func `a shift behind one that always counts is reported`() throws {
+        let text = Self.file(receiver: "on_call: [{receivers: [b]}, {receivers: [b]}]")
+        #expect(try Self.findings(text).contains("shift-unreachable"))
+    }
+
+    @Test(arguments: [
+        ("on_call: []", "at least one shift"), ("on_call: [null]", "missing receivers"),
+        ("on_call: [{receivers: [c]}]", "undefined receiver \"c\""),
+        ("on_call: [{receivers: [a]}]", "on-call receiver \"a\""),
+        ("on_call: [{receivers: [b, b]}]", "missing start"),
+        ("on_call: [{receivers: [b], start: 2026-02-30 09:00}]", "YYYY-MM-DD HH:MM"),
+        ("on_call: [{receivers: [b], every: 12h}]", "whole days"),
+        ("on_call: [{receivers: [b], every: 0}]", "whole days"),
+        ("on_call: [{receivers: [b], location: Mars}]", "unknown time zone"),
+        ("on_call: [{receivers: [b], active_time_intervals: [day]}]", "the last shift"),
+        ("on_call: [{receivers: [b], active_time_intervals: [x]}]", "undefined time interval"),
+        ("on_call: [{receivers: [b]}], webhook_configs: [{url: 'http://x/'}]", "both on_call and"),
+        (
+            "webhook_configs: [{url: 'http://x/', send_resolved: no, notify_resolved_when_muted: yes}]",
+            "needs send_resolved"
+        ),
+    ])
+    func `a wrong receiver is refused`(keys: String, cause: String) throws {
+        #expect(try #require(Loading.refusal(Self.file(receiver: keys))).text.contains(cause))
+    }
+
+    @Test(arguments: [
+        ("null", "missing receiver"), ("{receiver: b}", "needs after"),
+        ("{receiver: c, after: 1m}", "undefined receiver"),
+        ("{receiver: a, after: 1m}", "own receiver"),
+        ("{receiver: b, after: 1m, if: late}", "unacknowledged or failed"),
+    ])
+    func `a wrong step is refused`(step: String, cause: String) throws {
+        let text = Self.file(route: "routes: [{escalate: [\(step)]}]")
+        #expect(try #require(Loading.refusal(text)).text.contains(cause))
+    }
+}

@@ -1,0 +1,146 @@
+import AMCore
+import AMText
+import Testing
+
+struct EscalationTests {
+    private static let twoSteps = Settings.onCall(steps: [.to("backup", after: 250), .to("all", after: 520)])
+    private static let failure = DeliveryOutcome.Result.failed(
+        text: "down", retry: true, reason: .serverError)
+
+    @Test func `steps run on time, new alerts do not move them, and all get the end`() {
+        var scene = EngineScene(Self.twoSteps, firing: "A")
+        scene.fire("B", at: 300)
+        for name in ["A", "B"] { scene.resolve(name, at: 600) }
+        #expect(
+            scene.pages(until: 2_000) == [
+                "260 backup +A not acknowledged", "360 team +A+B new alerts added",
+                "360 backup +A+B new alerts added",
+                "530 all +A+B not acknowledged", "630 team -A-B all alerts resolved",
+                "630 backup -A-B all alerts resolved", "630 all -A-B all alerts resolved",
+            ])
+        #expect(scene.value.counters.escalations == [.unacknowledged: 2] && scene.disk.groups.isEmpty)
+    }
+
+    @Test func `after an acknowledgement it starts from the beginning`() {
+        var scene = EngineScene(Self.twoSteps, firing: "A")
+        scene.acknowledge("A", 300...1_000)
+        let expected = ["1000 team +A no longer muted", "1250 backup +A not acknowledged"]
+        #expect(scene.pages(until: 1_500, after: 260) == expected)
+    }
+
+    @Test func `a former receiver gets no new alerts, and one end with all of its own`() {
+        var scene = EngineScene(Self.twoSteps, firing: "A", "B")
+        scene.acknowledge("A|B", 300...5_000)
+        scene.resolve("A", at: 310)
+        scene.fire("C", at: 400)
+        scene.restart()
+        scene.resolve("B", at: 500)
+        #expect(
+            scene.pages(until: 700, after: 260) == [
+                "360 team -A~B some alerts resolved", "460 team ~B+C new alerts added",
+                "560 team -B+C some alerts resolved", "560 backup -A-B all alerts resolved",
+            ])
+    }
+
+    @Test(arguments: [false, true]) func `alerts that are back after a short mute or end are counted anew`(
+        isMute: Bool
+    ) {
+        var scene = EngineScene(Self.twoSteps, firing: "A")
+        if isMute {
+            scene.set(SilenceDraft("A", 120...150), at: 120)
+        } else {
+            scene.resolve("A", at: 120)
+            scene.fire("A", at: 149)
+        }
+        #expect(scene.pages(until: 600) == ["400 backup +A not acknowledged"])
+    }
+
+    @Test func `a failure is escalated while the flush retries, until a delivery`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 30, if: .failed)]), firing: "A")
+        scene.answer = { $0.receiver == "team" ? Self.failure : .delivered(keep: nil) }
+        scene.advance(to: 20)
+        scene.restart()
+        scene.advance(to: 200)
+        scene.answer = { _ in .delivered(keep: nil) }
+        scene.fire("B", at: 400)
+        scene.resolve("A", at: 500)
+        #expect(
+            scene.pages(until: 900).filter { !$0.contains(" team ") } == [
+                "40 backup +A notification failed: team/webhook[0]", "540 backup -A all alerts resolved",
+            ])
+    }
+
+    @Test func `a step neither waits for an attempt that hangs nor repeats it`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 30)]), firing: "A")
+        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        #expect(scene.pages(until: 130) == ["40 backup +A not acknowledged"])
+    }
+
+    @Test func `a receiver that is named twice is notified once`() {
+        let steps: [EscalationStep] = [.to("one", after: 20), .to("all", after: 30), .to("all", after: 60)]
+        var scene = EngineScene(.onCall(steps: steps, route: { $0.receiver = "rota" }), firing: "A")
+        #expect(scene.pages(until: 290) == ["40 all +A not acknowledged"])
+    }
+
+    @Test func `a step that came due while the node was down runs at the start`() {
+        var scene = EngineScene(Self.twoSteps, firing: "A")
+        scene.advance(to: 240)
+        scene.restart(after: 40)
+        #expect(scene.pages(until: 900) == ["280 backup +A not acknowledged", "530 all +A not acknowledged"])
+    }
+
+    @Test func `a reload reads the steps anew and keeps the time`() {
+        var scene = EngineScene(Self.twoSteps, firing: "A")
+        scene.advance(to: 50)
+        scene.turn([.reload(.onCall(steps: [.to("all", after: 60)]), generation: 1)])
+        #expect(scene.pages(until: 900) == ["70 all +A not acknowledged"])
+    }
+
+    @Test func `steps that a reload adds wait for the next notification`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.advance(to: 50)
+        scene.turn([.reload(Self.twoSteps, generation: 1)])
+        scene.fire("B", at: 1_000)
+        #expect(
+            scene.pages(until: 1_300) == [
+                "1010 team +A+B new alerts added", "1260 backup +A+B not acknowledged",
+            ])
+    }
+
+    @Test func `a clock that is set back does not postpone a step by its jump`() {
+        var scene = EngineScene(Self.twoSteps, firing: "A")
+        scene.advance(to: 50)
+        scene.now.wall = scene.now.wall - .hours(1)
+        #expect(scene.pages(until: 400) == ["320 backup +A not acknowledged"])
+    }
+
+    @Test func `without integrations the first flush counts, so only what lasts is paged`() {
+        let settings = Settings.onCall(steps: [.to("team", after: 250)], route: { $0.receiver = "nobody" })
+        var scene = EngineScene(settings, firing: "A")
+        scene.resolve("A", at: 255)
+        scene.fire("B", at: 1_000)
+        #expect(scene.pages(until: 2_000) == ["1260 team +B not acknowledged"])
+    }
+
+    @Test func `after a handover the new member is notified, and the former one gets the end`() {
+        var scene = EngineScene(.onCall(route: { $0.receiver = "rota" }), firing: "A")
+        scene.resolve("A", at: 500)
+        #expect(
+            scene.pages(until: 900, after: 0) == [
+                "10 one +A first notification", "310 two +A first notification",
+                "510 two -A all alerts resolved",
+                "510 one -A all alerts resolved",
+            ])
+    }
+
+    @Test func `a member who is back within the repeat interval is notified again`() {
+        var settings = Settings.onCall(route: { $0.receiver = "rota" })
+        var (swap, minutes) = (Rotation.Shift(members: ["two"]), TimeInterval())
+        minutes.times = [.init(begin: 485, end: 490)]
+        swap.intervals = [minutes]
+        settings.rotations[0].shifts = [swap, Rotation.Shift(members: ["one"])]
+        var scene = EngineScene(settings, firing: "A")
+        #expect(
+            scene.pages(until: 900) == ["310 two +A first notification", "610 one +A first notification"])
+    }
+}

@@ -1,0 +1,83 @@
+import AMCore
+import AMText
+import Testing
+
+struct OnCallClusterTests {
+    /// Two settled nodes; the first notifies of A at second 30.
+    private static func scene() -> ClusterScene {
+        let settings = Settings.onCall(steps: [.to("backup", after: 150)]) { $0.notifyAcknowledged = true }
+        var scene = ClusterScene(settings, count: 2)
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 9_000, to: [0, 1])
+        scene.run(to: 60)
+        return scene
+    }
+
+    private static func pages(_ scene: inout ClusterScene, until end: Double) -> [String] {
+        scene.run(to: end)
+        return scene.notifications.dropFirst().map {
+            "\(Int($0.at)) \(ClusterScene.name($0.node)) \($0.notification.page)"
+        }
+            + scene.faults
+    }
+
+    @Test func `each event is notified by one node`() {
+        var scene = Self.scene()
+        scene.turn(1, [.setSilence(SilenceDraft("A", 60...200, SilenceDraft.acknowledging), scene.request())])
+        #expect(
+            Self.pages(&scene, until: 450) == [
+                "60 a team ~A acknowledged", "200 a team +A no longer muted",
+                "350 a backup +A not acknowledged",
+            ])
+    }
+
+    @Test func `a peer escalates at the same time if the notifying node dies`() {
+        var scene = Self.scene()
+        scene.kill(0)
+        #expect(Self.pages(&scene, until: 300) == ["180 b backup +A not acknowledged"])
+    }
+
+    @Test func `a node that missed a whole acknowledgement does not escalate by its old time`() {
+        var scene = Self.scene()
+        scene.kill(1)
+        scene.turn(0, [.setSilence(SilenceDraft("A", 60...170, SilenceDraft.acknowledging), scene.request())])
+        scene.run(to: 200)
+        scene.restart(1)
+        #expect(
+            Self.pages(&scene, until: 400).filter { $0.contains("backup") } == [
+                "320 a backup +A not acknowledged"
+            ])
+    }
+
+    @Test func `a node that has lost a peer keeps an acknowledgement until the peer is back`() {
+        var scene = Self.scene()
+        scene.turn(
+            0, [.setSilence(SilenceDraft("A", 60...5_000, SilenceDraft.acknowledging), scene.request())])
+        scene.move(1, to: 1)
+        scene.run(to: 100)
+        scene.post(["alertname": "A"], until: 100, to: [0, 1])
+        scene.run(to: 300)
+        #expect(scene.nodes[0].disk.silences.values.map(\.endsAt) == [scene.wall(5_000)])
+        scene.move(1, to: 0)
+        scene.run(to: 360)
+        #expect(scene.nodes[1].disk.silences.values.map { $0.endsAt < scene.wall(360) } == [true])
+    }
+
+    @Test(arguments: [false, true])
+    func `separated nodes make the same occurrence, and bring back no series that was ended`(isEnded: Bool)
+        throws
+    {
+        var scene = Self.scene()
+        scene.turn(
+            0, [.setSilence(SilenceDraft("B", 100...900, ["amserver_repeat": "mon"]), scene.request())])
+        scene.run(to: 70)
+        scene.move(1, to: 1)
+        if isEnded { scene.expire(try #require(scene.nodes[0].disk.silences.keys.first), at: 0) }
+        scene.run(to: 120)
+        scene.move(1, to: 0)
+        scene.run(to: 260)
+        let silences = scene.nodes[0].disk.silences
+        #expect(silences == scene.nodes[1].disk.silences && silences.count == 2)
+        #expect(silences.values.count { $0.endsAt > scene.wall(260) } == (isEnded ? 0 : 2))
+    }
+}

@@ -1,0 +1,35 @@
+import AMCore
+import AMTesting
+import AMText
+import Testing
+
+@testable import AMStore
+
+struct UpgradeTests {
+    @Test(arguments: 1..<Schema.version)
+    func `a folder of an earlier version opens whole and takes new rows`(version: Int64) throws {
+        let folder = TestFolder()
+        OpeningTests.sql(folder, try VectorFile.text("storage/version-\(version).sql"))
+        let journal = try folder.open()
+        var contents = try journal.load()
+        var group = try #require(contents.groups[1])
+        var entry = try #require(contents.logEntries.values.first)
+        let labels = ["db1", "db2"].map { ["alertname": "DiskFull", "instance": $0] as LabelSet }
+        #expect(
+            Set(contents.alerts.values.map(\.body.fingerprint)) == Set(labels.map { Fingerprint(of: $0) }))
+        #expect(
+            contents.alerts.values.allSatisfy {
+                "\($0.times.endsAt) \($0.groups)" == "2099-01-01T00:00:00Z [1]"
+            })
+        #expect(group.flush?.done == [0] && group.missed.map(\.index) == [1] && group.watch == nil)
+        #expect(entry.openAlerts == labels.map { AlertHash.hash(of: $0) })
+        #expect(contents.silences.values.map(\.annotations) == [["ticket": "42"]])
+
+        (group.watch, entry.stillOpen) = (GroupWatch(), [7])
+        let changes: [Change] = [.group(group), .logEntry(entry)]
+        try journal.commit(changes)
+        journal.close()
+        for change in changes { contents.apply(change) }
+        #expect(try folder.recovered() == contents && journal.damagedFiles == 0)
+    }
+}

@@ -1,0 +1,50 @@
+import AMTesting
+import AMText
+import Testing
+
+struct OnCallCommandTests {
+    private static func example() throws -> FakeMachine {
+        let files = try ["on-call.yml", "on-call_test.yml"].map {
+            ($0, try VectorFile.text("../../examples/" + $0))
+        }
+        return FakeMachine(files: Dictionary(uniqueKeysWithValues: files), zones: SystemZones.database)
+    }
+
+    @Test func `the week of the example passes`() async throws {
+        let outcome = try await Self.example().run("config", "test", "on-call_test.yml")
+        #expect(outcome.code == 0 && outcome.out.contains(": 6 tests, "), "\(outcome.out)\(outcome.errors)")
+    }
+
+    @Test func `a file and a server give the same shifts`() async throws {
+        let arguments = ["oncall", "--config.file=on-call.yml", "--start=2026-01-05T12:00:00Z"]
+        let table = try await Self.example().run(arguments)
+        let json = try await Self.example().run(arguments + ["-o", "json"]).out
+        #expect(table.out.contains("on-call   eu-1     2026-01-05 08:00:00 UTC  2026-01-05 18:00:00 UTC"))
+        #expect(await FakeMachine { _, _, _ in (200, json) }.run("oncall") == table)
+    }
+
+    @Test(arguments: [
+        (["ack", "A"], #""amserver_ack":"true""#),
+        (["silence", "add", "A", "-c", "c", "--repeat=tue"], #""amserver_repeat":"tue""#),
+        (["silence", "add", "A", "-c", "c", "--until-resolved=10m"], #""amserver_until_resolved":"10m""#),
+    ])
+    func `annotations are posted, but not to a server that would ignore them`(
+        arguments: [String], posted: String
+    ) async {
+        let ours = FakeMachine { method, _, _ in (200, method == "POST" ? #"{"silenceID":"7"}"# : "[]") }
+        #expect(await ours.run(arguments).out == "7\n")
+        #expect(ours.requests.last?.contains(posted) == true)
+        let other = FakeMachine { _, _, _ in (404, "") }
+        #expect(await other.run(arguments).errors.contains("on-call API"))
+        #expect(!other.requests.contains { $0.hasPrefix("POST") })
+    }
+
+    @Test func `without matchers the running acknowledgements are listed`() async {
+        let silences = """
+            [{"id":"1","status":{"state":"active"}},
+            {"id":"2","status":{"state":"active"},"annotations":{"amserver_ack":"true"}},
+            {"id":"3","status":{"state":"expired"},"annotations":{"amserver_ack":"true"}}]
+            """
+        #expect(await FakeMachine { _, _, _ in (200, silences) }.run("ack", "-q").out == "2\n")
+    }
+}
