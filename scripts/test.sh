@@ -54,7 +54,7 @@ count_tests() {
 }
 
 # Runs simulations and adds their counts. For each seed, amsim prints a line "seed …" and indented errors.
-# $1: the first seed. $2: simulated hours. $3: number of seeds.
+# $1: the first seed. $2: simulated hours, or on-call. $3: number of seeds.
 simulate() {
     local status worlds broken
     timeout 900 .build-sim/release/amsim "$1" "$2" "$3" >"$logs/sim" 2>&1 </dev/null
@@ -114,6 +114,8 @@ hours=${SIM_HOURS:-2}
 worlds=${SIM_WORLDS:-40}
 say "simulation: $worlds seeds from $first, $hours h each"
 simulate "$first" "$hours" "$worlds"
+say "simulation: $worlds on-call seeds from $first"
+simulate "$first" on-call "$worlds"
 
 # Seeds that failed once, one on each line: SEED HOURS cause.
 if [ -f Tests/SimulationTests/seeds.txt ]; then

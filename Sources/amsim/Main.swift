@@ -3,8 +3,8 @@ import AMSystem
 import AMText
 import Glibc
 
-/// `amsim SEED HOURS [COUNT [trace]] [nodes=N]`: runs simulations and prints their errors. `trace` also
-/// prints all events, `nodes` sets the number of nodes. `amsim bench`: measures the engine.
+/// `amsim SEED HOURS|on-call [COUNT [trace]] [nodes=N]`: runs simulations and prints their errors. `trace`
+/// also prints all events, `nodes` sets the number of nodes. `amsim bench`: measures the engine.
 enum Program {
     static func run(_ arguments: [String]) -> Int32 {
         var arguments = arguments
@@ -19,17 +19,18 @@ enum Program {
             bench.run()
             return 0
         }
-        guard arguments.count >= 3, let seed = UInt64(arguments[1]), let hours = Double(arguments[2]) else {
-            say("usage: amsim SEED HOURS [COUNT [trace]] [nodes=N] | amsim bench")
+        guard arguments.count >= 3, let seed = UInt64(arguments[1]),
+            Double(arguments[2]) != nil || arguments[2] == "on-call"
+        else {
+            say("usage: amsim SEED HOURS|on-call [COUNT [trace]] [nodes=N] | amsim bench")
             return 2
         }
         let count = arguments.count > 3 ? UInt64(arguments[3]) ?? 1 : 1
         var failed: Int32 = 0
         for seed in seed..<(seed &+ count) {
-            var world = World(seed: seed, hours: hours, nodes: nodes)
-            world.isTraced = arguments.count > 4
-            let report = world.run()
-            for event in world.trace { say(event) }
+            let (report, trace) = simulate(
+                seed, hours: Double(arguments[2]), nodes: nodes, isTraced: arguments.count > 4)
+            for event in trace { say(event) }
             var line =
                 "seed \(seed): \(report.notified) notifications, \(report.crossed) crossed, \(report.turns) turns, digest \(report.digest)"
             if !report.faults.isEmpty {
@@ -41,6 +42,20 @@ enum Program {
             say(line)
         }
         return failed
+    }
+
+    /// - Parameter hours: nil: an on-call run, which has a length of its own.
+    private static func simulate(_ seed: UInt64, hours: Double?, nodes: Int?, isTraced: Bool) -> (
+        Report, [String]
+    ) {
+        guard let hours else {
+            var run = OnCallRun(seed: seed, nodes: nodes)
+            run.world.isTraced = isTraced
+            return (run.run(), run.world.trace)
+        }
+        var world = World(seed: seed, hours: hours, nodes: nodes)
+        world.isTraced = isTraced
+        return (world.run(), world.trace)
     }
 
     private static func nanoseconds() -> Int64 { SystemClock.processorTime().nanoseconds }

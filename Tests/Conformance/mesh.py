@@ -18,6 +18,7 @@ import time
 import traceback
 
 import mesh_keys as keys
+import mesh_on_call
 import mesh_scenes as scenes
 import mesh_worlds as worlds
 from mesh_network import Skip
@@ -27,6 +28,7 @@ from server_process import TestError
 PLAN = [
     ("rolling", scenes.rolling, ["AAAO", "OOOA"], False),
     ("talk", scenes.talk, ["OAA", "AOA", "AAO", "OOA", "OAO", "AOO", "OOO"], False),
+    ("on-call", mesh_on_call.on_call, ["AOA", "OOA", "OOO"], False),
     ("names", worlds.names, ["OAA", "AOO", "OOO"], False),
     ("company", worlds.company, ["AAO", "AOO", "OAA"], False),
     ("files", scenes.files, ["AOA", "OAO"], False),
@@ -45,7 +47,7 @@ PLAN = [
     ("late", worlds.late, ["OOO", "AAO", "OOA"], True),
 ]
 # The mixes of --baseline. Scenes that Alertmanager cannot pass have none.
-ALONE = {"rolling": ["AAAA"], "balancer": []}
+ALONE = {"rolling": ["AAAA"], "balancer": [], "on-call": []}
 
 
 class Run:

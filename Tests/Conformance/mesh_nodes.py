@@ -155,12 +155,15 @@ class Node(Server):
         status, text = self.quick("GET", "/api/v2/silence/" + identity)
         return json.loads(text) if status == 200 else None
 
-    def add_silence(self, matchers, comment="created by a test", lasts=3600, identity=None, starts=None):
+    def add_silence(self, matchers, comment="created by a test", lasts=3600, identity=None, starts=None,
+                    annotations=None):
         """Creates or edits a silence. Returns its id. An edit keeps the start, as another start would create a new silence."""
         now = time.time()
         body = {"matchers": [dict({"isRegex": False, "isEqual": True}, **one) for one in matchers],
                 "startsAt": stamp(starts or now), "endsAt": stamp(now + lasts), "createdBy": "mesh",
                 "comment": comment}
+        if annotations:
+            body["annotations"] = annotations
         if identity:
             body.update({"id": identity, "startsAt": self.silence(identity)["startsAt"]})
         status, text = self.quick("POST", "/api/v2/silences", json.dumps(body))

@@ -39,6 +39,7 @@ struct FuzzTarget: Sendable {
         FuzzTarget(name: "silences", summary: "POST /api/v2/silences, then a turn and a read of the list") {
             FuzzServer.shared.post("/api/v2/silences", $0)
         },
+        FuzzTarget(name: "ack-link", summary: "key files and tokens of links", body: AckLinks.read),
         FuzzTarget(name: "preview", summary: "the preview of a silence, and the test of the routes") {
             FuzzServer.shared.post("/api/amserver/v1/silences/preview", $0)
             FuzzServer.shared.post("/api/amserver/v1/routes/test", $0)

@@ -12,6 +12,7 @@ extension Checkers {
         strictly: Double?
     ) {
         accepted += 1
+        if followsOnCall { return }
         if strictly != nil { strictlyAccepted += 1 }
         let target = GroupReceiver(
             receiver: notification.receiver, integration: notification.integration.index,

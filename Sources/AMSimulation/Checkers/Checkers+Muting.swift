@@ -19,7 +19,14 @@ extension Checkers {
                         return matcher.matches(alert.labels[one.name] ?? "")
                     }
                 }
-                if covers { fault("a silenced alert was sent at \(second): \(alert.labels)") }
+                // An on-call route is flushed at the very end of a silence.
+                guard covers, !followsOnCall || notification.flushedAt < silence.endsAt else { continue }
+                if let limit = silence.acknowledgesUpTo,
+                    alert.startsAt > limit || !alert.acknowledgedBy.isEmpty
+                {
+                    continue
+                }
+                fault("a silenced alert was sent at \(second): \(alert.labels)")
             }
         }
     }

@@ -65,6 +65,9 @@ package struct Checkers: Sendable {
     var strictSince = 0.0
     /// Whether clocks were wrong before the strict phase.
     var hadWrongClocks = false
+    /// Whether this is an `OnCallRun`. Its checks take the place of those that know of only one receiver for
+    /// a group and of no events between flushes.
+    var followsOnCall = false
     var received: [GroupReceiver: ReceivedMessages] = [:]
     var machines: [MachineRecord] = []
 

@@ -128,10 +128,11 @@ extension World {
         if Set(listed).count > 1 { checkers.fault("nodes list \(listed.map(\.count)) alerts") }
     }
 
-    /// Removes the expiry, which each node sets itself.
+    /// Removes the expiry and the open alerts, which each node sets itself.
     private static func withoutExpiry(_ entry: LogEntry) -> LogEntry {
         var entry = entry
         entry.expiresAt = .zero
+        entry.stillOpen = []
         return entry
     }
 

@@ -23,7 +23,7 @@ extension World {
         }
         checkers.check(
             notification, from: process.machine, at: second, rules: settings.inhibitRules, view)
-        if isStrict { checkTurn(notification, process.machine) }
+        if isStrict, !checkers.followsOnCall { checkTurn(notification, process.machine) }
         travel(notification, process, now)
     }
 
@@ -31,7 +31,9 @@ extension World {
         let latency = 0.001 + randomSource.fraction() * (haveFaultsEnded ? 0.2 : faultPlan.slowestAnswer)
         let draw = haveFaultsEnded ? 1 : randomSource.fraction()
         var limit = faultPlan.serverErrors
-        if draw < limit { return fail(notification, process, latency, retry: true) }
+        if draw < limit || isRefused(notification) {
+            return fail(notification, process, latency, retry: true)
+        }
         limit += faultPlan.refusals
         if draw < limit { return fail(notification, process, latency, retry: false) }
         limit += faultPlan.hangs

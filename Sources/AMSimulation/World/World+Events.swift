@@ -180,7 +180,7 @@ extension World {
             || faultPlan.standstills * faultPlan.frozenClocks > 0
         checkers.endExcuses()
         // Even in the strict phase, paused nodes must not cause duplicate notifications.
-        if isCluster, plan.faultsEndAt < .infinity { scheduleStrictPause() }
+        if isCluster, plan.faultsEndAt < .infinity, !checkers.followsOnCall { scheduleStrictPause() }
     }
 
     mutating func ask(_ machine: Int, _ asked: RequestContent, _ make: (RequestID) -> Input) {

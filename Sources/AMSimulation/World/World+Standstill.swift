@@ -78,6 +78,7 @@ extension World {
     }
 
     mutating func pauseRandomMachine() {
+        if haveFaultsEnded, checkers.followsOnCall { return }
         scheduleNext(.standstill, faultPlan.standstills)
         if isStrict { scheduleStrictPause() }
         let machine = anyMachine()

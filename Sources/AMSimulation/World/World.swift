@@ -82,6 +82,8 @@ package struct World {
     /// Accepted notifications, if `keepsNotifications`.
     package internal(set) var notifications: [ReceivedNotification] = []
     package var keepsNotifications = false
+    /// Notifications that always fail.
+    var isRefused: (Notification) -> Bool = { _ in false }
     package var isTraced = false
     /// All events and effects, one a line, if `isTraced`.
     package private(set) var trace: [String] = []

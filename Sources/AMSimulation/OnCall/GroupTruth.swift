@@ -1,0 +1,67 @@
+internal import AMCore
+internal import AMText
+
+/// What really happened to the alerts of a group, from their senders' timelines and the silences, without
+/// the engine's rules. Unit of all times: seconds of the run.
+struct GroupTruth {
+    enum State { case over, muted, held, free }
+
+    let name: String
+    let timelines: [Workload.AlertTimeline]
+    let mutes: [Silence]
+    /// The notifications that receivers accepted. Shape: in order.
+    let messages: [ReceivedNotification]
+    /// When an alert or a silence began or ended.
+    let changeTimes: [Double]
+
+    init(_ name: String, in world: World) {
+        self.name = name
+        timelines = world.workload.timelines.filter { $0.labels["alertname"] == name }
+        mutes = world.silences(0).filter { $0.matches(["alertname": name]) }
+        messages = world.notifications.filter { $0.notification.groupLabels["alertname"] == name }
+        changeTimes = (timelines.flatMap(\.firing) + mutes.map(\.span)).flatMap {
+            [$0.lowerBound, $0.upperBound]
+        }
+    }
+
+    /// Whether an alert fires, and is old enough if the silence is an acknowledgement.
+    func covers(_ silence: Silence, _ alert: Workload.AlertTimeline, at second: Double) -> Bool {
+        guard let period = alert.firing.first(where: { $0.contains(second) }) else { return false }
+        return silence.acknowledgesUpTo.map { World.moment(period.lowerBound) <= $0 } ?? true
+    }
+
+    /// The states that an alert had in a span of time.
+    func states(of alert: Workload.AlertTimeline, in span: ClosedRange<Double>) -> Set<State> {
+        Set(moments(in: span).map { state(of: alert, at: $0) })
+    }
+
+    /// One moment between any two changes in a span.
+    func moments(in span: ClosedRange<Double>) -> [Double] {
+        ([span.lowerBound] + changeTimes.filter(span.contains)).map { $0 + 1e-6 }
+    }
+
+    func wasEverFree(in span: ClosedRange<Double>) -> Bool {
+        timelines.contains { states(of: $0, in: span).contains(.free) }
+    }
+
+    /// Whether one alert was free all the time.
+    func stayedFree(in span: ClosedRange<Double>) -> Bool {
+        timelines.contains { states(of: $0, in: span) == [.free] }
+    }
+
+    func reached(_ receivers: [String], in span: ClosedRange<Double>) -> Bool {
+        messages.contains { span.contains($0.second) && receivers.contains($0.notification.receiver) }
+    }
+
+    private func state(of alert: Workload.AlertTimeline, at second: Double) -> State {
+        guard alert.holds(at: second) else { return .over }
+        let covering = mutes.filter { $0.span.contains(second) && covers($0, alert, at: second) }
+        if covering.isEmpty { return .free }
+        return covering.allSatisfy { $0.acknowledgesUpTo != nil } ? .held : .muted
+    }
+}
+
+extension Silence {
+    /// Unit: seconds of the run.
+    var span: ClosedRange<Double> { (startsAt - World.start).inSeconds...(endsAt - World.start).inSeconds }
+}
