@@ -208,6 +208,8 @@ class Page:
             rows.append(f"| `{key}` | {shown} | {default} | {text} |")
         if heading not in SHARED.values() and "." not in heading:
             rows.append("| `notify_missed` | boolean | `false` | [See above](#missed-notifications). |")
+            for key, anchor in ("notify_acknowledged", "acknowledge"), ("notify_resolved_when_muted", "when-a-mute-ends"):
+                rows.append(f"| `{key}` | boolean | `false` | See [on-call](on-call.md#{anchor}). |")
         print(f"\n| `{heading}` | type | default | meaning |\n| --- | --- | --- | --- |")
         print("\n".join(rows))
         for type_name, anchor in inner.items():

@@ -85,7 +85,8 @@ import Testing
         #expect(
             runs.map(\.out) == [
                 "add\nexpire\nexport\nextend\nimport\npreview\nquery\nupdate",
-                "help\nalert\nsilence\nhistory\ncheck-config\ncluster\nconfig\ntemplate", "show\ntest",
+                "help\nalert\nsilence\nack\noncall\nhistory\ncheck-config\ncluster\nconfig\ntemplate",
+                "show\ntest",
             ])
         #expect(fish.out.contains("complete --command amtool"))
     }

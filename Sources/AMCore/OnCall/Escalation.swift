@@ -147,13 +147,13 @@ extension Alertmanager {
             let sentAt = notificationLog[LogKey(groupKey, receiver, integration)]?.timestamp ?? .zero
             return failure.since < sentAt && sentAt <= now.wall
         }
-        let since =
+        let beganAt =
             escalation.unacknowledgedSince
             ?? receiver.integrations.compactMap { notificationLog[LogKey(groupKey, receiver, $0)] }
             .filter { escalation.hasEnded || $0.timestamp >= watches.configuredAt }
             .compactMap { beginning(after: $0, watch, survey) }.min()
         // A clock that was set back must not postpone the steps.
-        escalation.unacknowledgedSince = since.map { min($0, now.wall) }
+        escalation.unacknowledgedSince = beganAt.map { min($0, now.wall) }
         for i in escalation.failures.indices {
             escalation.failures[i].since = min(escalation.failures[i].since, now.wall)
         }

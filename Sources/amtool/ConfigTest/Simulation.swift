@@ -59,6 +59,10 @@ struct Simulation {
     private var places: [UInt64: SourceLocation] = [:]
     private var nextRequest: UInt64 = 1
 
+    /// SNS usually gets its keys from the server's machine, which a test does not have.
+    private static let variables = [
+        "AWS_ACCESS_KEY_ID": "SIMULATEDKEY", "AWS_SECRET_ACCESS_KEY": "simulated-secret",
+    ]
     /// How long Prometheus sends a resolved alert. Source: rules/alerting.go resolvedRetention.
     private static let resolvedRetention = GoDuration.minutes(15)
     /// Prometheus lets an alert end after this many times the resend interval.
@@ -273,7 +277,7 @@ extension Simulation {
             readFile: setup.readFile, externalURL: setup.externalURL,
             userAgent: "Alertmanager/\(ProgramVersion.compatible)", millisecondsLeft: { _ in 60_000 },
             machine: IntegrationContext.Machine(
-                now: { environment.now.withLock { $0 } }, variable: { _ in nil },
+                now: { environment.now.withLock { $0 } }, variable: { Self.variables[$0] },
                 randomSource: { environment.randomSource.withLock { $0.next() } }, pause: { _ in }))
     }
 }
