@@ -42,8 +42,9 @@ package struct AckKeys: Sendable {
     /// Limit: the length of a key, and the number of keys, each of which costs a digest for every request.
     private static let shortest = 32
     private static let most = 16
-    /// A token has group, receiver, seconds and nanoseconds of the latest start, and the time of sending,
-    /// big-endian, then the signature. Seconds are counted from the year 1. Unit: bytes.
+    /// A token has the signature, then group, receiver, seconds and nanoseconds of the latest start, and the
+    /// time of sending, little-endian. Seconds are counted from the year 1. So it ends in a letter: apps
+    /// leave a last `-` or `_` out of a link. Unit: bytes.
     private static let widths = [8, 4, 5, 4, 5]
     private static let signatureLength = 16
 
@@ -82,9 +83,9 @@ package struct AckKeys: Sendable {
             UInt64(clamping: link.sentAt.seconds - Timestamp.zero.seconds),
         ]
         let content = zip(fields, Self.widths).flatMap { field, width in
-            withUnsafeBytes(of: field.bigEndian) { Array($0.suffix(width)) }
+            withUnsafeBytes(of: field.littleEndian) { Array($0.prefix(width)) }
         }
-        return Base64.unpaddedURL.encode(content + Self.signature(of: content, key: secrets[0]))
+        return Base64.unpaddedURL.encode(Self.signature(of: content, key: secrets[0]) + content)
     }
 
     /// nil: none of the keys has signed this token.
@@ -92,8 +93,8 @@ package struct AckKeys: Sendable {
         guard let bytes = try? Base64.unpaddedURL.decode(token),
             bytes.count == Self.widths.reduce(Self.signatureLength, +)
         else { return nil }
-        var content = Array(bytes.dropLast(Self.signatureLength))
-        let given = Array(bytes.suffix(Self.signatureLength))
+        var content = Array(bytes.dropFirst(Self.signatureLength))
+        let given = Array(bytes.prefix(Self.signatureLength))
         guard
             secrets.contains(where: {
                 Digest.equalInConstantTime(Self.signature(of: content, key: $0), given)
@@ -101,7 +102,7 @@ package struct AckKeys: Sendable {
         else { return nil }
         let fields = Self.widths.map { width -> UInt64 in
             defer { content.removeFirst(width) }
-            return content.prefix(width).reduce(0) { $0 << 8 | UInt64($1) }
+            return content.prefix(width).reversed().reduce(0) { $0 << 8 | UInt64($1) }
         }
         let origin = Timestamp.zero.seconds
         return AckLink(

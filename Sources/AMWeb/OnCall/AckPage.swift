@@ -55,7 +55,7 @@ struct AckPage {
         """
         <p class="box" role="status">\
         <b class="good">Acknowledged\(author.isEmpty ? "" : " by " + Self.text(author))</b><br>
-        Whoever is on call is notified again in \(Self.words(end - now)) if it still fires.</p>
+        If it still fires in \(Self.words(end - now)), whoever is on call is notified again.</p>
         """
     }
 
