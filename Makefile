@@ -2,6 +2,7 @@
 #
 #   make run                      release build, started on :9093 with examples/alertmanager.yml
 #   make test                     lint, build, test, simulate; ends with "N passed, N failed"
+#   make test-ui                  lint and test the web interface, in Chromium too (make bench-ui measures it)
 #   make sim SEED=7 HOURS=4       one simulated cluster (COUNT=100: that many seeds from SEED on)
 #   make soak MINUTES=10          notify 10,000 groups while one receiver hangs and one fails
 #   make conform ARGS=mesh        compare with Alertmanager: clusters of both; without ARGS: everything
@@ -32,6 +33,14 @@ build: setup
 
 test:
 	@scripts/test.sh
+
+.PHONY: test-ui bench-ui
+test-ui: setup
+	@[ -n "$(AMSERVER)" ] || scripts/swift.sh debug build --product amserver
+	@scripts/ui.sh test $(ARGS)
+
+bench-ui: $(if $(AMSERVER),,$(SERVER))
+	@AMSERVER=$(or $(AMSERVER),$(SERVER)) scripts/ui.sh bench $(ARGS)
 
 sim: setup
 	@scripts/swift.sh engine build --product amsim

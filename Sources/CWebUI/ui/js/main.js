@@ -1,7 +1,7 @@
 // Starts the interface. docs/internals/web-interface.md explains the folders.
 
 import { connection } from "./data/connection.js";
-import { addressEvents } from "./data/navigation.js";
+import { address, addressEvents } from "./data/navigation.js";
 import { settingsEvents } from "./data/preferences.js";
 import { store } from "./data/store.js";
 import { elementById } from "./dom/layout.js";
@@ -40,6 +40,6 @@ document.addEventListener("visibilitychange", () => {
   tick();
 });
 
-await connection.refresh();
-tick();
+const firstData = connection.refresh().then(tick);
+if (address.page === "alerts") await firstData;
 loadOtherPages();

@@ -25,7 +25,11 @@ export function headline() {
   return drawn.get([store.alerts, past, Math.floor(now() / (5 * SECOND))], () =>
     h(
       "div.headline",
-      h("div", h("h1", store.firing.length ? severityLinks() : "All quiet"), h("p", situation())),
+      h(
+        "div",
+        h("h1", { "aria-live": "polite" }, store.firing.length ? severityLinks() : "All quiet"),
+        h("p", situation()),
+      ),
       past && dayChart(past),
     ),
   );

@@ -13,7 +13,7 @@ import { isPhone } from "../../dom/layout.js";
 import { listItem } from "../../dom/virtual-list.js";
 import { labelValue } from "../../filter/matcher.js";
 import { toggleAll } from "../../model/collections.js";
-import { orderedLabels, pickLabels } from "../../model/labels.js";
+import { labelsText, orderedLabels, pickLabels } from "../../model/labels.js";
 import { roughDuration, SECOND } from "../../text/duration.js";
 import { detailsLink } from "./details.js";
 
@@ -54,7 +54,7 @@ export function alertRow(list, group, alert, index) {
     hasColumns && h("b.cut-off", alert.name),
     h(
       "a.summary",
-      { href: detailsLink(alert.id), ...cursorProps(list, alert) },
+      { href: detailsLink(alert.id), title: labelsText(alert.labels), ...cursorProps(list, alert) },
       !hasColumns && !group.labels.alertname && h("b", alert.name),
       alert.summary,
     ),

@@ -1,0 +1,140 @@
+"""Measures the interface and prints a Markdown table. Fails if a figure exceeds its budget.
+
+The optional argument multiplies the budgets, for slow machines.
+"""
+
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from statistics import median, quantiles
+
+from deployment import Deployment, chromium
+from playwright.sync_api import Browser, Page
+from samples import many_alerts, many_silences
+
+# What is measured, its unit, and its budgets with 5,000 and with 20,000 alerts.
+ALERT_CASES = {
+    "paint": ("first paint", "ms", 300, 300),
+    "open": ("first rows, from opening the page with an empty cache", "ms", None, None),
+    "rows": ("first rows, from the arrival of the alerts", "ms", 300, 1200),
+    "key": ("a key in the filter box, 95th percentile", "ms", 50, 200),
+    "expand": ("expand all groups", "ms", 200, 800),
+    "details": ("open the details", "ms", 50, 200),
+    "tasks": ("tasks over 50 ms while scrolling", "", 0, 0),
+    "elements": ("most elements in the page", "", 4000, 4000),
+    "update": ("1 % of the alerts change, main thread", "ms", 30, 120),
+    "heap": ("JavaScript heap", "MB", 60, 200),
+    "idle": ("idle, main thread", "%", 1, 4),
+}
+SILENCE_CASES = {
+    "rows": ("first rows, from the arrival of the silences", "ms", 500),
+    "key": ("a key in the filter box, 95th percentile", "ms", 50),
+}
+
+
+def open_page(browser: Browser, url: str) -> tuple[Page, dict[str, float]]:
+    """Opens the page in three fresh profiles. Returns the last one and the medians."""
+    runs = []
+    for _ in range(3):
+        for context in browser.contexts:
+            context.close()
+        page = browser.new_page(viewport={"width": 1280, "height": 900})
+        page.add_init_script(path=Path(__file__).with_name("stopwatch.js"))
+        page.wait_for_timeout(1000)  # for the browser's processes to start
+        page.goto(url)
+        drawn = page.evaluate("stopwatch.firstRow")
+        answered = page.evaluate("stopwatch.answerEnd()")
+        page.wait_for_timeout(1000)
+        paint = page.evaluate("performance.getEntriesByType('paint')[0].startTime")
+        runs.append({"paint": paint, "open": drawn, "rows": drawn - answered})
+    return page, {name: median(run[name] for run in runs) for name in runs[0]}
+
+
+def key_times(page: Page, keys: list[str]) -> Iterator[float]:
+    for key in keys:
+        page.keyboard.press(key)
+        yield page.evaluate("stopwatch.lastKey")
+        page.wait_for_timeout(120)
+
+
+def typing_time(page: Page, *texts: str) -> float:
+    page.keyboard.press("/")
+    times = list(key_times(page, [key for text in texts for key in [*text, *["Backspace"] * len(text)]]))
+    page.keyboard.press("Escape")
+    return quantiles(times, n=20)[-1]
+
+
+def background_costs(page: Page, server: Deployment, count: int) -> dict[str, float]:
+    devtools = page.context.new_cdp_session(page)
+    devtools.send("Performance.enable", {"timeDomain": "threadTicks"})
+
+    def metric(name: str) -> float:
+        return next(
+            float(one["value"])
+            for one in devtools.send("Performance.getMetrics")["metrics"]
+            if one["name"] == name
+        )
+
+    updates = []
+    for value in range(91, 96):
+        page.wait_for_timeout(2500)
+        page.evaluate(f"stopwatch.awaitText('uses {value} %')")
+        before = metric("TaskDuration")
+        server.post_alerts(many_alerts(count // 100, value))
+        page.evaluate("stopwatch.textDrawn")
+        updates.append(1000 * (metric("TaskDuration") - before))
+    devtools.send("HeapProfiler.collectGarbage")
+    heap = metric("JSHeapUsedSize") / 1e6
+    page.wait_for_timeout(2500)
+    before = metric("TaskDuration")
+    page.wait_for_timeout(10_000)
+    return {"update": median(updates), "heap": heap, "idle": 10 * (metric("TaskDuration") - before)}
+
+
+def measure_alerts(browser: Browser, count: int) -> dict[str, float]:
+    with Deployment() as server:
+        server.post_alerts(many_alerts(count))
+        page, figures = open_page(browser, server.url)
+        figures["key"] = typing_time(page, "host-123", "cluster=zone-2", "instance=host-4")
+        figures |= background_costs(page, server, count)
+        figures["expand"] = median(list(key_times(page, ["H", "L"] * 5))[1::2])
+        figures["tasks"], figures["elements"] = page.evaluate("stopwatch.scroll()")
+        figures["details"] = median(list(key_times(page, ["j", "o", "Escape"] * 5))[1::3])
+        return figures
+
+
+def measure_silences(browser: Browser) -> dict[str, float]:
+    with Deployment() as server:
+        server.post_silences(many_silences(10_000))
+        page, figures = open_page(browser, f"{server.url}/#/silences")
+        return figures | {"key": typing_time(page, "change-1234", "instance=old-77")}
+
+
+def main(factor: float) -> None:
+    with chromium() as browser:
+        few, many, silences = (
+            measure_alerts(browser, 5_000),
+            measure_alerts(browser, 20_000),
+            measure_silences(browser),
+        )
+    exceeded = []
+
+    def cells(value: float, unit: str, budget: int | None) -> str:
+        text = f"{value:,.{int(unit == '%')}f} {unit}".strip()
+        if budget is not None and value > budget * factor:
+            exceeded.append(text)
+            text = f"**{text}**"
+        return f"{text} | {'' if budget is None else f'{budget:,}'}"
+
+    print("| | 5,000 alerts | budget | 20,000 alerts | budget |\n| --- | ---: | ---: | ---: | ---: |")
+    for name, (title, unit, small, large) in ALERT_CASES.items():
+        print(f"| {title} | {cells(few[name], unit, small)} | {cells(many[name], unit, large)} |")
+    print("\n| | 10,000 silences | budget |\n| --- | ---: | ---: |")
+    for name, (title, unit, limit) in SILENCE_CASES.items():
+        print(f"| {title} | {cells(silences[name], unit, limit)} |")
+    if exceeded:
+        sys.exit(f"over budget: {', '.join(exceeded)}")
+
+
+if __name__ == "__main__":
+    main(float(sys.argv[1]) if len(sys.argv) > 1 else 1)

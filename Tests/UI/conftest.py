@@ -1,0 +1,59 @@
+"""Fixtures. A test fails on any message in the console and on any request to another host."""
+
+import contextlib
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import Browser, Page
+
+from deployment import SHOP_DEFAULTS, Deployment, chromium
+
+
+@pytest.fixture(scope="session")
+def browser() -> Iterator[Browser]:
+    with chromium() as started:
+        yield started
+
+
+@pytest.fixture(scope="session")
+def shop() -> Iterator[Deployment]:
+    """For tests that change nothing."""
+    with Deployment(SHOP_DEFAULTS) as deployment:
+        yield deployment.with_shop()
+
+
+@pytest.fixture
+def cleanup() -> Iterator[contextlib.ExitStack]:
+    """Stops servers after the page has closed."""
+    with contextlib.ExitStack() as stack:
+        yield stack
+
+
+@pytest.fixture
+def empty(cleanup: contextlib.ExitStack) -> Deployment:
+    return cleanup.enter_context(Deployment())
+
+
+@pytest.fixture
+def own_shop(empty: Deployment) -> Deployment:
+    return empty.with_shop()
+
+
+@pytest.fixture
+def page(browser: Browser, cleanup: contextlib.ExitStack, request: pytest.FixtureRequest) -> Iterator[Page]:
+    messages: list[str] = []
+    urls: list[str] = []
+    with browser.new_context(
+        viewport={"width": 1280, "height": 900},
+        timezone_id="Europe/Berlin",
+        permissions=["clipboard-read", "clipboard-write", "notifications"],
+    ) as context:
+        opened = context.new_page()
+        opened.on("console", lambda message: messages.append(f"{message.text} {message.location['url']}"))
+        opened.on("pageerror", lambda error: messages.append(str(error.stack)))
+        opened.on("request", lambda sent: urls.append(sent.url))
+        yield opened
+    if request.node.get_closest_marker("failing_requests"):
+        messages = [text for text in messages if not text.startswith(("Failed to load", "EventSource's"))]
+    assert messages == []
+    assert [url for url in urls if not url.startswith("http://127.0.0.1:")] == []

@@ -1,0 +1,88 @@
+"""A running server with the shop's configuration, and a browser to look at it."""
+
+import contextlib
+import json
+import os
+import re
+import shutil
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any, Self
+
+from playwright.sync_api import Browser, expect, sync_playwright
+
+from proxy import Listener, Proxy, Receiver
+from samples import SHOP, Json, shop_alerts, shop_silences
+from server_process import Server
+
+ROOT = Path(__file__).parents[2]
+AMSERVER = os.environ.get("AMSERVER", str(ROOT / ".build/debug/amserver"))
+ALERTMANAGER = str(ROOT / ".build-original/usr/bin/prometheus-alertmanager")
+SHOP_DEFAULTS = f"--web.ui-defaults={SHOP / 'ui-defaults.yml'}"
+
+
+class Deployment(contextlib.ExitStack):
+    """`url` is the server's own page or, with UI_FROM_SOURCES=1, the source tree's, which needs no build."""
+
+    def __init__(self, *flags: str, program: str = AMSERVER, prefix: str = "", cluster: str = "") -> None:
+        super().__init__()
+        receiver = self.enter_context(Listener(Receiver))
+        configuration = (SHOP / "alertmanager.yml").read_text().replace("RECEIVER/", f"{receiver.url}/")
+        if program == ALERTMANAGER or os.environ.get("NO_OWN"):
+            configuration = re.sub(r".*# own\n", "", configuration)
+        self.prefix = prefix
+        self.server = Server(
+            program,
+            configuration,
+            [f"--cluster.listen-address={cluster}", f"--web.route-prefix={prefix or '/'}", *flags],
+        )
+        self.callback(self.server.stop)
+        self.server.start()
+        self.proxy = self.enter_context(Proxy(self.server.port))
+        self.direct_url = f"http://127.0.0.1:{self.server.port}{prefix}"
+        self.url = self.proxy.url if os.environ.get("UI_FROM_SOURCES") else self.direct_url
+
+    def api(self, path: str, body: object = None) -> Any:
+        """GET from API v2, or POST if there is a body."""
+        method, text = ("GET", None) if body is None else ("POST", json.dumps(body))
+        status, answer = self.server.json(method, f"{self.prefix}/api/v2/{path}", text)
+        assert status == 200, answer
+        return json.loads(answer or "null")
+
+    def post_alerts(self, alerts: list[Json]) -> None:
+        for start in range(0, len(alerts), 1000):
+            self.api("alerts", alerts[start : start + 1000])
+
+    def post_silences(self, silences: list[Json]) -> None:
+        with ThreadPoolExecutor(6) as pool:
+            list(pool.map(lambda silence: self.api("silences", silence), silences))
+
+    def with_shop(self) -> Self:
+        self.post_silences(shop_silences())
+        self.post_alerts(shop_alerts())
+        return self
+
+    def fingerprint(self, **labels: str) -> str:
+        return next(
+            str(alert["fingerprint"])
+            for alert in self.api("alerts")
+            if labels.items() <= alert["labels"].items()
+        )
+
+    def silences(self, comment: str = "") -> list[Json]:
+        """Those that have not expired and whose comment contains the text."""
+        return [
+            one
+            for one in self.api("silences")
+            if one["status"]["state"] != "expired" and comment in one["comment"]
+        ]
+
+
+@contextlib.contextmanager
+def chromium() -> Iterator[Browser]:
+    expect.set_options(timeout=float(os.environ.get("UI_TIMEOUT", 30)) * 1000)
+    with sync_playwright() as playwright:
+        yield playwright.chromium.launch(
+            executable_path=shutil.which("chromium"), args=["--disable-gpu", "--font-render-hinting=none"]
+        )

@@ -1,0 +1,95 @@
+"""Alerts and silences in the form of the API: those of a small shop, and generated ones in any number."""
+
+import csv
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+Json = dict[str, Any]
+SHOP = Path(__file__).parent / "shop"
+
+
+def in_minutes(minutes: float) -> str:
+    return (datetime.now(UTC) + timedelta(minutes=minutes)).isoformat(timespec="milliseconds")
+
+
+def alert(labels: dict[str, str], start: float = -1, end: float = 120, **annotations: str) -> Json:
+    """`start` and `end` are minutes from now."""
+    return {
+        "labels": labels,
+        "annotations": annotations,
+        "startsAt": in_minutes(start),
+        "endsAt": in_minutes(end),
+    }
+
+
+def silence(
+    matchers: str, start: float = 0, end: float = 60, author: str = "oncall", comment: str = "Known"
+) -> Json:
+    """`matchers` is like "a=b c=~d"."""
+    parsed = [
+        {"name": name, "value": value.removeprefix("~"), "isRegex": value.startswith("~")}
+        for name, value in _pairs(matchers).items()
+    ]
+    return {
+        "matchers": parsed,
+        "startsAt": in_minutes(start),
+        "endsAt": in_minutes(end),
+        "createdBy": author,
+        "comment": comment,
+    }
+
+
+def shop_alerts() -> list[Json]:
+    """48 alerts. With the shop's silences 31 fire, 8 are silenced, 5 inhibited and 4 muted."""
+    alerts = []
+    for row in _table("alerts.tsv"):
+        labels = _pairs(row["labels"])
+        texts = {name: row[name] for name in ("summary", "description") if row[name]}
+        texts["runbook_url"] = f"https://runbooks.example.com/{labels['alertname']}"
+        alerts.append(alert(labels, -int(row["minutes"]), 120, **texts))
+    return alerts
+
+
+def shop_silences() -> list[Json]:
+    """Six active silences and three pending ones."""
+    return [
+        silence(row["matchers"], int(row["start"]), int(row["end"]), row["author"], row["comment"])
+        for row in _table("silences.tsv")
+    ]
+
+
+def many_alerts(count: int, value: int = 90) -> list[Json]:
+    """Alerts of the usual size in 80 groups."""
+    return [
+        alert(
+            {
+                "alertname": f"Check{n % 20}",
+                "cluster": f"zone-{n // 20 % 4}",
+                "severity": ("critical", "warning", "warning", "info")[n % 4],
+                "instance": f"host-{n}",
+                "namespace": f"space-{n % 37}",
+                "job": "node",
+            },
+            start=-1 - n % 600,
+            summary=f"host-{n} uses {value} % of its disk",
+            description=f"The file system /var/lib/data on host-{n} will be full within a few hours.",
+            runbook_url="https://runbooks.example.com/disk",
+        )
+        for n in range(count)
+    ]
+
+
+def many_silences(count: int) -> list[Json]:
+    return [
+        silence(f"job=node instance=old-{n}", end=60 + n, comment=f"Retired in change-{n}")
+        for n in range(count)
+    ]
+
+
+def _pairs(text: str) -> dict[str, str]:
+    return dict(pair.split("=", 1) for pair in text.split())
+
+
+def _table(name: str) -> list[dict[str, str]]:
+    return list(csv.DictReader((SHOP / name).read_text().splitlines(), delimiter="\t"))

@@ -1,0 +1,40 @@
+"""Every screen of the interface, for the checks of accessibility and for pictures."""
+
+from collections.abc import Iterator
+
+from playwright.sync_api import Page, expect
+
+from deployment import Deployment
+
+
+def visit_screens(page: Page, shop: Deployment) -> Iterator[str]:
+    """Opens one screen after the other, and yields its name once it is complete."""
+    every_state = "silenced=true&inhibited=true&muted=true"
+    screens = {
+        "alerts": ("alerts", ".day"),
+        "details": (
+            f"alert/{shop.fingerprint(alertname='CheckoutErrorRate', cluster='eu-1')}",
+            ".explanation p",
+        ),
+        "table": (f"alerts?view=table&filter=team!=search&{every_state}", ".table .row"),
+        "inhibited": (
+            f"alert/{shop.fingerprint(broker='3')}?active=false&{every_state}",
+            ".suppression .chip",
+        ),
+        "invalid-filter": ("alerts?filter=team=~(", ".empty"),
+        "silences": ("silences", ".silence"),
+        "silence": (f"silences/{shop.silences('Backup')[0]['id']}", ".result .row"),
+        "silence-form": ("silences/new?filter={team=db,cluster=eu-1}&off=instance=pg-orders-3", ".share"),
+        "history": ("history", ".lane-row a"),
+        "history-table": ("history?view=table", ".record"),
+        "routes": ("routes?labels=severity=critical,team=db", ".route.taken"),
+        "inhibitions": ("routes?tab=inhibitions", ".targets"),
+        "intervals": ("routes?tab=intervals", ".week"),
+        "status": ("status", ".config"),
+        "settings": ("settings", ".setting"),
+        "board": ("board", ".tile"),
+    }
+    for name, (link, last_part) in screens.items():
+        page.goto(f"{shop.url}/#/{link}")
+        expect(page.locator(last_part).first).to_be_attached()
+        yield name

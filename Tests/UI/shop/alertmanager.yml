@@ -1,0 +1,38 @@
+# The shop of the tests and pictures. RECEIVER stands for the address of the test's webhook receiver.
+# Alertmanager gets this file without the lines that are marked "own".
+route:
+  receiver: mail-platform
+  group_by: [alertname, cluster]
+  group_wait: 0s
+  routes:
+    - {matchers: [severity="critical"], receiver: pager, repeat_interval: 1h, continue: true,
+       escalate: [{after: 15m, receiver: backup}],  # own
+      }
+    - {matchers: [team="data"], receiver: mail-data, group_by: [team], mute_time_intervals: [migration]}
+    - matchers: [team=~"shop|payments|logistics"]
+      receiver: chat-shop
+      routes:
+        - {matchers: [team="payments"], receiver: chat-payments}
+    - {matchers: [team="db"], receiver: chat-db}
+    - {matchers: [team="sales"], receiver: mail-data, active_time_intervals: [office-hours]}
+receivers:
+  - {name: mail-platform, webhook_configs: &working [{url: 'RECEIVER/200'}]}
+  - {name: mail-data, webhook_configs: *working}
+  - {name: pager, webhook_configs: *working}
+  - {name: chat-shop, webhook_configs: *working}
+  - {name: chat-db, webhook_configs: *working}
+  - {name: chat-payments, webhook_configs: [{url: 'RECEIVER/403'}]}
+  - {name: eu-1, webhook_configs: *working}
+  - {name: eu-2, webhook_configs: *working}
+  - {name: backup, on_call: [{receivers: [eu-1, eu-2], start: '2026-01-05 09:00'}]}  # own
+inhibit_rules:
+  - source_matchers: [alertname="NodeDown"]
+    target_matchers: [alertname!="NodeDown"]
+    equal: [cluster, node]
+time_intervals:
+  - {name: migration, time_intervals: [{years: ['2020:2099']}]}
+  - name: office-hours
+    time_intervals:
+      - weekdays: ['monday:friday']
+        times: [{start_time: '09:00', end_time: '17:00'}]
+        location: Europe/Berlin

@@ -1,0 +1,63 @@
+"""WCAG 2.2 AA and best practices by the rules of axe, and what a screen reader is told."""
+
+from typing import Literal
+
+import pytest
+from axe_playwright_python.sync_playwright import Axe
+from playwright.sync_api import Page, expect
+
+from deployment import Deployment
+from screens import visit_screens
+from steps import click, press, rows, visit
+
+RULES = {
+    "runOnly": ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
+    "resultTypes": ["violations"],
+}
+
+
+def violations(page: Page) -> list[str]:
+    if not page.evaluate("'axe' in window"):
+        page.evaluate(Axe().axe_script)
+    found = page.evaluate("async (rules) => (await axe.run(rules)).violations", RULES)
+    texts = [
+        f"{rule['id']}: {rule['nodes'][0]['html']} {rule['nodes'][0]['failureSummary']}" for rule in found
+    ]
+    if page.evaluate("document.documentElement.scrollWidth > innerWidth"):
+        texts.append("scrolls sideways")
+    return texts
+
+
+@pytest.mark.parametrize(("width", "theme"), [(1440, "light"), (1440, "dark"), (320, "light")])
+def test_no_screen_breaks_a_rule(
+    page: Page, shop: Deployment, width: int, theme: Literal["light", "dark"]
+) -> None:
+    page.set_viewport_size({"width": width, "height": 800})
+    page.emulate_media(color_scheme=theme, reduced_motion="reduce")
+    found = [f"{name}: {text}" for name in visit_screens(page, shop) for text in violations(page)]
+    assert not found, "\n".join(found)
+
+
+def test_overlays_and_errors_in_high_contrast(page: Page, shop: Deployment) -> None:
+    page.emulate_media(contrast="more", reduced_motion="reduce")
+    visit(page, shop.url, "alerts?filter=team=db")
+    for keys in ("jx", "?", "/se"):
+        press(page, *keys)
+        assert violations(page) == []
+        press(page, "Escape")
+    visit(page, shop.url, "silences/new")
+    for name in ("Silence for 2 h", "Menu"):
+        click(page, name)
+        assert violations(page) == []
+
+
+def test_a_row_is_read_with_severity_state_and_place(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url, "alerts?filter=alertname=BackupMissing&silenced=true")
+    expect(rows(page).last).to_match_aria_snapshot("""
+        - listitem:
+          - button "warning, silenced"
+          - link "Last backup of crm is 28 h old"
+          - text: /silenced by oncall-db/
+    """)
+    expect(rows(page).last).to_have_attribute("aria-posinset", "2")
+    expect(page.locator("#alert-list [tabindex='0']")).to_have_count(1)

@@ -1,0 +1,178 @@
+"""The list of alerts, its filter, and the details of one."""
+
+import json
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from deployment import Deployment
+from samples import alert, many_alerts
+from steps import add_filter, click, copied, press, rows, shows, visit
+
+
+def test_no_alert_then_one_then_none(page: Page, empty: Deployment) -> None:
+    visit(page, empty.url)
+    shows(page, "h1", "All quiet")
+    empty.post_alerts([alert({"alertname": "Lonely"})])
+    expect(page).to_have_title("(1) Alerts · AMServer")
+    shows(page, "h1", "1 other")
+    rows(page).get_by_role("link").click()
+    empty.post_alerts([alert({"alertname": "Lonely"}, end=0)])
+    shows(page, "#details", "Lonely has resolved", "Started firing")
+
+
+def test_links_of_alertmanager(page: Page, shop: Deployment) -> None:
+    for link, count in {
+        "receiver=chat-db": 5,
+        "filter={alertname=&quot;NodeDown&quot;}": 1,
+        'filter={team="db",+cluster="eu-1"}&silenced=true': 8,
+        "active=false&muted=true": 4,
+        "receiver=[": 0,
+    }.items():
+        visit(page, shop.url, f"alerts?{link}")
+        expect(rows(page)).to_have_count(count)
+    shows(page, ".chip.invalid", "not a regular expression")
+    page.goto(f"{shop.direct_url}/ui/silences")
+    expect(page).to_have_url(f"{shop.direct_url}/#/silences")
+
+
+@pytest.mark.failing_requests
+def test_links_that_lead_nowhere_say_so(page: Page, shop: Deployment) -> None:
+    for link, text in {
+        "other": "Page not found",
+        "silences/xyz": "Not a silence ID",
+        "silences/00000000-0000-4000-8000-000000000000": "does not exist",
+        "alert/0123456789abcdef": "Resolved or unknown",
+    }.items():
+        visit(page, shop.url, link)
+        shows(page, "main", text)
+
+
+def test_a_chip_is_suggested_negated_switched_off_and_edited(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url)
+    press(page, *"/tea", "ArrowDown", "Enter", *"db", "ArrowDown", "Enter")
+    shows(page, ".filter", "9 of 48")
+    click(page, 'team="db"', "Negate")
+    shows(page, ".filter", "39 of 48")
+    click(page, 'team!="db"', "Switch off")
+    page.reload()
+    shows(page, ".filter", "48 of 48")
+    page.go_back()
+    shows(page, ".filter", "39 of 48")
+    press(page, "/", "Backspace")
+    expect(page.locator("#filter")).to_have_value('team!="db"')
+
+
+def test_labels_filter_and_an_empty_list_says_why(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url)
+    add_filter(page, "backup")
+    shows(page, ".empty", "backup hides 46")
+    click(page, "Show 2 silenced")
+    expect(rows(page)).to_have_count(2)
+    click(page, "Remove backup")
+    rows(page).get_by_role("button", name="cardgate").click(modifiers=["Shift"])
+    shows(page, ".filter", 'provider!="cardgate"', "47 of 48")
+
+
+def test_order_grouping_and_layout(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url)
+    expect(page.locator(".notified").first).to_contain_text("ago")
+    click(page, "Most severe first", "Newest first", "Notification groups", "By cluster")
+    expect(page.locator(".group h2 b")).to_have_text(["cluster=us-1", "cluster=eu-1"])
+    expect(rows(page).first).to_contain_text("QueueNotDrained")
+    click(page, "Table")
+    visit(page, shop.url)
+    expect(page.locator(".table .row").first).to_contain_text("pager, chat-shop")
+
+
+def test_the_keyboard_reaches_everything(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url)
+    press(page, "j", "j")
+    shows(page, ".position", "2 of 31")
+    press(page, "Enter")
+    expect(page.locator("#details")).to_be_focused()
+    press(page, "j")
+    shows(page, "#details h2", "cardgate")
+    press(page, "Escape", "c")
+    shows(page, ":focus", "cardgate")
+    assert copied(page) == f"{shop.url}/#/alert/{shop.fingerprint(provider='cardgate')}"
+    press(page, "H")
+    expect(rows(page)).to_have_count(0)
+    press(page, "l", "?", "Escape")
+    shows(page, ":focus", "cardgate")
+    press(page, "x", "j", "X", "s")
+    expect(page.get_by_label("Value of alertname")).to_have_value(
+        "PaymentProviderDown|PostgresReplicationLag"
+    )
+    for key, title in {"s": "Silences", "h": "History", "r": "Routes", "t": "Status", "a": "Alerts"}.items():
+        press(page, "g", key)
+        expect(page).to_have_title(f"(30) {title} · AMServer")
+
+
+def test_details_say_who_was_notified_or_why_not(page: Page, shop: Deployment) -> None:
+    for labels, texts in [
+        (
+            {"provider": "cardgate"},
+            ["pager was last notified", "chat-payments cannot be notified", "Escalates to backup"],
+        ),
+        ({"database": "crm"}, ["Silenced by oncall-db", "Silence ends"]),
+        ({"broker": "3"}, ["Inhibited by NodeDown", "with the same cluster and node"]),
+        ({"job_name": "sales-report"}, ["because of the time interval migration"]),
+    ]:
+        visit(page, shop.url, f"alert/{shop.fingerprint(**labels)}")
+        shows(page, "#details", *texts)
+    click(page, "Copy", "JSON")
+    assert json.loads(copied(page))["labels"]["team"] == "data"
+
+
+def test_an_acknowledgement_holds_exactly_the_selection(page: Page, empty: Deployment) -> None:
+    empty.post_alerts(
+        [alert({"alertname": "A", "x": x, "y": y}, start=-int(x + y)) for x in "12" for y in "12"]
+    )
+    visit(page, empty.url)
+    press(page, *"jxjjjxa", *"eu-1", "Enter")
+    shows(page, ".toast", "2 alerts acknowledged")
+    expect(rows(page).filter(has_text="acknowledged by eu-1")).to_have_count(2)
+    assert sorted(one["labels"]["x"] + one["labels"]["y"] for one in empty.api("alerts?active=false")) == [
+        "11",
+        "22",
+    ]
+    press(page, "u")
+    shows(page, ".toast", "Undone")
+    assert empty.silences() == []
+    press(page, "a")
+    shows(page, ".toast", "1 alert acknowledged")
+    [first] = empty.silences()
+    with page.expect_response("**/v2/silences"):
+        press(page, "a")
+    [renewed] = empty.silences()
+    assert renewed["id"] == first["id"] and renewed["endsAt"] > first["endsAt"]
+
+
+def test_text_of_alerts_stays_text(page: Page, empty: Deployment) -> None:
+    markup = "<script>console.log(1)</script><img src=x>"
+    labels = {"alertname": markup, "a b.c": "\"'\\\n😀", "constructor": "\u202eשלום", "long": "x" * 10_000}
+    script = "javascript:console.log(1)"
+    empty.post_alerts([alert(labels, summary=markup, runbook_url=script) | {"generatorURL": script}])
+    visit(page, empty.url)
+    press(page, "j", "o")
+    shows(page, "#details", markup, script, "was last notified")
+    expect(page.locator("main :is(script, img, [href^=javascript])")).to_have_count(0)
+    assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+    press(page, "s")
+    shows(page, ".result h2", "1 alert will be silenced")
+
+
+def test_thousands_of_alerts_need_few_elements(page: Page, empty: Deployment) -> None:
+    for count in (5_000, 20_000):
+        page.goto("about:blank")
+        empty.post_alerts(many_alerts(count))
+        with page.expect_worker():
+            visit(page, empty.url, "alerts?view=groups")
+        press(page, "L")
+        page.mouse.wheel(0, 10**7)
+        expect(page.locator(".group[aria-posinset='80'] .row").last).to_be_in_viewport()
+        assert page.locator("*").count() < 4000
+        add_filter(page, f"host-{count - 1}")
+        shows(page, ".filter", f"1 of {count:,}")
+        expect(rows(page)).to_be_in_viewport()

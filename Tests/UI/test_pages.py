@@ -1,0 +1,112 @@
+"""History, routes, status, settings, saved views and the wall board."""
+
+import json
+import re
+from contextlib import ExitStack
+
+from playwright.sync_api import Page, expect
+
+from deployment import SHOP_DEFAULTS, Deployment
+from samples import alert
+from server_process import free_port
+from steps import click, copied, press, rows, shows, visit
+
+
+def test_the_history_is_zoomed_moved_and_filtered(page: Page, own_shop: Deployment) -> None:
+    for end in (10, -150):
+        own_shop.post_alerts([alert({"alertname": "Earlier"}, start=-180, end=end)])
+    visit(page, own_shop.url, "history?range=1h&filter=alertname=~Earlier|NodeDown")
+    lanes = page.locator("#lanes a")
+    expect(lanes).to_have_text(["NodeDown us-1"])
+    press(page, "-", "-")
+    expect(lanes).to_have_count(2)
+    page.mouse.move(500, 600)
+    page.mouse.down()
+    page.mouse.move(1000, 600, steps=3)
+    page.mouse.up()
+    expect(lanes).to_have_text(["Earlier"])
+    expect(page).to_have_url(re.compile("start=.*end="))
+    click(page, "6 h", "Table")
+    shows(page, "#records", "pager notified", "after 30 min")
+
+
+def test_labels_are_tried_on_the_routes(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url, "routes")
+    page.get_by_label("Labels", exact=True).fill("severity=critical\nteam=sales")
+    expect(page.locator(".route.taken strong")).to_have_text(["pager", "mail-data"])
+    shows(page, ".tree", "team is sales, not db")
+    page.get_by_label("At another time").fill("2037-03-28T12:00")
+    shows(page, ".result", "muted until 2037-03-30 09:00")
+    click(page, "Copy amtool command")
+    assert copied(page).endswith("""config routes test 'severity="critical"' 'team="sales"'""")
+    click(page, "Inhibition")
+    shows(page, ".rule", "5 alerts inhibited")
+    click(page, "Time intervals")
+    expect(page.get_by_text(re.compile("09:00.17:00"))).to_have_count(5)
+
+
+def test_status_of_a_cluster_and_a_failed_reload(page: Page, cleanup: ExitStack) -> None:
+    peer = f"127.0.0.1:{free_port()}"
+    first = cleanup.enter_context(Deployment(cluster=peer))
+    cleanup.enter_context(Deployment(f"--cluster.peer={peer}", cluster=f"127.0.0.1:{free_port()}"))
+    first.server.write("alertmanager.yml", "route: {receiver: nobody}")
+    first.server.request("POST", "/-/reload")
+    visit(page, first.url, "status")
+    shows(page, "main", "last reload failed", "nobody", "(this server)", "<secret>")
+    expect(page.locator(".facts dt", has_text="127.0.0.1")).to_have_count(2)
+    shows(page, ".on-call", "eu-1 until", "eu-2 until")
+    page.get_by_label("Search the configuration").fill("name: chat-db")
+    click(page.locator(".found").first, "chat-db")
+    expect(page.locator(".route strong")).to_have_text(["mail-platform", "chat-db"])
+
+
+def test_settings_of_alertmanager_are_read_once(page: Page, shop: Deployment) -> None:
+    page.add_init_script("""localStorage.defaultCreator ??= 'eu-1';
+        localStorage.firstDayOfWeek = '"Sunday"'; localStorage.groupExpandAll = 'true'""")
+    visit(page, shop.url, "settings")
+    page.evaluate("localStorage.defaultCreator = 'later'")
+    page.reload()
+    click(page, "Export")
+    assert json.loads(copied(page)) == {"creator": "eu-1", "firstDayOfWeek": "sunday", "expandAll": True}
+
+
+def test_settings_take_effect(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url, "settings")
+    click(page, "Import")
+    page.get_by_label("Exported settings").fill('{"severities": ["info"], "keyboardShortcuts": false}')
+    click(page, "Import", "Dark", "Dense", "Absolute", "12 hours")
+    page.get_by_label("Default filter").fill("team=search")
+    click(page, "AMServer")
+    press(page, "t")
+    expect(page.locator("html")).to_have_css("color-scheme", "dark")
+    expect(rows(page)).to_have_count(5)
+    expect(rows(page).first).to_have_css("height", "24px")
+    expect(rows(page).first).to_contain_text(re.compile(r"throttled.*\d\s[ap]m"))
+
+
+def test_a_saved_view_is_the_start_page_and_notifies(page: Page, own_shop: Deployment) -> None:
+    page.add_init_script("""window.Notification = class {
+        static permission = 'granted';
+        static requestPermission = () => 'granted';
+        constructor(title) { document.body.dataset.notified = title; }
+    }""")
+    visit(page, own_shop.url, "alerts?filter=team=db")
+    click(page, "Menu", "Save this view…")
+    press(page, *"Mine", "Enter")
+    click(page, "Menu", "Settings")
+    page.get_by_label("Start page").select_option("Mine")
+    page.get_by_label("Desktop notification").select_option("Mine")
+    click(page.get_by_role("group", name="Sound"), "On")
+    own_shop.post_alerts([alert({"team": "db"}), alert({"team": "other"})])
+    expect(page.locator("body")).to_have_attribute("data-notified", "Mine: 1 new alert")
+    click(page, "AMServer", "Menu")
+    expect(page.get_by_role("button", name="Mine 6")).to_be_visible()
+    expect(rows(page)).to_have_count(6)
+
+
+def test_the_board_is_not_quiet_without_its_watchdog(page: Page, cleanup: ExitStack) -> None:
+    server = cleanup.enter_context(Deployment(SHOP_DEFAULTS))
+    visit(page, server.url, "board")
+    shows(page, ".board", "Unknown", "Watchdog is not firing")
+    server.post_alerts([alert({"alertname": "Watchdog"})])
+    shows(page, ".board", "All quiet")

@@ -1,0 +1,136 @@
+"""The silence form and the list of silences."""
+
+from contextlib import ExitStack
+from datetime import datetime
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from deployment import ALERTMANAGER, AMSERVER, Deployment
+from samples import Json, many_silences
+from steps import add_filter, click, press, shows, visit
+
+
+def minutes(one: Json) -> int:
+    return round(
+        (datetime.fromisoformat(one["endsAt"]) - datetime.fromisoformat(one["startsAt"])).total_seconds() / 60
+    )
+
+
+@pytest.mark.parametrize(
+    "program",
+    [
+        pytest.param(AMSERVER, id="amserver"),
+        pytest.param(ALERTMANAGER, id="alertmanager", marks=pytest.mark.failing_requests),
+    ],
+)
+def test_create_edit_extend_expire_recreate(page: Page, cleanup: ExitStack, program: str) -> None:
+    shop = cleanup.enter_context(Deployment(program=program)).with_shop()
+    visit(page, shop.proxy.url, f"alert/{shop.fingerprint(instance='pg-orders-4')}")
+    click(page, "Silence")
+    expect(page.get_by_label("Use instance")).not_to_be_checked()
+    shows(page, ".result", "2 alerts will be silenced", "instance (2)")
+    page.get_by_label("Comment").fill("Vacuum")
+    page.get_by_label("Created by").fill("eu-1")
+    click(page, "4 h", "Silence for 4 h")
+    shows(page, ".result", "Holds 2 alerts")
+    [created] = shop.silences("Vacuum")
+    assert (created["createdBy"], minutes(created)) == ("eu-1", 240)
+
+    click(page, "Edit")
+    page.get_by_label("Comment").fill("Vacuum full")
+    click(page, "Save", "Extend", "By 2 h")
+    shows(page, ".toast", "extended")
+    [changed] = shop.silences("Vacuum full")
+    assert (changed["id"], minutes(changed)) == (created["id"], 360)
+
+    click(page, "Expire")
+    shows(page, "dialog[open]", "2 alerts will notify chat-db")
+    click(page, "Expire", "Recreate")
+    assert shop.silences("Vacuum") == []
+    click(page, "Silence for 2 h")
+    shows(page, ".toast", "Silenced until")
+    assert len(shop.silences("Vacuum")) == 1
+    click(page, "Undo")
+    shows(page, "h1", "Expired")
+
+
+@pytest.mark.failing_requests
+def test_the_form_says_why_it_does_not_save(page: Page, own_shop: Deployment) -> None:
+    visit(page, own_shop.url, "alerts?filter=team=~.*,@age>1h")
+    click(page, "Silence these", "Silence for 2 h")
+    expect(page.locator("#problems")).to_be_focused()
+    shows(page, "#problems", "parts of the filter")
+    expect(page.get_by_label("Comment")).to_have_accessible_description("Say why in the comment.")
+    page.get_by_label("Comment").fill("Everything")
+    page.get_by_label("Created by").fill("eu-1")
+    click(page, "Remove", "Silence for 2 h")
+    shows(page, "#problems", "empty string")
+    assert own_shop.silences("Everything") == []
+
+
+def test_matchers_are_pasted_and_values_chosen(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url, "silences/new")
+    page.evaluate("navigator.clipboard.writeText('{team=platform, host=www.example.com}')")
+    page.get_by_label("Label 1").press("Control+v")
+    click(page, "Choose values of host")
+    page.get_by_label("api.example.com").check()
+    click(page, "Use these")
+    expect(page.get_by_label("Value of host")).to_have_value(r"api\.example\.com|www\.example\.com")
+    shows(page, ".result", "2 alerts will be silenced")
+    click(page, "Remove host", "Match any team", "Show more")
+    shows(page, ".result", "matches every alert", "6 critical alerts")
+    expect(page.locator(".result .row")).to_have_count(48)
+
+
+def test_times_across_a_change_of_clocks(page: Page, empty: Deployment) -> None:
+    visit(page, empty.url, "silences/new?filter=a=1&comment=c&createdBy=eu-1")
+    page.locator("#start").fill("2037-03-28T12:00")
+    page.locator("#end").fill("2037-03-29T12:00")
+    click(page, "Add annotation")
+    page.get_by_label("Name of annotation 1").fill("ticket")
+    page.get_by_label("Text of annotation 1").fill("7")
+    click(page, "Silence for 23 h")
+    shows(page, "h1", "Starts 2037-03-28 12:00")
+    [saved] = empty.silences()
+    assert (saved["endsAt"], saved["annotations"]) == ("2037-03-29T10:00:00.000Z", {"ticket": "7"})
+
+
+def test_several_silences_at_once(page: Page, own_shop: Deployment) -> None:
+    visit(page, own_shop.url, "silences?filter=@author=oncall-db")
+    press(page, *"jxjxe")
+    shows(page, ".toast", "2 silences extended")
+    click(page, "Comment")
+    page.get_by_role("textbox", name="Comment").fill("Handed over")
+    click(page, "Save")
+    shows(page, ".toast", "Comment changed")
+    assert sorted(map(minutes, own_shop.silences("Handed over"))) == [85, 133]
+    with page.expect_download() as download:
+        click(page, "Export")
+    click(page.locator(".selection"), "Expire", "Expire")
+    shows(page, ".toast", "2 silences expired")
+    click(page, "Expired", "Import")
+    expect(page.locator(".silence")).to_have_count(2)
+    page.get_by_label("JSON").fill(download.value.path().read_text())
+    click(page, "Import")
+    shows(page, ".toast", "2 silences imported")
+    assert len(own_shop.silences("Handed over")) == 2
+
+
+def test_quick_filters_and_ticket_links(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url, "silences")
+    expect(page.get_by_role("link", name="OPS-4312")).to_have_attribute(
+        "href", "https://tickets.example.com/OPS-4312"
+    )
+    click(page, "Holds nothing")
+    expect(page.locator(".silence")).to_contain_text(["Network work", "Closed site"])
+    expect(page.locator(".silence")).to_have_count(2)
+
+
+def test_ten_thousand_silences_need_few_elements(page: Page, empty: Deployment) -> None:
+    empty.post_silences(many_silences(10_000))
+    visit(page, empty.url, "silences")
+    expect(page.locator(".silence").first).to_have_attribute("aria-setsize", "10000")
+    assert page.locator("*").count() < 4000
+    add_filter(page, "change-9999")
+    shows(page, ".silence", "old-9999")

@@ -1,0 +1,10 @@
+// The part of Node.js that the tests use.
+
+declare module "node:test" {
+  export function test(name: string, body: () => void): void;
+}
+
+declare module "node:assert/strict" {
+  export function deepEqual(actual: unknown, expected: unknown, message?: string): void;
+  export function throws(body: () => unknown, message: RegExp): void;
+}

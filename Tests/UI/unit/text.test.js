@@ -1,0 +1,90 @@
+// Durations, times, links and exported text.
+
+import { deepEqual } from "node:assert/strict";
+import { test } from "node:test";
+import { endPresets } from "../../../Sources/CWebUI/ui/js/model/silence-draft.js";
+import { Calendar, isoTime } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
+import {
+  DAY,
+  formatDuration,
+  HOUR,
+  MINUTE,
+  parseDuration,
+  WEEK,
+} from "../../../Sources/CWebUI/ui/js/text/duration.js";
+import { alertAsMarkdown, shellCommand } from "../../../Sources/CWebUI/ui/js/text/export.js";
+import { findLinks } from "../../../Sources/CWebUI/ui/js/text/links.js";
+import { makeAlert, NOON } from "./samples.js";
+
+const berlin = new Calendar("Europe/Berlin", false, () => NOON);
+
+test("durations are read as Alertmanager's form reads them", () => {
+  deepEqual(["1.5h", "30m 1d", "1 w", "5", "1h x", "", "9999999w"].map(parseDuration), [
+    90 * MINUTE,
+    DAY + 30 * MINUTE,
+    WEEK,
+    NaN,
+    NaN,
+    NaN,
+    NaN,
+  ]);
+});
+
+test("durations are shown in at most two units", () => {
+  deepEqual(
+    [-5, 59_900, 185 * MINUTE, 52 * HOUR].map((one) => formatDuration(one).replaceAll("\u00a0", "")),
+    ["0s", "1min", "3h 5min", "2d 4h"],
+  );
+});
+
+test("until Monday 9:00 keeps its local time across a change of clocks", () => {
+  deepEqual(
+    endPresets(berlin)
+      .slice(4, 6)
+      .map(([end]) => isoTime(Number(end))),
+    ["2026-03-28T08:00:00.000Z", "2026-03-30T07:00:00.000Z"],
+  );
+});
+
+test("a skipped hour moves forward, and of a repeated one the first counts", () => {
+  deepEqual(
+    ["2026-03-29T02:30", "2026-10-25T02:30"].map((text) => isoTime(berlin.fromField(text))),
+    ["2026-03-29T01:30:00.000Z", "2026-10-25T00:30:00.000Z"],
+  );
+});
+
+test("a moment names its day unless that is today", () => {
+  deepEqual(
+    [0, 2, -9].map((days) => berlin.moment(NOON + days * DAY)),
+    ["13:00", "Sun 14:00", "2026-03-18 13:00"],
+  );
+  deepEqual(new Calendar("Asia/Kolkata", true).clock(NOON), "5:30\u00a0pm");
+});
+
+test("the week begins on the chosen day", () => {
+  deepEqual(
+    ["monday", "saturday"].map((day) => berlin.day(berlin.startOfWeek(NOON, day))),
+    ["Mon 23", "Sat 21"],
+  );
+});
+
+test("only web addresses and tickets become links", () => {
+  const text = "(https://a.example/OPS-1), OPS-2 javascript:x";
+  const pieces = findLinks(text, [
+    { pattern: "OPS-(\\d+)", url: "https://t.example/$1" },
+    { pattern: "java.*", url: "$0" },
+  ]);
+  deepEqual(
+    pieces.flatMap(({ url }) => url ?? []),
+    ["https://a.example/OPS-1", "https://t.example/2"],
+  );
+  deepEqual(pieces.map((piece) => piece.text).join(""), text);
+});
+
+test("text stays text in a shell and in Markdown", () => {
+  deepEqual(shellCommand(["a=b", "it's $HOME", ""]), "a=b 'it'\\''s $HOME' ''");
+  deepEqual(
+    alertAsMarkdown(makeAlert({ alertname: "[a]\n<b>" }), "u").split("\n")[0],
+    "**[\\[a\\] \\<b\\>](u)**: Disk is Full",
+  );
+});
