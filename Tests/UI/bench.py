@@ -8,8 +8,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from statistics import median, quantiles
 
-from deployment import Deployment, chromium
 from playwright.sync_api import Browser, Page
+
+from deployment import Deployment, chromium
 from samples import many_alerts, many_silences
 
 # What is measured, its unit, and its budgets with 5,000 and with 20,000 alerts.
@@ -78,9 +79,10 @@ def background_costs(page: Page, server: Deployment, count: int) -> dict[str, fl
     updates = []
     for value in range(91, 96):
         page.wait_for_timeout(2500)
+        changed = many_alerts(count, value)[::100]
         page.evaluate(f"stopwatch.awaitText('uses {value} %')")
         before = metric("TaskDuration")
-        server.post_alerts(many_alerts(count // 100, value))
+        server.post_alerts(changed)
         page.evaluate("stopwatch.textDrawn")
         updates.append(1000 * (metric("TaskDuration") - before))
     devtools.send("HeapProfiler.collectGarbage")

@@ -29,7 +29,7 @@ class Deployment(contextlib.ExitStack):
         super().__init__()
         receiver = self.enter_context(Listener(Receiver))
         configuration = (SHOP / "alertmanager.yml").read_text().replace("RECEIVER/", f"{receiver.url}/")
-        if program == ALERTMANAGER or os.environ.get("NO_OWN"):
+        if program == ALERTMANAGER:
             configuration = re.sub(r".*# own\n", "", configuration)
         self.prefix = prefix
         self.server = Server(

@@ -9,7 +9,8 @@ const nextFrame = () =>
 
 /** @param {() => unknown} condition */
 async function drawnWhen(condition) {
-  await new Promise((resolve) => {
+  await new Promise((resolve, reject) => {
+    setTimeout(reject, 60_000, new Error(`Not drawn within a minute: ${condition}`));
     const observer = new MutationObserver(() => condition() && resolve(observer.disconnect()));
     observer.observe(document, { childList: true, characterData: true, subtree: true });
   });

@@ -91,6 +91,8 @@ interface ApiGroup {
 interface ApiExplainedGroup {
   key: string;
   receiver: string;
+  /** Of the alert, at the last check of the group. */
+  state?: string;
   onCall?: string;
   integrations: ApiIntegration[];
   escalation?: { next: { receiver: string; member?: string; at: string; if: string }[] };

@@ -86,13 +86,19 @@ test("a lane shows the worst state of each moment, and what is planned", () => {
   deepEqual(countPerSlot([...free, period], period, 4), [1, 2, 1, 1]);
 });
 
-test("a notification from before the alert started does not count for it", () => {
-  const sentences = [NOON, NOON - DAY].map((at) =>
+test("a notification from before the alert started or arrived does not count for it", () => {
+  const cases = [
+    { at: NOON, state: "active" },
+    { at: NOON - DAY, state: "active" },
+    { at: NOON, state: "unprocessed" },
+  ];
+  const sentences = cases.map(({ at, state }) =>
     explainGroup(
       makeAlert({}),
       {
         key: "",
         route: 0,
+        state,
         receiver: "pager",
         labels: {},
         mutedBy: [],
@@ -104,7 +110,8 @@ test("a notification from before the alert started does not count for it", () =>
   );
   deepEqual(sentences, [
     "pager was last notified at 12:00.",
-    "pager has not been notified yet: the cluster is settling.",
+    "pager is yet to be notified: the cluster is settling.",
+    "pager is yet to be notified: the cluster is settling.",
   ]);
 });
 

@@ -31,6 +31,7 @@ addEventListener("resize", redraw);
 addressEvents.addEventListener("change", () => connection.schedule());
 store.addEventListener("change", notifyOfNewAlerts);
 settingsEvents.addEventListener("change", () => {
+  store.classifyAll();
   store.index();
   connection.schedule();
   redraw();

@@ -65,6 +65,7 @@ class Store extends EventTarget {
   setSilences(silences) {
     this.silences = silences.filter((raw) => raw.status.state !== "expired").map((raw) => new Silence(raw));
     this.silencesById = new Map(this.silences.map((silence) => [silence.id, silence]));
+    this.classifyAll();
   }
 
   /** @param {AlertChanges} changes */
@@ -77,6 +78,7 @@ class Store extends EventTarget {
       if (this.isLoaded && (!known || visiblePart(known.raw) !== visiblePart(raw))) alert.changedAt = now();
       if (known) known.update(raw, memberships);
       else added.push(alert);
+      alert.classify(this.silencesById);
       this.alertsById.set(alert.id, alert);
       gone.delete(alert.id);
     }
@@ -88,16 +90,23 @@ class Store extends EventTarget {
     this.isLoaded = true;
   }
 
-  /** Works out states and order after a change of alerts, silences or settings, and sends "change". */
-  index() {
+  /** Works out severities and states again, after a change of silences or settings. */
+  classifyAll() {
     for (const alert of this.alerts) {
       alert.severity = severityScale.of(alert.labels);
       alert.classify(this.silencesById);
     }
+  }
+
+  /** Renews the lists after any change, and sends "change". */
+  index() {
     this.alerts = this.alerts.toSorted(byPriority);
     this.firing = this.alerts.filter((alert) => alert.state === "firing" && alert.name !== settings.watchdog);
     this.watchdog = this.alerts.find((alert) => alert.name === settings.watchdog);
-    this.alertsBySilence = indexBy(this.alerts, (alert) => alert.raw.status.silencedBy);
+    this.alertsBySilence = indexBy(
+      this.alerts.filter((alert) => alert.silences.length),
+      (alert) => alert.raw.status.silencedBy,
+    );
     this.dispatchEvent(new Event("change"));
   }
 

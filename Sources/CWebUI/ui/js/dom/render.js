@@ -153,5 +153,6 @@ function dispatch(event) {
   const handler = currentProps.get(this)?.[`on${event.type}`];
   if (typeof handler !== "function") return;
   handler(event);
-  redraw();
+  // A key that was left to the browser is followed by an input event.
+  if (event.type !== "keydown" || event.defaultPrevented) redraw();
 }

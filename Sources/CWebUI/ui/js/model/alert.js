@@ -17,6 +17,8 @@ export class Alert {
   /** When it appeared or changed visibly, if that was after the page loaded. */
   changedAt = 0;
   startsAt = 0;
+  /** Lowest for what needs attention most: firing, then severe, then not acknowledged. */
+  priority = 0;
   /** Equal for alerts of one notification group that go to the same receivers. */
   groupKey = "";
   /** @type {Membership[]} */
@@ -66,6 +68,8 @@ export class Alert {
     else if (mutedBy?.length) this.state = "muted";
     else this.state = "firing";
     this.acknowledgement = this.state === "firing" ? this.silences[0] : undefined;
+    this.priority =
+      (this.state === "firing" ? 0 : 1000) + 2 * this.severity.rank + (this.acknowledgement ? 1 : 0);
   }
 
   resolve() {
@@ -85,11 +89,6 @@ export class Alert {
   /** The state, with acknowledged alerts told apart. */
   get condition() {
     return this.acknowledgement ? "acknowledged" : this.state;
-  }
-
-  /** Lowest for what needs attention most: firing, then severe, then not acknowledged. */
-  get priority() {
-    return (this.state === "firing" ? 0 : 1000) + 2 * this.severity.rank + (this.acknowledgement ? 1 : 0);
   }
 
   get searchText() {

@@ -58,12 +58,14 @@ export function recordedSilences(records) {
  * @returns {Segment[]}
  */
 export function episodeSegments({ from, to, severity, alert }, silences, now) {
+  const unsilenced = alert?.state === "inhibited" || alert?.state === "muted" ? alert.state : "firing";
+  if (silences.length === 0) return [{ from, to: Math.min(to, now), severity, state: unsilenced }];
   const holding = silences.filter((silence) => !silence.isAcknowledgement || from <= silence.startsAt);
   const end = alert ? Math.max(now, ...alert.silences.map((silence) => silence.endsAt)) : to;
   const changes = holding
     .flatMap(({ startsAt, endsAt }) => [startsAt, endsAt])
     .filter((time) => time > from && time < end);
-  const unsilenced = alert?.state === "inhibited" || alert?.state === "muted" ? alert.state : "firing";
+
   return unique([from, ...changes])
     .sort((a, b) => a - b)
     .map((start, index, starts) => {

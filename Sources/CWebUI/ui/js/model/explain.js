@@ -29,9 +29,16 @@ export function explainGroup(alert, group, calendar) {
   if (alert.condition !== "firing") return `${who} is not notified while the alert is ${alert.condition}.`;
   if (group.integrations.length === 0) return `${who} has no integrations, so nothing is sent.`;
   if (failed) return `${who} cannot be notified: ${failed.error}`;
-  if (told >= alert.startsAt) return `${who} was last notified at ${calendar.moment(told)}.`;
-  return `${who} has not been notified yet: ${WAITING[group.waiting] ?? WAITING.group_interval}.`;
+  if (wasIncluded(alert, group)) return `${who} was last notified at ${calendar.moment(told)}.`;
+  return `${who} is yet to be notified: ${WAITING[group.waiting] ?? WAITING.group_interval}.`;
 }
+
+/**
+ * An alert may have reached its group after the last notification, although it started before.
+ * @param {Alert} alert
+ * @param {ApiExplainedGroup} group
+ */
+const wasIncluded = (alert, group) => group.state === "active" && lastNotified(group) >= alert.startsAt;
 
 /**
  * Minus infinity if it never was.
@@ -50,7 +57,10 @@ export function pastEvents(alert, { groups, records }) {
   const ended = records
     .filter((record) => record.kind === "silence" && !alert.raw.status.silencedBy.includes(record.id))
     .map(describeRecord);
-  const events = [...(attempts.length ? attempts : groups.flatMap(lastAttempts)), ...ended];
+  const events = [
+    ...(attempts.length ? attempts : groups.filter(({ state }) => state === "active").flatMap(lastAttempts)),
+    ...ended,
+  ];
   return [
     { at: alert.startsAt, title: "Started firing", tone: alert.severity.level },
     ...condenseEvents(events.filter(({ at }) => at >= alert.startsAt)),
@@ -132,7 +142,7 @@ function nextNotification(alert, group) {
   if (integrations.length === 0) return [];
   if (integrations.some(({ failed }) => failed))
     return [{ at: due, title: `Next attempt to notify ${receiver}` }];
-  if (lastNotified(group) < alert.startsAt) return [{ at: due, title: `${receiver} is notified` }];
+  if (!wasIncluded(alert, group)) return [{ at: due, title: `${receiver} is notified` }];
   const at = Math.min(...integrations.flatMap(({ repeatAt }) => (repeatAt ? Date.parse(repeatAt) : [])));
   return [{ at, title: `${receiver} is notified again`, note: "if still firing" }];
 }

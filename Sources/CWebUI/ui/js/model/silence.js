@@ -82,6 +82,7 @@ export class Silence {
  * @returns {(labels: Labels) => Silence[]}
  */
 export function silenceFinder(silences) {
+  if (silences.length === 0) return () => [];
   const byValue = Map.groupBy(
     silences,
     ({ matchers }) => matchers.findLast((one) => one.operator === "=")?.value ?? "",

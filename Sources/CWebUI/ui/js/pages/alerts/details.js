@@ -17,12 +17,13 @@ import { alertSign } from "../../components/signs.js";
 import { alertFacts } from "../../data/alert-facts.js";
 import { now } from "../../data/clock.js";
 import { lastDay, recentHistory } from "../../data/history.js";
-import { linkWith, navigate } from "../../data/navigation.js";
+import { address, linkWith, navigate } from "../../data/navigation.js";
 import { calendar, settings, severityScale } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { equalMatchers, matcherFromApi, writeMatcher } from "../../filter/matcher.js";
 import { withQuery } from "../../model/address.js";
+import { memoize } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
 import { comingEvents, condenseEvents, explainGroup, pastEvents } from "../../model/explain.js";
 import { orderedLabels } from "../../model/labels.js";
@@ -30,8 +31,10 @@ import { describeRecord } from "../../model/records.js";
 import { formatDuration } from "../../text/duration.js";
 import { suppressions } from "./suppressions.js";
 
+const querySuffix = memoize((/** @type {URLSearchParams} */ query) => withQuery("", {}, query));
+
 /** @param {string} id */
-export const detailsLink = (id) => linkWith({}, `/alert/${id}`);
+export const detailsLink = (id) => `#/alert/${id}${querySuffix(address.query)}`;
 
 export const closeDetails = () => navigate(linkWith({}, "/alerts"));
 

@@ -12,13 +12,15 @@ import { withQuery } from "../../model/address.js";
 import { Memo } from "../../model/collections.js";
 import { countPerSlot, currentEpisode } from "../../model/episodes.js";
 import { countSeverities, severityCount } from "../../model/severity.js";
-import { SECOND } from "../../text/duration.js";
+import { MINUTE, SECOND } from "../../text/duration.js";
 import { formatNumber } from "../../text/words.js";
 
 const SLOTS = 96;
 
 /** @type {Memo<Child>} */
 const drawn = new Memo();
+/** @type {Memo<Child>} */
+const chart = new Memo();
 
 export function headline() {
   const past = recentHistory()?.episodes;
@@ -30,7 +32,7 @@ export function headline() {
         h("h1", { "aria-live": "polite" }, store.firing.length ? severityLinks() : "All quiet"),
         h("p", situation()),
       ),
-      past && dayChart(past),
+      past && chart.get([past, store.firing.length, Math.floor(now() / MINUTE)], () => dayChart(past)),
     ),
   );
 }

@@ -2,15 +2,17 @@
 
 import { lane } from "../../components/lane.js";
 import { tally } from "../../components/signs.js";
+import { now } from "../../data/clock.js";
 import { lastDay, recentHistory } from "../../data/history.js";
 import { address } from "../../data/navigation.js";
 import { calendar, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { isNarrow, isPhone } from "../../dom/layout.js";
-import { clamp } from "../../model/collections.js";
+import { clamp, Memo } from "../../model/collections.js";
 import { currentEpisode } from "../../model/episodes.js";
 import { groupTitle, labelsKey, labelsText, pickLabels } from "../../model/labels.js";
+import { MINUTE } from "../../text/duration.js";
 import { formatNumber, joinPresent, plural } from "../../text/words.js";
 import { notifiedList, notifiedPhrase } from "./notified.js";
 import { alertRow, cursorProps, shownLabels } from "./row.js";
@@ -122,8 +124,21 @@ function restButton(list, group) {
   );
 }
 
+/**
+ * A lane looks at every alert of its group, which is too much for each frame of scrolling.
+ * @type {WeakMap<Group, Memo<Child>>}
+ */
+const drawnLanes = new WeakMap();
+
 /** @param {Group} group */
 function groupLane(group) {
+  const memo = drawnLanes.get(group) ?? new Memo();
+  drawnLanes.set(group, memo);
+  return memo.get([recentHistory(), store.alerts, Math.floor(now() / MINUTE)], () => drawLane(group));
+}
+
+/** @param {Group} group */
+function drawLane(group) {
   const recent = recentHistory();
   if (!recent) return lane([], lastDay());
   const { groupBy, key } = group;

@@ -14,7 +14,7 @@ import { writeFilter } from "../../filter/terms.js";
 import { withQuery } from "../../model/address.js";
 import { STATES } from "../../model/alert.js";
 import { groupingOfQuery, groupingValues, stateParameter } from "../../model/alert-query.js";
-import { countBy } from "../../model/collections.js";
+import { countBy, memoize } from "../../model/collections.js";
 import { capitalize, formatNumber, splitList } from "../../text/words.js";
 import { ORDERS } from "./list.js";
 
@@ -26,12 +26,14 @@ const STATE_HINTS = {
   muted: "Muted by a time interval",
 };
 
+const countStates = memoize((/** @type {Alert[]} */ alerts) => countBy(alerts, (alert) => alert.state));
+
 /**
  * @param {Alert[]} matching
  * @param {string[]} states those that are switched on
  */
 export function stateSwitches(matching, states) {
-  const counts = countBy(matching, (alert) => alert.state);
+  const counts = countStates(matching);
   return h(
     "div.states",
     { role: "group", "aria-label": "States shown" },
