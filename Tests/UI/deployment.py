@@ -55,7 +55,7 @@ class Deployment(contextlib.ExitStack):
             self.api("alerts", alerts[start : start + 1000])
 
     def post_silences(self, silences: list[Json]) -> None:
-        with ThreadPoolExecutor(6) as pool:
+        with ThreadPoolExecutor(32) as pool:
             list(pool.map(lambda silence: self.api("silences", silence), silences))
 
     def with_shop(self) -> Self:
