@@ -6,6 +6,8 @@ struct Row {
         case times(Double)
         /// At most this value.
         case atMost(Double)
+        /// At least this value.
+        case atLeast(Double)
         /// No target.
         case none
     }
@@ -30,6 +32,7 @@ struct Row {
         switch aim {
         case .times(let factor): "\(factor.short) ×"
         case .atMost(let limit): "≤ \(limit.short) \(unit)"
+        case .atLeast(let limit): "≥ \(limit.short) \(unit)"
         case .none: ""
         }
     }
@@ -39,6 +42,7 @@ struct Row {
         switch aim {
         case .times(let factor): alertmanager.map { ratio(amserver, $0) >= factor }
         case .atMost(let limit): amserver <= limit
+        case .atLeast(let limit): amserver >= limit
         case .none: nil
         }
     }
@@ -111,8 +115,8 @@ struct Row {
         Row(
             scenario: "groups", figure: "notifications_per_second", text: "10,000 groups due at once",
             unit: "/s",
-            moreIsBetter: true, aim: .times(4)),
-        Row(scenario: "groups", figure: "cpu_s", text: "… processor time", unit: "s", aim: .times(5)),
+            moreIsBetter: true, aim: .atLeast(30_000)),
+        Row(scenario: "groups", figure: "cpu_s", text: "… processor time", unit: "s", aim: .atMost(0.5)),
         Row(
             scenario: "prompt", figure: "notified_p50_ms",
             text: "from the POST to the webhook, without `group_wait`, p50",
@@ -163,6 +167,23 @@ struct Row {
             aim: .atMost(8)),
         Row(
             scenario: "start", figure: "idle_resident_mb", text: "idle, resident memory", unit: "MB",
-            aim: .atMost(26)),
+            aim: .atMost(18)),
+        Row(scenario: "use", figure: "resident_mb", text: "… in light use", unit: "MB", aim: .atMost(28)),
+        Row(
+            scenario: "restart", figure: "start_ms",
+            text: "start with 5,000 notified groups and 3,000 silences", unit: "ms", aim: .atMost(60)),
+        Row(
+            scenario: "checking", figure: "ms", text: "`amtool check-config` of a small file", unit: "ms",
+            aim: .atMost(8)),
+        Row(
+            scenario: "silencing", figure: "per_second", text: "silences made one by one", unit: "/s",
+            moreIsBetter: true, aim: .atLeast(3000)),
+        Row(
+            scenario: "cluster", figure: "per_second",
+            text: "… 2,000 on one of three nodes, until all have all", unit: "/s", moreIsBetter: true,
+            aim: .atLeast(1500)),
+        Row(
+            scenario: "cluster", figure: "cpu_s", text: "… processor time of all three", unit: "s",
+            aim: .atMost(1)),
     ]
 }

@@ -68,25 +68,32 @@ extension Scenario {
         return figures
     }
 
-    /// The processor time of a check, minus that for an almost empty file.
-    private static func amtoolLoading(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+    /// The amtool in the folder of a server's program.
+    static func amtool(nextTo command: String) throws(BenchError) -> String {
         let program = command.split(separator: " ").first.map(String.init) ?? command
         let folder = program.split(separator: "/", omittingEmptySubsequences: false).dropLast()
         let amtool = (folder + ["amtool"]).joined(separator: "/")
         guard access(amtool, X_OK) == 0 else { throw BenchError("there is no \(amtool)") }
+        return amtool
+    }
+
+    /// Runs `check-config`, which must accept the file.
+    static func check(_ path: String, with amtool: String) throws(BenchError) {
+        let id = try ServerProcess.spawn([amtool, "check-config", path], log: "/dev/null")
+        var status: Int32 = 0
+        waitpid(id, &status, 0)
+        guard status == 0 else { throw BenchError("amtool ended with status \(status)") }
+    }
+
+    /// The processor time of a check, minus that for an almost empty file.
+    private static func amtoolLoading(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+        let amtool = try amtool(nextTo: command)
         let path = settings.folder + "/ambench-\(getpid()).yml"
         defer { unlink(path) }
         func run(_ text: String) throws(BenchError) -> Double {
-            guard let file = fopen(path, "w") else {
-                throw BenchError("cannot write \(path): \(LastError.text())")
-            }
-            fputs(text, file)
-            fclose(file)
+            try ServerProcess.write(text, to: path)
             let before = processorTime(RUSAGE_CHILDREN)
-            let id = try ServerProcess.spawn([amtool, "check-config", path], log: "/dev/null")
-            var status: Int32 = 0
-            waitpid(id, &status, 0)
-            guard status == 0 else { throw BenchError("amtool ended with status \(status)") }
+            try check(path, with: amtool)
             return processorTime(RUSAGE_CHILDREN) - before
         }
         var figures = Figures()

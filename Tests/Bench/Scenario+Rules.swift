@@ -64,7 +64,7 @@ extension Scenario {
     private static let crowded = AlertWriter.Shape(namespaces: 40)
 
     /// Silence n: for one instance, or by a regular expression for those of a network.
-    private static func silence(_ number: Int, now: UInt64) -> [UInt8] {
+    static func silence(_ number: Int, now: UInt64) -> [UInt8] {
         var out: [UInt8] = []
         out.add("{\"matchers\":[")
         if number % 2 == 0 {

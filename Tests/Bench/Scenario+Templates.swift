@@ -60,10 +60,7 @@ extension Scenario {
     private static func amtoolRendering(
         _ template: String, _ settings: Settings, _ command: String
     ) throws(BenchError) -> Double {
-        let program = command.split(separator: " ").first.map(String.init) ?? command
-        let folder = program.split(separator: "/", omittingEmptySubsequences: false).dropLast()
-        let amtool = (folder + ["amtool"]).joined(separator: "/")
-        guard access(amtool, X_OK) == 0 else { throw BenchError("there is no \(amtool)") }
+        let amtool = try amtool(nextTo: command)
         let prefix = settings.folder + "/ambench-\(getpid())"
         let (texts, data) = (prefix + ".tmpl", prefix + ".json")
         defer {

@@ -22,6 +22,11 @@ struct Scenario: Sendable {
         Scenario(name: "templates", repetitions: 5, run: templates),
         Scenario(name: "loading", repetitions: 5, run: loading),
         Scenario(name: "history", run: history),
+        Scenario(name: "silencing", repetitions: 3, run: silencing),
+        Scenario(name: "cluster", repetitions: 3, run: cluster),
+        Scenario(name: "restart", run: restart),
+        Scenario(name: "use", run: use),
+        Scenario(name: "checking", run: checking),
         Scenario(name: "million", isLong: true, run: million),
     ]
 }

@@ -5,9 +5,10 @@ final class ServerProcess {
     let port: UInt16
     /// The time from the start of the program until it was ready. Unit: nanoseconds.
     private(set) var startTime: UInt64 = 0
-    let id: pid_t
+    private(set) var id: pid_t = 0
+    private let arguments: [String]
     private let folder: String
-    private var isRunning = true
+    private var isRunning = false
     private var isStopped = false
 
     /// Starts a server with a new folder and waits until it is ready.
@@ -23,15 +24,23 @@ final class ServerProcess {
         let file = folder + "/alertmanager.yml"
         try Self.write(configuration, to: file)
         let words = command.split(separator: " ").map(String.init)
-        let hasStorage = flags.contains { $0.hasPrefix("--storage.path=") }
-        let flags = flags + (hasStorage ? [] : ["--storage.path=\(folder)/data"])
-        let arguments =
-            (isGuarded ? Self.killWithParent : []) + words + [
-                "--config.file=\(file)",
-                "--web.listen-address=127.0.0.1:\(port)", "--cluster.listen-address=",
-            ] + flags
+        let defaults = [("--storage.path=", folder + "/data"), ("--cluster.listen-address=", "")]
+            .filter { name, _ in !flags.contains { $0.hasPrefix(name) } }.map { $0 + $1 }
+        let fixed = ["--config.file=\(file)", "--web.listen-address=127.0.0.1:\(port)"]
+        arguments = (isGuarded ? Self.killWithParent : []) + words + fixed + defaults + flags
+        try start()
+    }
+
+    /// Stops the server in order, and starts it again with the same folder.
+    func restart() throws(BenchError) {
+        terminate()
+        try start()
+    }
+
+    private func start() throws(BenchError) {
         let began = Clock.now()
         id = try Self.spawn(arguments, log: folder + "/log")
+        isRunning = true
         do throws(BenchError) {
             try waitUntilReady(began: began)
         } catch {
@@ -53,23 +62,21 @@ final class ServerProcess {
     func stop() {
         guard !isStopped else { return }
         isStopped = true
-        var status: Int32 = 0
-        if isRunning {
-            isRunning = false
-            kill(id, SIGTERM)
-            let deadline = Clock.now() + 60_000_000_000
-            while waitpid(id, &status, WNOHANG) == 0 {
-                if Clock.now() > deadline {
-                    kill(id, SIGKILL)
-                    waitpid(id, &status, 0)
-                    break
-                }
-                Clock.pause(milliseconds: 5)
-            }
-        }
+        terminate()
         if let remover = try? Self.spawn(["/bin/rm", "-rf", folder], log: "/dev/null") {
             // The folder is a temporary one, so a failure does no harm.
-            waitpid(remover, &status, 0)
+            waitpid(remover, nil, 0)
+        }
+    }
+
+    private func terminate() {
+        guard isRunning else { return }
+        isRunning = false
+        kill(id, SIGTERM)
+        let deadline = Clock.now() + 60_000_000_000
+        while waitpid(id, nil, WNOHANG) == 0 {
+            if Clock.now() > deadline { kill(id, SIGKILL) }
+            Clock.pause(milliseconds: 5)
         }
     }
 
@@ -120,7 +127,7 @@ final class ServerProcess {
         return String(decoding: name.dropLast().map(UInt8.init(bitPattern:)), as: UTF8.self)
     }
 
-    private static func write(_ text: String, to path: String) throws(BenchError) {
+    static func write(_ text: String, to path: String) throws(BenchError) {
         guard let file = fopen(path, "w") else {
             throw BenchError("cannot write \(path): \(LastError.text())")
         }

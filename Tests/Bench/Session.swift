@@ -38,6 +38,12 @@ final class Session {
         }
     }
 
+    /// Stops the server and starts it again with its state.
+    func restart() throws(BenchError) {
+        connection.end()
+        try server.restart()
+    }
+
     /// Sends a request and waits for the response.
     /// Throws: if the status is not 200.
     func exchange(_ request: [UInt8], keepsBody: Bool = false) throws(BenchError) -> Answer {

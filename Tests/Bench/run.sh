@@ -7,7 +7,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../Conformance/setup.sh"
 
 build_release ambench
-[ -n "${AMSERVER:-}" ] || build_release amserver
+[ -n "${AMSERVER:-}" ] || build_release amserver amtool
 [ -n "${ORIGINAL:-}" ] || fetch_original
 
 page=(--table "$root/.build-release/benchmarks.md")

@@ -1,0 +1,76 @@
+import Glibc
+
+/// A start with state, the memory of a small server in use, and a short run of amtool.
+extension Scenario {
+    /// Starts with 5,000 notified groups and 3,000 silences, after an orderly stop.
+    static func restart(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+        var figures = Figures()
+        try withReceiver(settings, command) { (session, receiver) throws(BenchError) in
+            let sender = RequestSender(session: session)
+            _ = try sender.send(Request.posts(of: 0..<5000, batch: 64, by: AlertWriter()))
+            try session.loop.turn(seconds: 120, for: "5,000 notifications") { receiver.count >= 5000 }
+            _ = try sender.send(silencePosts(3000))
+            var times: [Double] = []
+            var processor: [Double] = []
+            for _ in 0..<5 {
+                try session.restart()
+                times.append(Double(session.server.startTime) / 1e6)
+                processor.append(session.processorTime * 1e3)
+            }
+            try wait(for: activeSilences, toBe: 3000, on: session)
+            figures["start_ms"] = times.median
+            figures["cpu_ms"] = processor.median
+        }
+        return figures
+    }
+
+    /// A minute's work of a small server in twelve seconds: each second five new alerts that are notified,
+    /// all earlier ones again, a silence, the lists of the API and a scrape.
+    static func use(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+        var figures = Figures()
+        try withReceiver(settings, command) { (session, _) throws(BenchError) in
+            var resident: [Double] = []
+            for (round, silence) in silencePosts(12).enumerated() {
+                let alerts = Request.posts(of: 0..<(5 * round + 5), batch: 64, by: AlertWriter())
+                let reads = ["/api/v2/alerts/groups", "/api/v2/silences", "/api/v2/status", "/metrics"]
+                for request in alerts + [silence] + reads.map(Request.get) {
+                    _ = try session.exchange(request)
+                }
+                try rest(session, seconds: 1)
+                resident.append(Double(Memory(of: session.server.id).resident) / 1e6)
+            }
+            figures["resident_mb"] = resident.suffix(6).max()
+        }
+        return figures
+    }
+
+    /// `check-config` of a small file, by the amtool next to the server's program.
+    static func checking(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+        let amtool = try amtool(nextTo: command)
+        let path = settings.folder + "/ambench-\(getpid()).yml"
+        try ServerProcess.write(ConfigurationText.quiet, to: path)
+        defer { unlink(path) }
+        var times: [UInt64] = []
+        for _ in 0..<41 {
+            let began = Clock.now()
+            try check(path, with: amtool)
+            times.append(Clock.now() - began)
+        }
+        var figures = Figures()
+        figures["ms"] = times.milliseconds(atShare: 0.5)
+        return figures
+    }
+
+    /// Runs a server that notifies a webhook of each alert at once.
+    private static func withReceiver(
+        _ settings: Settings, _ command: String, _ body: (Session, WebhookReceiver) throws(BenchError) -> Void
+    ) throws(BenchError) {
+        let loop = try EventLoop()
+        let receiver = try WebhookReceiver(loop: loop)
+        defer { receiver.end() }
+        let text = ConfigurationText.route("group_by: [alertname, instance]", wait: "0s", port: receiver.port)
+        try Session.with(settings, command, configuration: text, loop: loop) {
+            (session: Session) throws(BenchError) in try body(session, receiver)
+        }
+    }
+}

@@ -1,0 +1,61 @@
+/// Silences that are made one by one, on one server and in a cluster.
+extension Scenario {
+    /// 5,000 silences over one connection.
+    static func silencing(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+        let requests = silencePosts(5000)
+        var figures = Figures()
+        try Session.with(settings, command, configuration: ConfigurationText.quiet) {
+            (session: Session) throws(BenchError) in
+            try session.settle()
+            let before = session.processorTime
+            let result = try RequestSender(session: session, connections: 1).send(requests)
+            try session.settle()
+            figures["per_second"] = Double(requests.count) / result.seconds
+            figures["p50_ms"] = result.latencies.milliseconds(atShare: 0.5)
+            figures["cpu_s"] = session.processorTime - before
+        }
+        return figures
+    }
+
+    /// 2,000 silences over one connection to one of three nodes, until all nodes have all of them.
+    static func cluster(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+        let requests = silencePosts(2000)
+        var nodes: [Session] = []
+        defer { for node in nodes { node.server.stop() } }
+        var peers: [String] = []
+        for _ in 0..<3 {
+            let address = "127.0.0.1:\(try Loopback.freePort())"
+            // Alertmanager gets most of a burst with the next exchange of states, by default after a minute.
+            let flags = ["--cluster.listen-address=\(address)", "--cluster.pushpull-interval=5s"] + peers
+            nodes.append(try Session(settings, command, configuration: ConfigurationText.quiet, flags: flags))
+            peers.append("--cluster.peer=\(address)")
+        }
+        for node in nodes { try wait(for: "alertmanager_cluster_members ", toBe: 3, on: node) }
+        let before = nodes.map(\.processorTime).reduce(0, +)
+        let began = Clock.now()
+        _ = try RequestSender(session: nodes[0], connections: 1).send(requests)
+        for node in nodes { try wait(for: activeSilences, toBe: requests.count, on: node) }
+        var figures = Figures()
+        figures["per_second"] = Double(requests.count) / (Double(Clock.now() - began) / 1e9)
+        for node in nodes { try node.settle() }
+        figures["cpu_s"] = nodes.map(\.processorTime).reduce(0, +) - before
+        return figures
+    }
+
+    static let activeSilences = "alertmanager_silences{state=\"active\"} "
+
+    static func silencePosts(_ count: Int) -> [[UInt8]] {
+        let now = Clock.wall() / 1_000_000_000
+        return (0..<count).map { Request.post("/api/v2/silences", silence($0, now: now)) }
+    }
+
+    /// Waits for a value of a metric. The pauses grow, so that asking costs the server little.
+    static func wait(for metric: String, toBe value: Int, on node: Session) throws(BenchError) {
+        for attempt in 1...100 {
+            let text = String(decoding: try node.get("/metrics", keepsBody: true).body, as: UTF8.self)
+            if TextFile.number(of: metric, in: text) == value { return }
+            Clock.pause(milliseconds: 20 * attempt)
+        }
+        throw BenchError("\(metric)did not reach \(value)")
+    }
+}
