@@ -44,6 +44,13 @@ package struct Limits: Sendable {
     /// The largest size of the records in one message on streams.
     /// Unit: bytes.
     package var streamBatch = 512 << 10
+    /// The shortest time between two such messages to a member. Each costs a connection and a commit there.
+    package var streamPause: GoDuration = .milliseconds(25)
+    /// A member that has not taken such a message after this time also gets it through so many others.
+    package var relayAfter: GoDuration = .seconds(1)
+    package var relays = 2
+    /// How many messages of others a node passes on at a time.
+    package var relayStreams = 16
     /// In a cluster, wall clock time is divided into slots of this length, which belong to the members in
     /// turn. A member retries a failed notification at the beginning of one of its own slots. So when a
     /// receiver that failed for all members is back, the log entry of the first success reaches the others

@@ -17,12 +17,21 @@ extension Alertmanager {
                 merge(silences: try ClusterCodec.decodeSilences(part.data), part.data)
             case ClusterCodec.logKey: merge(entries: try ClusterCodec.decodeLogEntries(part.data), part.data)
             case PeerMessage.key: takePeerMessage(part.data)
+            case ClusterCodec.relayKey: try relay(part.data)
             default: break
             }
         } catch {
             let fields = [LogField("err", error.description)]
             log(LogLine(.warn, "a message of a peer could not be read", component: "cluster", fields))
         }
+    }
+
+    /// Passes silences or log entries on to a member that their sender cannot reach.
+    private mutating func relay(_ request: [UInt8]) throws(ClusterCodecError) {
+        let (member, message) = try ClusterCodec.decodePart(request)
+        let (key, data) = try ClusterCodec.decodePart(message)
+        guard let kind = ClusterUpdate.Kind.allCases.first(where: { $0.key == key }) else { return }
+        pass(.relay(data, kind: kind, to: member))
     }
 
     /// Merges the whole state of another node, or of the two snapshot files of Alertmanager.

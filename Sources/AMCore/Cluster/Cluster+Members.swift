@@ -92,16 +92,7 @@ extension Cluster {
         if peers.count != membership.liveCount || position != membership.position {
             faults.append("the list of peers is out of date")
         }
-        for kind in ClusterUpdate.Kind.allCases {
-            let sends = sends.values.count { if case .updates(kind, _) = $0 { true } else { false } }
-            let queue = streamUpdates[kind] ?? StreamUpdateQueue()
-            if sends != (queue.isSending ? 1 : 0) {
-                faults.append("the updates being sent do not match the sends under way")
-            }
-            if !queue.isSending, !queue.isEmpty {
-                faults.append("updates wait although nothing is being sent")
-            }
-        }
+        faults += outboxFaults
         if failed.count > limits.failedPeers { faults.append("too many peers failed") }
         return faults
     }

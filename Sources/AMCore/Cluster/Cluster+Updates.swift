@@ -5,13 +5,15 @@ internal import AMText
 extension Cluster {
     /// Sends a change of this node: in packets, or on streams if it is long or many messages wait already.
     mutating func publish(_ update: ClusterUpdate) {
-        let part = ClusterCodec.encodePart(key: update.kind.key, data: update.encoded)
-        if part.count <= limits.gossipMessage, membership.queuedUpdates < limits.gossipBacklog {
-            broadcast(part, update.kind, update.subject)
-        } else {
-            streamUpdates[update.kind, default: StreamUpdateQueue()].add(update)
-            sendOnStreams(update.kind)
+        let record = StreamUpdateQueue.Record(update)
+        if membership.queuedUpdates < limits.gossipBacklog {
+            let part = ClusterCodec.encodePart(key: update.kind.key, data: record.bytes)
+            if part.count <= limits.gossipMessage { return broadcast(part, update.kind, record.subject) }
         }
+        for index in outboxes.indices where outboxes[index].kind == update.kind {
+            outboxes[index].add(record)
+        }
+        sendBatches()
     }
 
     private mutating func broadcast(_ part: [UInt8], _ kind: ClusterUpdate.Kind, _ subject: String?) {
@@ -27,15 +29,6 @@ extension Cluster {
         case .silences: counters.silencesPropagated += 1
         case .entries: counters.entriesPropagated += 1
         }
-    }
-
-    /// Sends the waiting updates of one kind to all members, unless such a message is under way.
-    private mutating func sendOnStreams(_ kind: ClusterUpdate.Kind) {
-        guard var queue = streamUpdates[kind], !queue.isSending, !queue.isEmpty else { return }
-        let part = ClusterCodec.encodePart(key: kind.key, data: queue.next(bytes: limits.streamBatch))
-        queue.isSending = true
-        streamUpdates[kind] = queue
-        events.append(.sendToAll(part, tag: tag(.updates(kind, since: now.steady))))
     }
 
     /// Sends a message to AMServer nodes. The next comparisons find what does not arrive.
@@ -56,11 +49,16 @@ extension Cluster {
             case .silences: counters.oversizedSilences.count(attempts, failures, seconds)
             case .entries: counters.oversizedEntries.count(attempts, failures, seconds)
             }
-            streamUpdates[kind]?.isSending = false
-            sendOnStreams(kind)
+            batchEnded(tag, hasFailed: failures > 0)
+        case .relayRequest: batchEnded(tag, hasFailed: failures > 0)
         case .alerts: counters.sharedSent.messages += UInt64(max(0, attempts - failures))
-        case nil: break
+        case .relay, nil: break
         }
+    }
+
+    private mutating func batchEnded(_ tag: UInt64, hasFailed: Bool) {
+        for index in outboxes.indices { outboxes[index].sendEnded(tag, hasFailed: hasFailed) }
+        sendBatches()
     }
 }
 

@@ -35,7 +35,10 @@ struct Cluster: Sendable {
     /// Whether the result is only used to join new addresses, because the known ones were tried just now.
     var wantsOnlyNew = false
     /// Updates that are sent on streams.
-    var streamUpdates: [ClusterUpdate.Kind: StreamUpdateQueue] = [:]
+    /// Shape: sorted by the names of their members.
+    var outboxes: [Outbox] = []
+    /// When a batch of an outbox may leave, or becomes overdue.
+    var batchesDueAt: SteadyTime?
     /// Messages on streams that are under way, by tag.
     var sends: [UInt64: ReliableSend] = [:]
     private var nextTag: UInt64 = 1
@@ -71,6 +74,10 @@ struct Cluster: Sendable {
     enum ReliableSend: Sendable {
         /// Updates, and when they were sent.
         case updates(ClusterUpdate.Kind, since: SteadyTime)
+        /// Updates that other members are asked to pass on.
+        case relayRequest
+        /// Updates of another member.
+        case relay
         /// A message to AMServer nodes.
         case alerts
     }
@@ -106,6 +113,7 @@ struct Cluster: Sendable {
         case .lookedUp(let found): join(found)
         case .publish(let update): publish(update)
         case .forward(let data, let kind, let subject): forward(data, kind, subject)
+        case .relay(let data, let kind, let name): relay(data, kind, to: name)
         case .share(let data, let alerts, let names): share(data, alerts: alerts, to: names)
         case .merged:
             undecoded = max(0, undecoded - 1)
@@ -115,6 +123,7 @@ struct Cluster: Sendable {
         case .wake: wake()
         case .leave:
             isLeaving = true
+            sendBatches()
             events.append(.leave)
         }
         var next = 0
@@ -134,7 +143,7 @@ struct Cluster: Sendable {
 
     /// When the next timer is due.
     var wakeAt: SteadyTime? {
-        let gossipAt = membership.nextWake.map { SteadyTime(nanoseconds: $0.count) }
+        let gossipAt = earliest(membership.nextWake.map { SteadyTime(nanoseconds: $0.count) }, batchesDueAt)
         return isLeaving ? gossipAt : earliest(gossipAt, earliest(timers.values.min(), catchUp?.checkAt))
     }
 
@@ -142,6 +151,7 @@ struct Cluster: Sendable {
 
     private mutating func wake() {
         if let due = membership.nextWake, due <= Nanoseconds(now.steady) { events.append(.wake) }
+        if let due = batchesDueAt, due <= now.steady { sendBatches() }
         guard !isLeaving else { return }
         for timer in Timer.allCases {
             guard let due = timers[timer], due <= now.steady else { continue }
@@ -167,6 +177,7 @@ struct Cluster: Sendable {
             return (member.name, card)
         }
         position = membership.position
+        keepOutboxes(for: live.map(\.name).filter { $0 != own })
         actions.append(.membersChanged)
     }
 

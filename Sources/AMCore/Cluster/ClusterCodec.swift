@@ -9,6 +9,9 @@ package enum ClusterCodec {
     package static let silencesKey = "sil"
     /// The key of the notification log in messages and states.
     package static let logKey = "nfl"
+    /// The key of a request to pass a message on. Its data is a part whose key is the name of a member, and
+    /// whose data is the message.
+    package static let relayKey = "amserver-relay"
 
     /// Encodes a state of silences.
     package static func encode(_ silences: some Sequence<Silence>) -> [UInt8] {

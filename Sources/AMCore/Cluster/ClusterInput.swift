@@ -13,6 +13,8 @@ enum ClusterInput: Sendable {
     case publish(ClusterUpdate)
     /// Pass on the records that a message brought, because some were new. `subject`: nil for several records.
     case forward([UInt8], kind: ClusterUpdate.Kind, subject: String?)
+    /// Pass records on to the member with this name, which their sender cannot reach.
+    case relay([UInt8], kind: ClusterUpdate.Kind, to: String)
     /// Send a message with so many alerts to AMServer nodes, each on its own stream.
     case share([UInt8], alerts: Int, to: [NodeName])
     /// The state of another node is merged.

@@ -1,28 +1,34 @@
-/// Updates that wait to be sent to all members on streams, because they do not fit into packets or too many
-/// messages wait for packets already. A newer version of a record takes the place of an older one.
+/// Encoded records that wait for a stream. A newer version of a record takes the place of an older one, so a
+/// queue is never larger than the state.
 struct StreamUpdateQueue: Sendable {
-    private var waiting: [String: ClusterUpdate] = [:]
-    /// The subjects of the waiting updates, after those that were removed.
-    private var order: [String] = []
-    private var first = 0
-    /// Whether a message with updates is under way.
-    var isSending = false
+    struct Record: Sendable {
+        let subject: String
+        let bytes: [UInt8]
 
-    var isEmpty: Bool { waiting.isEmpty }
-
-    mutating func add(_ update: ClusterUpdate) {
-        let subject = update.subject
-        if waiting.updateValue(update, forKey: subject) == nil { order.append(subject) }
+        init(_ update: ClusterUpdate) { (subject, bytes) = (update.subject, update.encoded) }
     }
 
-    /// Removes the oldest updates and returns them in encoded form, about as many bytes as given.
-    mutating func next(bytes: Int) -> [UInt8] {
-        var data: [UInt8] = []
-        while data.count < bytes, first < order.count {
-            if let update = waiting.removeValue(forKey: order[first]) { data += update.encoded }
-            first += 1
+    private var waiting: [String: Record] = [:]
+    /// The subjects of the waiting records, oldest first.
+    private var order: ArraySlice<String> = []
+
+    var isEmpty: Bool { waiting.isEmpty }
+    /// Shape: oldest first.
+    var all: [Record] { order.compactMap { waiting[$0] } }
+
+    mutating func add(_ record: Record) {
+        if waiting.updateValue(record, forKey: record.subject) == nil { order.append(record.subject) }
+    }
+
+    /// Removes and returns the oldest records, about as many bytes as given.
+    mutating func next(bytes limit: Int) -> [Record] {
+        var batch: [Record] = []
+        var bytes = 0
+        while bytes < limit, let record = order.popFirst().flatMap({ waiting.removeValue(forKey: $0) }) {
+            batch.append(record)
+            bytes += record.bytes.count
         }
-        if first == order.count { (order, first) = ([], 0) }
-        return data
+        if isEmpty { self = StreamUpdateQueue() }
+        return batch
     }
 }

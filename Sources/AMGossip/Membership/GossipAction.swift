@@ -81,8 +81,7 @@ package enum GossipNotice: Sendable, Equatable {
     case pinged(NodeName, Nanoseconds)
     /// A join ended. `failure` is nil if it was successful.
     case joinEnded(Endpoint, failure: String?)
-    /// A `sendToAll` or `sendToMembers` ended: how many members were tried, and to how many of them it
-    /// failed.
+    /// A `sendToMembers` ended: how many members were tried, and to how many of them it failed.
     case sendEnded(tag: UInt64, attempts: Int, failures: Int)
     /// This node has left the cluster. If not in time, some members may not have received its leave message.
     case leftCluster(inTime: Bool)

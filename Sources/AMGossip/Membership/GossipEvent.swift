@@ -34,8 +34,6 @@ package enum GossipEvent: Sendable {
     /// A message of the layer above, to be gossiped. With `about`, it replaces an older one about the same
     /// subject that still waits. Limit: it must fit into a packet.
     case broadcast([UInt8], about: NodeName? = nil)
-    /// A message of the layer above, to be sent to each live member on a stream of its own.
-    case sendToAll([UInt8], tag: UInt64)
     /// A message of the layer above, to be sent to those of these members that are live, each on a stream of
     /// its own.
     case sendToMembers([NodeName], [UInt8], tag: UInt64)

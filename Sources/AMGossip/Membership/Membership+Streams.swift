@@ -206,10 +206,10 @@ extension Membership {
     // MARK: Sending to members
 
     mutating func startSend(
-        _ message: [UInt8], to names: [NodeName]? = nil, _ tag: UInt64, _ step: inout Step
+        _ message: [UInt8], to names: [NodeName], _ tag: UInt64, _ step: inout Step
     ) {
         let targets = liveMembers.filter { member in
-            member.name != settings.name && names?.contains(member.name) != false
+            member.name != settings.name && names.contains(member.name)
         }
         var progress = ReliableSend(attempts: targets.count)
         for target in targets {

@@ -39,9 +39,9 @@ import Testing
             var silence = Silence(
                 id: id, matcherSets: [[]], startsAt: start, endsAt: start, updatedAt: start, expiresAt: start)
             silence.comment = comment
-            queue.add(.silence(silence))
+            queue.add(StreamUpdateQueue.Record(.silence(silence)))
         }
-        let sent = try ClusterCodec.decodeSilences(queue.next(bytes: 1 << 20))
+        let sent = try ClusterCodec.decodeSilences(queue.next(bytes: 1 << 20).flatMap(\.bytes))
         #expect(sent.map { "\($0.id) \($0.comment)" } == ["a second", "b first"] && queue.isEmpty)
     }
 }

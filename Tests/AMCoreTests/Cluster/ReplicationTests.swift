@@ -102,7 +102,7 @@ import Testing
         let counters = scene.nodes.compactMap { $0.value.view().cluster?.counters }
         #expect(counters.map(\.oversizedSilences.sent) == [2, 0, 0])
         #expect(counters.map(\.silencesPropagated) == [0, 0, 0])
-        #expect(counters[0].oversizedSilences.seconds.count == 1 && scene.streamed.map(\.node) == [0, 0])
+        #expect(counters[0].oversizedSilences.seconds.count == 2 && scene.streamed.map(\.node) == [0, 0])
     }
 
     @Test func `a small silence is forwarded once by each node that receives it`() {
@@ -127,6 +127,30 @@ import Testing
         #expect(counts == [500, 500, 500])
         #expect(dropped == [0, 0, 0] && pruned == [0, 0, 0])
         #expect(scene.faults == [])
+    }
+
+    @Test func `silences that are made one by one leave in few batches`() {
+        var scene = Self.settled(3)
+        for number in 0..<200 {
+            scene.silence("A\(number)", until: 1000, at: 0)
+            scene.run(to: scene.seconds + 0.001)
+        }
+        scene.run(to: scene.seconds + 0.5)
+        #expect((0..<3).map { scene.comments(at: $0).count } == [200, 200, 200] && scene.faults == [])
+        #expect(scene.streamed.count <= 2 * 9 && scene.streamed.allSatisfy { $0.node == 0 })
+    }
+
+    @Test(arguments: [("b", "sil", 16), ("a", "sil", 0), ("z", "sil", 0), ("b", "amserver-relay", 0)])
+    func `only records are relayed, only to other members, and only so many at a time`(
+        member: String, key: String, streams: Int
+    ) {
+        var scene = Self.settled(2)
+        let request = [key, member, ClusterCodec.relayKey].reduce([UInt8]()) {
+            ClusterCodec.encodePart(key: $1, data: $0)
+        }
+        scene.turn(0, (900..<920).map { .gossip(.received(.accepted($0), .user(request))) })
+        scene.run(to: 6)
+        #expect(scene.streamed.map(\.key) == Array(repeating: key, count: streams) && scene.faults == [])
     }
 
     @Test func `a node that joins late receives everything`() {

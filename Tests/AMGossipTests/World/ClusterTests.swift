@@ -260,7 +260,8 @@ import Testing
         network.run(for: 10 * second)
         let long = String(repeating: "x", count: 5000)
         network.kill(3)
-        network.handle(.sendToAll(Array(long.utf8), tag: 7), 0)
+        let names = network.nodes.map(\.membership.settings.name)
+        network.handle(.sendToMembers(names, Array(long.utf8), tag: 7), 0)
         network.run(for: 12 * second)
         let received = network.nodes.map { $0.facts.contains(long) }
         let isReported = network.nodes[0].notices.contains {

@@ -1,0 +1,77 @@
+internal import AMGossip
+internal import AMText
+
+/// Sends the contents of the outboxes in batches, and relays the batches of other members.
+extension Cluster {
+    /// Gives each of the other live members its outboxes. One that comes back exchanges the whole state.
+    mutating func keepOutboxes(for members: [NodeName]) {
+        let known = Dictionary(grouping: outboxes, by: \.member)
+        outboxes = members.flatMap { member in
+            known[member] ?? ClusterUpdate.Kind.allCases.map { Outbox(member: member, kind: $0) }
+        }
+    }
+
+    /// Sends the batches that are due, and sets `batchesDueAt`.
+    mutating func sendBatches() {
+        let pause = isLeaving ? .zero : limits.streamPause
+        batchesDueAt = nil
+        for index in outboxes.indices {
+            if let due = outboxes[index].overdueAt(limits), due <= now.steady {
+                outboxes[index].startRelaying()
+            }
+            for path in Outbox.Path.allCases {
+                guard let due = outboxes[index][path].dueAt(pause: pause, now: now.steady) else { continue }
+                if due <= now.steady {
+                    sendBatch(of: index, path)
+                } else {
+                    batchesDueAt = earliest(batchesDueAt, due)
+                }
+            }
+            batchesDueAt = earliest(batchesDueAt, outboxes[index].overdueAt(limits))
+        }
+    }
+
+    private mutating func sendBatch(of index: Int, _ path: Outbox.Path) {
+        let (member, kind) = (outboxes[index].member, outboxes[index].kind)
+        var channel = outboxes[index][path]
+        let records = channel.queue.next(bytes: limits.streamBatch)
+        let tag = tag(path == .direct ? .updates(kind, since: now.steady) : .relayRequest)
+        (channel.underWay, channel.sentAt) = ((tag, records), now.steady)
+        outboxes[index][path] = channel
+        let part = ClusterCodec.encodePart(key: kind.key, data: records.flatMap(\.bytes))
+        switch path {
+        case .direct: events.append(.sendToMembers([member], part, tag: tag))
+        case .relayed:
+            let request = ClusterCodec.encodePart(key: member.description, data: part)
+            let message = ClusterCodec.encodePart(key: ClusterCodec.relayKey, data: request)
+            events.append(.sendToMembers(relays(to: member, kind), message, tag: tag))
+        }
+    }
+
+    /// The AMServer nodes that are asked to pass batches on to a member.
+    private func relays(to member: NodeName, _ kind: ClusterUpdate.Kind) -> [NodeName] {
+        let unreachable = Set(
+            outboxes.filter { $0.kind == kind && $0.isUnreachable }.map(\.member) + [member])
+        return Array(metadata.map(\.name).filter { !unreachable.contains($0) }.prefix(limits.relays))
+    }
+
+    /// Passes a batch of another node on to a live member. It is tried once, and never relayed again.
+    mutating func relay(_ data: [UInt8], _ kind: ClusterUpdate.Kind, to name: String) {
+        let underWay = sends.values.count { if case .relay = $0 { true } else { false } }
+        guard underWay < limits.relayStreams,
+            let member = outboxes.first(where: { $0.member.description == name })?.member
+        else { return }
+        let part = ClusterCodec.encodePart(key: kind.key, data: data)
+        events.append(.sendToMembers([member], part, tag: tag(.relay)))
+    }
+
+    /// Descriptions of the broken invariants of the outboxes, for tests.
+    var outboxFaults: [String] {
+        outboxes.flatMap { [$0[.direct], $0[.relayed]] }.compactMap { channel in
+            if let batch = channel.underWay {
+                return sends[batch.tag] == nil ? "a batch waits for a send that has ended" : nil
+            }
+            return channel.queue.isEmpty || batchesDueAt != nil ? nil : "updates wait without a timer"
+        }
+    }
+}
