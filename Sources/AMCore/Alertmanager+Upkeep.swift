@@ -5,7 +5,7 @@ extension Alertmanager {
     /// Writes that the node is alive, so that the next start knows how long it was down.
     mutating func stayAlive() {
         timers.add(.alive, at: now.steady + options.limits.aliveInterval)
-        if out.changes.isEmpty { out.changes.append(.alive(now.wall)) }
+        if out.changes.allSatisfy(\.isSilence) { out.changes.append(.alive(now.wall)) }
     }
 
     /// Forgets silences and log entries whose retention is over.

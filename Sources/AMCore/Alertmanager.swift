@@ -142,7 +142,8 @@ package struct Alertmanager: Sendable {
             queueEvents()
             pending.endTurn(out.number, hasChanges: !out.changes.isEmpty)
         } while release(durableUpTo: durableUpTo)
-        if !out.changes.isEmpty { out.changes.append(.alive(now.wall)) }
+        // The time tells a start which alerts ended while the node ran. Silences do not need it.
+        if !out.changes.allSatisfy(\.isSilence) { out.changes.append(.alive(now.wall)) }
     }
 
     /// Performs what no longer waits for the disk. Returns whether there was anything.

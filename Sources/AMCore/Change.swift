@@ -79,6 +79,8 @@ package enum Change: Sendable, Hashable {
     /// Delete everything: the changes after this one are the whole state, written anew from memory.
     case startOver
 
+    var isSilence: Bool { if case .silence = self { true } else { false } }
+
     package struct Refresh: Sendable, Hashable {
         package var slot: UInt32
         package var times: AlertTimes

@@ -9,7 +9,7 @@ extension Server.Running {
     func startEngine(
         _ options: EngineOptions, _ settings: Settings, _ database: sending SQLiteJournal,
         _ sender: NotificationSender, retryInterval: GoDuration
-    ) throws(StartFailure) -> EngineLoop.Parts {
+    ) -> EngineLoop.Parts {
         var options = options
         options.events = events.scope
         let value = restore(options, settings, database)
@@ -17,14 +17,7 @@ extension Server.Running {
             SnapshotFiles(directory: database.directory), files: value.stateFiles, inbox, log: log)
         for input in exporter.importFiles() { inbox.submit(input) }
         let views = ViewPublisher(value, inbox)
-        let journal: JournalMonitor
-        do throws(JournalFailure) {
-            journal = try JournalMonitor(
-                database, inbox, views, exporter, retryInterval: retryInterval, log: log)
-        } catch {
-            stopNetwork()
-            throw StartFailure(error.text)
-        }
+        let journal = JournalMonitor(database, inbox, views, exporter, retryInterval: retryInterval, log: log)
         let parts = EngineLoop.Parts(
             inbox: inbox, views: views, journal: journal, exporter: exporter, cluster: cluster,
             deliver: { sender.deliver($0) }, cancel: { sender.cancel($0) }, log: log, events: events)

@@ -58,7 +58,7 @@ final class Server: Sendable {
 
         running = Running(inbox: inbox, clients: clients, cluster: cluster?.connection, log: log)
             .withEvents(options, features, cluster?.settings, configuration)
-        let engine = try running.startEngine(
+        let engine = running.startEngine(
             Self.engineOptions(options, features, started, cluster?.settings, zones), configuration.settings,
             database, sender, retryInterval: options.journalProbe)
         let reloader = Reloader { [running] in
@@ -97,10 +97,6 @@ final class Server: Sendable {
 
         func stop() {
             inbox.stop()
-            stopNetwork()
-        }
-
-        func stopNetwork() {
             events.close()
             clients.stop()
             cluster?.stop()

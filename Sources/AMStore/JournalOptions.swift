@@ -3,8 +3,11 @@ package struct JournalOptions: Sendable {
     /// The write-ahead log is copied into the file, beside the commits, whenever it has grown by this. Unit:
     /// pages.
     package var checkpointFrames = 1000
-    /// A longer log is copied completely between two commits, so that it starts again. Unit: pages.
-    package var longestLog = 8192
+    /// A longer log is copied completely between two commits, so that it starts again. Commits then overwrite
+    /// its file, which is much cheaper than to extend it. Unit: pages.
+    package var longestLog = 1024
+    /// A log that starts again keeps this much of its file. Unit: pages.
+    package var keptLog = 8192
     /// A file up to this size is checked completely if it was not closed properly. Unit: bytes.
     package var quickCheckBytes = 32 << 20
     /// The page cache. Unit: KiB.

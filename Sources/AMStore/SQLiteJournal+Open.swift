@@ -102,7 +102,7 @@ extension SQLiteJournal {
             guard try database.text("PRAGMA journal_mode = WAL") == "wal" else {
                 throw SQLiteFailure(code: SQLITE_CANTOPEN, text: "this file system cannot hold a journal")
             }
-            let logBytes = options.longestLog * 4096
+            let logBytes = options.keptLog * 4096
             try database.run(Schema.ofConnection(cacheKiB: options.cacheKiB, logBytes: logBytes))
             database.watchLog()
             if options.pageLimit > 0 { try database.run("PRAGMA max_page_count = \(options.pageLimit)") }

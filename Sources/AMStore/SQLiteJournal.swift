@@ -206,6 +206,12 @@ package final class SQLiteJournal {
         if let change = files.change(isAfterCommit: isAfterCommit) {
             throw SQLiteFailure(code: SQLITE_CORRUPT, text: change)
         }
+        if isAfterCommit {
+            files.logChecksum = database.logChecksum
+        } else if let known = files.logChecksum.take(), let found = database.logChecksum, found != known {
+            let text = "\(Self.fileName)-wal was written by somebody else while in use"
+            throw SQLiteFailure(code: SQLITE_CORRUPT, text: text)
+        }
         if !isAfterCommit || folder.isLocked { return }
         do throws(OpeningFailure) { try folder.take() } catch {
             // If the lock cannot be created here, no other process can create it either.

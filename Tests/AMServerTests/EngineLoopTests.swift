@@ -22,7 +22,7 @@ import Testing
         let views = ViewPublisher(value, inbox)
         let exporter = SnapshotExporter(
             SnapshotFiles(directory: folder.path), files: value.stateFiles, inbox, log: { _ in })
-        let journal = try JournalMonitor(
+        let journal = JournalMonitor(
             try SQLiteJournal.open(directory: folder.path, at: now.wall), inbox, views, exporter,
             retryInterval: .seconds(5), log: { _ in })
         let loop = EngineLoop(

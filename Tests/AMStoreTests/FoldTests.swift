@@ -70,6 +70,33 @@ import Testing
         journal.close()
     }
 
+    /// Power fails while a commit overwrites pages of an earlier round: any of its sectors may be on disk.
+    @Test func `a torn commit in a log that has started again leaves the state before or after it`() throws {
+        let folder = TestFolder()
+        var random = RandomChanges(seed: 98)
+        let journal = try folder.open()
+        for _ in 0..<20 { try journal.commit(random.batch()) }
+        try journal.checkpoint()
+        try journal.commit([.alive(.zero)])
+        for _ in 0..<4 {
+            let (before, old) = (try journal.load(), folder.read("amserver.db-wal"))
+            try journal.commit(random.batch(upTo: 4))
+            let (after, new) = (try journal.load(), folder.read("amserver.db-wal"))
+            try #require(new.count == old.count)
+            for lostOneIn in [1, 2, 10, 100] {
+                var torn = new
+                for start in stride(from: 0, to: new.count, by: 512) where random.number(1...lostOneIn) == 1 {
+                    let sector = start..<min(start + 512, new.count)
+                    torn[sector] = old[sector]
+                }
+                let other = TestFolder()
+                folder.copy(to: other)
+                other.write("amserver.db-wal", torn)
+                #expect(try other.recovered() == (torn == new ? after : before))
+            }
+        }
+    }
+
     @Test func `rows and refreshes keep their order within a commit and across commits`() throws {
         let folder = TestFolder()
         let journal = try folder.open()

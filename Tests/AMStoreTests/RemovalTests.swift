@@ -50,6 +50,21 @@ import Testing
         return (journal, state)
     }
 
+    @Test func `an older copy over a log that has started again is detected, although it has the same size`()
+        throws
+    {
+        let folder = TestFolder()
+        let (journal, _) = try Self.begun(folder, TestFolder())
+        try journal.checkpoint()
+        try journal.commit([.alive(.zero)])
+        let older = folder.read("amserver.db-wal")
+        try journal.commit([.alive(.epoch)])
+        #expect(folder.read("amserver.db-wal").count == older.count)
+        folder.write("amserver.db-wal", older)
+        let failure = #expect(throws: JournalFailure.self) { try journal.commit([.alive(.zero)]) }
+        #expect(failure?.needsWholeState == true)
+    }
+
     @Test(arguments: folderChanges.map(\.name))
     func `removed and replaced files are detected and written anew`(name: String) throws {
         let (folder, copy) = (TestFolder(), TestFolder())

@@ -29,14 +29,14 @@ final class JournalMonitor: Sendable {
         _ journal: sending SQLiteJournal, _ inbox: Inbox, _ views: ViewPublisher,
         _ exporter: SnapshotExporter,
         retryInterval: GoDuration, log: @escaping @Sendable (LogLine) -> Void
-    ) throws(JournalFailure) {
+    ) {
         self.inbox = inbox
         self.views = views
         self.exporter = exporter
         self.log = log
         self.retryInterval = retryInterval
         let failure = journal.failure
-        writer = try JournalWriter(journal) { [state] turn, result in
+        writer = JournalWriter(journal) { [state] turn, result in
             Self.ended(turn, result, state, inbox)
         }
         logNotices()

@@ -42,6 +42,9 @@ struct FilesInUse {
     /// Whether the log is being copied into the file beside the commits, or was since the last one. Then the
     /// size of the file may differ.
     var isCopied = false
+    /// The checksum of the log after the last commit; nil: not known. A log that has started again keeps its
+    /// size, so only this shows an older copy that was put over it.
+    var logChecksum: UInt64?
 
     init() {}
 

@@ -71,6 +71,21 @@ final class Database {
     /// The number of commits that wrote to the write-ahead log.
     var logCommits: UInt64 { log.pointee.commits }
 
+    /// The checksum that the file of the write-ahead log has for the last committed page. It covers all pages
+    /// before it. Nil: there is no such page, or it cannot be read.
+    /// Source: SQLite's file format, section 4.1.
+    var logChecksum: UInt64? {
+        var file: UnsafeMutablePointer<sqlite3_file>?
+        guard logFrames > 0,
+            sqlite3_file_control(handle, "main", SQLITE_FCNTL_JOURNAL_POINTER, &file) == SQLITE_OK
+        else { return nil }
+        let (logHeader, frameHeader, page) = (32, 24, 4096)
+        let headerEnd = logHeader + logFrames * (frameHeader + page) - page
+        var checksum: UInt64 = 0
+        let code = file?.pointee.pMethods?.pointee.xRead(file, &checksum, 8, Int64(headerEnd - 8))
+        return code == SQLITE_OK ? checksum : nil
+    }
+
     /// Starts to count the pages of the write-ahead log. Setting `wal_autocheckpoint` ends this.
     func watchLog() {
         sqlite3_wal_hook(

@@ -44,8 +44,7 @@ package final class JournalWriter: Sendable {
     private let thread: SystemThread
 
     /// Takes the journal over.
-    /// Throws: `JournalFailure` if no thread can be started.
-    package init(_ journal: sending SQLiteJournal, done: @escaping Done) throws(JournalFailure) {
+    package init(_ journal: sending SQLiteJournal, done: @escaping Done) {
         var start = State()
         start.notices = journal.takeNotices()
         start.stats.damagedFiles = journal.damagedFiles
