@@ -14,9 +14,7 @@ extension Alertmanager {
 
     /// Restores silences, the notification log and groups. Returns the index of each group by its number.
     mutating func restoreAllButAlerts(_ contents: JournalContents) -> [UInt64: UInt32] {
-        for (_, silence) in contents.silences.sorted(by: { a, b in
-            (a.value.updatedAt, a.key) < (b.value.updatedAt, b.key)
-        }) {
+        for silence in contents.silences.values.sorted(by: { $0.updatedAt }, thenBy: { $0.id }) {
             guard !SilenceTable.isPastRetention(silence, now: now.wall, retention: options.retention) else {
                 silences.insertHidden(silence)
                 continue
@@ -25,16 +23,14 @@ extension Alertmanager {
             _ = silences.insert(silence, &labels)
             silenceChanged(silence)
         }
-        for entry in contents.logEntries.values.sorted(by: { a, b in
-            a.timestamp == b.timestamp
-                ? a.key.text.precedesByBytes(b.key.text) : a.timestamp < b.timestamp
-        }) {
+        for entry in contents.logEntries.values.sorted(by: { $0.timestamp }, thenBy: { $0.key.text }) {
             _ = notificationLog.put(entry)
         }
         stateFiles = contents.stateFiles
-        var indexes: [UInt64: UInt32] = [:]
+        var indexes: [UInt64: UInt32] = Dictionary(minimumCapacity: contents.groups.count)
         let positions = routes.positions
-        for (number, row) in contents.groups.sorted(by: { $0.key < $1.key }) {
+        for number in contents.groups.keys.sorted() {
+            guard let row = contents.groups[number] else { continue }
             groups.nextNumber = max(groups.nextNumber, number + 1)
             guard let route = positions[ByteKey(row.route)] else {
                 out.changes.append(.dropGroup(number: number))
@@ -124,5 +120,17 @@ extension Alertmanager {
             out.changes.append(.membership(slot: slot, groups: groupNumbers(slot)))
         }
         if getsGrace { writeLater(slot) }
+    }
+}
+
+extension Collection {
+    /// Sorts large values by a time and a text. Each key is made once, and only positions are moved.
+    fileprivate func sorted(by time: (Element) -> Timestamp, thenBy text: (Element) -> String) -> [Element] {
+        let values = Array(self)
+        let (times, texts) = (values.map(time), values.map(text))
+        let order = values.indices.sorted { a, b in
+            times[a] == times[b] ? compareTexts(texts[a], texts[b]) < 0 : times[a] < times[b]
+        }
+        return order.map { values[$0] }
     }
 }

@@ -3,7 +3,7 @@ package import AMText
 /// Builds the engine from a journal piece by piece, so that the alerts, which are many, are never in memory
 /// twice.
 package struct Recovery {
-    /// Everything except alerts, until the first alert comes.
+    /// Everything except alerts and log entries, until the first alert comes.
     private var contents = JournalContents()
     private var engine: Alertmanager
     /// The index of each group by its number; nil until the first alert comes.
@@ -18,7 +18,11 @@ package struct Recovery {
     package mutating func take(_ change: Change) {
         guard case .alert(let slot, let row) = change else {
             precondition(indexes == nil, "a journal returns alerts last")
-            contents.apply(change)
+            if case .logEntry(let entry) = change {
+                _ = engine.notificationLog.put(entry)
+            } else {
+                contents.apply(change)
+            }
             return
         }
         engine.restore(row, slot: slot, begin(), aliveAt: contents.aliveAt)

@@ -44,8 +44,9 @@ enum SilencedSlots {
     ) -> [UInt32] {
         var best: [LabelID]?
         var bestSize = Int.max
-        for matcher in matchers where (matcher.op == .equal || matcher.op == .regexp) && !matcher.matches("")
-        {
+        // Equalities come first: one with few alerts spares the search through all values of a name.
+        let positive = matchers.filter { $0.op == .equal } + matchers.filter { $0.op == .regexp }
+        for matcher in positive where !matcher.matches("") {
             guard let name = labels.nameID(matcher.name) else { return [] }
             let accepted = accepted(by: matcher, name: name, labels)
             let size = accepted.reduce(0) { $0 + labels.texts.entries[Int($1)].slots.count }

@@ -55,6 +55,7 @@ package struct ConfigCheck: Sendable {
         var checked = CheckedConfig(path: path, found: CheckedConfig.Found(configuration))
         checked.warnings = configuration.warnings
         checked.ownKeys = configuration.ownKeys
+        guard options.explains || !configuration.templates.isEmpty else { return checked }
         var set: TemplateSet?
         // Files that are not Unicode are collected, so that the other findings are reported too.
         var foreign: [TextFailure] = []

@@ -9,8 +9,8 @@ internal import Synchronization
 final class SeenSecrets: Sendable {
     private struct Content: Sendable {
         var texts: [String] = []
-        /// Secret files that the HTTP client reads by itself.
-        var files: Set<String> = []
+        /// They are searched for secrets only if there is a text to hide them in.
+        var requests: [OutgoingRequest] = []
     }
 
     private let content = Mutex(Content())
@@ -47,7 +47,10 @@ final class SeenSecrets: Sendable {
     private func note(_ text: String) { content.withLock { $0.texts.append(text) } }
 
     /// Notes the secrets in a request.
-    func note(_ request: OutgoingRequest) {
+    func note(_ request: OutgoingRequest) { content.withLock { $0.requests.append(request) } }
+
+    /// The secrets in a request, and the secret files that the HTTP client reads for it.
+    private static func secrets(of request: OutgoingRequest) -> (texts: [String], files: [String]) {
         var texts = Self.password(of: request.url)
         for header in request.headers.all where Self.isSecret(header.name) {
             texts.append(header.value)
@@ -57,10 +60,7 @@ final class SeenSecrets: Sendable {
             }
         }
         let carried = request.options.carriedSecrets
-        content.withLock { content in
-            content.texts += texts + carried.texts
-            content.files.formUnion(carried.files)
-        }
+        return (texts + carried.texts, carried.files)
     }
 
     private static func isSecret(_ header: String) -> Bool {
@@ -87,8 +87,9 @@ final class SeenSecrets: Sendable {
 
     private var redactor: SecretRedactor {
         let content = content.withLock { $0 }
-        var texts = content.texts
-        for path in content.files.sorted() {
+        let sent = content.requests.map(Self.secrets)
+        var texts = content.texts + sent.flatMap(\.texts)
+        for path in Set(sent.flatMap(\.files)).sorted() {
             if case .success(let bytes) = readFile(path) {
                 texts.append(String(decoding: bytes, as: UTF8.self))
             }
