@@ -51,6 +51,7 @@ let systemLibraries: [Target] = [
     .target(name: "CCurl", cSettings: [.treatAllWarnings(as: .error)]),
     .target(name: "CVersion", cSettings: [.treatAllWarnings(as: .error)]),
     .target(name: "CArguments", cSettings: [.treatAllWarnings(as: .error)]),
+    .target(name: "CMemory", cSettings: [.treatAllWarnings(as: .error)]),
     .systemLibrary(name: "CCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
     .systemLibrary(name: "CCrypt", pkgConfig: "libcrypt", providers: [.apt(["libcrypt-dev"])]),
     .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
@@ -101,7 +102,7 @@ let networkModules: [Target] = [
         name: "AMServer",
         dependencies: [
             "AMWeb", "AMNotify", "AMConfig", "AMStore", "AMNet", "AMCore", "AMGossip", "AMTemplate",
-            "AMSystem", "AMText", "AMBytes",
+            "AMSystem", "AMText", "AMBytes", "CMemory",
         ],
         swiftSettings: strict),
     module("AMClient", ["AMNet", "AMText", "AMBytes"]),

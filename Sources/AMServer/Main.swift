@@ -134,6 +134,7 @@ enum Program {
             try Server.checkDescriptors(options)
             RuntimeWarmup.run()
             let server = try Server(options, features: features, sink: sink, zones: zones)
+            MemoryRelease.start()
             while true {
                 switch Signals.wait() {
                 case SIGHUP: server.reload()

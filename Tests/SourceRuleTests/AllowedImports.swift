@@ -18,7 +18,7 @@ enum AllowedImports {
         "AMWeb": ["AMCore", "AMGossip", "AMText", "AMBytes", "CWebUI"],
         "AMServer": [
             "AMWeb", "AMNotify", "AMConfig", "AMStore", "AMNet", "AMCore", "AMGossip", "AMTemplate",
-            "AMSystem", "AMText", "AMBytes",
+            "AMSystem", "AMText", "AMBytes", "CMemory",
         ],
         "AMClient": ["AMNet", "AMText", "AMBytes"],
         "amtool": [

@@ -1,0 +1,44 @@
+import AMSystem
+import AMText
+import CMemory
+import Glibc
+
+/// Gives memory back to the system in the first quiet second after some work: the heap that a burst left
+/// free, and the code that ran once, such as that of the start or of a reload.
+struct MemoryRelease {
+    /// A second is quiet if the process uses less processor time than this.
+    private static let quiet = GoDuration.milliseconds(20)
+    /// The processor time between two releases is at least this, and twenty times what the last one took.
+    private static let leastWork = GoDuration.milliseconds(100)
+
+    private var lastUsed = GoDuration.zero
+    /// The processor time from which the next release is due.
+    private var dueAt = GoDuration.zero
+
+    /// Call this once a second with the processor time that the process has used.
+    mutating func isDue(used: GoDuration) -> Bool {
+        defer { lastUsed = used }
+        return used >= dueAt && used < lastUsed + Self.quiet
+    }
+
+    /// Call this after a release.
+    mutating func released(used: GoDuration) {
+        let took = GoDuration(nanoseconds: used.nanoseconds - lastUsed.nanoseconds)
+        dueAt = used + max(Self.leastWork, took * 20)
+    }
+
+    /// Runs until the process ends.
+    static func start() {
+        SystemThread.detached {
+            var release = MemoryRelease()
+            release.lastUsed = SystemClock.processorTime()
+            while true {
+                sleep(1)
+                guard release.isDue(used: SystemClock.processorTime()) else { continue }
+                am_release_free_heap()
+                am_release_code()
+                release.released(used: SystemClock.processorTime())
+            }
+        }
+    }
+}
