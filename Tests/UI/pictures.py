@@ -37,7 +37,8 @@ def fill(shop: Deployment) -> None:
 
 def save(page: Page, path: Path) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
-    Image.open(io.BytesIO(page.screenshot(animations="disabled"))).save(path, optimize=True)
+    picture = Image.open(io.BytesIO(page.screenshot(animations="disabled")))
+    picture.quantize(method=Image.Quantize.MAXCOVERAGE, kmeans=1).save(path, optimize=True)
 
 
 def main(folder: Path | None) -> None:
