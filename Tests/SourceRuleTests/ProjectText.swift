@@ -13,6 +13,7 @@ enum ProjectText {
             + found.filter { path in
                 !path.hasPrefix("Tests/SourceRuleTests/") && !path.hasPrefix("Tests/Vectors/")
                     && !path.hasPrefix("Tests/Fuzz/seeds/") && !path.contains("__pycache__")
+                    && !path.hasSuffix(".png")
             }
     }
 
