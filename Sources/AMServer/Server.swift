@@ -107,6 +107,9 @@ final class Server: Sendable {
         fileprivate func start(_ web: HTTPServer, _ options: ServerOptions) throws(StartFailure) -> [String] {
             // From now on clients may use all descriptors that their budget allows.
             clients.prepare()
+            if let cause = HTTPClient.libraryFailure {
+                log(LogLine(.error, "Notifications over HTTP will fail", [LogField("err", cause)]))
+            }
             do throws(HTTPServerError) {
                 return try web.start()
             } catch {

@@ -11,6 +11,9 @@ import Synchronization
 package final class HTTPClient: Sendable {
     package typealias Outcome = Result<IncomingResponse, TransportFailure>
 
+    /// Why libcurl cannot be loaded, which is then the failure of every request; nil: it is loaded.
+    package static let libraryFailure = am_curl_load_failure().map { String(cString: $0) }
+
     private let queue = TransferQueue()
     private let thread: SystemThread
     private let isStopped = Atomic(false)
@@ -24,6 +27,7 @@ package final class HTTPClient: Sendable {
             am_thread_name("http-client")
             // A connection that breaks during a TLS write raises SIGPIPE.
             SystemThread.blockSignals()
+            guard HTTPClient.libraryFailure == nil else { return }
             curl_global_init(Int(CURL_GLOBAL_ALL))
             let loop = TransferLoop(
                 box: queue, limits: limits, environment: environment, dials: dials)
@@ -130,6 +134,9 @@ package final class HTTPClient: Sendable {
     private func post(
         _ id: SendID, _ request: OutgoingRequest, _ completion: @escaping @Sendable (Outcome) -> Void
     ) {
+        if let cause = Self.libraryFailure {
+            return completion(.failure(QueuedRequest.failure(of: request, .setup, cause)))
+        }
         let command = TransferCommand.Sending(
             id: id, request: request, accepted: SystemClock.uptime(), completion: completion)
         if !queue.post(.send(command)) {
