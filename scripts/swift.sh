@@ -26,6 +26,8 @@ release)
         -Xcc "-ffile-prefix-map=$PWD=." -Xswiftc -file-prefix-map -Xswiftc "$PWD=."
         -Xcc -ffunction-sections -Xcc -fdata-sections
     )
+    linking=$(scripts/link-options.sh)
+    while read -r option; do options+=(-Xlinker "$option"); done <<<"$linking"
     ;;
 *)
     echo "swift.sh: the kind of build is debug, engine or release, not $kind" >&2
