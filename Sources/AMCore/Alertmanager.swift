@@ -39,6 +39,8 @@ package struct Alertmanager: Sendable {
     var flushes: [UInt64: Flush] = [:]
     /// Deliveries under way: the flush and the position of its integration that waits for the outcome.
     var deliveries: [DeliveryID: (flush: UInt64, cursor: Int)] = [:]
+    /// By group: the open spans of its flush, while tracing is on.
+    var flushTraces: [UInt32: FlushTrace] = [:]
     var nextFlush: UInt64 = 1
     var nextDelivery: UInt64 = 1
     var nameLimit: AlertnameLimit

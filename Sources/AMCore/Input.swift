@@ -89,6 +89,8 @@ package struct Turn: Sendable {
     package var effects: [Effect] = []
     /// What happened, in order, as far as it is on disk now. `EngineOptions.events` selects them.
     package var events: [EventBatch] = []
+    /// The spans that ended, while tracing is on.
+    package var spans: [TraceSpan] = []
     /// When to call the next turn at the latest; replaces the time that an earlier turn returned. nil: when
     /// there is input.
     package var wakeAt: SteadyTime?

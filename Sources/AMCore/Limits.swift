@@ -20,6 +20,8 @@ package struct Limits: Sendable {
     /// One turn handles timers until they took so much work. The rest is due in the next turn.
     /// Unit: alerts looked at.
     package var timerWork = 4096
+    /// So many alerts of a batch or a flush get spans of their own.
+    package var tracedAlerts = 128
     /// Alerts are dropped, or moved to other groups after a reload, in slices of at least this size, with
     /// pauses in which other input is handled.
     package var slice = 4096

@@ -20,7 +20,8 @@ extension Server.Running {
         let journal = JournalMonitor(database, inbox, views, exporter, retryInterval: retryInterval, log: log)
         let parts = EngineLoop.Parts(
             inbox: inbox, views: views, journal: journal, exporter: exporter, cluster: cluster,
-            deliver: { sender.deliver($0) }, cancel: { sender.cancel($0) }, log: log, events: events)
+            deliver: { sender.deliver($0) }, cancel: { sender.cancel($0) }, log: log, events: events,
+            spans: spans)
         let loop = EngineLoop(value, parts)
         // The first turn connects to peers, so the network must be running.
         cluster?.start()

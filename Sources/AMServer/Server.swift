@@ -45,19 +45,18 @@ final class Server: Sendable {
         let accessControl = try Self.makeAccessControl(options.webConfigFile, log)
 
         let budget = DescriptorBudget.current(hasPeers: cluster != nil)
-        let clients = NetworkClients(environment: Self.proxyEnvironment(), budget: budget)
-        let fallbacks = TemplateFallbacks(log: log)
-        var outbound = Self.integrationContext(clients.http, external.url, log)
-        outbound.localZone = zones.local
-        outbound.noteTemplateFailure = { fallbacks.note($0, $1) }
-        let refusedRecipients = RefusedRecipients(log: log)
-        outbound.noteRefusedRecipient = { refusedRecipients.note($0, $1, $2) }
-        outbound.mail = clients.mailConnector(zones.local)
-        let sender = NotificationSender(configurations, in: outbound) { inbox.submit(.delivered($0)) }
+        let delivery = DeliverySetup(externalURL: external.url, zone: zones.local, budget: budget, log: log)
+        delivery.spans.use(configuration.collector)
+        let sender = NotificationSender(configurations, in: delivery.context, spans: delivery.spans) {
+            inbox.submit(.delivered($0))
+        }
         let webConfiguration = try Self.webConfiguration(options, accessControl, budget, log)
 
-        running = Running(inbox: inbox, clients: clients, cluster: cluster?.connection, log: log)
-            .withEvents(options, features, cluster?.settings, configuration)
+        running = Running(
+            inbox: inbox, clients: delivery.clients, spans: delivery.spans, cluster: cluster?.connection,
+            log: log
+        )
+        .withEvents(options, features, cluster?.settings, configuration)
         let engine = running.startEngine(
             Self.engineOptions(options, features, started, cluster?.settings, zones), configuration.settings,
             database, sender, retryInterval: options.journalProbe)
@@ -70,14 +69,12 @@ final class Server: Sendable {
         webOptions.interface = interface.options(connections: webConfiguration.limits.connections)
         let handler = RequestHandler(
             RequestHandler.Parts(
-                app: WebApp(webOptions), events: running.events,
+                app: WebApp(webOptions), events: running.events, delivery: delivery,
                 inbox: inbox, views: engine.views, journal: engine.journal,
                 configurations: configurations, accessControl: accessControl, sender: sender,
-                fallbacks: fallbacks, refusedRecipients: refusedRecipients, exporter: engine.exporter,
-                cluster: cluster?.connection,
-                outbound: outbound, dials: { clients.dials }, timeout: RequestTimeout(options.webTimeout),
-                log: log, droppedLogLines: sink.droppedLines,
-                reload: { reloader.request($0) }),
+                exporter: engine.exporter, cluster: cluster?.connection,
+                timeout: RequestTimeout(options.webTimeout),
+                log: log, droppedLogLines: sink.droppedLines, reload: { reloader.request($0) }),
             concurrency: Self.concurrency(options))
         self.reloader = reloader
         self.handler = handler
@@ -90,6 +87,7 @@ final class Server: Sendable {
     struct Running: Sendable {
         var inbox: Inbox
         var clients: NetworkClients
+        var spans: SpanExporter
         /// The cluster; nil: the node runs alone.
         var cluster: ClusterConnection?
         var log: @Sendable (LogLine) -> Void
@@ -98,6 +96,7 @@ final class Server: Sendable {
         func stop() {
             inbox.stop()
             events.close()
+            spans.stop()
             clients.stop()
             cluster?.stop()
         }
@@ -142,6 +141,7 @@ final class Server: Sendable {
     ) -> ReloadOutcome {
         do throws(LoadFailure) {
             let configuration = try file.load(isReload: true)
+            running.spans.use(configuration.collector)
             let generation = configurations.add(configuration)
             running.inbox.submitAndWait(.reload(configuration.settings, generation: generation))
             // Tokens that were issued for an earlier configuration may not be valid for this one.

@@ -10,7 +10,8 @@ package enum SystemClock {
         return Timestamp(seconds: Int64(time.tv_sec), nanoseconds: Int32(time.tv_nsec))
     }
 
-    /// It goes on while the machine is suspended, so that timers that were due meanwhile fire when it resumes.
+    /// It goes on while the machine is suspended, so that timers that were due meanwhile fire when it
+    /// resumes.
     package static func steady() -> SteadyTime { SteadyTime(nanoseconds: nanoseconds(CLOCK_BOOTTIME)) }
 
     /// The steady clock as a number. Unit: nanoseconds.

@@ -35,8 +35,8 @@ package struct SystemThread: Sendable {
         pthread_sigmask(SIG_BLOCK, &all, nil)
     }
 
-    /// Lowers the priority of the calling thread, for work that must not delay clients that send alerts. If the
-    /// system refuses this, the priority stays as it is.
+    /// Lowers the priority of the calling thread, for work that must not delay clients that send alerts. If
+    /// the system refuses this, the priority stays as it is.
     package static func lowerPriority() {
         // On Linux a priority belongs to a thread, and 0 is the calling one.
         _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 5)

@@ -101,24 +101,9 @@ struct TypeErrorTests {
         #expect(wrong == [])
     }
 
-    @Test func `settings that this build cannot apply are accepted and listed`() {
-        let tracing = "tracing is not supported by this build yet"
-        let cases: [(String, [String])] = [
-            (
-                Self.head + "tracing: {endpoint: x}\nx: 1\n",
-                [Self.types("line 5: field x not found in type config.plain")]
-            ),
-            (Self.head + "tracing: {endpoint: x}\n", [tracing]), (Self.head + "tracing:\n", []),
-            (Self.head + "event_recorder: {stdout_outputs: [{}]}\n", []),
-            ("route: {receiver: a, labels: {x: '{{ .Status }}'}}\nreceivers: [{name: a}]\n", []),
-        ]
-        let wrong = cases.filter { source, words in
-            do throws(ConfigError) {
-                return try Loading.load(source).unsupported != words
-            } catch {
-                return [error.text] != words
-            }
-        }.map(\.0)
-        #expect(wrong == [])
+    @Test func `tracing is on only if the file has the section`() throws {
+        let traced = try Loading.load(Self.head + "tracing: {endpoint: x}\n")
+        #expect(traced.tracing?.endpoint == "x" && traced.tracing?.clientType == "grpc")
+        #expect(try Loading.load(Self.head + "tracing:\n").tracing == nil)
     }
 }

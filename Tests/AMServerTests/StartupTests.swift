@@ -46,12 +46,13 @@ struct StartupTests {
         #expect(try Self.refusal(sound, ["--config.strict-templates"]) == nil)
     }
 
-    @Test func `tracing is refused at the start, an event recorder is not`() throws {
+    @Test func `tracing that cannot work is refused at the start`() throws {
         let head = "route: {receiver: a}\nreceivers: [{name: a}]\n"
-        let tracing = try Self.refusal(head + "tracing: {endpoint: 'localhost:4317'}\n")
-        let recorder = try Self.refusal(head + "event_recorder: {file_outputs: [{path: events}]}\n")
+        #expect(try Self.refusal(head + "tracing: {endpoint: '127.0.0.1:4317'}\n") == nil)
+        #expect(try Self.refusal(head + "event_recorder: {file_outputs: [{path: events}]}\n") == nil)
         #expect(
-            tracing == "error loading configuration file: tracing is not supported by this build yet"
-                && recorder == nil)
+            try Self.refusal(head + "tracing: {endpoint: 'unix:collector'}\n")
+                == "failed to apply initial configuration: failed to apply tracing config: "
+                + "endpoint \"unix:collector\" must be HOST:PORT")
     }
 }

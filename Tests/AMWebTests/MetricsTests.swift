@@ -89,7 +89,7 @@ private let file = """
         }
         let facts = ScrapeFacts(
             process: ProcessSnapshot(), server: ServerSnapshot(), http: HTTPMetrics(),
-            gate: ConcurrencyLimit(limit: 1))
+            limit: ConcurrencyLimit(limit: 1))
         let page = make(
             ResponseContext(view: view, now: server.now, configuration: server.configuration) { _ in [:] },
             facts)
@@ -112,7 +112,7 @@ private let file = """
         snapshot.dials = ["slack": dials]
         let facts = ScrapeFacts(
             process: ProcessSnapshot(), server: snapshot, http: HTTPMetrics(),
-            gate: ConcurrencyLimit(limit: 1))
+            limit: ConcurrencyLimit(limit: 1))
         let page = make(
             ResponseContext(view: server.value.view(), now: server.now, configuration: server.configuration) {
                 _ in

@@ -155,7 +155,7 @@ struct TestServer {
             return make(
                 context,
                 ScrapeFacts(
-                    process: process, server: ServerSnapshot(), http: http, gate: concurrencyLimit))
+                    process: process, server: ServerSnapshot(), http: http, limit: concurrencyLimit))
         }
     }
 

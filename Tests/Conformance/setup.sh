@@ -35,6 +35,17 @@ need_programs() {
     command -v openssl >/dev/null || need_packages openssl
 }
 
+# Puts a Python with packages from PyPI on the PATH. $1: its folder. $2: the list of packages.
+use_python_packages() {
+    if ! cmp -s "$2" "$1/requirements.txt"; then
+        need_packages python3-venv
+        python3 -m venv "$1"
+        "$1/bin/pip" install --quiet --no-compile --disable-pip-version-check --requirement "$2" >&2
+        cp "$2" "$1/requirements.txt"
+    fi
+    PATH=$1/bin:$PATH
+}
+
 # Fetches Alertmanager and Prometheus.
 fetch_original() {
     bash "$root/Tests/Conformance/original.sh" "$original" >&2

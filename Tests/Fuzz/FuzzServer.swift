@@ -78,7 +78,7 @@ struct FuzzServer: Sendable {
         case .scrape(let make):
             let facts = ScrapeFacts(
                 process: ProcessSnapshot(), server: ServerSnapshot(), http: HTTPMetrics(),
-                gate: ConcurrencyLimit(limit: 1))
+                limit: ConcurrencyLimit(limit: 1))
             drain(make(context, facts))
         case .reload: break
         }

@@ -54,6 +54,8 @@ package struct HTTPClientOptions: Sendable, Hashable {
     package var headers: [HTTPHeaderSetting] = []
     package var followRedirects = true
     package var enableHTTP2 = true
+    /// For gRPC: HTTP/2 is used even without TLS, and trailers are returned among the headers.
+    package var requiresHTTP2 = false
 
     /// The defaults of `http_config`.
     package init() {}

@@ -10,8 +10,6 @@ package final class Decoding {
     private(set) var typeErrors: [ConfigError.Part] = []
     /// The keys of the enclosing sections, outermost first.
     private var openSections: [[String]] = []
-    /// Settings that this build can read but not apply. Shape: in the order met.
-    private(set) var unsupported: [String] = []
     /// Log lines to write once the configuration is in force.
     private(set) var warnings: [LogLine] = []
 
@@ -39,9 +37,6 @@ package final class Decoding {
         self.document = document
         self.environment = environment
     }
-
-    /// Records a setting that this build can read but not apply: the server rejects the configuration.
-    func addUnsupported(_ text: String) { unsupported.append(text) }
 
     package func warn(_ line: LogLine) { warnings.append(line) }
 

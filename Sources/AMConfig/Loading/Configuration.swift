@@ -17,8 +17,8 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package let source: [UInt8]
     /// Log lines about the file. Shape: in the order of the file.
     package let warnings: [LogLine]
-    /// Settings that this build can check but not apply; a server rejects the configuration.
-    package let unsupported: [String]
+    /// nil: tracing is off.
+    package let tracing: TracingSettings?
     /// The secrets in the file, for code that must hide them in its output.
     package let secrets: [Secret]
     /// The file as it is written, for the review.

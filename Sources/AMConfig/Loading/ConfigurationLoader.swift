@@ -83,7 +83,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             settings: settings, receivers: receivers,
             usedReceivers: document.receivers.map(\.name).filter(used.contains),
             templates: document.templates, original: YAMLEmitter.text(of: section.print(document)),
-            source: source, warnings: decoding.warnings, unsupported: decoding.unsupported,
+            source: source, warnings: decoding.warnings,
+            tracing: document.tracing.endpoint.isEmpty ? nil : document.tracing,
             secrets: decoding.secrets,
             written: WrittenConfiguration(
                 document: document, places: SourceLocations(decoding.document), ownKeys: decoding.ownKeys,

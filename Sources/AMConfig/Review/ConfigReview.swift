@@ -33,10 +33,6 @@ extension Configuration {
         review.reviewSilentReceivers(source)
         review.reviewEntries()
         review.reviewDeprecated(warnings)
-        for text in unsupported {
-            review.add(
-                .error, "not-built", at: ConfigPath().key("tracing"), "the server refuses this: \(text)")
-        }
         if options.looksForFiles { review.reviewFiles(files, globs: templates) }
         return placed(review.findings)
     }

@@ -1,15 +1,17 @@
-internal import AMText
+package import AMText
 
 /// `tracing`.
-struct TracingSettings: Sendable {
-    var clientType = ""
-    var endpoint = ""
-    var samplingFraction = 0.0
-    var insecure = false
-    var tls: TLSClientSettings?
-    var headers: [String: HeaderSettings]?
-    var compression = ""
-    var timeout = GoDuration.zero
+package struct TracingSettings: Sendable {
+    package var clientType = ""
+    package var endpoint = ""
+    package var samplingFraction = 0.0
+    package var insecure = false
+    package var tls: TLSClientSettings?
+    package var headers: [String: HeaderSettings]?
+    package var compression = ""
+    package var timeout = GoDuration.zero
+
+    package init() {}
 
     private static var standard: TracingSettings {
         var settings = TracingSettings()
@@ -31,13 +33,12 @@ struct TracingSettings: Sendable {
             Field("compression", \.compression, .string),
             Field("timeout", \.timeout, .duration),
         ]
-    ) { (settings, decoding) throws(ConfigError) in
+    ) { (settings, _) throws(ConfigError) in
         if settings.endpoint.isEmpty { throw ConfigError("tracing endpoint must be set") }
         if !["", "gzip"].contains(settings.compression) {
             throw ConfigError(
                 "invalid compression type \(settings.compression) provided, valid options: gzip")
         }
-        decoding.addUnsupported("tracing is not supported by this build yet")
     }
 
     private static let clientTypes = FieldType<String>.checked(.string(named: "tracing.plain")) {

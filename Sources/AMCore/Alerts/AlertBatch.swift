@@ -37,6 +37,8 @@ package struct AlertBatch: Sendable {
     package private(set) var isContinued = false
     /// Log lines about accepted alerts of which a part was dropped.
     package var log: [LogLine] = []
+    /// The span of the request, if it is traced.
+    package var trace: TraceContext?
 
     package init(
         bytes: [UInt8] = [], alerts: [PostedAlert] = [], refusals: [String] = [], firing: Int = 0,

@@ -4,6 +4,7 @@ internal import AMText
 extension Alertmanager {
     /// Receives the alerts of one request, or of a piece of it, in order.
     mutating func take(_ batch: AlertBatch, _ request: RequestID) {
+        let firstNewGroup = groups.nextNumber
         if let correction = sharing?.time.correction, correction != .zero {
             for var posted in batch.alerts {
                 posted.times.move(by: correction)
@@ -12,6 +13,7 @@ extension Alertmanager {
         } else {
             for posted in batch.alerts { take(posted, batch) }
         }
+        trace(batch, firstNewGroup: firstNewGroup)
         guard !batch.isContinued else { return }
         counters.receivedFiring += UInt64(batch.firing)
         counters.receivedResolved += UInt64(batch.resolved)

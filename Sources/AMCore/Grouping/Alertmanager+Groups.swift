@@ -88,6 +88,7 @@ extension Alertmanager {
 
     /// Removes a group that holds no alerts.
     mutating func dropGroup(_ at: UInt32) {
+        endTrace(of: at)
         let group = groups[at]
         groups.remove(at)
         watches.remove(at, keyHash: group.keyHash)

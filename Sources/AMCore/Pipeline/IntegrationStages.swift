@@ -8,6 +8,12 @@ extension Alertmanager {
 
     /// Drops the notification if the notification log shows that nothing new has to be reported.
     mutating func deduplicate(_ flush: inout Flush, _ cursor: Int) -> StageResult {
+        let result = compareWithLog(&flush, cursor)
+        traceDeduplication(flush, result)
+        return result
+    }
+
+    private mutating func compareWithLog(_ flush: inout Flush, _ cursor: Int) -> StageResult {
         let previous = notificationLog[logKey(flush, cursor)]
         counters.logQueries += 1
         if previous == nil { counters.logQueryMisses += 1 }
@@ -103,6 +109,7 @@ extension Alertmanager {
             resolved: flush.hashes(cursor, resolved: true),
             receiverValues: keep ?? flush.cursors[cursor].receiverValues, expiresAt: expiresAt)
         carryOpenAlerts(into: &entry)
+        traceLogEntry(entry, flush, cursor)
         let replaced = notificationLog[key]
         if notificationLog.put(entry) {
             out.changes.append(.logEntry(entry))

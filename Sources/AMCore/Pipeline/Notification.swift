@@ -67,6 +67,8 @@ package struct Notification: Sendable {
     /// If the notification could not be sent by this time, it must not be sent, because another member may
     /// have sent it. The decision is then made again. nil: it may be sent at any time.
     package var latestDeparture: SteadyTime?
+    /// The span around all attempts; nil: tracing is off.
+    package var trace: TraceContext?
     /// The number of the attempt, from 1.
     package var attempt: Int
     package var repeatInterval: GoDuration

@@ -15,9 +15,12 @@ enum StageResult {
 /// A stage that a flush passes as a whole.
 struct GroupStage {
     let name: String
+    /// Why it removes alerts; nil: it removes none.
+    var suppresses: Counters.Suppression?
+    let run: @Sendable (inout Alertmanager, inout Flush) -> StageResult
+
     /// Whether the alerts that it removes count as suppressed, and the others as active.
-    var decidesStates = false
-    let run: (inout Alertmanager, inout Flush) -> StageResult
+    var decidesStates: Bool { suppresses == .inhibition || suppresses == .silence }
 }
 
 /// A stage that each integration of the receiver passes separately.
@@ -33,10 +36,12 @@ enum Pipeline {
     static var perGroup: [GroupStage] {
         [
             GroupStage(name: "settled") { $0.waitForCluster(&$1) },
-            GroupStage(name: "uninhibited", decidesStates: true) { $0.dropInhibited(&$1) },
-            GroupStage(name: "inActiveTime") { $0.dropOutsideActiveTime(&$1) },
-            GroupStage(name: "outsideMuteTime") { $0.dropInMuteTime(&$1) },
-            GroupStage(name: "unsilenced", decidesStates: true) { $0.dropSilenced(&$1) },
+            GroupStage(name: "uninhibited", suppresses: .inhibition) { $0.dropInhibited(&$1) },
+            GroupStage(name: "inActiveTime", suppresses: .activeTimeInterval) {
+                $0.dropOutsideActiveTime(&$1)
+            },
+            GroupStage(name: "outsideMuteTime", suppresses: .muteTimeInterval) { $0.dropInMuteTime(&$1) },
+            GroupStage(name: "unsilenced", suppresses: .silence) { $0.dropSilenced(&$1) },
         ]
     }
 
@@ -67,6 +72,7 @@ extension Alertmanager {
         groups[at].flush = flush.number
         groups[at].keyHash = NotificationLog.hash(flush.groupKey)
         logFlush(flush)
+        beginTrace(flush)
         emitBegin(of: flush)
         passGroupStages(&flush)
         if flush.isOver {
@@ -83,7 +89,9 @@ extension Alertmanager {
     mutating func passGroupStages(_ flush: inout Flush) {
         var active = flush.remaining
         for stage in Pipeline.perGroup[flush.stage...] where !flush.remaining.isEmpty {
+            let before = flush.remaining
             let result = stage.run(&self, &flush)
+            if let reason = stage.suppresses { traceStage(reason, flush, before: before) }
             if case .hold = result {
                 flush.isHeld = true
                 return
@@ -146,7 +154,8 @@ extension Alertmanager {
                     timers.add(.retry(flush: flush.number, cursor: cursor, attempt: 0), at: until)
                 }
                 return
-            case .send(let notification):
+            case .send(var notification):
+                notification.trace = attemptsSpan(of: notification, flush, cursor)
                 flush.cursors[cursor].state = .delivering(notification.id)
                 flush.cursors[cursor].startedAt = now.steady
                 if options.events != .off { flush.cursors[cursor].sentAlerts = notification.alerts }
@@ -296,6 +305,7 @@ extension Alertmanager {
         flush.cursors[cursor].state = .failed(
             "\(flush.cursors[cursor].receiver.name)/\(integration.kind)[\(integration.index)]: \(text)")
         count(flush, cursor) { $0.failed[reason, default: 0] += 1 }
+        endAttemptsSpan(flush, cursor)
     }
 
     /// Ends a flush if all its integrations are done. Otherwise writes its progress to the journal.
@@ -325,6 +335,7 @@ extension Alertmanager {
         let at = flush.group
         groups[at].flush = nil
         groups[at].hasFailed = flush.failure != nil
+        endTrace(of: at, hasFailed: groups[at].hasFailed)
         if let failure = flush.failure {
             logFailure(flush, failure)
         } else {

@@ -127,6 +127,8 @@ package struct Settings: Sendable {
     package var ackKeys: AckKeys?
     /// A hash of the file's text, by which the nodes of a cluster notice that their files differ; 0: unknown.
     package var contentHash: UInt64 = 0
+    /// The share of flushes whose spans are recorded; nil: tracing is off.
+    package var tracedFraction: Double?
     package init(
         resolveTimeout: GoDuration = .minutes(5), route: Route, inhibitRules: [InhibitRule] = [],
         timeIntervals: [NamedTimeInterval] = [], receivers: [Receiver]

@@ -101,5 +101,9 @@ extension Transfer {
         am_curl_set_long(
             easy, CURLOPT_HTTP_VERSION, Int(isTwo ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_1_1))
         am_curl_set_long(easy, CURLOPT_SSL_ENABLE_ALPN, isTwo ? 1 : 0)
+        guard profile.options.requiresHTTP2 else { return }
+        am_curl_set_long(easy, CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE))
+        // libcurl 7.88 fails the second request on a connection that began this way.
+        am_curl_set_long(easy, CURLOPT_FORBID_REUSE, 1)
     }
 }

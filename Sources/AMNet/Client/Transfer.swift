@@ -115,7 +115,7 @@ final class Transfer {
             // The header before was that of an interim response (1xx).
             header.removeAll(keepingCapacity: true)
             status = 0
-        } else if status != 0 {
+        } else if status != 0, !profile.options.requiresHTTP2 {
             return bytes.count  // Trailers.
         }
         guard header.count + bytes.count <= limits.headerBytes else {

@@ -17,6 +17,8 @@ package struct LoadedConfiguration: Sendable {
     package let eventRecorder: EventRecorderSettings
     /// The configuration printed again, with defaults and without secrets.
     package let original: String
+    /// Where spans are sent; nil: tracing is off.
+    package let collector: TraceCollector?
     private let integrations: [IntegrationID: any Integration]
     private let labels: RouteLabels
     private let redactor: SecretRedactor
@@ -25,12 +27,14 @@ package struct LoadedConfiguration: Sendable {
     /// Throws: the first receiver whose integrations cannot be created, with the errors of all of them.
     package init(
         _ configuration: Configuration<any Integration>, _ resources: IntegrationResources,
-        receivers: Set<String>? = nil, ackKeys: AckKeys? = nil
+        receivers: Set<String>? = nil, collector: TraceCollector? = nil, ackKeys: AckKeys? = nil
     ) throws(ReceiverError) {
         var settings = configuration.settings
         settings.contentHash = Self.hash(configuration.source)
         settings.ackKeys = ackKeys
+        settings.tracedFraction = collector?.samplingFraction
         self.settings = settings
+        self.collector = collector
         eventRecorder = configuration.eventRecorder
         original = configuration.original
         labels = RouteLabels(of: settings.route, templates: resources.templates)

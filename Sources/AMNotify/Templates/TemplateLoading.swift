@@ -18,16 +18,16 @@ package struct TemplateLoading: Sendable {
     /// Loads the template files of a configuration.
     /// Shape: `patterns` as `Configuration.templates`; files in the order of their names. Error texts name a
     /// file by the last part of its path.
-    /// - Parameter judge: By default, files that are not Unicode are refused.
+    /// - Parameter check: By default, files that are not Unicode are refused.
     /// Throws: `TextFailure` with Alertmanager's error text, `template: bad.tmpl:4: unexpected EOF`.
     /// Source: template/template.go FromGlobs.
     package func load(
-        _ patterns: [String], files: FileAccess, judge: EncodingCheck = TemplateLoading.refuse
+        _ patterns: [String], files: FileAccess, check: EncodingCheck = TemplateLoading.refuse
     ) throws(TextFailure) -> TemplateSet {
         var set = builtIn
         for pattern in patterns {
             for path in try Self.paths(pattern, files) {
-                let text = try Self.text(of: path, files, judge)
+                let text = try Self.text(of: path, files, check)
                 do throws(TemplateError) {
                     try set.parse(text, name: Self.name(of: path))
                 } catch {
@@ -62,7 +62,7 @@ package struct TemplateLoading: Sendable {
     }
 
     private static func text(
-        of path: String, _ files: FileAccess, _ judge: EncodingCheck
+        of path: String, _ files: FileAccess, _ check: EncodingCheck
     ) throws(TextFailure) -> String {
         let bytes: [UInt8]
         do throws(FileAccess.Failure) {
@@ -71,7 +71,7 @@ package struct TemplateLoading: Sendable {
             throw TextFailure(error.text)
         }
         let read = FileText.guessedLines(bytes)
-        if let reason = read.doubt { try judge(path, reason) }
+        if let reason = read.doubt { try check(path, reason) }
         return GoUTF8.string(read.text)
     }
 }

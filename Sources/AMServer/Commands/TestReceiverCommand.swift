@@ -136,14 +136,11 @@ extension TestReceiverCommand {
             catalogue: .known,
             environment: DecodingEnvironment(
                 dialect: try FeatureFlags(options.features).dialect, zones: environment.zones))
-        let configuration: Configuration<any Integration>
         do throws(ConfigError) {
-            configuration = try loader.load(path: options.configFile, files: environment.files)
+            return try loader.load(path: options.configFile, files: environment.files)
         } catch {
             throw LoadFailure(step: .reading, text: error.text).asStartFailure
         }
-        guard let text = configuration.unsupported.first else { return configuration }
-        throw LoadFailure(step: .reading, text: text).asStartFailure
     }
 
     /// The receiver that the options name, with its integrations. No route needs to name it.

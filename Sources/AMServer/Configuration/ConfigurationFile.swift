@@ -64,10 +64,12 @@ struct ConfigurationFile: Sendable {
             log(LogLine(.info, words, component: "configuration", [LogField("receiver", receiver.name)]))
         }
         let ackKeys = try readAckKeys()
+        let collector = try collector(configuration.tracing)
         let loaded: LoadedConfiguration
         do throws(LoadedConfiguration.ReceiverError) {
             loaded = try LoadedConfiguration(
-                configuration, IntegrationResources(files: .system, templates: templates), ackKeys: ackKeys)
+                configuration, IntegrationResources(files: .system, templates: templates), ackKeys: ackKeys,
+                collector: collector)
         } catch {
             throw LoadFailure(step: .applying, text: error.text)
         }
@@ -76,14 +78,11 @@ struct ConfigurationFile: Sendable {
     }
 
     private func read() throws(LoadFailure) -> Configuration<any Integration> {
-        let configuration: Configuration<any Integration>
         do throws(ConfigError) {
-            configuration = try loader.load(path: options.path, files: .system)
+            return try loader.load(path: options.path, files: .system)
         } catch {
             throw LoadFailure(step: .reading, text: error.text)
         }
-        if let text = configuration.unsupported.first { throw LoadFailure(step: .reading, text: text) }
-        return configuration
     }
 
     private func readAckKeys() throws(LoadFailure) -> AckKeys? {
@@ -99,6 +98,15 @@ struct ConfigurationFile: Sendable {
         } catch {
             throw LoadFailure(
                 step: .reading, text: "--web.ack-key-file: \(options.ackKeyFile): \(error.text)")
+        }
+    }
+
+    private func collector(_ settings: TracingSettings?) throws(LoadFailure) -> TraceCollector? {
+        guard let settings else { return nil }
+        do throws(ConfigError) {
+            return try TraceCollector(settings, .system)
+        } catch {
+            throw LoadFailure(step: .applying, text: "failed to apply tracing config: \(error.text)")
         }
     }
 

@@ -17,14 +17,16 @@ final class NotificationSender: Sendable {
     private let state = Mutex(State())
     private let configurations: ConfigurationStore
     private let context: IntegrationContext
+    private let spans: SpanExporter?
     private let report: @Sendable (DeliveryOutcome) -> Void
 
     init(
-        _ configurations: ConfigurationStore, in context: IntegrationContext,
+        _ configurations: ConfigurationStore, in context: IntegrationContext, spans: SpanExporter? = nil,
         report: @escaping @Sendable (DeliveryOutcome) -> Void
     ) {
         self.configurations = configurations
         self.context = context
+        self.spans = spans
         self.report = report
     }
 
@@ -56,8 +58,11 @@ final class NotificationSender: Sendable {
         var outcome = notification.outcome(ifTooLateAt: begun)
         if outcome == nil {
             let configuration = configurations.configuration(of: notification.generation)
+            let trace = spans.flatMap { DeliveryTrace(notification, $0) }
+            let context = trace?.traced(context) ?? context
             let ending =
                 await configuration?.deliver(notification, in: context) ?? .notConfigured(notification)
+            trace?.finish(ending.result)
             outcome = DeliveryOutcome(
                 id: notification.id, result: ending.result,
                 seconds: (SystemClock.now().steady - begun).inSeconds, retryAfter: ending.retryAfter)

@@ -17,6 +17,7 @@ final class EngineLoop {
         var cancel: @Sendable (DeliveryID) -> Void
         var log: @Sendable (LogLine) -> Void
         var events = EventConsumers()
+        var spans: SpanExporter?
     }
 
     private let parts: Parts
@@ -62,6 +63,7 @@ final class EngineLoop {
         let turn = value.turn(inputs, at: SystemClock.now(), durableUpTo: durableUpTo)
         parts.views.turnEnded(value)
         if !turn.changes.isEmpty { parts.journal.submit(turn.changes, number: turn.number) }
+        if !turn.spans.isEmpty { parts.spans?.export(turn.spans) }
         for batch in turn.events { parts.events.submit(batch) }
         for effect in turn.effects { perform(effect) }
         unwrittenParts.removeAll { $0 <= durableUpTo || value.journalFailure != nil }

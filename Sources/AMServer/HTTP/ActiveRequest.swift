@@ -18,12 +18,17 @@ final class ActiveRequest: Sendable {
     }
 
     let route: WebRoute
+    private let trace: RequestTrace?
     private let method: String
     private let begun = SystemClock.now().steady
     private let handler: RequestHandler
     private let state = Mutex(State())
 
-    init(route: WebRoute, request: HTTPRequest, face handler: RequestHandler) {
+    init(route: WebRoute, request: HTTPRequest, handler: RequestHandler, spans: SpanExporter) {
+        let trace = RequestTrace(request, route, spans)
+        var route = route
+        if let trace { route.action = trace.traced(route.action) }
+        self.trace = trace
         self.route = route
         method = request.method
         self.handler = handler
@@ -67,6 +72,7 @@ final class ActiveRequest: Sendable {
     }
 
     private func count(_ status: Int, bytes: Int) {
+        trace?.finish(status: status, bytes: bytes)
         let seconds = (SystemClock.now().steady - begun).inSeconds
         handler.record(
             route,

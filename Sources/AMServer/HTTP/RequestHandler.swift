@@ -16,21 +16,16 @@ final class RequestHandler: @unchecked Sendable {
     struct Parts: Sendable {
         var app: WebApp
         var events: EventConsumers
+        var delivery: DeliverySetup
         var inbox: Inbox
         var views: ViewPublisher
         var journal: JournalMonitor
         var configurations: ConfigurationStore
         var accessControl: WebAccessControl
         var sender: NotificationSender
-        var fallbacks: TemplateFallbacks
-        var refusedRecipients: RefusedRecipients
         var exporter: SnapshotExporter
         /// The cluster; nil: the node runs alone.
         var cluster: ClusterConnection?
-        /// The context in which route labels are rendered.
-        var outbound: IntegrationContext
-        /// The counts of connections to receivers, by kind of integration.
-        var dials: @Sendable () -> [String: DialSnapshot]
         /// The longest time for a response; nil: no limit.
         var timeout: RequestTimeout?
         var log: @Sendable (LogLine) -> Void
@@ -83,7 +78,8 @@ final class RequestHandler: @unchecked Sendable {
     }
 
     private func admit(_ request: HTTPRequest, _ responder: HTTPResponder, _ security: WebSecurity) {
-        let activeRequest = ActiveRequest(route: parts.app.route(request), request: request, face: self)
+        let activeRequest = ActiveRequest(
+            route: parts.app.route(request), request: request, handler: self, spans: parts.delivery.spans)
         for line in activeRequest.route.log { parts.log(line) }
         let finish: @Sendable (HTTPResponse) -> Void = { response in
             if case .live = response.body { self.publisher.start { self.read($0) } }
@@ -150,7 +146,8 @@ final class RequestHandler: @unchecked Sendable {
                 alerts: question.alerts, moment: now.wall)
             // A failure is logged when the group is notified, not here.
             return parts.configurations.configuration(of: view.generation)?.rendered(
-                question.route.route.labels, for: group, in: parts.outbound, note: { _, _ in }) ?? LabelSet()
+                question.route.route.labels, for: group, in: parts.delivery.context, note: { _, _ in })
+                ?? LabelSet()
         }
     }
 
@@ -158,10 +155,10 @@ final class RequestHandler: @unchecked Sendable {
         var server = ServerSnapshot()
         server.waitingInputs = parts.inbox.count
         server.deliveriesInFlight = parts.sender.count
-        server.templateFallbacks = parts.fallbacks.counts
-        server.refusedRecipients = parts.refusedRecipients.count
+        server.templateFallbacks = parts.delivery.fallbacks.counts
+        server.refusedRecipients = parts.delivery.refusedRecipients.count
         server.droppedLogLines = parts.droppedLogLines()
-        server.dials = parts.dials()
+        server.dials = parts.delivery.clients.dials
         (server.history, server.eventRecorder) = (parts.events.history?.stats, parts.events.recorder?.stats)
         let written = parts.exporter.tallies
         (server.silenceSnapshots, server.entrySnapshots) = (written.silences, written.entries)
@@ -172,7 +169,7 @@ final class RequestHandler: @unchecked Sendable {
         server.damagedFiles = journal.damagedFiles
         server.logFrames = journal.logFrames
         let (http, entered) = lock.inside { (metrics, self.limit) }
-        return ScrapeFacts(process: ProcessReader.snapshot(), server: server, http: http, gate: entered)
+        return ScrapeFacts(process: ProcessReader.snapshot(), server: server, http: http, limit: entered)
     }
 
     func record(_ route: WebRoute, _ answered: HTTPMetrics.AnsweredRequest) {

@@ -15,8 +15,8 @@ package struct SteadyTime: Hashable, Comparable, Sendable {
     }
 }
 
-/// The time of an event. The wall clock is for times that users see (`startsAt`, `repeat_interval`), the steady
-/// clock for timers, so that a jump of the wall clock does not affect timers.
+/// The time of an event. The wall clock is for times that users see (`startsAt`, `repeat_interval`), the
+/// steady clock for timers, so that a jump of the wall clock does not affect timers.
 package struct Now: Sendable, Hashable {
     package var wall: Timestamp
     package var steady: SteadyTime

@@ -102,11 +102,11 @@ package struct ScrapeFacts: Sendable {
     package var server: ServerSnapshot
     package var http: HTTPMetrics
     package var concurrencyLimit: ConcurrencyLimit
-    package init(process: ProcessSnapshot, server: ServerSnapshot, http: HTTPMetrics, gate: ConcurrencyLimit)
+    package init(process: ProcessSnapshot, server: ServerSnapshot, http: HTTPMetrics, limit: ConcurrencyLimit)
     {
         self.process = process
         self.server = server
         self.http = http
-        self.concurrencyLimit = gate
+        self.concurrencyLimit = limit
     }
 }

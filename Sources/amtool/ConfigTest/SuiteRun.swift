@@ -99,7 +99,6 @@ struct SuiteRun: Sendable {
     private func setup(
         _ suite: TestSuite, _ configuration: Configuration<any Integration>
     ) throws(SuiteErrors) -> Simulation.Setup {
-        if let text = configuration.unsupported.first { throw SuiteErrors(texts: ["\(path): \(text)"]) }
         let files = resources.files
         let lenient = FileAccess(
             read: { (path) throws(FileAccess.Failure) in

@@ -356,7 +356,7 @@ struct ReviewFindingTests {
             reviewed += 1
             let findings = configuration.review(ReviewOptions(year: 2026), files: Self.files)
             if findings.contains(where: { $0.place == nil }) { faults.append(given.name) }
-            let errors = findings.filter { $0.severity == .error && $0.code != "not-built" }
+            let errors = findings.filter { $0.severity == .error }
             if !errors.isEmpty { faults.append("\(given.name): \(errors)") }
         }
         #expect(reviewed > 60 && faults == [], "\(faults.joined(separator: "\n"))")

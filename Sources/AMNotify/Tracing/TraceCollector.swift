@@ -1,0 +1,85 @@
+package import AMBytes
+package import AMConfig
+package import AMCore
+package import AMText
+
+/// Where spans are sent: makes the requests of OTLP, over gRPC or HTTP, and reads their responses.
+package struct TraceCollector: Sendable {
+    package struct Failure: Equatable, Sendable {
+        package let text: String
+        package let mayRetry: Bool
+    }
+
+    package let samplingFraction: Double
+    private let usesGRPC: Bool
+    private let compresses: Bool
+    /// Shape: without a body.
+    private var template: OutgoingRequest
+
+    private static let grpcPath = "/opentelemetry.proto.collector.trace.v1.TraceService/Export"
+    /// Source: OTLP specification, "Failures".
+    private static let retryableGRPCCodes = ["1", "4", "8", "10", "11", "14", "15"]
+    private static let retryableStatuses = [429, 502, 503, 504]
+
+    /// Throws: if the endpoint is no address, or a file of `tls_config` cannot be used.
+    package init(_ settings: TracingSettings, _ files: FileAccess) throws(ConfigError) {
+        samplingFraction = settings.samplingFraction
+        usesGRPC = settings.clientType == "grpc"
+        compresses = settings.compression == "gzip"
+        var client = HTTPClientSettings.standard
+        if let tls = settings.tls, !settings.insecure { client.tls = tls }
+        client.headers = settings.headers
+        client.followRedirects = false
+        var options = try HTTPClientOptions(client, files)
+        options.requiresHTTP2 = usesGRPC
+        // HTTP/2 without TLS cannot pass a proxy.
+        if !(usesGRPC && settings.insecure) { options.proxy = .environment }
+        let timeout = settings.timeout > .zero ? settings.timeout : .seconds(10)
+        // gRPC allows the name of a resolver before the address, and people write URLs.
+        let address = settings.endpoint.split(separator: "/").first { !$0.hasSuffix(":") } ?? ""
+        template = OutgoingRequest(
+            method: "POST",
+            url: (settings.insecure ? "http://" : "https://") + address
+                + (usesGRPC ? Self.grpcPath : "/v1/traces"),
+            options: options, timeoutMilliseconds: max(1, Int(timeout.nanoseconds / 1_000_000)))
+        guard !settings.endpoint.hasPrefix("unix:") else {
+            throw ConfigError("endpoint \(Quote.quote(settings.endpoint)) must be HOST:PORT")
+        }
+        template.headers.add("User-Agent", "Alertmanager/\(ProgramVersion.compatible)")
+        template.headers.add("Content-Type", usesGRPC ? "application/grpc" : "application/x-protobuf")
+        if usesGRPC { template.headers.add("TE", "trailers") }
+        if compresses { template.headers.add(usesGRPC ? "Grpc-Encoding" : "Content-Encoding", "gzip") }
+    }
+
+    package func request(_ spans: [TraceSpan]) -> OutgoingRequest {
+        let message = OTLPEncoding.request(spans)
+        var request = template
+        request.body = compresses ? Gzip.compress(message) : message
+        if usesGRPC {
+            let length = withUnsafeBytes(of: UInt32(request.body.count).bigEndian) { Array($0) }
+            request.body.insert(contentsOf: [compresses ? 1 : 0] + length, at: 0)
+        }
+        return request
+    }
+
+    /// Why the collector did not take the spans; nil: it did.
+    package func failure(of outcome: Result<IncomingResponse, TransportFailure>) -> Failure? {
+        switch outcome {
+        case .failure(let failure):
+            return Failure(
+                text: failure.text, mayRetry: failure.kind == .connection || failure.kind == .timeout)
+        case .success(let response) where response.status / 100 != 2:
+            return Failure(
+                text: "unexpected status code \(response.status)",
+                mayRetry: Self.retryableStatuses.contains(response.status))
+        case .success(let response):
+            let code = response.headers["grpc-status"] ?? "missing"
+            guard usesGRPC, code != "0" else { return nil }
+            let message = response.headers["grpc-message"].map {
+                ": " + (URLEscape.decodePathSegment($0) ?? $0)
+            }
+            return Failure(
+                text: "gRPC status \(code)\(message ?? "")", mayRetry: Self.retryableGRPCCodes.contains(code))
+        }
+    }
+}
