@@ -157,6 +157,9 @@ struct Row {
             text: "50 pages watch 10,000 alerts, 1 % change a second",
             unit: "% of a core", aim: .atMost(10)),
         Row(
+            scenario: "pages", figure: "updates_per_second", text: "… updates of each page", unit: "/s",
+            moreIsBetter: true, aim: .none),
+        Row(
             scenario: "pages", figure: "post_ratio", text: "… median time of a POST, compared with no pages",
             unit: "×", aim: .atMost(1.05)),
         Row(

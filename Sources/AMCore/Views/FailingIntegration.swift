@@ -19,11 +19,11 @@ extension AlertmanagerView {
             guard groups[index]?.lastNotifications.contains(where: { $0.failure != nil }) == true,
                 let group = groups[index]
             else { continue }
-            let receiver = routes.entries[group.route].receiver
-            // A reload may have removed the integration.
-            for last in group.lastNotifications
-            where receiver.integrations.contains(where: { last.isOf($0, receiver) }) {
-                guard let failure = last.failure else { continue }
+            for last in group.lastNotifications {
+                let receiver = routes.entries[group.route].recipient(named: last.receiver)
+                // A reload may have removed the integration.
+                let exists = receiver.integrations.contains { last.isOf($0, receiver) }
+                guard exists, let failure = last.failure else { continue }
                 let first = FailingIntegration(
                     receiver: receiver.name, kind: last.kind, index: last.index, failure: failure)
                 byIntegration[first.key, default: first].add(failure)

@@ -34,13 +34,17 @@ extension AlertmanagerView {
     }
 
     /// When a notification is repeated if nothing changes: at the first flush after `repeat_interval`.
-    /// Nil: it reported no firing alert.
-    package func repeatTime(of sent: LastNotification.Success, in group: Group) -> Timestamp? {
-        guard sent.firing > 0 else { return nil }
+    /// Nil: it reported no firing alert, or its receiver is not on call then.
+    package func repeatTime(of last: LastNotification, in group: Group) -> Timestamp? {
+        guard let sent = last.success, sent.firing > 0 else { return nil }
         let route = routes.entries[group.route].route
         let remaining = (sent.at + route.repeatInterval) - group.dueWall
-        guard remaining >= .zero else { return group.dueWall }
         let skipped = remaining.nanoseconds / max(1, route.groupInterval.nanoseconds)
-        return group.dueWall + route.groupInterval * skipped + route.groupInterval
+        let due =
+            group.dueWall + (remaining < .zero ? .zero : route.groupInterval * skipped + route.groupInterval)
+        let recipients = ([route.receiver] + route.escalation.map(\.receiver)).map {
+            settings.rotation(named: $0)?.member(at: due) ?? $0
+        }
+        return recipients.contains(last.receiver) ? due : nil
     }
 }

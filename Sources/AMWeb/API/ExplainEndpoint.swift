@@ -57,7 +57,7 @@ private struct ExplanationList: ResponseWriter {
 
 extension ExplainEndpoint {
     /// When a notification is repeated; nil: that is not shown.
-    typealias RepeatTime = (LastNotification.Success) -> Timestamp?
+    typealias RepeatTime = (LastNotification) -> Timestamp?
 
     static func object(_ group: GroupExplanation, repeatTime: RepeatTime = { _ in nil }) -> JSONObject {
         var out = JSONObject()
@@ -88,7 +88,7 @@ extension ExplainEndpoint {
             sent.integer("resolved", Int64(success.resolved))
             if let reason = success.reason { sent.text("reason", reason.rawValue) }
             out.object("told", sent)
-            out.time("repeatAt", repeatTime(success))
+            out.time("repeatAt", repeatTime(notification))
         }
         if let failure = notification.failure {
             var failed = JSONObject()

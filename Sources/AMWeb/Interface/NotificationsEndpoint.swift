@@ -20,12 +20,12 @@ enum NotificationsEndpoint {
                 view.groups[Int(index)].map { ($0, index, muting.muting(route: $0.route).until) }
             }
             return ObjectList(groups) { group, index, mutedUntil in
+                let wait = view.wait(of: group, peerTimeout: options.interface.peerTimeout, at: now)
                 var out = ExplainEndpoint.object(view.explain(group, index: index, at: now)) {
-                    view.repeatTime(of: $0, in: group)
+                    wait == .suppressed || wait == .timeInterval ? nil : view.repeatTime(of: $0, in: group)
                 }
                 out.integer("route", group.route)
                 out.time("mutedUntil", mutedUntil)
-                let wait = view.wait(of: group, peerTimeout: options.interface.peerTimeout, at: now)
                 out.text("waiting", wait.rawValue)
                 return out
             }.response

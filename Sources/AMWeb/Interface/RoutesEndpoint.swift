@@ -74,6 +74,7 @@ struct RoutesEndpoint {
         out.number("groupWait", route.groupWait.inSeconds)
         out.number("groupInterval", route.groupInterval.inSeconds)
         out.number("repeatInterval", route.repeatInterval.inSeconds)
+        if !route.escalation.isEmpty { out.objects("escalate", route.escalation.map(Self.object)) }
         out.texts("inherited", parent.map { Self.sharedMembers(route, $0) } ?? [])
         out.texts("muteTimeIntervals", route.muteTimeIntervals)
         out.texts("activeTimeIntervals", route.activeTimeIntervals)
@@ -93,6 +94,14 @@ struct RoutesEndpoint {
             "repeatInterval": route.repeatInterval == parent.repeatInterval,
         ]
         return members.filter(\.value).map(\.key)
+    }
+
+    private static func object(_ step: EscalationStep) -> JSONObject {
+        var out = JSONObject()
+        out.text("receiver", step.receiver)
+        out.number("after", step.after.inSeconds)
+        out.text("if", step.condition.rawValue)
+        return out
     }
 
     private static func object(_ step: RouteStep) -> JSONObject {

@@ -6,8 +6,7 @@ internal import AMText
 struct ServerStateEndpoint {
     private static let features = [
         "ack", "alerts", "explain", "failures", "groups", "inhibitions", "intervals", "preview", "routes",
-        "status",
-        "stream",
+        "status", "stream",
     ]
 
     let options: WebOptions

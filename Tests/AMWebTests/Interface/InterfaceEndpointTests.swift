@@ -46,26 +46,44 @@ import Testing
 
     @Test func `groups say what they wait for, and failures show until a notification arrives`() throws {
         var server = try TestServer()
-        func endAttempt(_ result: DeliveryOutcome.Result) {
-            server.pass(.seconds(10))
-            for case .deliver(let notification) in exchange(&server.effects, with: []) {
-                server.take(.delivered(DeliveryOutcome(id: notification.id, result: result, seconds: 1)))
-            }
-        }
         server.fire("A", team: "db")
         #expect(try server.json("groups").shown("0.waiting", "1.waiting") == "time_interval group_wait")
-        for text in ["first", "second"] { endAttempt(.failed(text: text, retry: true, reason: .serverError)) }
+        for text in ["first", "second"] {
+            server.endAttempt(.failed(text: text, retry: true, reason: .serverError))
+        }
         let failures = try server.json("failures")
         #expect(failures.shown("0.receiver", "0.name", "0.error", "0.groups") == "db webhook second 1")
         #expect(failures.shown("0.since").contains("08:00:10") && failures.shown("0.at").contains("08:00:20"))
         #expect(try server.json("groups").shown("1.waiting") == "retry")
-        endAttempt(.delivered(keep: nil))
+        server.endAttempt(.delivered(keep: nil))
         #expect(try server.json("failures") == .array([]))
         #expect(
             try server.json("groups?receiver=db").shown("0.waiting", "0.integrations.0.repeatAt")
                 == "group_interval 2026-11-21T08:15:10.500Z")
         server.silence("A")
-        #expect(try server.json("groups").shown("1.waiting") == "suppressed")
+        #expect(try server.json("groups").shown("1.waiting", "1.integrations.0.repeatAt") == "suppressed -")
+    }
+
+    @Test func `failures and repeats are those of the member who is on call`() throws {
+        let file = """
+            route: {receiver: on-call, group_wait: 5s, escalate: [{after: 9h, receiver: second}]}
+            receivers:
+              - {name: on-call, on_call: [{receivers: [first, second], start: 2026-11-14 09:00}]}
+              - {name: first, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}
+              - {name: second, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}
+            """
+        var server = try TestServer(file: file)
+        #expect(
+            try server.json("routes").shown("route.escalate")
+                == "[{receiver:second,after:32400,if:unacknowledged}]")
+        server.fire("A")
+        server.endAttempt(.failed(text: "busy", retry: true, reason: .serverError))
+        #expect(try server.json("failures").shown("0.receiver", "0.error") == "first busy")
+        server.endAttempt(.delivered(keep: nil))
+        // The shift ends before the repeat interval.
+        #expect(
+            try server.json("groups").shown("0.integrations.0.told.firing", "0.integrations.0.repeatAt")
+                == "1 -")
     }
 
     @Test func `inhibitions name the rule, the source and the target`() throws {

@@ -47,6 +47,14 @@ extension TestServer {
         return Fingerprint(of: ["alertname": name, "team": team]).description
     }
 
+    /// Lets 10 s pass, and ends the attempts to notify that have begun.
+    mutating func endAttempt(_ result: DeliveryOutcome.Result) {
+        pass(.seconds(10))
+        for case .deliver(let notification) in exchange(&effects, with: []) {
+            take(.delivered(DeliveryOutcome(id: notification.id, result: result, seconds: 1)))
+        }
+    }
+
     /// Posts a silence of one minute.
     @discardableResult
     mutating func silence(_ name: String, headers: [(String, String)] = []) -> HTTPResponse {
