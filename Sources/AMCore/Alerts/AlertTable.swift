@@ -13,6 +13,8 @@ package struct AlertTable: Sendable {
         index.find(hash: fingerprint.rawValue) { slots[Int($0)]?.fingerprint == fingerprint }
     }
 
+    func prefetch(_ fingerprint: Fingerprint) { index.prefetch(hash: fingerprint.rawValue) }
+
     /// The alert in a slot. Fault: if the slot is free.
     package subscript(_ slot: UInt32) -> Alert {
         @inline(__always) get { slots[taken: Int(slot)] }

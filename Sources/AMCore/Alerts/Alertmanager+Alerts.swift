@@ -5,6 +5,7 @@ extension Alertmanager {
     /// Receives the alerts of one request, or of a piece of it, in order.
     mutating func take(_ batch: AlertBatch, _ request: RequestID) {
         let firstNewGroup = groups.nextNumber
+        for posted in batch.alerts { alerts.prefetch(posted.fingerprint) }
         if let correction = sharing?.time.correction, correction != .zero {
             for var posted in batch.alerts {
                 posted.times.move(by: correction)

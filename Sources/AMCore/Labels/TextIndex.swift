@@ -20,6 +20,12 @@ package struct TextIndex: Sendable {
         position(hash: hash, isSame).map { entries[$0].id }
     }
 
+    /// Asks the processor for the memory that `find` will read.
+    func prefetch(hash: UInt64) {
+        let offset = home(Self.tag(hash)) * MemoryLayout<Entry>.stride
+        entries.withUnsafeBufferPointer { prefetchBytes(of: $0.baseAddress, at: offset, count: 64) }
+    }
+
     /// Adds a number that is not in the table.
     package mutating func insert(_ id: UInt32, hash: UInt64) {
         used += 1

@@ -25,6 +25,13 @@ struct PackedBytes: Sendable {
         }
     }
 
+    @inline(__always)
+    func prefetch() {
+        block.withUnsafeBufferPointer {
+            prefetchBytes(of: $0.baseAddress, at: Int(start), count: Int(length))
+        }
+    }
+
     /// The identity and the size of the allocation, for tests that measure memory.
     var allocation: (address: Int, size: Int) {
         (block.withUnsafeBytes { Int(bitPattern: $0.baseAddress) }, block.count)

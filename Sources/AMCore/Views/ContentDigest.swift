@@ -35,7 +35,7 @@ package struct ContentDigest: Sendable, Equatable {
         add(alert.times.endsAt)
         add(alert.times.updatedAt)
         add(alert.routeSet)
-        alert.details.withUnsafeBytes { add(bytes: $0) }
+        add(alert.content.storedDetailsHash)
         add(status.silencedBy)
         add(status.inhibitedBy?.rawValue ?? 0)
     }

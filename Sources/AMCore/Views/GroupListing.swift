@@ -21,11 +21,16 @@ extension AlertmanagerView {
         var selector = AlertSelector(query, self, at: now)
         let receivers = ReceiverFilter(query.receiver, self)
         var listed: [ListedGroup] = []
+        let order = AlertOrder(
+            texts: labels, job: labels.find(name: "job"), instance: labels.find(name: "instance"))
+        func inOrder(_ slots: [UInt32]) -> [UInt32] {
+            slots.count > 1 ? order.sorted(slots) { alerts[taken: Int($0)].labels } : slots
+        }
         if let candidates = selector.candidates() {
             for (index, slots) in members(of: candidates, &selector) {
                 guard let group = groups[Int(index)], receivers.passes(route: group.route) else { continue }
                 guard muted || group.mutedBy.isEmpty else { continue }
-                listed.append(group.listed(index, slots))
+                listed.append(group.listed(index, inOrder(slots)))
             }
         } else {
             for at in 0..<groups.count {
@@ -33,14 +38,10 @@ extension AlertmanagerView {
                 guard muted || group.mutedBy.isEmpty else { continue }
                 var slots: [UInt32] = []
                 slots.reserveCapacity(group.alerts.count)
+                prefetch(group.alerts.prefix(1024))
                 for slot in group.alerts where selector.accepts(slot) { slots.append(slot) }
-                if !slots.isEmpty { listed.append(group.listed(UInt32(at), slots)) }
+                if !slots.isEmpty { listed.append(group.listed(UInt32(at), inOrder(slots))) }
             }
-        }
-        let order = AlertOrder(
-            texts: labels, job: labels.find(name: "job"), instance: labels.find(name: "instance"))
-        for i in listed.indices where listed[i].alerts.count > 1 {
-            listed[i].alerts = order.sorted(listed[i].alerts) { alerts[taken: Int($0)].labels }
         }
         return sorted(listed)
     }

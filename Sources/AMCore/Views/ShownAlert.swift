@@ -9,10 +9,6 @@ package struct ShownAlert: Sendable {
     package var mayBeSuppressed: Bool
 
     package var labels: LabelRun { content.labels }
-    /// Annotations and generator URL, decoded at each call. Shape: as in `AlertBody`.
-    package var details: [UInt8] { content.details }
-    /// A hash that changes when the details of this alert do. It costs less than decoding them.
-    package var storedDetailsHash: UInt64 { content.storedDetailsHash }
 
     /// Appends the alert in the format of `AlertBody`. Returns: where in `out` its details begin.
     package func appendBody(_ texts: borrowing LabelTexts, to out: inout ByteBuilder) -> Int {

@@ -64,6 +64,8 @@ struct AlertsDecoder: ~Copyable {
     private let count: Int
     private var at = 0
     private var decoded = DecodedTexts()
+    /// The last generator URL that was found valid. The alerts of one rule arrive together and share it.
+    private var validURL: [UInt8] = []
     /// The first value that could not be read, with the index of its alert.
     private(set) var valueFault: (index: Int, fault: BodyFault)?
     /// The first thing that the schema rejects.
@@ -149,7 +151,7 @@ struct AlertsDecoder: ~Copyable {
         }
         if let fault = current.fault {
             reject(fault, into: &builder)
-        } else if let fault = Self.schemaFault(of: current, index: builder.count) {
+        } else if let fault = findSchemaFault(of: current, index: builder.count) {
             schemaFault = schemaFault ?? fault
             builder.endInvalidAlert(because: fault.text)
         } else {
@@ -165,10 +167,14 @@ struct AlertsDecoder: ~Copyable {
         builder.endInvalidAlert(because: fault.text)
     }
 
-    private static func schemaFault(of current: Current, index: Int) -> SchemaFault? {
-        if !current.generatorURL.isEmpty, !URIFormat.isValid(current.generatorURL) {
-            let value = String(decoding: current.generatorURL, as: UTF8.self)
-            return .format(path: "\(index).generatorURL", type: "uri", value: value)
+    private mutating func findSchemaFault(of current: Current, index: Int) -> SchemaFault? {
+        let url = current.generatorURL
+        if !url.isEmpty, !validURL.withUnsafeBytes({ $0.sameBytes(as: url) }) {
+            guard URIFormat.isValid(url) else {
+                let value = String(decoding: url, as: UTF8.self)
+                return .format(path: "\(index).generatorURL", type: "uri", value: value)
+            }
+            validURL = Array(url)
         }
         return current.hasLabels ? nil : .required(path: "\(index).labels")
     }

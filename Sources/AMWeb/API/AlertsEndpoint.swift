@@ -39,6 +39,7 @@ private struct AlertList: ResponseWriter {
             out.append(contentsOf: (slots.isEmpty ? "[]\n" : "]\n").utf8)
             return false
         }
+        view.prefetch(slots, at: next)
         let slot = slots[next]
         out.append(UInt8(ascii: next == 0 ? "[" : ","))
         next += 1

@@ -46,6 +46,7 @@ private struct GroupList: ResponseWriter {
         if alert == 0 { out.append(contentsOf: (group == 0 ? "[{\"alerts\":[" : ",{\"alerts\":[").utf8) }
         if alert < current.alerts.count {
             if alert > 0 { out.append(UInt8(ascii: ",")) }
+            context.view.prefetch(current.alerts, at: alert)
             let slot = current.alerts[alert]
             writer.append(
                 slot: slot, receivers: receivers(of: slot, in: current), mutedBy: current.mutedBy, to: &out)

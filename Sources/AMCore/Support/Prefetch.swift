@@ -1,0 +1,45 @@
+internal import CXXHash
+
+// Responses visit alerts in another order than that of the memory, and would spend most of their time
+// waiting for one cache miss after the other. Asking ahead lets these misses overlap. It changes no result.
+
+/// Asks the processor for a short range of an array's bytes, and for the array's header before them.
+@inline(__always)
+func prefetchBytes(of array: UnsafeRawPointer?, at offset: Int, count: Int) {
+    am_prefetch(array, -16)
+    am_prefetch(array, offset)
+    am_prefetch(array, offset &+ count / 2)
+    am_prefetch(array, offset &+ count &- 1)
+}
+
+extension Chunked {
+    @inline(__always)
+    fileprivate func prefetch(_ index: Int) {
+        let size = MemoryLayout<Element>.stride
+        chunks[index >> 6].withUnsafeBufferPointer {
+            prefetchBytes(of: $0.baseAddress, at: (index & 63) &* size, count: size)
+        }
+    }
+}
+
+extension AlertmanagerView {
+    /// Call before reading `slots[position]` in a walk through all of them.
+    package func prefetch(_ slots: [UInt32], at position: Int) {
+        let step = 32
+        if position % step == 0 { prefetch(slots[position...].prefix(step)) }
+    }
+
+    /// Asks for some alerts with their labels. Each loop needs what the one before it asked for.
+    func prefetch(_ slots: ArraySlice<UInt32>) {
+        for slot in slots { alerts.prefetch(Int(slot)) }
+        for slot in slots { alerts[Int(slot)]?.packed.prefetch() }
+        var wanted: [Int] = []
+        wanted.reserveCapacity(16 * slots.count)
+        for slot in slots {
+            guard let run = alerts[Int(slot)]?.labels else { continue }
+            for element in run { wanted.append(Int(element & 0xFFFF_FFFF)) }
+        }
+        for label in wanted { labels.entries.prefetch(label) }
+        for label in wanted { labels.entries[label].packed.prefetch() }
+    }
+}
