@@ -48,8 +48,10 @@ final class EventLoop {
             signalsCheckedAt = now
             try Interruption.check()
         }
-        let left = deadline > now ? min((deadline - now + 999_999) / 1_000_000, 100) : 0
-        let count = epoll_wait(descriptor, &events, Int32(events.count), Int32(left))
+        // `epoll_wait` counts milliseconds, which would add up to one to the latency of a request that is
+        // due.
+        var left = timespec(tv_sec: 0, tv_nsec: deadline > now ? Int(min(deadline - now, 100_000_000)) : 0)
+        let count = epoll_pwait2(descriptor, &events, Int32(events.count), &left, nil)
         guard count > 0 else { return }
         for index in 0..<Int(count) {
             let event = events[index]

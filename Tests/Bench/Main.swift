@@ -36,7 +36,7 @@ import Glibc
             where isWanted(scenario, settings, server: index) {
                 let figures = try measure(scenario, settings, server)
                 report.results[index][scenario.name] = figures
-                output(figures.line(scenario: scenario.name, server: server.name))
+                output(figures.line(scenario: scenario.name, server: server.name), to: 2)
             }
         }
         output("\n" + report.table)
@@ -57,7 +57,8 @@ import Glibc
         _ scenario: Scenario, _ settings: Settings, _ server: Settings.Server
     ) throws(BenchError) -> Figures {
         var runs: [Figures] = []
-        for _ in 0..<(settings.repetitions ?? scenario.repetitions) {
+        let deadline = settings.repetitions == nil ? Clock.now() + Scenario.repetitionTime : .max
+        for _ in 0..<(settings.repetitions ?? scenario.repetitions) where Clock.now() < deadline {
             do throws(BenchError) {
                 runs.append(try scenario.run(settings, server.command))
             } catch {

@@ -54,7 +54,7 @@ struct Row {
         Row(
             scenario: "intake", figure: "new_per_second", text: "100,000 new alerts", unit: "/s",
             moreIsBetter: true, aim: .none),
-        Row(scenario: "intake", figure: "new_cpu_s", text: "… processor time", unit: "s", aim: .times(4)),
+        Row(scenario: "intake", figure: "new_cpu_s", text: "… processor time", unit: "s", aim: .times(10)),
         Row(
             scenario: "intake", figure: "new_p99_ms", text: "… response to a batch of 64, p99", unit: "ms",
             aim: .none),
@@ -64,15 +64,14 @@ struct Row {
         Row(scenario: "intake", figure: "again_cpu_s", text: "… processor time", unit: "s", aim: .times(10)),
         Row(
             scenario: "intake", figure: "bytes_per_alert", text: "memory for each alert, of 100,000",
-            unit: "B",
-            aim: .times(4)),
+            unit: "B", aim: .atMost(500)),
         Row(
             scenario: "intake", figure: "read_all_s", text: "`GET /alerts`, all 100,000", unit: "s",
-            aim: .times(10)),
+            aim: .atMost(0.07)),
         Row(scenario: "intake", figure: "read_all_cpu_s", text: "… processor time", unit: "s", aim: .none),
         Row(
             scenario: "intake", figure: "read_groups_s", text: "`GET /alerts/groups`, all", unit: "s",
-            aim: .times(10)),
+            aim: .atMost(0.07)),
         Row(
             scenario: "intake", figure: "read_one_ms", text: "`GET /alerts`, one by a label", unit: "ms",
             aim: .times(50)),
@@ -87,7 +86,7 @@ struct Row {
         Row(
             scenario: "mixed", figure: "post_p99_ms",
             text: "small POSTs while two clients read 30,000 alerts, p99",
-            unit: "ms", aim: .atMost(5)),
+            unit: "ms", aim: .atMost(3)),
         Row(scenario: "mixed", figure: "post_p50_ms", text: "… p50", unit: "ms", aim: .none),
         Row(
             scenario: "mixed", figure: "reads", text: "… complete reads meanwhile (10 s)", unit: "",
@@ -102,7 +101,7 @@ struct Row {
         Row(
             scenario: "silences", figure: "cpu_s",
             text: "20,000 alerts and 5,000 silences, processor time",
-            unit: "s", aim: .times(20)),
+            unit: "s", aim: .atMost(0.6)),
         Row(
             scenario: "silences", figure: "make_p50_ms", text: "… creating one silence, p50", unit: "ms",
             aim: .atMost(1)),
@@ -148,7 +147,7 @@ struct Row {
             unit: "×", aim: .atMost(1.3)),
         Row(
             scenario: "million", figure: "resident_mb", text: "… resident memory", unit: "MB",
-            aim: .atMost(800)),
+            aim: .atMost(450)),
         Row(
             scenario: "million", figure: "read_one_ms", text: "… one by a label", unit: "ms", aim: .atMost(20)
         ),

@@ -63,7 +63,7 @@ extension Scenario {
     /// Few namespaces, so that critical alerts inhibit others.
     private static let crowded = AlertWriter.Shape(namespaces: 40)
 
-    /// Silence n: for one instance, or by a regular expression for those of a network.
+    /// Silence n: for one instance, or by a regular expression for the minor alerts of a network.
     static func silence(_ number: Int, now: UInt64) -> [UInt8] {
         var out: [UInt8] = []
         out.add("{\"matchers\":[")
@@ -71,13 +71,14 @@ extension Scenario {
             out.add("{\"name\":\"instance\",\"value\":\"")
             out.add(text: AlertWriter().instance(number * 7))
             out.add("\",\"isRegex\":false,\"isEqual\":true},")
+            out.add("{\"name\":\"cluster\",\"value\":\"eu-west-")
+            out.add(10 + number % 20)
         } else {
             out.add("{\"name\":\"instance\",\"value\":\"10[.]0[.]")
             out.add(number % 300)
             out.add("[.].*\",\"isRegex\":true,\"isEqual\":true},")
+            out.add("{\"name\":\"severity\",\"value\":\"info")
         }
-        out.add("{\"name\":\"cluster\",\"value\":\"eu-west-")
-        out.add(10 + number % 20)
         out.add("\",\"isRegex\":false,\"isEqual\":true}],\"startsAt\":\"")
         out.add(text: Clock.timestamp(now))
         out.add("\",\"endsAt\":\"")

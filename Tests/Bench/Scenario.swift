@@ -8,6 +8,9 @@ struct Scenario: Sendable {
     var isLong = false
     let run: @Sendable (Settings, _ command: String) throws(BenchError) -> Figures
 
+    /// After this time a scenario is not repeated, unless `--repeat` says so. Unit: nanoseconds.
+    static let repetitionTime: UInt64 = 5_000_000_000
+
     /// Shape: in the order of execution.
     static let all: [Scenario] = [
         Scenario(name: "start", repetitions: 1, run: start),

@@ -65,8 +65,8 @@ final class Session {
         try exchange(Request.get(target), keepsBody: keepsBody)
     }
 
-    /// Measures several GET requests for the same target. Before them, an extra one must return `count`
-    /// elements that contain `mark`.
+    /// Measures up to `times` GET requests for the same target, until they have taken a second. Before them,
+    /// an extra one must return `count` elements that contain `mark`.
     func reading(
         _ target: String, times: Int, count: Int? = nil, mark: StaticString = "\"fingerprint\""
     ) throws(BenchError) -> Reading {
@@ -77,7 +77,7 @@ final class Session {
         }
         var durations: [Double] = []
         let before = processorTime
-        for _ in 0..<times {
+        for _ in 0..<times where durations.reduce(0, +) < 1 {
             let answer = try get(target)
             guard abs(answer.length - first.length) <= first.length / 100 + 64 else {
                 throw BenchError("GET \(target) gave \(answer.length) bytes after \(first.length)")
@@ -85,7 +85,7 @@ final class Session {
             durations.append(Double(answer.duration) / 1e9)
         }
         return Reading(
-            seconds: durations.median, processorSeconds: (processorTime - before) / Double(times),
+            seconds: durations.median, processorSeconds: (processorTime - before) / Double(durations.count),
             bytes: first.length, found: found)
     }
 

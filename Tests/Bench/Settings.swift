@@ -35,11 +35,11 @@ struct Settings {
           --list             list the scenarios
           --long             also run the long scenarios, for the first server
           --long-all         also run the long scenarios, for all servers
-          --repeat N         the number of runs of each scenario
+          --repeat N         the number of runs of each scenario (default: a few, within 5 s)
           --folder DIR       the folder for the servers' data (default /var/tmp)
           --table FILE       write the comparison as Markdown
 
-        Prints one line of JSON for each scenario and server, and a table at the end.
+        Prints a table in Markdown. Meanwhile each result goes to standard error as a line of JSON.
         Connects to 127.0.0.1 only.
 
         """

@@ -14,6 +14,6 @@ page=(--table "$root/.build-release/benchmarks.md")
 for word in "$@"; do
     case $word in --only | --table | --list | --help) page=() ;; esac
 done
-[ $# -gt 0 ] || set -- --long
+[ $# -gt 0 ] || set -- --long-all
 exec "$root/.build-release/release/ambench" --server "${AMSERVER:-$server}" \
     --server "${ORIGINAL:-$original/usr/bin/prometheus-alertmanager}" "${page[@]}" "$@"
