@@ -30,6 +30,11 @@ extension String {
 }
 
 extension UnsafeRawBufferPointer {
+    /// Appends the bytes with one copy. `append(contentsOf:)` takes raw bytes one by one.
+    package func append(to array: inout [UInt8]) {
+        withMemoryRebound(to: UInt8.self) { array.append(contentsOf: $0) }
+    }
+
     func hasPrefix(_ prefix: UnsafeRawBufferPointer) -> Bool { commonPrefix(self, prefix) == prefix.count }
 
     /// Whether both have the same bytes; compared eight at a time.

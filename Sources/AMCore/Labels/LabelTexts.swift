@@ -21,7 +21,7 @@ package struct LabelEntry: Sendable, Packable {
 package struct NameEntry: Sendable {
     package let name: String
     /// The same text, for code that compares or copies bytes.
-    let bytes: [UInt8]
+    let bytes: PackedBytes
     /// Its labels, one for each value. Shape: unsorted.
     package var labels: ContiguousArray<LabelID> = []
     /// Part of the hash of each label, so that a value is found without comparing it with all others.
@@ -31,7 +31,7 @@ package struct NameEntry: Sendable {
     var pins: UInt32 = 0
 
     init(_ bytes: [UInt8]) {
-        self.bytes = bytes
+        self.bytes = PackedBytes(bytes)
         name = String(decoding: bytes, as: UTF8.self)
     }
 
@@ -63,13 +63,14 @@ package struct LabelTexts: Sendable {
     /// Calls `body` with the bytes of a name.
     @inline(__always)
     func withName<Result>(_ name: UInt32, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        names[Int(name)].bytes.withUnsafeBytes(body)
+        withExtendedLifetime(self) { body(names[Int(name)].bytes.unretained) }
     }
 
     /// Calls `body` with the bytes of a label's value. Unlike `value`, it makes no string.
     @inline(__always)
     func withValue<Result>(_ label: LabelID, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        entries[Int(label)].packed.read(body)
+        // The table holds the block. Counting one more reference would cost more than most uses of a value.
+        withExtendedLifetime(self) { body(entries[Int(label)].packed.unretained) }
     }
 
     package func set(_ run: LabelRun) -> LabelSet { LabelSet(sorted: run.map { Label(name($0), value($0)) }) }

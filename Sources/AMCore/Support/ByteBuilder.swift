@@ -19,7 +19,7 @@ package struct ByteBuilder: ~Copyable {
     package var count: Int { used }
 
     /// A copy of the bytes.
-    package var array: [UInt8] { read { Array($0) } }
+    package var array: [UInt8] { read { $0.withMemoryRebound(to: UInt8.self) { Array($0) } } }
 
     /// Calls `body` with the bytes, which it must not keep.
     @inlinable @inline(__always)

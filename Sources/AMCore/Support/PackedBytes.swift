@@ -19,16 +19,14 @@ struct PackedBytes: Sendable {
     /// Calls `body` with the bytes, which it must not keep.
     @inline(__always)
     func read<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        let count = count
-        return block.withUnsafeBytes {
-            body(UnsafeRawBufferPointer(start: $0.baseAddress?.advanced(by: Int(start)), count: count))
-        }
+        withExtendedLifetime(block) { body(unretained) }
     }
 
-    @inline(__always)
-    func prefetch() {
-        block.withUnsafeBufferPointer {
-            prefetchBytes(of: $0.baseAddress, at: Int(start), count: Int(length))
+    /// The bytes, valid as long as something holds the block. They do not move, because it never changes.
+    var unretained: UnsafeRawBufferPointer {
+        @inline(__always) get {
+            let base = block.withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress) }
+            return UnsafeRawBufferPointer(start: base?.advanced(by: Int(start)), count: count)
         }
     }
 
@@ -75,7 +73,7 @@ struct Packer<Element: Packable>: Sendable {
         let short = elements.indices.filter { (1...longest).contains(elements[$0].packed.count) }
         var block: [UInt8] = []
         block.reserveCapacity(short.reduce(0) { $0 + elements[$1].packed.count })
-        for i in short { elements[i].packed.read { block.append(contentsOf: $0) } }
+        for i in short { elements[i].packed.read { $0.append(to: &block) } }
         var start = 0
         for i in short {
             var moved = elements[i].packed

@@ -3,23 +3,28 @@ internal import CXXHash
 // Responses visit alerts in another order than that of the memory, and would spend most of their time
 // waiting for one cache miss after the other. Asking ahead lets these misses overlap. It changes no result.
 
-/// Asks the processor for a short range of an array's bytes, and for the array's header before them.
+/// Asks the processor for up to 128 bytes.
 @inline(__always)
-func prefetchBytes(of array: UnsafeRawPointer?, at offset: Int, count: Int) {
-    am_prefetch(array, -16)
-    am_prefetch(array, offset)
-    am_prefetch(array, offset &+ count / 2)
-    am_prefetch(array, offset &+ count &- 1)
+func prefetchBytes(of base: UnsafeRawPointer?, at offset: Int, count: Int) {
+    am_prefetch(base, offset)
+    am_prefetch(base, offset &+ count / 2)
+    am_prefetch(base, offset &+ count &- 1)
 }
 
 extension Chunked {
     @inline(__always)
     fileprivate func prefetch(_ index: Int) {
         let size = MemoryLayout<Element>.stride
-        chunks[index >> 6].withUnsafeBufferPointer {
-            prefetchBytes(of: $0.baseAddress, at: (index & 63) &* size, count: size)
-        }
+        let base = chunks[index >> 6].withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress) }
+        // The count of the array, which a subscript checks, stands before its elements.
+        am_prefetch(base, -16)
+        prefetchBytes(of: base, at: (index & 63) &* size, count: size)
     }
+}
+
+extension UnsafeRawBufferPointer {
+    @inline(__always)
+    fileprivate func prefetch() { prefetchBytes(of: baseAddress, at: 0, count: count) }
 }
 
 extension AlertmanagerView {
@@ -32,7 +37,7 @@ extension AlertmanagerView {
     /// Asks for some alerts with their labels. Each loop needs what the one before it asked for.
     func prefetch(_ slots: ArraySlice<UInt32>) {
         for slot in slots { alerts.prefetch(Int(slot)) }
-        for slot in slots { alerts[Int(slot)]?.packed.prefetch() }
+        for slot in slots { alerts[Int(slot)]?.packed.unretained.prefetch() }
         var wanted: [Int] = []
         wanted.reserveCapacity(16 * slots.count)
         for slot in slots {
@@ -40,6 +45,6 @@ extension AlertmanagerView {
             for element in run { wanted.append(Int(element & 0xFFFF_FFFF)) }
         }
         for label in wanted { labels.entries.prefetch(label) }
-        for label in wanted { labels.entries[label].packed.prefetch() }
+        for label in wanted { labels.entries[label].packed.unretained.prefetch() }
     }
 }

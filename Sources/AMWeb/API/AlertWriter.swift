@@ -61,7 +61,7 @@ struct AlertWriter {
             texts.appendObject(to: &json)
             json.append(UInt8(ascii: "}"))
         }
-        json.read { out.append(contentsOf: $0) }
+        json.read { $0.append(to: &out) }
     }
 
     /// Appends a label set as an object.
@@ -89,12 +89,9 @@ struct AlertWriter {
 
     /// Appends a fingerprint as a string.
     private static func append(_ fingerprint: Fingerprint, to json: inout ByteBuilder) {
-        let bytes = unsafeBitCast(fingerprint.rawValue.bigEndian, to: SIMD8<UInt8>.self)
-        var digits = SIMD16<UInt8>()
-        (digits.evenHalf, digits.oddHalf) = (bytes &>> 4, bytes & 0xF)
+        let digits: StaticString = "0123456789abcdef"
         json.append(UInt8(ascii: "\""))
-        json.append(
-            bytesOf: (digits &+ 0x30).replacing(with: digits &+ 0x57, where: digits .> SIMD16(repeating: 9)))
+        for i in 0..<16 { json.append(digits.utf8Start[Int(fingerprint.rawValue &>> (60 - 4 * i) & 0xF)]) }
         json.append(UInt8(ascii: "\""))
     }
 }

@@ -1,9 +1,9 @@
 internal import AMCore
 internal import AMText
 
-/// Writes the texts of an `AlertBody` as JSON, exactly as `JSONWriter` does, but sixteen bytes at a time.
+/// Writes the texts of an `AlertBody` as JSON, exactly as `JSONWriter` does, but eight bytes at a time.
 struct BodyTranscoder {
-    private typealias Block = SIMD16<UInt8>
+    private typealias Block = UInt64
 
     /// It ends one block before the memory does, so a whole block can be loaded at any byte of a text.
     var cursor: BodyCursor
@@ -55,7 +55,7 @@ struct BodyTranscoder {
         var at = 0
         while at < text.count {
             let block = base.loadUnaligned(fromByteOffset: at, as: Block.self)
-            let count = min(text.count &- at, Block.scalarCount)
+            let count = min(text.count &- at, MemoryLayout<Block>.size)
             let plain = Self.plainPrefix(block)
             if plain >= count {
                 out.append(bytesOf: block, first: UInt(bitPattern: count))
@@ -73,13 +73,15 @@ struct BodyTranscoder {
     /// How many bytes at the start are ASCII characters that need no escape.
     @inline(__always)
     private static func plainPrefix(_ block: Block) -> Int {
-        // As signed numbers, the bytes beyond ASCII are below the space, too.
-        let controls = unsafeBitCast(block, to: SIMD16<Int8>.self) .< SIMD16(repeating: 0x20)
-        let quotesAndAmpersands = (block | Block(repeating: 4)) .== Block(repeating: UInt8(ascii: "&"))
-        let angles = (block | Block(repeating: 2)) .== Block(repeating: UInt8(ascii: ">"))
-        let backslashes = block .== Block(repeating: UInt8(ascii: "\\"))
-        let special = controls .| quotesAndAmpersands .| angles .| backslashes
-        return unsafeBitCast(special, to: UInt128.self).littleEndian.trailingZeroBitCount / 8
+        let word = block.littleEndian
+        let ones: Block = 0x0101_0101_0101_0101
+        // A subtraction sets the top bit of a byte that is too small. The lowest such mark is always right.
+        let controls = word &- ones &* 0x20
+        let quotesAndAmpersands = ((word | ones &* 4) ^ (ones &* 0x26)) &- ones
+        let angles = ((word | ones &* 2) ^ (ones &* 0x3E)) &- ones
+        let backslashes = (word ^ (ones &* 0x5C)) &- ones
+        let special = word | controls | quotesAndAmpersands | angles | backslashes
+        return (special & 0x8080_8080_8080_8080).trailingZeroBitCount / 8
     }
 
     /// Appends the first character if it is ASCII, otherwise the whole text. Returns: the bytes taken.
