@@ -1,5 +1,6 @@
 import AMConfig
 import AMCore
+import AMNet
 import AMSystem
 import AMText
 import AMWeb
@@ -118,6 +119,7 @@ enum Program {
             return 1
         }
         for line in features.lines { sink.write(line) }
+        if options.namesUIPath { sink.write(DebianFlags.uiPathWarning) }
         if features.checksMemoryRatio, !(options.memoryRatio > 0 && options.memoryRatio <= 1) {
             sink.write(
                 LogLine(.error, "--auto-gomemlimit.ratio must be greater than 0 and less than or equal to 1.")
@@ -126,7 +128,8 @@ enum Program {
         }
         let version = Version.info
         let words = "(version=\(version.version), branch=\(version.branch), revision=\(version.revision))"
-        sink.write(LogLine(.info, "Starting Alertmanager", [LogField("version", words)]))
+        let versions = [LogField("version", words), LogField("amserver", ProgramVersion.own)]
+        sink.write(LogLine(.info, "Starting Alertmanager", versions))
         let build =
             "(go=\(version.goVersion), platform=linux/\(version.architecture), user=, date=, tags=amserver)"
         sink.write(LogLine(.info, "Build context", [LogField("build_context", build)]))
@@ -135,10 +138,12 @@ enum Program {
             RuntimeWarmup.run()
             let server = try Server(options, features: features, sink: sink, zones: zones)
             MemoryRelease.start()
+            ServiceManager.report(.ready, logging: sink)
             while true {
                 switch Signals.wait() {
                 case SIGHUP: server.reload()
                 default:
+                    ServiceManager.report(.stopping, logging: sink)
                     server.stop()
                     return 0
                 }

@@ -107,7 +107,7 @@ import Testing
             ("receiver-name-in-metrics,auto-gomemlimit", "fallback receivers+ratio 2"),
             ("bogus", "unknown option 'bogus' for --enable-feature"),
             ("classic-mode,", "unknown option '' for --enable-feature"),
-            ("auto-gomaxprocs", "unknown option 'auto-gomaxprocs' for --enable-feature"),
+            ("auto-gomaxprocs,nope", "unknown option 'nope' for --enable-feature"),
             ("classic-mode,utf8-strict-mode", "cannot have both classic and UTF-8 modes enabled"),
         ]
         var failures: [String] = []

@@ -22,6 +22,8 @@ struct ServerOptions {
     var usesSystemdSocket = false
     var webConfigFile = ""
     var ackKeyFile = ""
+    /// Whether `--web.ui-path` was given: see `DebianFlags`.
+    var namesUIPath = false
     var externalURL = ""
     var routePrefix = ""
     var getConcurrency = 0
@@ -74,6 +76,7 @@ extension ServerOptions {
                 --help, test-receiver --help, export-state --help).
                 """)
         command.flags = stateFlags + historyFlags + webFlags + interfaceFlags + clusterFlags + logFlags
+        if program == DebianFlags.program { command.flags = DebianFlags.adapt(command.flags) }
         command.flags = command.flags.map { $0.recorded(in: \.flagValues) }
         return FlagSet(command, version: version, initial: ServerOptions())
     }

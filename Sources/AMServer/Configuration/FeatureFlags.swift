@@ -34,6 +34,8 @@ struct FeatureFlags {
             case "utf8-strict-mode":
                 isStrict = true
                 words = "UTF-8 strict mode enabled"
+            case "auto-gomaxprocs":
+                words = "The feature auto-gomaxprocs means nothing here and is ignored"
             case "auto-gomemlimit":
                 checksMemoryRatio = true
                 words = "The feature auto-gomemlimit means nothing here and is ignored"

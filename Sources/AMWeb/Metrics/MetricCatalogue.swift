@@ -105,6 +105,7 @@ enum MetricCatalogue {
     static let reloadTime = gauge(
         "alertmanager_config_last_reload_success_timestamp_seconds", "When loading last succeeded.")
     static let buildInfo = gauge("alertmanager_build_info", "Always 1; the labels say what was built.")
+    static let ownBuildInfo = gauge("amserver_build_info", "Always 1; the version and commit of AMServer.")
 
     // HTTP.
     static let httpDuration = histogram(

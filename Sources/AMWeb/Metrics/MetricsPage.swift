@@ -218,6 +218,9 @@ struct MetricsPage {
             MetricCatalogue.buildInfo, 1.0, ("branch", version.branch), ("goarch", version.architecture),
             ("goos", version.os), ("goversion", version.goVersion), ("revision", version.revision),
             ("tags", "unknown"), ("version", version.version))
+        page.add(
+            MetricCatalogue.ownBuildInfo, 1.0, ("revision", version.revision), ("version", ProgramVersion.own)
+        )
     }
 
     private func addHTTP(_ page: inout Exposition) {

@@ -1,0 +1,24 @@
+import AMCore
+import AMText
+
+/// Debian's build of Alertmanager has other default paths and one more flag. So has this program when it is
+/// called by Debian's name, so that units and arguments that were written for that build go on working.
+enum DebianFlags {
+    static let program = "prometheus-alertmanager"
+    static let uiPathWarning = LogLine(.warn, "--web.ui-path has no effect: the web interface is built in")
+
+    static func adapt(_ flags: [Flag<ServerOptions>]) -> [Flag<ServerOptions>] {
+        let adapted = flags.map { flag -> Flag<ServerOptions> in
+            switch flag.name {
+            case "config.file":
+                .string(flag.name, \.configFile, default: "/etc/prometheus/alertmanager.yml", help: flag.help)
+            case "storage.path":
+                .string(
+                    flag.name, \.storagePath, default: "/var/lib/prometheus/alertmanager/", help: flag.help)
+            default: flag
+            }
+        }
+        let uiPath = Flag<ServerOptions>.value("web.ui-path", \.namesUIPath, help: "") { _ in true }
+        return adapted + [uiPath.hidden()]
+    }
+}
