@@ -8,9 +8,9 @@ kind=$1
 command=$2
 shift 2
 
-# Debug information and the index slow a build down. AM_DEBUG_INFO=1 keeps them, for a debugger.
+# Debug information slows a build down. AM_DEBUG_INFO=1 keeps it, for a debugger.
 options=(-Xswiftc -use-ld=lld)
-[ "${AM_DEBUG_INFO:-}" = 1 ] || options+=(-debug-info-format none --disable-index-store)
+[ "${AM_DEBUG_INFO:-}" = 1 ] || options+=(-debug-info-format none)
 
 case $kind in
 debug) ;;
