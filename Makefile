@@ -9,6 +9,8 @@
 #   make bench                    measure one server beside Alertmanager
 #   make bench-mesh               measure clusters of three nodes beside Alertmanager's
 #   make fuzz TARGET=matcher SECONDS=60      fuzz one decoder (make fuzz: the list)
+#   make release                  archive, Debian package and images in dist/
+#   make test-release             install and run them on Debian 12 and 13 (as root)
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
@@ -83,6 +85,9 @@ lint:
 docs: setup
 	@scripts/docs.sh
 
-release: $(SERVER)
-	scripts/swift.sh release build --product amtool
-	@scripts/release.sh $(SERVER)
+release:
+	@scripts/release.sh
+
+.PHONY: test-release
+test-release:
+	@Tests/Release/run.sh $(ARGS)

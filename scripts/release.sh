@@ -1,18 +1,22 @@
 #!/bin/bash
-# Makes a release archive: both programs, stripped, with examples, manual and licence.
-# $1: the server; amtool must be in the same folder.
+# Builds both programs and packs them into dist/. Needs a git checkout on Debian or Ubuntu.
 set -eu
 cd "$(dirname "$0")/.."
-version=$("$1" --version 2>&1 | sed -nE '1s/.*version ([^ ]+).*/\1/p')
-name="amserver-${version:-unknown}-linux-$(uname -m)"
-rm -rf "dist/$name"
-mkdir -p "dist/$name/docs" "dist/$name/man"
-strip -o "dist/$name/amserver" "$1"
-strip -o "dist/$name/amtool" "$(dirname "$1")/amtool"
-cp README.md LICENSE CHANGELOG.md "dist/$name/"
-cp -r examples "dist/$name/"
-cp docs/*.md "dist/$name/docs/"
-cp docs/man/amtool.1 "dist/$name/man/"
-"$1" --help-man >"dist/$name/man/amserver.1"
-tar -C dist -czf "dist/$name.tar.gz" "$name"
-ls -l "dist/$name.tar.gz" "dist/$name/amserver"
+if [ ! -e .git ] || ! command -v dpkg-deb >/dev/null; then
+    echo "release: needs a git checkout on Debian or Ubuntu. To build only a program, run:" >&2
+    echo "  scripts/swift.sh release build --product amserver" >&2
+    exit 1
+fi
+scripts/setup.sh binutils busybox python3
+
+# The server is linked with the objects that only amtool has: see packaging/main.c.
+scripts/swift.sh release build --product amtool
+build=$PWD/.build-release
+rm -f "$build/amtool.a" "$build/release/amserver" # swift build does not watch the added objects.
+clang -c -fPIC -O2 -Wall -Werror -o "$build/main.o" packaging/main.c
+grep -E '/(amtool|AMClient)\.build/' "$build/release/amtool.product/Objects.LinkFileList" |
+    xargs ar qcD "$build/amtool.a"
+scripts/swift.sh release build --product amserver -Xlinker "$build/main.o" -Xlinker --defsym=main=am_main_by_name \
+    -Xlinker --whole-archive -Xlinker "$build/amtool.a" -Xlinker --no-whole-archive
+
+python3 packaging/release

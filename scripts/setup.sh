@@ -1,11 +1,11 @@
 #!/bin/bash
 # Installs the Debian packages that the build needs, if any is missing, and explains what it cannot do.
+# Arguments: further packages.
 set -u
-cd "$(dirname "$0")/.."
 
 packages=(
     libxxhash-dev libyaml-dev libsqlite3-dev libcurl4-openssl-dev libssl-dev libcrypt-dev libre2-dev
-    zlib1g-dev pkg-config tzdata ca-certificates librdkafka1
+    zlib1g-dev pkg-config tzdata ca-certificates librdkafka1 "$@"
 )
 
 if ! command -v swift >/dev/null; then
@@ -44,7 +44,7 @@ install() {
 }
 # Package lists may be missing (in containers) or old. They are fetched if the first attempt fails.
 if ! install 2>/dev/null; then
-    "${as_root[@]}" apt-get update </dev/null >/dev/null && install || {
+    { "${as_root[@]}" apt-get update </dev/null >/dev/null && install; } || {
         echo "setup: apt-get could not install: ${missing[*]}" >&2
         echo "  To see the error, run: apt-get update && apt-get install ${missing[*]}" >&2
         exit 1

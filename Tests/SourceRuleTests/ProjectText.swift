@@ -3,7 +3,7 @@ enum ProjectText {
     /// The paths of all such files, except for this folder, whose tests contain the words that they search
     /// for.
     static func files() throws -> [String] {
-        let folders = ["Sources", "Tests", "docs", "scripts", "examples"]
+        let folders = ["Sources", "Tests", "docs", "scripts", "examples", "monitoring", "packaging"]
         let single = [
             "Package.swift", "Makefile", ".ci/run", "README.md", "ARCHITECTURE.md", "CONTRIBUTING.md",
             "CHANGELOG.md",

@@ -1,0 +1,25 @@
+# Builds the images of `make release` on a machine that has a container engine but no Swift.
+#   docker build --tag amserver .
+#   docker build --tag amserver:distroless --target distroless .
+
+FROM docker.io/library/swift:6.3-bookworm AS build
+COPY . /src
+RUN /src/scripts/release.sh && mkdir /distroless /shell && cd /src/.build-release \
+    && tar -C /distroless -xf layer-system.tar.gz \
+    && tar -C /distroless -xf layer-programs.tar.gz \
+    && tar -C /shell -xf layer-shell.tar.gz
+
+# packaging/release/image.py reads these settings: keep each on one line.
+FROM scratch AS distroless
+COPY --from=build /distroless /
+USER 65534:65534
+ENV PATH=/bin
+WORKDIR /alertmanager
+VOLUME /alertmanager
+EXPOSE 9093/tcp 9094/tcp 9094/udp
+HEALTHCHECK CMD ["/bin/amtool", "--timeout=5s", "cluster", "show"]
+ENTRYPOINT ["/bin/alertmanager"]
+CMD ["--config.file=/etc/alertmanager/alertmanager.yml", "--storage.path=/alertmanager"]
+
+FROM distroless
+COPY --from=build /shell /

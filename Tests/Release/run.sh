@@ -1,0 +1,48 @@
+#!/bin/bash
+# Makes a release, then installs and runs it on minimal Debian systems. Needs root.
+# Arguments: parts of the names of the tests to run; none: all.
+# The last line is "N passed, N failed". The exit status is 0 only if something passed and nothing failed.
+set -eu -o pipefail
+cd "$(dirname "$0")/../.."
+exec </dev/null
+cache=.build-trees
+
+fail() {
+    echo "test-release: $1" >&2
+    echo "0 passed, 1 failed"
+    exit 1
+}
+
+# Prometheus is only unpacked: its package would start a service.
+fetch_tools() {
+    python3 -m venv $cache/python
+    $cache/python/bin/pip install --quiet --no-compile --requirement Tests/Release/requirements.txt
+    [ -x $cache/prometheus/usr/bin/promtool ] && return
+    cd $cache
+    apt-get download '?exact-name(prometheus)' '?exact-name(promtool)'
+    for package in prom*.deb; do dpkg-deb --extract "$package" prometheus; done
+    rm prom*.deb
+}
+
+[ "$(id -u)" = 0 ] || fail "debootstrap and systemd-nspawn need root"
+scripts/setup.sh debian-archive-keyring debootstrap iproute2 openssl procps python3-venv shellcheck skopeo \
+    systemd-container umoci || fail "packages are missing"
+scripts/release.sh || fail "make release failed"
+
+mkdir -p $cache
+declare -A jobs
+for suite in bookworm trixie; do
+    Tests/Release/tree.sh $suite $cache/$suite >$cache/$suite.log 2>&1 &
+    jobs[$suite]=$!
+done
+fetch_tools >$cache/tools.log 2>&1 &
+jobs[tools]=$!
+missing=
+for name in "${!jobs[@]}"; do
+    wait "${jobs[$name]}" || { tail -20 "$cache/$name.log" && missing+=" $name"; }
+done
+[ -z "$missing" ] || fail "could not install:$missing"
+
+# Mounts and processes of the tests end with these namespaces, and their only network is loopback.
+PYTHONPATH=Tests/Conformance exec unshare --mount --net --pid --fork --kill-child --mount-proc \
+    $cache/python/bin/python Tests/Release/main.py "$@"

@@ -1,0 +1,106 @@
+"""What a release contains, and the scripts that make it."""
+
+import json
+import os
+import re
+import socket
+import sys
+import tarfile
+
+from cyclonedx.schema import SchemaVersion
+from cyclonedx.validation.json import JsonStrictValidator
+from support import CACHE, DIST, PATIENCE, ROOT, VERSION, Case, artifact, documented, run
+
+
+class Files(Case):
+    def test_every_artifact_has_its_checksum(self) -> None:
+        checked = run("env", "--chdir", DIST, "LC_ALL=C", "sha256sum", "--check", "SHA256SUMS").splitlines()
+        self.assertCountEqual(checked, [f"{path.name}: OK" for path in DIST.glob("*-*") if path.is_file()])
+
+    def test_packing_again_gives_the_same_bytes(self) -> None:
+        sums = (DIST / "SHA256SUMS").read_text()
+        run("sh", "-c", "umask 077; TZ=Asia/Tokyo COLUMNS=40 python3 packaging/release")
+        self.assertEqual((DIST / "SHA256SUMS").read_text(), sums)
+
+    def test_no_file_has_the_path_of_the_checkout(self) -> None:
+        paths = re.compile(re.escape(bytes(ROOT)) + rb"/(?:Sources|\.build)[ -~]*")
+        for file in artifact("*/amtool").parent.rglob("*"):
+            if file.is_file():
+                self.assertEqual(paths.findall(file.read_bytes()), [], file)
+
+    def test_the_programs_name_both_versions_and_the_commit(self) -> None:
+        commit = run("git", "rev-parse", "HEAD").strip()
+        for program in ("alertmanager", "amtool"):
+            lines = run(artifact(f"*/{program}"), "--version").splitlines()
+            self.assertRegex(lines[0], rf"^{program}, version 0\.\d+\.\d+ .*revision: {commit}")
+            self.assertRegex(lines[1], f"AMServer: +{VERSION},")
+
+    def test_an_abstract_socket_is_notified_and_an_unusable_one_is_logged(self) -> None:
+        server = [
+            str(artifact("*/amserver")),
+            "--config.file=packaging/alertmanager.yml",
+            "--cluster.listen-address=",
+        ]
+        manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
+        manager.bind("\0manager")
+        manager.settimeout(PATIENCE)
+        process = self.start("env", "NOTIFY_SOCKET=@manager", *server, f"--storage.path={self.folder()}")
+        self.assertEqual(manager.recv(100), b"READY=1")
+        self.assertEqual((process.stop(), manager.recv(100)), (0, b"STOPPING=1"))
+        process = self.start("env", "NOTIFY_SOCKET=@" + "x" * 200, *server, f"--storage.path={self.folder()}")
+        process.wait_for("The service manager cannot be reached.*name too long")
+
+    def test_the_bill_of_materials_is_valid_and_each_component_has_its_licence(self) -> None:
+        text = artifact("*.cdx.json").read_text()
+        self.assertIsNone(JsonStrictValidator(SchemaVersion.V1_5).validate_str(text))
+        names = {component["name"] for component in json.loads(text)["components"]}
+        self.assertLessEqual({"boringssl", "libsqlite3-dev", "swift", "swift-nio"}, names)
+        with tarfile.open(artifact("*.tar.gz")) as archive:
+            self.assertLessEqual(names, set(re.findall(r"/licenses/(.+)/", "\n".join(archive.getnames()))))
+
+    def test_the_links_of_the_install_page_lead_into_the_archive(self) -> None:
+        page = artifact("*/INSTALL.md")
+        links = re.findall(r"\]\((?!https:)([^)#]+)", page.read_text())
+        self.assertTrue(links)
+        self.assertEqual([link for link in links if not (page.parent / link).exists()], [])
+
+    def test_the_scripts_pass_their_linters(self) -> None:
+        scripts = [f"scripts/{name}.sh" for name in ("link-options", "release", "setup", "swift")]
+        run("shellcheck", *scripts, *ROOT.glob("Tests/Release/*.sh"), *ROOT.glob("packaging/debian/p*"))
+        folders = ["packaging/release", "Tests/Release"]
+        for command in (["check"], ["format", "--check"]):
+            run(sys.executable, "-m", "ruff", *command, "--no-cache", "--line-length=110", *folders)
+        types = ["--strict", "--no-site-packages", "--ignore-missing-imports", f"--cache-dir={CACHE}/mypy"]
+        run(sys.executable, "-m", "mypy", *types, *folders)
+
+    def test_amclient_resolves_beside_a_newer_swift_nio(self) -> None:
+        work = self.folder()
+        run("git", "clone", "--bare", "--shared", ROOT, work / "amserver.git")
+        run("git", "-C", work / "amserver.git", "tag", "--force", VERSION, "HEAD")
+        (work / "Sources/Reporter").mkdir(parents=True)
+        (work / "Sources/Reporter/main.swift").write_text("import AMClient\n")
+        manifest = documented("The client as a Swift package").replace(
+            "GIT_URL", f"file://{work}/amserver.git"
+        )
+        nio = '.package(url: "https://github.com/apple/swift-nio.git", from: "2.999.0")'
+        (work / "Package.swift").write_text(f"{manifest}package.dependencies.append({nio})\n")
+        # There is no network: the packages come from the copies that the build has.
+        mirrors = []
+        for pin in json.loads((ROOT / "Package.resolved").read_text())["pins"]:
+            copy = work / f"{pin['identity']}.git"
+            run(
+                "git",
+                "clone",
+                "--bare",
+                "--shared",
+                ROOT / ".build-release/checkouts" / pin["identity"],
+                copy,
+            )
+            mirrors.append({"original": pin["location"], "mirror": copy.as_uri()})
+        run("git", "-C", work / "swift-nio.git", "tag", "2.999.0", "HEAD")
+        (work / "mirrors.json").write_text(json.dumps({"version": 1, "object": mirrors}))
+        private = [f"--{name}-path={work}" for name in ("package", "cache", "security")]
+        environment = os.environ | {"SWIFTPM_MIRROR_CONFIG": str(work / "mirrors.json")}
+        graph = run("swift", "package", *private, "show-dependencies", env=environment)
+        self.assertIn(f"amserver.git@{VERSION}", graph)
+        self.assertIn("swift-nio.git@2.999.0", graph)

@@ -1,0 +1,54 @@
+"""The examples for Kubernetes against the schemas of prometheus-operator and of the Helm charts."""
+
+import os
+import unittest
+from pathlib import Path
+from typing import Any
+
+import jsonschema
+import yaml
+from cloudcoil.models.prometheus_operator import v1
+from support import ROOT, Case, artifact, run
+
+EXAMPLES = ROOT / "examples/kubernetes"
+CHARTS = os.environ.get("HELM_CHARTS", "")
+IMAGE = "registry.example.org/amserver:VERSION"
+
+
+def operator_objects() -> list[Any]:
+    return list(yaml.safe_load_all((EXAMPLES / "operator.yaml").read_text()))
+
+
+class Operator(Case):
+    def test_the_objects_fit_the_models_generated_from_its_definitions(self) -> None:
+        for resource in operator_objects():
+            model = getattr(v1, resource["kind"])
+            model.model_validate(resource, extra="forbid")
+            resource["spec"]["misspelt"] = True
+            self.assertRaises(ValueError, model.model_validate, resource, extra="forbid")
+
+    def test_the_examples_name_the_compatible_version(self) -> None:
+        compatible = "v" + run(artifact("*/amserver"), "--version").split()[2]
+        values = yaml.safe_load((EXAMPLES / "values-kube-prometheus-stack.yaml").read_text())
+        self.assertEqual(values["alertmanager"]["alertmanagerSpec"]["version"], compatible)
+        self.assertEqual(operator_objects()[0]["spec"]["version"], compatible)
+
+
+@unittest.skipUnless(CHARTS, "needs helm, and HELM_CHARTS: a folder with the two charts, unpacked")
+class Charts(Case):
+    def rendered(self, chart: str, template: str) -> Any:
+        """Helm checks the values against the chart's schema, if it has one."""
+        options = [f"--values={EXAMPLES}/values-{chart}.yaml", f"--show-only=templates/{template}.yaml"]
+        return yaml.safe_load(run("helm", "template", Path(CHARTS, chart), *options))
+
+    def test_the_chart_alertmanager_takes_the_values(self) -> None:
+        pod = self.rendered("alertmanager", "statefulset")["spec"]["template"]["spec"]
+        self.assertEqual(pod["containers"][0]["image"], IMAGE)
+
+    def test_the_objects_fit_the_definitions_in_kube_prometheus_stack(self) -> None:
+        rendered = self.rendered("kube-prometheus-stack", "alertmanager/alertmanager")
+        self.assertEqual(rendered["spec"]["image"], IMAGE)
+        for resource in [rendered, *operator_objects()]:
+            [path] = Path(CHARTS).rglob(f"crd-{resource['kind'].lower()}s.yaml")
+            [version] = yaml.safe_load(path.read_text().replace("- =\n", "- '='\n"))["spec"]["versions"]
+            jsonschema.validate(resource, version["schema"]["openAPIV3Schema"])

@@ -1,0 +1,137 @@
+"""The rules and the dashboard in monitoring/, checked by promtool."""
+
+import json
+import re
+from functools import partial
+
+import yaml
+from support import API, CACHE, ROOT, Case, artifact, eventually, run
+
+PROMTOOL = CACHE / "prometheus/usr/bin/promtool"
+RULES = ROOT / "monitoring/rules.yml"
+ALERTS = {
+    rule["alert"]: rule["expr"]
+    for group in yaml.safe_load(RULES.read_text())["groups"]
+    for rule in group["rules"]
+}
+FAILED = 'alertmanager_notifications_failed_total{integration="slack",reason="serverError"}'
+FAST_COMMITS = 'amserver_journal_commit_duration_seconds_bucket{le="0.1"}'
+
+# Half an hour of a healthy member, in promtool's notation.
+HEALTHY = {
+    "up": "1x30",
+    "process_start_time_seconds": "1x30",
+    "process_open_fds": "50x30",
+    "process_max_fds": "100x30",
+    "alertmanager_config_last_reload_successful": "1x30",
+    "alertmanager_config_hash": "7x30",
+    "alertmanager_cluster_members": "3x30",
+    "alertmanager_cluster_failed_peers": "0x30",
+    "alertmanager_alerts_invalid_total": "5x30",
+    "alertmanager_alerts_limited_total": "5x30",
+    'alertmanager_notifications_total{integration="slack"}': "0+10x30",
+    FAILED: "5x30",
+    FAST_COMMITS: "0+10x30",
+    FAST_COMMITS.replace("0.1", "2.5"): "0+10x30",
+    FAST_COMMITS.replace("0.1", "+Inf"): "0+10x30",
+    "amserver_journal_healthy": "1x30",
+    "amserver_journal_damaged_files": "0x30",
+    "amserver_history_healthy": "1x30",
+    "amserver_mailbox_depth": "10x30",
+    "amserver_cluster_warnings": "0x30",
+    "amserver_log_lines_dropped_total": "5x30",
+}
+
+# A series, its values, on how many of three members, and all alerts that must fire then.
+FAULTS = [
+    ("up", "0x30", 1, ""),
+    ("up", "0x30", 2, "AlertmanagerClusterDown"),
+    ("process_start_time_seconds", "0+60x30", 1, ""),
+    ("process_start_time_seconds", "0+60x30", 2, "AlertmanagerClusterCrashlooping"),
+    ("process_open_fds", "95x30", 1, "AMServerOpenFilesExhausted"),
+    ("alertmanager_config_last_reload_successful", "0x30", 1, "AlertmanagerFailedReload"),
+    ("alertmanager_config_hash", "8x30", 1, "AlertmanagerConfigInconsistent"),
+    ("alertmanager_cluster_members", "1x30", 1, "AlertmanagerMembersInconsistent"),
+    ("alertmanager_cluster_failed_peers", "1x30", 1, "AlertmanagerClusterFailedPeers"),
+    ("alertmanager_alerts_invalid_total", "0+1x30", 1, "AMServerInvalidAlerts"),
+    ("alertmanager_alerts_limited_total", "0+1x30", 1, "AMServerAlertsDropped"),
+    (FAILED, "0+1x30", 2, "AlertmanagerFailedToSendAlerts"),
+    (FAILED, "0+1x30", 3, "AlertmanagerFailedToSendAlerts AlertmanagerClusterFailedToSendAlerts"),
+    (FAST_COMMITS, "0+5x30", 1, "AMServerJournalSlow"),
+    ("amserver_journal_healthy", "0x30", 1, "AMServerJournalUnwritable"),
+    ("amserver_journal_damaged_files", "1x30", 1, "AMServerStateDamaged"),
+    ("amserver_history_healthy", "0x30", 1, "AMServerHistoryUnwritable"),
+    ("amserver_mailbox_depth", "2000x30", 1, "AMServerOverloaded"),
+    ("amserver_cluster_warnings", "1x30", 1, "AMServerClusterWarnings"),
+    ("amserver_log_lines_dropped_total", "0+1x30", 1, "AMServerLogLinesDropped"),
+]
+
+
+def rule_test(faulty: str, values: str, members: int, alerts: str) -> dict[str, object]:
+    inputs = []
+    for member in range(3):
+        for series, samples in (HEALTHY | {faulty: values} if member < members else HEALTHY).items():
+            name, _, labels = series.removesuffix("}").partition("{")
+            labelled = f'{name}{{job="alertmanager",instance="{member}",{labels}}}'
+            inputs.append({"series": labelled, "values": samples})
+    firing = {
+        "expr": 'group by (alertname) (ALERTS{alertstate="firing"})',
+        "eval_time": "30m",
+        "exp_samples": [{"labels": f'{{alertname="{name}"}}', "value": 1} for name in alerts.split()],
+    }
+    return {"name": faulty, "interval": "1m", "input_series": inputs, "promql_expr_test": [firing]}
+
+
+def dashboard_queries() -> list[str]:
+    text = (ROOT / "monitoring/dashboard.json").read_text()
+    for variable, value in {"$job": "alertmanager", "$instance": ".+", "$__rate_interval": "5m"}.items():
+        text = text.replace(variable, value)
+    dashboard = json.loads(text)
+    variables = "\n".join(variable["query"] for variable in dashboard["templating"]["list"])
+    panels = [target["expr"] for panel in dashboard["panels"] for target in panel.get("targets", [])]
+    return panels + re.findall(r"label_values\((.+), \w+\)", variables)
+
+
+def query(expression: str) -> str:
+    return run(PROMTOOL, "query", "instant", API(9090).url, expression).strip()
+
+
+class Monitoring(Case):
+    def test_each_rule_fires_for_its_fault_and_for_no_other(self) -> None:
+        run(PROMTOOL, "check", "rules", "--lint-fatal", RULES)
+        self.assertEqual({name for *_, alerts in FAULTS for name in alerts.split()}, set(ALERTS))
+        tests = self.folder() / "tests.yml"
+        tests.write_text(
+            json.dumps({"rule_files": [str(RULES)], "tests": [rule_test(*row) for row in FAULTS]})
+        )
+        run(PROMTOOL, "test", "rules", tests)
+
+    def test_a_running_server_has_the_series_of_every_rule_and_panel(self) -> None:
+        work, webhook = self.folder(), self.webhook()
+        (work / "ca.pem").write_text(webhook.authority)
+        (work / "alertmanager.yml").write_text(webhook.configuration)
+        (work / "prometheus.yml").write_text(
+            "global: {scrape_interval: 1s}\n"
+            "scrape_configs: [{job_name: alertmanager, static_configs: [{targets: ['127.0.0.1:9093']}]}]"
+        )
+        limit = "--alerts.per-alertname-limit=1"
+        self.start("env", "--chdir", work, "SSL_CERT_FILE=ca.pem", artifact("*/amserver"), limit)
+        webhook.expect_notification_from(API().wait_until_ready())
+        # The counter of dropped alerts appears with the first one.
+        API().text("/api/v2/alerts", [{"labels": {"alertname": "DiskFull", "disk": "second"}}])
+        flags = [f"--config.file={work}/prometheus.yml", f"--storage.tsdb.path={work}/series"]
+        self.start(PROMTOOL.with_name("prometheus"), *flags).wait_for("ready to receive")
+
+        # The names that come from Alertmanager have to stay as they are, whatever promtool thinks of them.
+        own = [
+            line for line in API().text("/metrics").splitlines(True) if re.match(r"(# \w+ )?amserver_", line)
+        ]
+        (work / "metrics").write_text("".join(own))
+        run("sh", "-c", '"$0" check metrics <"$1"', PROMTOOL, work / "metrics")
+
+        series = set(re.findall(r"\b(?:alertmanager|amserver|process)_\w+", " ".join(ALERTS.values())))
+        for expression in [*dashboard_queries(), *sorted(series)]:
+            eventually(f"{expression} has a result", partial(query, expression))
+        # The speed of the disk depends on what else the machine does.
+        firing = {name for name, expression in ALERTS.items() if query(expression)}
+        self.assertEqual(firing - {"AMServerJournalSlow"}, set())

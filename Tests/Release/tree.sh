@@ -1,0 +1,22 @@
+#!/bin/bash
+# Installs a minimal Debian from the system's mirror into a folder, unless it is there. Its cache of apt gets the
+# packages that the tests install, because they run without a network.
+#   tree.sh SUITE FOLDER
+set -eu -o pipefail
+suite=$1
+tree=$2
+[ -d "$tree" ] && exit 0
+
+# shellcheck disable=SC2016 # apt replaces the variable.
+mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
+rm -rf "$tree.part"
+# The namespaces take debootstrap's mounts and processes with them, however it ends.
+unshare --mount --pid --fork --kill-child debootstrap --variant=minbase "$suite" "$tree.part" ${mirror:+"$mirror"}
+apt-config dump Acquire | grep -E '^Acquire::(Check-|https?::)' >"$tree.part/etc/apt/apt.conf.d/50system" || true
+echo 'APT::Install-Recommends "false"; Acquire::Languages "none"; Acquire::Retries "3";' \
+    >"$tree.part/etc/apt/apt.conf.d/60tests"
+cp /etc/hosts "$tree.part/etc/hosts"
+chroot "$tree.part" apt-get update
+chroot "$tree.part" apt-get install --yes --download-only \
+    systemd prometheus-alertmanager adduser ca-certificates libcurl4 tzdata
+mv "$tree.part" "$tree"

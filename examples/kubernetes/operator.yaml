@@ -1,0 +1,29 @@
+# Three members under prometheus-operator. For an Alertmanager that you have, change `image` and `version`.
+apiVersion: monitoring.coreos.com/v1
+kind: Alertmanager
+metadata: {name: main, namespace: monitoring}
+spec:
+  image: registry.example.org/amserver:VERSION
+  # The version of Alertmanager that AMServer is compatible with. The operator chooses the flags by it.
+  version: v0.34.0
+  replicas: 3
+  resources:
+    requests: {cpu: 10m, memory: 100Mi}
+    limits: {memory: 100Mi}
+  securityContext: {runAsUser: 65534, runAsNonRoot: true, fsGroup: 65534}
+  # Without a volume, the state is lost when all pods are replaced at once.
+  storage:
+    volumeClaimTemplate:
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 2Gi}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata: {name: alertmanager-main, namespace: monitoring}
+spec:
+  selector:
+    matchLabels: {alertmanager: main}
+  podMetricsEndpoints:
+    - port: web

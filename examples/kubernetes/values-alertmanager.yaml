@@ -1,0 +1,16 @@
+# helm upgrade --install alertmanager prometheus-community/alertmanager --values values-alertmanager.yaml
+image:
+  repository: registry.example.org/amserver
+  tag: VERSION
+replicaCount: 3
+resources:
+  requests: {cpu: 10m, memory: 100Mi}
+  limits: {memory: 100Mi}
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+# The chart's 50Mi are meant for silences; AMServer also stores alerts and their history.
+# Helm cannot resize the volumes of an existing release: leave this out there and expand the claims.
+persistence:
+  size: 2Gi

@@ -1,0 +1,189 @@
+# Alerting rules for AMServer. A cluster is all targets with the same labels `namespace` and `job`.
+# Rules on `up` and `process_*` expect "alertmanager" in the name of the job.
+groups:
+  # The names that run books for Alertmanager use. Leave this group out if you have such rules already.
+  - name: alertmanager
+    rules:
+      - alert: AlertmanagerFailedReload
+        expr: max_over_time(alertmanager_config_last_reload_successful[5m]) == 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: The configuration file is not in force
+          description: >-
+            {{ $labels.instance }} runs with its previous configuration and would not start again. Its log
+            has the reason.
+
+      - alert: AlertmanagerConfigInconsistent
+        expr: |
+          max by (namespace, job) (alertmanager_config_hash) != min by (namespace, job) (alertmanager_config_hash)
+        for: 20m
+        labels: {severity: critical}
+        annotations:
+          summary: Members have different configurations
+          description: >-
+            The members of {{ $labels.job }} may route the same alert differently. Give them the same file
+            and reload them.
+
+      - alert: AlertmanagerFailedToSendAlerts
+        expr: |
+          sum by (namespace, job, instance, integration) (rate(alertmanager_notifications_failed_total[15m]))
+          / sum by (namespace, job, instance, integration) (rate(alertmanager_notifications_total[15m])) > 0.01
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Notifications fail
+          description: >-
+            {{ $value | humanizePercentage }} of the notifications by {{ $labels.integration }} fail on {{
+            $labels.instance }}. Its log has the reason.
+
+      - alert: AlertmanagerClusterFailedToSendAlerts
+        expr: |
+          min by (namespace, job, integration) (
+            sum by (namespace, job, instance, integration) (rate(alertmanager_notifications_failed_total[15m]))
+            / sum by (namespace, job, instance, integration) (rate(alertmanager_notifications_total[15m]))
+          ) > 0.01
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Notifications fail on every member that sends them
+          description: >-
+            No member of {{ $labels.job }} delivers reliably by {{ $labels.integration }}. Try the receiver
+            with amserver test-receiver.
+
+      - alert: AlertmanagerMembersInconsistent
+        expr: |
+          alertmanager_cluster_members
+          < on (namespace, job) group_left count by (namespace, job) (alertmanager_cluster_members)
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: A member does not see all others
+          description: >-
+            {{ $labels.instance }} counts {{ $value }} members, so notifications may repeat and silences may
+            be missing. Check the cluster port for TCP and UDP.
+
+      - alert: AlertmanagerClusterFailedPeers
+        expr: alertmanager_cluster_failed_peers > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A peer cannot be reached
+          description: >-
+            {{ $labels.instance }} has lost {{ $value }} of its peers.
+
+      - alert: AlertmanagerClusterDown
+        expr: avg by (namespace, job) (avg_over_time(up{job=~".*alertmanager.*"}[5m]) < bool 0.5) >= 0.5
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: At least half of the members are down
+          description: >-
+            {{ $value | humanizePercentage }} of the members of {{ $labels.job }} do not answer Prometheus.
+
+      - alert: AlertmanagerClusterCrashlooping
+        expr: |
+          avg by (namespace, job) (
+            changes(process_start_time_seconds{job=~".*alertmanager.*"}[10m]) > bool 4
+          ) >= 0.5
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: At least half of the members keep restarting
+          description: >-
+            Members of {{ $labels.job }} started five times or more in ten minutes. Read the last line of
+            their log, and check their memory limit.
+
+  - name: amserver
+    rules:
+      - alert: AMServerJournalUnwritable
+        expr: amserver_journal_healthy == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: State cannot be written to disk
+          description: >-
+            {{ $labels.instance }} refuses new silences and notifies from memory. Free or repair its disk; a
+            restart before that loses the newest state.
+
+      - alert: AMServerJournalSlow
+        expr: histogram_quantile(0.99, rate(amserver_journal_commit_duration_seconds_bucket[5m])) > 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk is slow
+          description: >-
+            Responses and notifications of {{ $labels.instance }} wait up to {{ $value | humanizeDuration }}
+            for the disk.
+
+      - alert: AMServerStateDamaged
+        expr: amserver_journal_damaged_files > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A damaged file was set aside
+          description: >-
+            Check the disk and the silences of {{ $labels.instance }}. A restart ends this alert.
+
+      - alert: AMServerHistoryUnwritable
+        expr: amserver_history_healthy == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The history cannot be written
+          description: >-
+            {{ $labels.instance }} notifies as usual, but its history will have a gap. Check its disk.
+
+      - alert: AMServerOverloaded
+        expr: amserver_mailbox_depth > 1000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Requests arrive faster than they are processed
+          description: >-
+            {{ $value }} inputs wait on {{ $labels.instance }}. Check its processor limit and its clients.
+
+      - alert: AMServerClusterWarnings
+        expr: amserver_cluster_warnings > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster has a problem
+          description: >-
+            The status page of {{ $labels.instance }} describes it.
+
+      - alert: AMServerInvalidAlerts
+        expr: rate(alertmanager_alerts_invalid_total[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A client sends invalid alerts
+          description: >-
+            {{ $labels.instance }} refuses them. Its response to the client has the reason.
+
+      - alert: AMServerAlertsDropped
+        expr: rate(alertmanager_alerts_limited_total[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Alerts are dropped
+          description: >-
+            An alertname has reached --alerts.per-alertname-limit on {{ $labels.instance }}.
+
+      - alert: AMServerLogLinesDropped
+        expr: rate(amserver_log_lines_dropped_total[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Log lines are lost
+          description: >-
+            Standard error of {{ $labels.instance }} is not read fast enough.
+
+      - alert: AMServerOpenFilesExhausted
+        expr: process_open_fds{job=~".*alertmanager.*"} > 0.9 * process_max_fds
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The limit on open files is nearly reached
+          description: >-
+            {{ $labels.instance }} has {{ $value }} open files. Raise its limit.
