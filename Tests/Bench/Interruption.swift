@@ -1,3 +1,4 @@
+import CEpoll
 import Glibc
 
 /// Blocks SIGINT and SIGTERM and polls for them, so that the servers are always stopped before the exit.

@@ -68,8 +68,8 @@ struct ConfigurationFile: Sendable {
         let loaded: LoadedConfiguration
         do throws(LoadedConfiguration.ReceiverError) {
             loaded = try LoadedConfiguration(
-                configuration, IntegrationResources(files: .system, templates: templates), ackKeys: ackKeys,
-                collector: collector)
+                configuration, IntegrationResources(files: .system, templates: templates),
+                collector: collector, ackKeys: ackKeys)
         } catch {
             throw LoadFailure(step: .applying, text: error.text)
         }
