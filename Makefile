@@ -14,7 +14,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
-.PHONY: build test sim run fuzz bench bench-mesh conform soak demo format lint docs release setup
+.PHONY: build test test-ui test-release sim run fuzz bench bench-ui bench-mesh conform soak demo format lint docs release setup
 
 SERVER := .build-release/release/amserver
 
@@ -36,7 +36,6 @@ build: setup
 test:
 	@scripts/test.sh
 
-.PHONY: test-ui bench-ui
 test-ui: setup
 	@[ -n "$(AMSERVER)" ] || scripts/swift.sh debug build --product amserver
 	@scripts/ui.sh test $(ARGS)
@@ -88,6 +87,5 @@ docs: setup
 release:
 	@scripts/release.sh
 
-.PHONY: test-release
 test-release:
 	@Tests/Release/run.sh $(ARGS)

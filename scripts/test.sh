@@ -12,8 +12,6 @@ mkdir -p "$logs"
 say() { printf '\n== %s (%s s)\n' "$1" "$SECONDS"; }
 
 finish() {
-    mkdir -p "$logs"
-    echo "$passed $failed" >"$logs/counts"
     echo
     echo "$passed passed, $failed failed"
     [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

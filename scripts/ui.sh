@@ -13,15 +13,11 @@ source Tests/Conformance/setup.sh
 
 tools=$root/.build-ui
 export CONDA_PREFIX=$tools/tools PYTHONPATH=$root/Tests/Conformance
-export PATH=$tools/venv/bin:$CONDA_PREFIX/bin:$PATH
+export PATH=$CONDA_PREFIX/bin:$PATH
 
 install_browser() {
-    need_packages chromium fonts-inter python3-venv
-    cmp -s Tests/UI/requirements.txt "$tools/requirements.txt" && return
-    python3 -m venv "$tools/venv"
-    "$tools/venv/bin/pip" install --quiet --disable-pip-version-check -r Tests/UI/requirements.txt >&2
-    cp Tests/UI/requirements.txt "$tools"
-    hash -r
+    need_packages chromium fonts-inter
+    use_python_packages "$tools/venv" Tests/UI/requirements.txt
 }
 
 # Debian's Node.js and TypeScript are too old, and it has no Biome.

@@ -4,6 +4,7 @@
 # The last line is "N passed, N failed". The exit status is 0 only if something passed and nothing failed.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
+source Tests/Conformance/setup.sh
 exec </dev/null
 cache=.build-trees
 
@@ -15,8 +16,7 @@ fail() {
 
 # Prometheus is only unpacked: its package would start a service.
 fetch_tools() {
-    python3 -m venv $cache/python
-    $cache/python/bin/pip install --quiet --no-compile --requirement Tests/Release/requirements.txt
+    use_python_packages $cache/python Tests/Release/requirements.txt
     [ -x $cache/prometheus/usr/bin/promtool ] && return
     cd $cache
     apt-get download '?exact-name(prometheus)' '?exact-name(promtool)'
