@@ -24,7 +24,7 @@ must() {
     shift
     "$@" </dev/null || {
         failed=$((failed + 1))
-        finish
+        return 1
     }
 }
 
@@ -74,16 +74,6 @@ simulate() {
     passed=$((passed + (worlds > broken ? worlds - broken : 0)))
 }
 
-must "setup" scripts/setup.sh
-
-say "lint"
-if swift format lint --strict -p -r Sources Tests Package.swift; then
-    passed=$((passed + 1))
-else
-    echo "lint: make format corrects most of it" >&2
-    failed=$((failed + 1))
-fi
-
 # Runs tests and adds their counts. One after the other: on two cores, tests that compute would delay those that
 # wait for a response. $1: the kind of build. The rest: arguments of `swift test`.
 run_tests() {
@@ -96,32 +86,53 @@ run_tests() {
     echo "tests: $passed passed, $failed failed"
 }
 
-must "build" scripts/swift.sh debug build --build-tests
-
-say "tests"
-run_tests debug --skip '^(AMCoreTests|AMGossipTests|SimulationTests)\.'
+check_modules() {
+    say "lint"
+    if swift format lint --strict -p -r Sources Tests Package.swift; then
+        passed=$((passed + 1))
+    else
+        echo "lint: make format corrects most of it" >&2
+        failed=$((failed + 1))
+    fi
+    must "build" scripts/swift.sh debug build --build-tests || return
+    say "tests"
+    run_tests debug --skip '^(AMCoreTests|AMGossipTests|SimulationTests)\.'
+}
 
 # The tests of the engine simulate days, so they run optimised.
-must "build of the engine, optimised" scripts/swift.sh engine build --build-tests
-say "tests of the engine"
-run_tests engine
+check_engine() {
+    must "build of the engine, optimised" scripts/swift.sh engine build --build-tests || return
+    say "tests of the engine"
+    run_tests engine
 
-# Each commit has seeds of its own, the same ones in each run.
-first=${SIM_SEED:-$((16#$(git rev-parse --short=8 HEAD 2>/dev/null || printf '%08x' "$(date +%s)")))}
-hours=${SIM_HOURS:-2}
-worlds=${SIM_WORLDS:-40}
-say "simulation: $worlds seeds from $first, $hours h each"
-simulate "$first" "$hours" "$worlds"
-say "simulation: $worlds on-call seeds from $first"
-simulate "$first" on-call "$worlds"
+    # Each commit has seeds of its own, the same ones in each run.
+    local first=${SIM_SEED:-$((16#$(git rev-parse --short=8 HEAD 2>/dev/null || printf '%08x' "$(date +%s)")))}
+    local hours=${SIM_HOURS:-2} worlds=${SIM_WORLDS:-40} seed
+    say "simulation: $worlds seeds from $first, $hours h each"
+    simulate "$first" "$hours" "$worlds"
+    say "simulation: $worlds on-call seeds from $first"
+    simulate "$first" on-call "$worlds"
 
-# Seeds that failed once, one on each line: SEED HOURS cause.
-if [ -f Tests/SimulationTests/seeds.txt ]; then
+    # One on each line: SEED HOURS cause.
     say "simulation: seeds that failed once"
     while read -r seed hours _; do
         case "$seed" in '' | '#'*) continue ;; esac
         simulate "$seed" "$hours" 1
     done <Tests/SimulationTests/seeds.txt
-fi
+}
 
+must "setup" scripts/setup.sh || finish
+
+# Each half often uses one core only, so they run side by side. The engine's output follows the other.
+rm -f "$logs/engine-counts"
+(
+    trap - INT # A background job would ignore Ctrl-C.
+    check_engine
+    echo "$passed $failed" >"$logs/engine-counts"
+) >"$logs/engine" 2>&1 &
+check_modules
+tail --lines=+1 --follow --pid=$! "$logs/engine"
+read -r good bad <"$logs/engine-counts" || { good=0 && bad=1; }
+passed=$((passed + good))
+failed=$((failed + bad))
 finish
