@@ -96,6 +96,9 @@ static const unsigned char ui_js_data_clock_js[] = {
 static const unsigned char ui_js_data_connection_js[] = {
 #embed "ui/js/data/connection.js"
 };
+static const unsigned char ui_js_data_groups_js[] = {
+#embed "ui/js/data/groups.js"
+};
 static const unsigned char ui_js_data_history_js[] = {
 #embed "ui/js/data/history.js"
 };
@@ -367,6 +370,7 @@ static const am_webui_file files[] = {
     {"js/data/alert-facts.js", "text/javascript; charset=utf-8", ui_js_data_alert_facts_js, sizeof ui_js_data_alert_facts_js},
     {"js/data/clock.js", "text/javascript; charset=utf-8", ui_js_data_clock_js, sizeof ui_js_data_clock_js},
     {"js/data/connection.js", "text/javascript; charset=utf-8", ui_js_data_connection_js, sizeof ui_js_data_connection_js},
+    {"js/data/groups.js", "text/javascript; charset=utf-8", ui_js_data_groups_js, sizeof ui_js_data_groups_js},
     {"js/data/history.js", "text/javascript; charset=utf-8", ui_js_data_history_js, sizeof ui_js_data_history_js},
     {"js/data/http.js", "text/javascript; charset=utf-8", ui_js_data_http_js, sizeof ui_js_data_http_js},
     {"js/data/json-worker.js", "text/javascript; charset=utf-8", ui_js_data_json_worker_js, sizeof ui_js_data_json_worker_js},

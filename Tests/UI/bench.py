@@ -11,10 +11,12 @@ from statistics import median, quantiles
 from playwright.sync_api import Browser, Page
 
 from deployment import Deployment, chromium
+from proxy import compressed_size
 from samples import many_alerts, many_silences
 
 # What is measured, its unit, and its budgets with 5,000 and with 20,000 alerts.
 ALERT_CASES = {
+    "size": ("all files, compressed", "kB", 150, 150),
     "paint": ("first paint", "ms", 300, 300),
     "open": ("first rows, from opening the page with an empty cache", "ms", None, None),
     "rows": ("first rows, from the arrival of the alerts", "ms", 300, 1200),
@@ -102,7 +104,7 @@ def measure_alerts(browser: Browser, count: int) -> dict[str, float]:
         figures["expand"] = median(list(key_times(page, ["H", "L"] * 5))[1::2])
         figures["tasks"], figures["elements"] = page.evaluate("stopwatch.scroll()")
         figures["details"] = median(list(key_times(page, ["j", "o", "Escape"] * 5))[1::3])
-        return figures
+        return figures | {"size": compressed_size() / 1000}
 
 
 def measure_silences(browser: Browser) -> dict[str, float]:

@@ -6,7 +6,14 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser, Page
 
-from deployment import SHOP_DEFAULTS, Deployment, chromium
+from deployment import PATIENCE, SHOP_DEFAULTS, Deployment, chromium, night_zone
+
+# A test that is held up must not miss a message or its Undo.
+KEEP_TOASTS = """{
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync('.toast { animation-play-state: paused }');
+    document.adoptedStyleSheets = [sheet];
+}"""
 
 
 @pytest.fixture(scope="session")
@@ -15,7 +22,7 @@ def browser() -> Iterator[Browser]:
         yield started
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def shop() -> Iterator[Deployment]:
     """For tests that change nothing."""
     with Deployment(SHOP_DEFAULTS) as deployment:
@@ -40,14 +47,23 @@ def own_shop(empty: Deployment) -> Deployment:
 
 
 @pytest.fixture
-def page(browser: Browser, cleanup: contextlib.ExitStack, request: pytest.FixtureRequest) -> Iterator[Page]:
+def zone() -> str:
+    return night_zone()
+
+
+@pytest.fixture
+def page(
+    browser: Browser, zone: str, cleanup: contextlib.ExitStack, request: pytest.FixtureRequest
+) -> Iterator[Page]:
     messages: list[str] = []
     urls: list[str] = []
     with browser.new_context(
         viewport={"width": 1280, "height": 900},
-        timezone_id="Europe/Berlin",
+        timezone_id=zone,
         permissions=["clipboard-read", "clipboard-write", "notifications"],
     ) as context:
+        context.set_default_timeout(PATIENCE)
+        context.add_init_script(KEEP_TOASTS)
         opened = context.new_page()
         opened.on("console", lambda message: messages.append(f"{message.text} {message.location['url']}"))
         opened.on("pageerror", lambda error: messages.append(str(error.stack)))

@@ -7,6 +7,7 @@ import re
 import shutil
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, Self
 
@@ -20,15 +21,24 @@ ROOT = Path(__file__).parents[2]
 AMSERVER = os.environ.get("AMSERVER", str(ROOT / ".build/debug/amserver"))
 ALERTMANAGER = str(ROOT / ".build-original/usr/bin/prometheus-alertmanager")
 SHOP_DEFAULTS = f"--web.ui-defaults={SHOP / 'ui-defaults.yml'}"
+# In milliseconds. Longer than the minute after which the page tries a stream again that was slow to open.
+PATIENCE = float(os.environ.get("UI_TIMEOUT", 120)) * 1000
 
 
 class Deployment(contextlib.ExitStack):
     """`url` is the server's own page or, with UI_FROM_SOURCES=1, the source tree's, which needs no build."""
 
-    def __init__(self, *flags: str, program: str = AMSERVER, prefix: str = "", cluster: str = "") -> None:
+    def __init__(
+        self,
+        *flags: str,
+        program: str = AMSERVER,
+        prefix: str = "",
+        cluster: str = "",
+        file: str = "alertmanager.yml",
+    ) -> None:
         super().__init__()
         receiver = self.enter_context(Listener(Receiver))
-        configuration = (SHOP / "alertmanager.yml").read_text().replace("RECEIVER/", f"{receiver.url}/")
+        configuration = (SHOP / file).read_text().replace("RECEIVER/", f"{receiver.url}/")
         if program == ALERTMANAGER:
             configuration = re.sub(r".*# own\n", "", configuration)
         self.prefix = prefix
@@ -46,7 +56,7 @@ class Deployment(contextlib.ExitStack):
     def api(self, path: str, body: object = None) -> Any:
         """GET from API v2, or POST if there is a body."""
         method, text = ("GET", None) if body is None else ("POST", json.dumps(body))
-        status, answer = self.server.json(method, f"{self.prefix}/api/v2/{path}", text)
+        status, answer = self.server.json(method, f"{self.prefix}/api/v2/{path}", text, PATIENCE / 1000)
         assert status == 200, answer
         return json.loads(answer or "null")
 
@@ -79,9 +89,14 @@ class Deployment(contextlib.ExitStack):
         ]
 
 
+def night_zone() -> str:
+    """A time zone in which it is between 3 and 4 in the morning, so that pages look alike in every run."""
+    return f"Etc/GMT{(datetime.now(UTC).hour - 3 + 12) % 24 - 12:+}"
+
+
 @contextlib.contextmanager
 def chromium() -> Iterator[Browser]:
-    expect.set_options(timeout=float(os.environ.get("UI_TIMEOUT", 30)) * 1000)
+    expect.set_options(timeout=PATIENCE)
     with sync_playwright() as playwright:
         yield playwright.chromium.launch(
             executable_path=shutil.which("chromium"), args=["--disable-gpu", "--font-render-hinting=none"]

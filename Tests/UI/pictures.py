@@ -9,7 +9,7 @@ from pathlib import Path
 from PIL import Image
 from playwright.sync_api import Page
 
-from deployment import ROOT, SHOP_DEFAULTS, Deployment, chromium
+from deployment import ROOT, SHOP_DEFAULTS, Deployment, chromium, night_zone
 from samples import alert, in_minutes, shop_alerts, shop_silences, silence
 from screens import visit_screens
 
@@ -45,7 +45,7 @@ def main(folder: Path | None) -> None:
     os.environ["FONTCONFIG_FILE"] = str(Path(__file__).with_name("fonts.conf"))
     with chromium() as browser, Deployment(SHOP_DEFAULTS) as shop:
         fill(shop)
-        page = browser.new_page(timezone_id="Europe/Berlin", locale="en-GB")
+        page = browser.new_page(timezone_id=night_zone(), locale="en-GB")
         for width in (1440, 768, 390) if folder else (1440,):
             page.set_viewport_size({"width": width, "height": 860})
             for name in visit_screens(page, shop):

@@ -1,6 +1,7 @@
 """What stands around the server in tests: a reverse proxy that can misbehave, and a webhook receiver."""
 
 import contextlib
+import gzip
 import http.client
 import mimetypes
 import threading
@@ -9,6 +10,11 @@ from pathlib import Path
 
 SOURCES = Path(__file__).parents[2] / "Sources/CWebUI/ui"
 POLICY = "default-src 'self'; img-src 'self' data:; style-src 'self'"
+
+
+def compressed_size() -> int:
+    """Of all files of the interface, each compressed by itself as the server does."""
+    return sum(len(gzip.compress(file.read_bytes(), 6)) for file in SOURCES.rglob("*.*"))
 
 
 class Handler(BaseHTTPRequestHandler):

@@ -5,6 +5,7 @@ from playwright.sync_api import Locator, Page, expect
 
 def visit(page: Page, url: str, link: str = "alerts") -> None:
     page.goto(f"{url}/#/{link}")
+    page.evaluate("new Promise((resolve) => setTimeout(resolve))")  # after the event of a changed fragment
     expect(page.locator("h1")).not_to_have_text("Loading")
 
 

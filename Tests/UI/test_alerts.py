@@ -18,7 +18,7 @@ def test_no_alert_then_one_then_none(page: Page, empty: Deployment) -> None:
     shows(page, "h1", "1 other")
     rows(page).get_by_role("link").click()
     empty.post_alerts([alert({"alertname": "Lonely"}, end=0)])
-    shows(page, "#details", "Lonely has resolved", "Started firing")
+    shows(page, "#details", "Lonely has resolved", "Started firing", "Resolved")
 
 
 def test_links_of_alertmanager(page: Page, shop: Deployment) -> None:

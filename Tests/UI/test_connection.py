@@ -1,13 +1,12 @@
 """Live updates, and whatever may stand between the page and its data."""
 
-import gzip
 from contextlib import ExitStack
 
 import pytest
 from playwright.sync_api import Page, expect
 
 from deployment import ALERTMANAGER, Deployment
-from proxy import SOURCES
+from proxy import compressed_size
 from samples import alert, shop_alerts
 from steps import click, press, rows, shows, visit
 
@@ -141,4 +140,4 @@ def test_alertmanager_gets_what_api_v2_allows(page: Page, cleanup: ExitStack) ->
 
 
 def test_all_files_together_stay_under_150_kB() -> None:
-    assert sum(len(gzip.compress(file.read_bytes(), 6)) for file in SOURCES.rglob("*.*")) < 150_000
+    assert compressed_size() < 150_000

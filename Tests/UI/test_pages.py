@@ -4,6 +4,7 @@ import json
 import re
 from contextlib import ExitStack
 
+import pytest
 from playwright.sync_api import Page, expect
 
 from deployment import SHOP_DEFAULTS, Deployment
@@ -30,6 +31,7 @@ def test_the_history_is_zoomed_moved_and_filtered(page: Page, own_shop: Deployme
     shows(page, "#records", "pager notified", "after 30 min")
 
 
+@pytest.mark.parametrize("zone", ["Europe/Berlin"])
 def test_labels_are_tried_on_the_routes(page: Page, shop: Deployment) -> None:
     visit(page, shop.url, "routes")
     page.get_by_label("Labels", exact=True).fill("severity=critical\nteam=sales")

@@ -45,7 +45,12 @@ def test_create_edit_extend_expire_recreate(page: Page, cleanup: ExitStack, prog
     assert (changed["id"], minutes(changed)) == (created["id"], 360)
 
     click(page, "Expire")
-    shows(page, "dialog[open]", "2 alerts will notify chat-db")
+    shows(
+        page,
+        "dialog[open]",
+        "2 alerts will notify chat-db",
+        "within 5 min" if program == AMSERVER else "again",
+    )
     click(page, "Expire", "Recreate")
     assert shop.silences("Vacuum") == []
     click(page, "Silence for 2 h")
@@ -83,6 +88,7 @@ def test_matchers_are_pasted_and_values_chosen(page: Page, shop: Deployment) -> 
     expect(page.locator(".result .row")).to_have_count(48)
 
 
+@pytest.mark.parametrize("zone", ["Europe/Berlin"])
 def test_times_across_a_change_of_clocks(page: Page, empty: Deployment) -> None:
     visit(page, empty.url, "silences/new?filter=a=1&comment=c&createdBy=eu-1")
     page.locator("#start").fill("2037-03-28T12:00")
@@ -115,6 +121,22 @@ def test_several_silences_at_once(page: Page, own_shop: Deployment) -> None:
     click(page, "Import")
     shows(page, ".toast", "2 silences imported")
     assert len(own_shop.silences("Handed over")) == 2
+
+
+@pytest.mark.parametrize("zone", ["Europe/Berlin"])
+def test_a_repeating_silence_is_undone_with_its_next_occurrence(page: Page, empty: Deployment) -> None:
+    visit(page, empty.url, "silences/new?filter=a=1&comment=c&createdBy=eu-1")
+    page.get_by_label("End when its alerts").check()
+    click(page, "Thu", "Tue", "Silence for 2 h")
+    page.get_by_role("link", name="Returns").click()
+    shows(page, ".page-head", "Ends 10m after its alerts resolve; repeats on Tue and Thu (Europe/Berlin)")
+    click(page, "Expire")
+    shows(page, "dialog[open]", "no longer repeat")
+    click(page, "Cancel", "Undo")
+    shows(page, ".toast", "Undone")
+    assert empty.silences() == []
+    page.locator(".toast").evaluate("(toast) => toast.getAnimations()[0].finish()")
+    expect(page.locator(".toast")).to_have_count(0)
 
 
 def test_quick_filters_and_ticket_links(page: Page, shop: Deployment) -> None:

@@ -66,6 +66,7 @@ struct RoutesEndpoint {
         out.objects("matchers", route.matchers.map(JSONObject.init(matcher:)))
         out.text("receiver", route.receiver)
         out.texts("integrations", entry.receiver.integrations.map(\.kind))
+        if entry.recipients.count > 1 { out.texts("recipients", entry.recipients.map(\.name)) }
         out.bool("continue", route.continues)
         switch route.groupBy {
         case .all: out.texts("groupBy", ["..."])

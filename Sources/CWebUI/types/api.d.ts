@@ -85,23 +85,18 @@ interface ApiGroup {
   mutedUntil?: string;
   dueAt?: string;
   waiting: string;
-  integrations: ApiIntegration[];
-}
-
-interface ApiExplainedGroup {
-  key: string;
-  receiver: string;
-  /** Of the alert, at the last check of the group. */
+  /** Of one alert, at the last check of the group; only from `explain`. */
   state?: string;
   onCall?: string;
   integrations: ApiIntegration[];
-  escalation?: { next: { receiver: string; member?: string; at: string; if: string }[] };
+  escalation?: { since: string; next: { receiver: string; member?: string; at: string; if: string }[] };
 }
 
 interface ApiRoute {
   id: number;
   matchers: ApiMatcher[];
   receiver: string;
+  recipients?: string[];
   continue: boolean;
   groupBy: string[];
   groupWait: number;

@@ -42,6 +42,8 @@ interface Membership {
   receiver: string;
   labels: Labels;
   route?: number;
+  /** With on-call members and the receivers of escalation steps. */
+  recipients?: string[];
 }
 
 interface AlertChanges {
@@ -78,9 +80,10 @@ interface TimelineEvent {
 
 /** What the server knows about the notifications of one alert. */
 interface AlertFacts {
-  groups: (ApiGroup & ApiExplainedGroup)[];
+  groups: ApiGroup[];
   records: HistoryRecord[];
   rules: ApiInhibition[];
+  historyError?: string;
 }
 
 interface Address {

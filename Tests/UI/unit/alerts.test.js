@@ -92,7 +92,7 @@ test("a notification from before the alert started or arrived does not count for
     { at: NOON - DAY, state: "active" },
     { at: NOON, state: "unprocessed" },
   ];
-  const sentences = cases.map(({ at, state }) =>
+  const sentences = cases.flatMap(({ at, state }) =>
     explainGroup(
       makeAlert({}),
       {
@@ -113,6 +113,36 @@ test("a notification from before the alert started or arrived does not count for
     "pager is yet to be notified: the cluster is settling.",
     "pager is yet to be notified: the cluster is settling.",
   ]);
+});
+
+test("each member and step answers only for its own integrations", () => {
+  const [told, failed] = [{ told: { at: isoTime(NOON) } }, { failed: { at: isoTime(NOON), error: "503" } }];
+  /** @type {[Partial<ApiIntegration>, string][]} */
+  const outcomes = [
+    [told, "was last notified at 12:00."],
+    [failed, "cannot be notified by sns: 503"],
+    [{}, ""],
+  ];
+  for (const [member, memberText] of outcomes) {
+    for (const [step, stepText] of outcomes) {
+      const integrations = [
+        { name: "sns", index: 0, receiver: "eu-1", ...member },
+        { name: "sns", index: 0, receiver: "team", ...step },
+      ];
+      const group = { key: "", route: 0, receiver: "duty", labels: {}, mutedBy: [], waiting: "retry" };
+      deepEqual(
+        explainGroup(
+          makeAlert({}),
+          { ...group, onCall: "eu-1", integrations },
+          new Calendar("UTC", false, () => NOON),
+        ),
+        [
+          `eu-1 (duty) ${memberText || "is yet to be notified: an attempt is being repeated."}`,
+          ...(stepText ? [`team ${stepText}`] : []),
+        ],
+      );
+    }
+  }
 });
 
 test("repeated events are condensed", () => {

@@ -2,6 +2,7 @@
 
 import { deepEqual } from "node:assert/strict";
 import { test } from "node:test";
+import { adjustClock, now } from "../../../Sources/CWebUI/ui/js/data/clock.js";
 import { endPresets } from "../../../Sources/CWebUI/ui/js/model/silence-draft.js";
 import { Calendar, isoTime } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
 import {
@@ -12,9 +13,13 @@ import {
   parseDuration,
   WEEK,
 } from "../../../Sources/CWebUI/ui/js/text/duration.js";
-import { alertAsMarkdown, shellCommand } from "../../../Sources/CWebUI/ui/js/text/export.js";
+import {
+  alertAsMarkdown,
+  shellCommand,
+  silenceAsCommand,
+} from "../../../Sources/CWebUI/ui/js/text/export.js";
 import { findLinks } from "../../../Sources/CWebUI/ui/js/text/links.js";
-import { makeAlert, NOON } from "./samples.js";
+import { makeAlert, makeSilence, NOON } from "./samples.js";
 
 const berlin = new Calendar("Europe/Berlin", false, () => NOON);
 
@@ -87,4 +92,28 @@ test("text stays text in a shell and in Markdown", () => {
     alertAsMarkdown(makeAlert({ alertname: "[a]\n<b>" }), "u").split("\n")[0],
     "**[\\[a\\] \\<b\\>](u)**: Disk is Full",
   );
+});
+
+test("a command makes the same kind of silence", () => {
+  /** @param {Labels} annotations */
+  const command = (annotations) =>
+    silenceAsCommand(makeSilence("a=1", { annotations }), "u").replace(/ --author.*1h30m/, "");
+  deepEqual(
+    [
+      command({ amserver_ack: "true" }),
+      command({ amserver_repeat: "mon,tue UTC", amserver_matched: "true" }),
+    ],
+    [
+      `amtool --alertmanager.url=u ack 'a="1"'`,
+      `amtool --alertmanager.url=u silence add '--annotation=amserver_repeat="mon,tue UTC"' 'a="1"'`,
+    ],
+  );
+});
+
+test("a slow answer is not taken for a wrong clock", () => {
+  const offsets = [-1, 1, 4].map((days) => {
+    adjustClock(isoTime(NOON + days * DAY), { from: NOON, to: NOON + 3 * DAY });
+    return Math.round((now() - Date.now()) / DAY) || 0;
+  });
+  deepEqual(offsets, [-1, 0, 1]);
 });

@@ -75,7 +75,11 @@ export function expireSilences(silences) {
   openDialog({
     title: `Expire ${nameOf(silences)}?`,
     action: "Expire",
-    content: () => h("p.text", describeExpiry(silences, store.alerts)),
+    content: () => [
+      h("p.text", describeExpiry(silences, store.alerts, store.routes)),
+      silences.some(({ raw }) => raw.annotations?.amserver_repeat) &&
+        h("p.text", "It will no longer repeat."),
+    ],
     submit: () => applyChanges(changes, `${capitalize(nameOf(silences))} expired`),
   });
 }

@@ -3,6 +3,7 @@
 import { showToast } from "../components/toast.js";
 import { connection } from "../data/connection.js";
 import { API_V2, postJson, request } from "../data/http.js";
+import { store } from "../data/store.js";
 import { messageOf } from "../text/words.js";
 
 /** @typedef {() => Promise<unknown>} Undo */
@@ -32,8 +33,28 @@ export const deleteSilence = (id) => request(`${API_V2}/silence/${id}`, { method
  * @returns {Promise<Undo>}
  */
 export async function createSilence(silence) {
+  return (await saveSilence(silence)).undo;
+}
+
+/**
+ * Creates or changes a silence. If it repeats and has begun, the server adds the next occurrence, which the
+ * undo takes back too.
+ * @param {PostableSilence} silence
+ */
+export async function saveSilence(silence) {
+  const known = store.silencesById;
+  const before = known.get(silence.id ?? "");
   const id = await postSilence(silence);
-  return () => deleteSilence(id);
+  const undo = async () => {
+    if (silence.annotations?.amserver_repeat) {
+      await connection.refresh();
+      const saved = store.silencesById.get(id);
+      const next = store.silences.find((other) => !known.has(other.id) && saved?.isFollowedBy(other));
+      if (next) await deleteSilence(next.id);
+    }
+    await (before ? postSilence({ ...before.raw, id }) : deleteSilence(id));
+  };
+  return { id, undo };
 }
 
 /**

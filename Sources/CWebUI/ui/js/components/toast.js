@@ -2,14 +2,12 @@
 
 import { h } from "../dom/h.js";
 import { redraw } from "../dom/render.js";
-import { SECOND } from "../text/duration.js";
-import { textButton } from "./controls.js";
 
-const SHOWN_FOR = 10 * SECOND;
+import { textButton } from "./controls.js";
 
 /** @type {{text: string, undo?: () => unknown} | undefined} */
 let toast;
-let timer = 0;
+let count = 0;
 
 /**
  * @param {string} text
@@ -17,8 +15,7 @@ let timer = 0;
  */
 export function showToast(text, undo) {
   toast = { text, undo };
-  clearTimeout(timer);
-  timer = setTimeout(hideToast, SHOWN_FOR);
+  count++;
   redraw();
 }
 
@@ -28,7 +25,13 @@ export function undoLast() {
 }
 
 export const toastView = () =>
-  toast && h("div.toast", h("span", toast.text), toast.undo && textButton("Undo", undoLast));
+  toast &&
+  h(
+    "div.toast",
+    { key: count, onanimationend: hideToast },
+    h("span", toast.text),
+    toast.undo && textButton("Undo", undoLast),
+  );
 
 function hideToast() {
   toast = undefined;

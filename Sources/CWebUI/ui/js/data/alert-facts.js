@@ -4,6 +4,7 @@ import { equalMatchers, writeMatcher } from "../filter/matcher.js";
 import { recordedSilences } from "../model/episodes.js";
 import { isoTime } from "../text/calendar.js";
 import { WEEK } from "../text/duration.js";
+import { messageOf } from "../text/words.js";
 import { now } from "./clock.js";
 import { fetchRecords } from "./history.js";
 import { API_OWN, getJson } from "./http.js";
@@ -22,27 +23,40 @@ async function fetchFacts(fingerprint) {
   const filter = equalMatchers(alert?.labels ?? {})
     .map(writeMatcher)
     .filter((text) => text.length < 200);
-  const [groups, rules, records, silences] = await Promise.all([
+  const [groups, rules, history] = await Promise.all([
     alert && store.has("groups") ? fetchGroups(fingerprint, filter) : [],
     alert?.raw.status.inhibitedBy.length && store.has("inhibitions")
       ? getJson(`${API_OWN}/inhibitions`, { fingerprint })
       : [],
+    // Who is notified matters most when the disk fails, and the history with it.
+    fetchHistory(fingerprint, filter).catch((error) => ({ records: [], historyError: messageOf(error) })),
+  ]);
+  return { groups, rules, ...history };
+}
+
+/**
+ * @param {string} fingerprint
+ * @param {string[]} filter
+ */
+async function fetchHistory(fingerprint, filter) {
+  const alert = store.alertsById.get(fingerprint);
+  const [records, silences] = await Promise.all([
     /^[0-9a-f]{16}$/.test(fingerprint)
       ? fetchRecords({ fingerprint, maxAlerts: 0, start: isoTime(now() - WEEK) }, 500)
       : [],
     alert ? fetchRecords({ kind: "silence", filter, start: alert.raw.startsAt }, 50) : [],
   ]);
   const own = silences.filter((record) => alert && recordedSilences([record])[0].matches(alert.labels));
-  return { groups, rules, records: [...records, ...own] };
+  return { records: [...records, ...own] };
 }
 
 /**
- * `groups` has the timers, `explain` who is on call and the escalation.
+ * `groups` has the timers, `explain` the state of the alert in each group.
  * @param {string} fingerprint
  * @param {string[]} filter
  */
 async function fetchGroups(fingerprint, filter) {
-  /** @type {[ApiGroup[], {alert: ApiAlert, groups: ApiExplainedGroup[]}[]]} */
+  /** @type {[ApiGroup[], {alert: ApiAlert, groups: ApiGroup[]}[]]} */
   const [groups, explained] = await Promise.all([
     getJson(`${API_OWN}/groups`, { fingerprint }),
     getJson(`${API_OWN}/explain`, { filter }),

@@ -40,7 +40,8 @@ class Connection {
 
   /** "live", "off" or an interval. Nobody attends to a wall board, so it always updates. */
   get mode() {
-    if (document.hidden && !settings.notifyView) return "off";
+    // Browsers open six connections to a server, which the streams of hidden tabs would use up.
+    if (document.hidden) return settings.notifyView && !this.isPaused ? "10s" : "off";
     if (address.page === "board") return "live";
     return this.isPaused ? "off" : settings.refresh;
   }

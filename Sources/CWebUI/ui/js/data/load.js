@@ -42,11 +42,12 @@ export function forgetServerKind() {
 }
 
 async function loadStatus() {
+  const askedAt = Date.now();
   /** @type {ApiBootstrap | null} */
   const server = await getJson(`${API_OWN}/bootstrap`).catch(nullIfMissing);
   isAlertmanager = !server;
   store.server = server ?? { features: [], readOnly: false, defaults: {} };
-  if (server?.now) adjustClock(server.now);
+  if (server?.now) adjustClock(server.now, { from: askedAt, to: Date.now() });
   setOperatorSettings(store.server.defaults);
   [store.failures] = await Promise.all([
     store.has("failures") ? getJson(`${API_OWN}/failures`) : [],
@@ -69,7 +70,12 @@ async function fetchChanges(until) {
     raw,
     memberships: (raw.routes ?? [])
       .flatMap((id) => store.routes[id] ?? [])
-      .map(({ id, receiver, groupBy }) => ({ route: id, receiver, labels: pickLabels(raw.labels, groupBy) })),
+      .map(({ id, receiver, recipients, groupBy }) => ({
+        route: id,
+        receiver,
+        recipients,
+        labels: pickLabels(raw.labels, groupBy),
+      })),
   }));
   return { ...answer, changed };
 }

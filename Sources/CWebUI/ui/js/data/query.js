@@ -5,8 +5,11 @@ import { MINUTE, SECOND } from "../text/duration.js";
 import { messageOf } from "../text/words.js";
 import { now } from "./clock.js";
 import { connection } from "./connection.js";
+import { store } from "./store.js";
 
 const LONGEST_AGE = MINUTE;
+
+const changeCount = () => connection.changes + store.turnover;
 
 /** @template Input, Value */
 export class Query {
@@ -17,7 +20,7 @@ export class Query {
   latest;
   error = "";
   #load;
-  #shortestAge;
+  #timer = 0;
   #isLoading = false;
   #loaded = { key: "", at: 0, changes: 0, demands: 0 };
 
@@ -27,7 +30,7 @@ export class Query {
    */
   constructor(load, shortestAge = 2 * SECOND) {
     this.#load = load;
-    this.#shortestAge = shortestAge;
+    this.shortestAge = shortestAge;
   }
 
   /**
@@ -37,18 +40,24 @@ export class Query {
   read(input) {
     const key = JSON.stringify([input]);
     const isKnown = key === this.#loaded.key;
-    if (!this.#isLoading && (!isKnown || this.#isOutdated())) this.#ask(input, key);
+    const remaining = isKnown ? this.#outdatedAt() - now() : 0;
+    if (!this.#isLoading && remaining <= 0) this.#ask(input, key);
+    else if (remaining > 0 && remaining <= this.shortestAge) this.#redrawIn(remaining);
     return isKnown ? this.latest : undefined;
   }
 
-  #isOutdated() {
+  #outdatedAt() {
     const { at, changes, demands } = this.#loaded;
-    if (connection.outage) return false;
-    if (demands !== connection.demands) return true;
-    return (
-      connection.mode !== "off" &&
-      now() - at > (changes === connection.changes ? LONGEST_AGE : this.#shortestAge)
-    );
+    if (connection.outage) return Infinity;
+    if (demands !== connection.demands) return 0;
+    if (connection.mode === "off") return Infinity;
+    return at + (changes === changeCount() && !this.error ? LONGEST_AGE : this.shortestAge);
+  }
+
+  /** @param {number} delay */
+  #redrawIn(delay) {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(redraw, delay);
   }
 
   /**
@@ -56,7 +65,7 @@ export class Query {
    * @param {string} key
    */
   async #ask(input, key) {
-    const { changes, demands } = connection;
+    const [changes, demands] = [changeCount(), connection.demands];
     this.#isLoading = true;
     try {
       this.latest = await this.#load(input);

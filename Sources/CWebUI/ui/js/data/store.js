@@ -8,6 +8,8 @@ import { settings, severityScale } from "./preferences.js";
 
 class Store extends EventTarget {
   isLoaded = false;
+  /** Counts the alerts that have come or gone. */
+  turnover = 0;
   /** @type {ApiBootstrap} */
   server = { features: [], readOnly: false, defaults: {} };
   /**
@@ -87,6 +89,7 @@ class Store extends EventTarget {
       this.alertsById.delete(id);
     }
     this.alerts = this.alerts.filter((alert) => alert.state !== "resolved").concat(added);
+    this.turnover += added.length + gone.size;
     this.isLoaded = true;
   }
 

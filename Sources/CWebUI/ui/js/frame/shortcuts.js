@@ -1,5 +1,6 @@
-// Keyboard shortcuts: those of the frame, then those of the page.
+// Keyboard shortcuts: those of the page, then those of the frame.
 
+import { copyText } from "../actions/clipboard.js";
 import { undoLast } from "../components/toast.js";
 import { connection } from "../data/connection.js";
 import { navigate } from "../data/navigation.js";
@@ -16,6 +17,7 @@ let previousKey = "";
 const GLOBAL = {
   "/": () => focusOn("filter"),
   "?": () => showShortcuts(),
+  c: () => copyText("Link", location.href),
   n: () => store.canWrite && navigate("#/silences/new"),
   r: () => connection.refresh(),
   p: () => connection.togglePause(),
@@ -40,7 +42,7 @@ export function handleShortcut(event) {
   }
   if (key.length === 1 && !settings.keyboardShortcuts) return;
   const tab = previousKey === "g" && availableTabs().find((one) => one.key === key);
-  const action = tab ? () => navigate(`#/${tab.page}`) : (GLOBAL[key] ?? currentPage().shortcuts?.[key]);
+  const action = tab ? () => navigate(`#/${tab.page}`) : (currentPage().shortcuts?.[key] ?? GLOBAL[key]);
   previousKey = key;
   if (!action) return;
   event.preventDefault();

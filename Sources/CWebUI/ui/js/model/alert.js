@@ -112,7 +112,8 @@ export class Alert {
         if (this.state !== "firing") return [this.state, "suppressed"];
         return ["firing", "active", this.acknowledgement ? "acknowledged" : "unacknowledged"];
       case "receiver":
-        return this.receivers;
+        // A notification links to the name of the member or the step that got it.
+        return unique([...this.receivers, ...this.memberships.flatMap(({ recipients }) => recipients ?? [])]);
       case "severity":
         return [this.severity.name];
       case "fingerprint":

@@ -1,7 +1,9 @@
 // Why somebody was notified of an alert or not, what has happened to it, and what comes next.
 
 import { capitalize, joinPresent, listWords } from "../text/words.js";
-import { describeRecord } from "./records.js";
+import { unique } from "./collections.js";
+import { recordedSilences } from "./episodes.js";
+import { deliveryTitle, describeRecord } from "./records.js";
 
 /** @type {Record<string, string>} */
 const WAITING = {
@@ -15,60 +17,88 @@ const WAITING = {
 };
 
 /**
- * One sentence about one of the alert's groups.
+ * The state of the group's receiver or its member on call; then that of each escalation step and former
+ * member with an attempt since a time.
+ * @param {ApiGroup} group
+ */
+export function recipientsOf({ receiver, onCall = receiver, integrations }, since = 0) {
+  const byName = Map.groupBy(integrations, (integration) => integration.receiver ?? receiver);
+  const [own, ...others] = unique([onCall, ...byName.keys()]).map((name) => {
+    const all = byName.get(name) ?? [];
+    return {
+      name,
+      integrations: all,
+      failed: all.flatMap((one) => (one.failed ? { ...one.failed, by: one.name } : [])).at(0),
+      // Infinite for "never".
+      toldAt: Math.max(...all.flatMap(({ told }) => (told ? Date.parse(told.at) : []))),
+      repeatAt: Math.min(...all.flatMap(({ repeatAt }) => (repeatAt ? Date.parse(repeatAt) : []))),
+    };
+  });
+  return { own, others: others.filter(({ failed, toldAt }) => failed || toldAt >= since) };
+}
+
+/** @typedef {ReturnType<typeof recipientsOf>["own"]} Recipient */
+
+/**
+ * One sentence for each recipient of one of the alert's groups.
  * @param {Alert} alert
- * @param {AlertFacts["groups"][number]} group
+ * @param {ApiGroup} group
  * @param {Calendar} calendar
  */
 export function explainGroup(alert, group, calendar) {
-  const who = group.onCall ? `${group.receiver} (${group.onCall} is on call)` : group.receiver;
-  const failed = group.integrations.find((integration) => integration.failed)?.failed;
-  const told = lastNotified(group);
+  const { own, others } = recipientsOf(group, alert.startsAt);
+  const who = group.onCall ? `${group.onCall} (${group.receiver})` : group.receiver;
   if (group.mutedBy.length)
-    return `${who} is not notified because of the time interval ${listWords(group.mutedBy)}.`;
-  if (alert.condition !== "firing") return `${who} is not notified while the alert is ${alert.condition}.`;
-  if (group.integrations.length === 0) return `${who} has no integrations, so nothing is sent.`;
-  if (failed) return `${who} cannot be notified: ${failed.error}`;
-  if (wasIncluded(alert, group)) return `${who} was last notified at ${calendar.moment(told)}.`;
-  return `${who} is yet to be notified: ${WAITING[group.waiting] ?? WAITING.group_interval}.`;
+    return [`${who} is not notified because of the time interval ${listWords(group.mutedBy)}.`];
+  if (alert.condition !== "firing") return [`${who} is not notified while the alert is ${alert.condition}.`];
+  return [{ ...own, name: who }, ...others].map(({ name, integrations, failed, toldAt }) => {
+    if (integrations.length === 0) return `${name} has no integrations, so nothing is sent.`;
+    if (failed) return `${name} cannot be notified by ${failed.by}: ${failed.error}`;
+    if (wasIncluded(alert, group, toldAt)) return `${name} was last notified at ${calendar.moment(toldAt)}.`;
+    return `${name} is yet to be notified: ${WAITING[group.waiting] ?? WAITING.group_interval}.`;
+  });
 }
 
 /**
  * An alert may have reached its group after the last notification, although it started before.
  * @param {Alert} alert
- * @param {ApiExplainedGroup} group
+ * @param {ApiGroup} group
+ * @param {number} toldAt
  */
-const wasIncluded = (alert, group) => group.state === "active" && lastNotified(group) >= alert.startsAt;
-
-/**
- * Minus infinity if it never was.
- * @param {{integrations: ApiIntegration[]}} group
- */
-export const lastNotified = (group) =>
-  Math.max(...group.integrations.flatMap(({ told }) => (told ? Date.parse(told.at) : [])));
+const wasIncluded = (alert, { state = "active" }, toldAt) => state === "active" && toldAt >= alert.startsAt;
 
 /**
  * @param {Alert} alert
  * @param {AlertFacts} facts
+ * @param {number} now
  * @returns {TimelineEvent[]}
  */
-export function pastEvents(alert, { groups, records }) {
+export function pastEvents(alert, { groups, records }, now) {
   const attempts = records.filter((record) => record.kind === "notification").map(describeRecord);
-  const ended = records
-    .filter((record) => record.kind === "silence" && !alert.raw.status.silencedBy.includes(record.id))
-    .map(describeRecord);
+  const ended = recordedSilences(records).filter(
+    ({ id, endsAt, startsAt }) =>
+      !alert.raw.status.silencedBy.includes(id) &&
+      startsAt < endsAt &&
+      alert.startsAt < endsAt &&
+      endsAt <= now,
+  );
+  /** @param {Silence} silence */
+  const beginning = ({ startsAt, isAcknowledgement, raw }) => ({
+    at: Math.max(startsAt, alert.startsAt),
+    title: isAcknowledgement ? "Acknowledged" : "Silenced",
+    note: `by ${raw.createdBy}`,
+  });
   const events = [
     ...(attempts.length ? attempts : groups.filter(({ state }) => state === "active").flatMap(lastAttempts)),
-    ...ended,
+    ...ended.flatMap((silence) => [
+      beginning(silence),
+      { at: silence.endsAt, title: `${capitalize(silence.noun)} ended` },
+    ]),
   ];
   return [
     { at: alert.startsAt, title: "Started firing", tone: alert.severity.level },
     ...condenseEvents(events.filter(({ at }) => at >= alert.startsAt)),
-    ...alert.silences.map((silence) => ({
-      at: Math.max(silence.startsAt, alert.startsAt),
-      title: silence.isAcknowledgement ? "Acknowledged" : "Silenced",
-      note: `by ${silence.raw.createdBy}`,
-    })),
+    ...alert.silences.map(beginning),
   ];
 }
 
@@ -93,9 +123,11 @@ export function condenseEvents(events) {
  * @returns {TimelineEvent[]}
  */
 export function comingEvents(alert, { groups }) {
+  /** @type {TimelineEvent[]} */
   const events = alert.silences.map((silence) => ({
     at: silence.endsAt,
     title: `${capitalize(silence.noun)} ends`,
+    note: silence === alert.acknowledgement ? "notifies again if still firing" : undefined,
   }));
   if (alert.raw.status.inhibitedBy.length)
     events.push({ at: Infinity, title: "The inhibiting alert resolves" });
@@ -104,14 +136,14 @@ export function comingEvents(alert, { groups }) {
     ...groups.flatMap((group) => {
       if (group.mutedUntil)
         return { at: Date.parse(group.mutedUntil), title: `${group.receiver} is no longer muted` };
-      return alert.condition === "firing" ? [...nextNotification(alert, group), ...escalations(group)] : [];
+      return plannedNotifications(alert, group);
     }),
   ];
 }
 
 /**
  * What a server without a history remembers.
- * @param {ApiExplainedGroup} group
+ * @param {ApiGroup} group
  * @returns {TimelineEvent[]}
  */
 function lastAttempts(group) {
@@ -119,7 +151,7 @@ function lastAttempts(group) {
     .flatMap(({ name, told, failed, receiver = group.receiver }) => [
       told && {
         at: Date.parse(told.at),
-        title: `${receiver} notified`,
+        title: deliveryTitle(receiver, told.reason),
         note: joinPresent([name, told.reason]),
       },
       failed && {
@@ -135,19 +167,31 @@ function lastAttempts(group) {
 /**
  * @param {Alert} alert
  * @param {ApiGroup} group
+ * @returns {TimelineEvent[]}
  */
-function nextNotification(alert, group) {
-  const { receiver, integrations, dueAt } = group;
-  const due = dueAt ? Date.parse(dueAt) : Infinity;
-  if (integrations.length === 0) return [];
-  if (integrations.some(({ failed }) => failed))
-    return [{ at: due, title: `Next attempt to notify ${receiver}` }];
-  if (!wasIncluded(alert, group)) return [{ at: due, title: `${receiver} is notified` }];
-  const at = Math.min(...integrations.flatMap(({ repeatAt }) => (repeatAt ? Date.parse(repeatAt) : [])));
-  return [{ at, title: `${receiver} is notified again`, note: "if still firing" }];
+export function plannedNotifications(alert, group) {
+  if (alert.condition !== "firing" || group.mutedBy.length) return [];
+  return [...nextNotification(alert, group), ...escalations(group)];
 }
 
-/** @param {ApiExplainedGroup} group */
+/**
+ * @param {Alert} alert
+ * @param {ApiGroup} group
+ */
+function nextNotification(alert, group) {
+  const { name, integrations, failed, toldAt, repeatAt } = recipientsOf(group).own;
+  const due = group.dueAt ? Date.parse(group.dueAt) : Infinity;
+  if (integrations.length === 0) return [];
+  if (failed) return [{ at: due, title: `Next attempt to notify ${name}` }];
+  if (!wasIncluded(alert, group, toldAt)) return [{ at: due, title: `${name} is notified` }];
+  if (group.onCall && repeatAt === Infinity)
+    return [
+      { at: repeatAt, title: `The next member of ${group.receiver} is notified`, note: "after the handover" },
+    ];
+  return [{ at: repeatAt, title: `${name} is notified again`, note: "if still firing" }];
+}
+
+/** @param {ApiGroup} group */
 function escalations({ receiver, escalation }) {
   return (escalation?.next ?? []).map((step) => ({
     at: Date.parse(step.at),

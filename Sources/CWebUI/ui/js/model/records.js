@@ -2,6 +2,7 @@
 
 import { formatDuration, SECOND } from "../text/duration.js";
 import { formatNumber, joinPresent } from "../text/words.js";
+import { indexBy, unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { labelsText } from "./labels.js";
 
@@ -31,7 +32,7 @@ export function describeRecord(record) {
         };
       return {
         at,
-        title: `${receiver} notified`,
+        title: deliveryTitle(receiver, reason),
         note: joinPresent([integration, reason, took, byPeer && "by a peer"]),
       };
     }
@@ -56,6 +57,13 @@ export function describeRecord(record) {
   }
 }
 
+/** @param {string} receiver */
+export function deliveryTitle(receiver, reason = "") {
+  return /^(not acknowledged|notification failed)/.test(reason)
+    ? `Escalated to ${receiver}`
+    : `${receiver} notified`;
+}
+
 /**
  * The label sets that a record is about.
  * @param {HistoryRecord} record
@@ -75,12 +83,25 @@ export function recordSubjects(record) {
 }
 
 /**
- * One entry for each subject of a record.
+ * One entry for each subject of each record. An alert has the receivers that were notified of it.
+ * @param {HistoryRecord[]} records
+ * @param {{of(labels: Labels): Severity}} scale
+ */
+export function filterableRecords(records, scale) {
+  const sent = indexBy(
+    records.filter((record) => record.kind === "notification"),
+    ({ alerts }) => alerts.map(({ fingerprint }) => fingerprint),
+  );
+  return records.flatMap((record) => filterableRecord(record, scale, sent));
+}
+
+/**
  * @param {HistoryRecord} record
  * @param {{of(labels: Labels): Severity}} scale
+ * @param {Map<string, NotificationRecord[]>} sent by fingerprint
  * @returns {(Filterable & {record: HistoryRecord})[]}
  */
-export function filterableRecord(record, scale) {
+function filterableRecord(record, scale, sent) {
   const { at, title, note } = describeRecord(record);
   return recordSubjects(record).map(({ labels, fingerprint }) => ({
     record,
@@ -93,6 +114,8 @@ export function filterableRecord(record, scale) {
       if (name === "severity") return [scale.of(labels).name];
       if (name === "fingerprint" && fingerprint) return [fingerprint];
       if (name === "receiver" && record.kind === "notification") return [record.receiver];
+      if (name === "receiver" && fingerprint)
+        return unique(sent.get(fingerprint)?.map(({ receiver }) => receiver) ?? []);
       if (name === "state" && record.kind === "alert") return [record.status];
       return record.kind === "silence" ? recordedSilences([record])[0].field(name) : [];
     },

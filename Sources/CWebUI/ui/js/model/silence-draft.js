@@ -88,6 +88,20 @@ export class SilenceDraft {
     }
   }
 
+  /** @param {string} name */
+  annotation(name) {
+    return this.annotations.find((pair) => pair[0] === name)?.[1];
+  }
+
+  /**
+   * @param {string} name
+   * @param {string} text empty to remove it
+   */
+  setAnnotation(name, text) {
+    this.annotations = this.annotations.filter((pair) => pair[0] !== name);
+    if (text) this.annotations.push([name, text]);
+  }
+
   get matchers() {
     return this.rows.filter((row) => row.enabled && row.name);
   }

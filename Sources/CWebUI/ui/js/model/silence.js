@@ -1,7 +1,8 @@
 // A silence, prepared for sorting and filtering.
 
 import { isNegative, labelsTest, matcherFromApi, writeMatcher } from "../filter/matcher.js";
-import { listWords, plural } from "../text/words.js";
+import { formatDuration, SECOND } from "../text/duration.js";
+import { capitalize, joinPresent, listWords, plural, splitList } from "../text/words.js";
 import { unique } from "./collections.js";
 
 export class Silence {
@@ -26,6 +27,19 @@ export class Silence {
 
   get noun() {
     return this.isAcknowledgement ? "acknowledgement" : "silence";
+  }
+
+  /** Whether it ends by itself or returns, in words. */
+  get schedule() {
+    const { amserver_until_resolved: quiet, amserver_repeat: repeat } = this.raw.annotations ?? {};
+    const { days, zone } = parseRepetition(repeat);
+    return joinPresent(
+      [
+        quiet && `ends ${quiet} after its alerts resolve`,
+        repeat && `repeats on ${listWords(days.map(capitalize))} (${zone})`,
+      ],
+      "; ",
+    );
   }
 
   /** The values that its matchers ask for. */
@@ -69,11 +83,30 @@ export class Silence {
     }
   }
 
+  /**
+   * Whether the other is its next occurrence.
+   * @param {Silence} other
+   */
+  isFollowedBy(other) {
+    const [own, others] = [this, other].map(({ raw }) =>
+      JSON.stringify([raw.matchers, raw.createdBy, raw.comment]),
+    );
+    return (
+      own === others && other.startsAt > this.startsAt && Boolean(other.raw.annotations?.amserver_repeat)
+    );
+  }
+
   /** @param {Labels} labels */
   matches(labels) {
     this.#test ??= labelsTest(this.matchers);
     return this.#test(labels);
   }
+}
+
+/** Reads "tue,thursday Europe/Berlin". */
+export function parseRepetition(text = "") {
+  const [days = "", zone = "UTC"] = splitList(text, " ");
+  return { days: splitList(days.toLowerCase()).map((day) => day.slice(0, 3)), zone };
 }
 
 /**
@@ -94,11 +127,12 @@ export function silenceFinder(silences) {
 }
 
 /**
- * Says who is notified if these silences expire.
+ * Says who is notified if these silences expire, and when.
  * @param {Silence[]} silences
  * @param {Alert[]} alerts
+ * @param {Pick<ApiRoute, "groupInterval">[]} routes by id
  */
-export function describeExpiry(silences, alerts) {
+export function describeExpiry(silences, alerts, routes = []) {
   const ids = new Set(silences.map(({ id }) => id));
   const released = alerts.filter((alert) => {
     const { silencedBy, inhibitedBy, mutedBy } = alert.raw.status;
@@ -109,7 +143,13 @@ export function describeExpiry(silences, alerts) {
   if (released.length === 0) return "Nobody will be notified because of this.";
   const critical = released.filter((alert) => alert.severity.level === "critical").length;
   const subject = plural(released.length, "alert") + (critical ? ` (${critical} critical)` : "");
-  return `${subject} will notify ${listWords(unique(released.flatMap((alert) => alert.receivers)))} again.`;
+  const start = `${subject} will notify ${listWords(unique(released.flatMap((alert) => alert.receivers)))}`;
+  if (silences.every((silence) => silence.isAcknowledgement)) return `${start} at once.`;
+  const intervals = unique(released.flatMap((alert) => alert.raw.routes ?? [])).flatMap(
+    (id) => routes[id]?.groupInterval ?? [],
+  );
+  if (intervals.length === 0) return `${start} again.`;
+  return `${start} within ${formatDuration(Math.max(...intervals) * SECOND)}, or with the next repeat if notified before.`;
 }
 
 /**

@@ -28,6 +28,11 @@ export class Calendar {
       zone === "local" ? null : new Intl.DateTimeFormat("en", { timeZone: zone, timeZoneName: "longOffset" });
   }
 
+  /** A name that the server knows too. */
+  get zoneName() {
+    return this.zone === "local" ? new Intl.DateTimeFormat().resolvedOptions().timeZone : this.zone;
+  }
+
   /**
    * How far the zone is ahead of UTC.
    * @param {number} time

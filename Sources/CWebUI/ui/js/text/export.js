@@ -1,6 +1,6 @@
 // Alerts and silences as text for tickets, chats and shells.
 
-import { writeMatcher } from "../filter/matcher.js";
+import { equalMatchers, writeMatcher } from "../filter/matcher.js";
 import { writeDuration } from "./duration.js";
 
 /** @param {string[]} words */
@@ -54,12 +54,17 @@ export function amtoolCommand(server, words, matchers) {
  * @param {Silence} silence
  * @param {string} server
  */
-export function silenceAsCommand({ raw, matchers, state, startsAt, endsAt }, server) {
+export function silenceAsCommand({ raw, matchers, state, startsAt, endsAt, isAcknowledgement }, server) {
   const flags = [
     `--author=${raw.createdBy}`,
     `--comment=${raw.comment}`,
     `--duration=${writeDuration(endsAt - startsAt)}`,
   ];
+  if (isAcknowledgement) return amtoolCommand(server, ["ack", ...flags], matchers);
+  const annotations = equalMatchers(raw.annotations ?? {}).filter(
+    ({ name }) => !/^amserver_(matched|repeat_times)$/.test(name),
+  );
+  flags.push(...annotations.map((pair) => `--annotation=${writeMatcher(pair)}`));
   if (state === "pending") flags.push(`--start=${raw.startsAt}`);
   return amtoolCommand(server, ["silence", "add", ...flags], matchers);
 }

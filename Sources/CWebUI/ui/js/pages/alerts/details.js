@@ -58,6 +58,7 @@ export function detailsPanel(id) {
         iconButton("close", "Close", closeDetails),
       ),
     ),
+    h("p.bad", alertFacts.error || facts.historyError),
     alert ? knownAlert(alert, facts) : unknownAlert(facts.records),
   );
 }
@@ -85,12 +86,12 @@ function knownAlert(alert, facts) {
     suppressions(alert, facts),
     section(
       "Notifications",
-      alertFacts.error && h("p.bad", alertFacts.error),
+
       h(
         "div.explanation",
-        facts.groups.map((group) => h("p", explainGroup(alert, group, calendar))),
+        facts.groups.flatMap((group) => explainGroup(alert, group, calendar)).map((text) => h("p", text)),
       ),
-      timeline(pastEvents(alert, facts), comingEvents(alert, facts)),
+      timeline(pastEvents(alert, facts, now()), comingEvents(alert, facts)),
     ),
     recent &&
       section(

@@ -2,7 +2,7 @@
 
 import { address, chosenInQuery, navigate } from "../../data/navigation.js";
 import { changeSettings, settings } from "../../data/preferences.js";
-import { isPhone, rem } from "../../dom/layout.js";
+import { isPhone, isTouch, rem } from "../../dom/layout.js";
 import { focusOn, redraw } from "../../dom/render.js";
 import { VirtualList } from "../../dom/virtual-list.js";
 import { groupingOfQuery } from "../../model/alert-query.js";
@@ -10,6 +10,7 @@ import { clamp, Memo, memoize } from "../../model/collections.js";
 import { describeChanges, Group, groupAlerts, sortAlerts } from "../../model/groups.js";
 import { SETTING_CHOICES } from "../../model/settings.js";
 import { detailsLink } from "./details.js";
+import { notifiedLineCount } from "./notified.js";
 
 export const ORDERS = {
   severity: "Most severe first",
@@ -18,7 +19,6 @@ export const ORDERS = {
   update: "Last updated first",
   count: "Most alerts first",
 };
-export const MOST_RECEIVERS = 4;
 
 export class AlertList {
   /** @type {Alert[]} */
@@ -56,6 +56,7 @@ export class AlertList {
   get sizes() {
     if (isPhone()) return { row: rem(2.875), padding: rem(0.25), heading: rem(1.75) };
     const isDense = settings.density === "dense";
+    if (isTouch() && !isDense) return { row: rem(2.75), padding: rem(0.25), heading: 0 };
     return { row: rem(isDense ? 1.5 : 2), padding: rem(isDense ? 0.125 : 0.5), heading: 0 };
   }
 
@@ -168,8 +169,7 @@ export class AlertList {
    */
   #heightOf(group, { row, padding, heading }) {
     const rows = Math.min(this.rowCount(group) + 1, group.alerts.length) * row;
-    const receivers = group.groupBy ? 1 : Math.min(group.alerts[0].receivers.length, MOST_RECEIVERS);
-    const beside = heading ? 0 : row + rem(Math.max(0.625, 1.25 * (receivers - 1)));
+    const beside = heading ? 0 : row + rem(Math.max(0.625, 1.25 * (notifiedLineCount(group) - 1)));
     return heading + Math.max(rows, beside) + 2 * padding + 1;
   }
 }

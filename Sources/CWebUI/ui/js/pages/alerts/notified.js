@@ -3,32 +3,36 @@
 import { ageText } from "../../components/content.js";
 import { icon } from "../../components/controls.js";
 import { swatch } from "../../components/signs.js";
-import { API_OWN, getJson } from "../../data/http.js";
+import { serverGroup } from "../../data/groups.js";
 import { calendar } from "../../data/preferences.js";
-import { Query } from "../../data/query.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { unique } from "../../model/collections.js";
-import { lastNotified } from "../../model/explain.js";
-import { labelsKey } from "../../model/labels.js";
-import { SECOND } from "../../text/duration.js";
-import { MOST_RECEIVERS } from "./list.js";
+import { recipientsOf } from "../../model/explain.js";
 
-/** @param {{route?: number, labels: Labels}} group */
-const keyOf = ({ route, labels }) => `${route} ${labelsKey(labels)}`;
+/** @typedef {{receiver: string, mark?: Child, text?: Child, error?: string}} Line */
 
-const serverGroups = new Query(async () => {
-  /** @type {ApiGroup[]} */
-  const groups = await getJson(`${API_OWN}/groups`);
-  return new Map(groups.map((group) => [keyOf(group), group]));
-}, 15 * SECOND);
+const MOST_LINES = 4;
+
+/**
+ * Known before the state is loaded, so that the list does not move.
+ * @param {Group} group
+ */
+export function notifiedLineCount({ groupBy, alerts: [{ receivers, memberships }] }) {
+  const escalates = memberships.some(({ route = 0 }) => store.routes[route]?.escalate);
+  return groupBy ? 1 : Math.min(receivers.length + Number(escalates), MOST_LINES);
+}
 
 /** @param {Group} group */
 export function notifiedList(group) {
   if (group.groupBy)
     return h("p.notified.cut-off", unique(group.alerts.flatMap((alert) => alert.receivers)).join(", "));
   const states = receiverStates(group);
-  const shown = states.length > MOST_RECEIVERS ? states.slice(0, MOST_RECEIVERS - 1) : states;
+  const room = notifiedLineCount(group);
+  const shown =
+    states.length > room
+      ? states.toSorted((a, b) => Number(!a.error) - Number(!b.error)).slice(0, room - 1)
+      : states;
   return h(
     "div.notified",
     shown.map(({ receiver, mark, text, error }) =>
@@ -57,35 +61,67 @@ export function notifiedPhrase(group) {
   );
 }
 
-/** @param {Group} group */
+/**
+ * A line for each receiver, and one for the escalation.
+ * @param {Group} group
+ * @returns {Line[]}
+ */
 function receiverStates({ worst }) {
-  const known = store.has("groups") ? serverGroups.read(null) : undefined;
-  const byReceiver = new Map(
-    worst.memberships.map((membership) => [membership.receiver, known?.get(keyOf(membership))]),
+  const groups = new Map(
+    worst.memberships.map((membership) => [membership.receiver, serverGroup(membership)]),
   );
-  return Array.from(byReceiver, ([receiver, group]) => ({ receiver, ...(group && stateOf(group, worst)) }));
+  const escalating = [...groups.values()].find((group) => group?.escalation);
+  return [
+    ...Array.from(groups, ([receiver, group]) => ({
+      receiver: group?.onCall ? `${group.onCall} (${receiver})` : receiver,
+      ...(group && stateOf(group, worst)),
+    })),
+    ...(escalating && worst.condition === "firing" ? escalationLines(escalating).slice(0, 1) : []),
+  ];
+}
+
+/**
+ * The steps that fail, those that were taken with the latest first, and those to come.
+ * @param {ApiGroup} group
+ * @returns {Line[]}
+ */
+function escalationLines(group) {
+  const { since = "", next = [] } = group.escalation ?? {};
+  const taken = recipientsOf(group, Date.parse(since)).others.sort(
+    (a, b) => Number(!a.failed) - Number(!b.failed) || b.toldAt - a.toldAt,
+  );
+  return [
+    ...taken.map((recipient) => ({ receiver: recipient.name, ...lastAttempt(recipient) })),
+    ...next.map(({ receiver, member, at }) => ({
+      receiver: member ? `${member} (${receiver})` : receiver,
+      mark: icon("waiting", "escalates to"),
+      text: `due ${calendar.moment(at)}`,
+    })),
+  ];
 }
 
 /**
  * @param {ApiGroup} group
  * @param {Alert} worst
- * @returns {{mark: Child, text: Child, error?: string}}
  */
 function stateOf(group, worst) {
-  const failed = group.integrations.find((integration) => integration.failed)?.failed;
-  const told = lastNotified(group);
+  const { own } = recipientsOf(group);
   if (group.mutedUntil)
     return { mark: swatch("muted"), text: `not until ${calendar.moment(group.mutedUntil)}` };
   if (group.mutedBy.length) return { mark: swatch("muted"), text: "muted" };
   if (worst.state !== "firing") return { mark: swatch(worst.state), text: worst.state };
-  if (failed)
-    return {
-      mark: icon("close"),
-      text: `failing since ${calendar.moment(failed.since ?? failed.at)}`,
-      error: failed.error,
-    };
-  if (told > 0) return { mark: icon("done", "notified"), text: ageText(told, " ago") };
-  if (group.integrations.length === 0) return { mark: icon("minus"), text: "sends nothing" };
+  if (own.failed || (own.toldAt > 0 && group.waiting !== "group_wait")) return lastAttempt(own);
+  if (own.integrations.length === 0) return { mark: icon("minus"), text: "sends nothing" };
   if (worst.acknowledgement) return { mark: icon("acknowledged"), text: "acknowledged" };
   return { mark: icon("waiting"), text: group.dueAt ? `due ${calendar.moment(group.dueAt)}` : "sending" };
+}
+
+/** @param {import("../../model/explain.js").Recipient} recipient */
+function lastAttempt({ failed, toldAt }) {
+  if (!failed) return { mark: icon("done", "notified"), text: ageText(toldAt, " ago") };
+  return {
+    mark: icon("close"),
+    text: `failing since ${calendar.moment(failed.since ?? failed.at)}`,
+    error: failed.error,
+  };
 }

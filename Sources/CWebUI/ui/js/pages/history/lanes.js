@@ -3,6 +3,7 @@
 import { lane, percentOf, timeScale } from "../../components/lane.js";
 import { alertSign, severitySign, swatch } from "../../components/signs.js";
 import { now } from "../../data/clock.js";
+import { serverGroup } from "../../data/groups.js";
 import { indexRecords } from "../../data/history.js";
 import { calendar, severityScale } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
@@ -11,6 +12,7 @@ import { elementById, isNarrow, isPhone, rem } from "../../dom/layout.js";
 import { VirtualList } from "../../dom/virtual-list.js";
 import { STATES } from "../../model/alert.js";
 import { indexBy, memoize, unique } from "../../model/collections.js";
+import { plannedNotifications } from "../../model/explain.js";
 import { groupTitle, labelsKey, pickLabels } from "../../model/labels.js";
 import { describeRecord, recordSubjects } from "../../model/records.js";
 
@@ -18,6 +20,7 @@ import { describeRecord, recordSubjects } from "../../model/records.js";
 
 const SLOTS = 400;
 const MOST_SERVER_EVENTS = 50;
+const MOST_PLANNED_GROUPS = 20;
 
 export class HistoryLanes {
   /** @type {VirtualList<ReturnType<typeof buildLanes>[number]>} */
@@ -50,7 +53,7 @@ export class HistoryLanes {
       this.range.gestures(() => elementById("plot").getBoundingClientRect()),
       h("div.axis.lane-row", h("span.small.faint.not-phone", "Most severe first"), timeScale(period, ticks)),
       plotLines(all, period, ticks),
-      this.#list.view(({ key, title, subtitle, episodes, marks }, props) => {
+      this.#list.view(({ key, title, subtitle, episodes, firing, marks }, props) => {
         const [{ id, severity, alert }] = episodes;
         return h(
           "div.lane-row",
@@ -61,7 +64,12 @@ export class HistoryLanes {
             alert ? alertSign(alert) : severitySign(severity, `${severity.name}, resolved`, "resolved"),
             h("span.cut-off", title, " ", h("span.faint", subtitle)),
           ),
-          lane(episodes.flatMap(segmentsOf), period, marks.map(describeRecord), SLOTS),
+          lane(
+            episodes.flatMap(segmentsOf),
+            period,
+            [...marks.map(describeRecord), ...plannedMarks(firing)],
+            SLOTS,
+          ),
         );
       }),
     );
@@ -74,6 +82,7 @@ export function laneLegend() {
     STATES.toSpliced(1, 0, "acknowledged").map((state) => h("span", swatch(state), state)),
     h("span", h("u"), "notification"),
     h("span", h("u.failed"), "failed attempt"),
+    h("span", h("u.planned"), "planned"),
     h("span", h("u.event"), "start, reload or peer"),
   );
 }
@@ -100,8 +109,27 @@ function buildLanes({ records, episodes }, laneLabels) {
     key,
     ...groupTitle(laneLabels(members[0].labels)),
     episodes: members,
+    firing: firstOfEachGroup(members.flatMap(({ alert }) => (alert?.condition === "firing" ? alert : []))),
     marks: marks.get(key) ?? [],
   }));
+}
+
+/** @param {Alert[]} alerts */
+const firstOfEachGroup = (alerts) =>
+  Array.from(Map.groupBy(alerts, ({ groupKey }) => groupKey).values(), ([first]) => first).slice(
+    0,
+    MOST_PLANNED_GROUPS,
+  );
+
+/** @param {Alert[]} alerts */
+function plannedMarks(alerts) {
+  return alerts
+    .flatMap((alert) =>
+      alert.memberships
+        .flatMap((membership) => serverGroup(membership) ?? [])
+        .flatMap((group) => plannedNotifications(alert, group)),
+    )
+    .map((event) => ({ ...event, tone: "planned" }));
 }
 
 /**

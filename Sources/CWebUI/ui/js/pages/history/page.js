@@ -15,7 +15,7 @@ import { writeMatcher } from "../../filter/matcher.js";
 import { Alert } from "../../model/alert.js";
 import { countBy, memoize, unique } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
-import { filterableRecord } from "../../model/records.js";
+import { filterableRecords } from "../../model/records.js";
 import { isoTime } from "../../text/calendar.js";
 import { MINUTE, SECOND } from "../../text/duration.js";
 import { plural } from "../../text/words.js";
@@ -143,12 +143,10 @@ async function fetchHistory({ start, end, filter }) {
  * @param {Alert[]} alerts
  */
 function entriesOf(records, alerts) {
-  return [...alerts, ...recordEntries(records)];
+  return [...alerts, ...recordEntries(records, severityScale)];
 }
 
-const recordEntries = memoize((/** @type {HistoryRecord[]} */ records) =>
-  records.flatMap((record) => filterableRecord(record, severityScale)),
-);
+const recordEntries = memoize(filterableRecords);
 
 /** @param {(Filterable & {record?: HistoryRecord})[]} entries */
 function splitEntries(entries) {

@@ -1,23 +1,17 @@
 // The times and the reason in the silence form.
 
-import { bindText, button, dataList, iconButton, labelled, textButton } from "../../components/controls.js";
+import { bindText, button, iconButton, labelled, textButton } from "../../components/controls.js";
 import { now } from "../../data/clock.js";
 import { calendar, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { focusOn } from "../../dom/render.js";
+import { parseRepetition } from "../../model/silence.js";
 import { endPresets } from "../../model/silence-draft.js";
 import { MINUTE, writeDuration } from "../../text/duration.js";
-import { joinPresent } from "../../text/words.js";
+import { capitalize, joinPresent } from "../../text/words.js";
 
-/**
- * Annotations that the server acts on, each with an example.
- * @type {Map<string, string>}
- */
-const KNOWN_ANNOTATIONS = new Map([
-  ["amserver_until_resolved", "10m"],
-  ["amserver_repeat", "tue,thu Europe/Berlin"],
-]);
+const DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 /**
  * @param {SilenceDraft} draft
@@ -75,7 +69,42 @@ export function timeFields(draft, field) {
       draft.start === null && "Starts when you save. ",
       Number.isFinite(to) && `Ends ${calendar.full(to)}.`,
     ),
+    store.has("ack") && !draft.annotation("amserver_ack") && scheduleFields(draft),
   ];
+}
+
+/**
+ * Both are annotations, where their duration and zone can be changed.
+ * @param {SilenceDraft} draft
+ */
+function scheduleFields(draft) {
+  const quiet = draft.annotation("amserver_until_resolved");
+  const { days, zone } = parseRepetition(draft.annotation("amserver_repeat"));
+  /** @param {string} toggled */
+  const toggleDay = (toggled) => {
+    const chosen = DAYS.filter((day) => days.includes(day) !== (day === toggled)).join();
+    draft.setAnnotation("amserver_repeat", chosen && `${chosen} ${days.length ? zone : calendar.zoneName}`);
+  };
+  return h(
+    "div.schedule",
+    h(
+      "div.presets",
+      { role: "group", "aria-label": "Repeat on" },
+      h("span", "Repeat on"),
+      DAYS.map((day) =>
+        button(capitalize(day), () => toggleDay(day), { "aria-pressed": days.includes(day) }),
+      ),
+    ),
+    h(
+      "label",
+      h("input", {
+        type: "checkbox",
+        checked: Boolean(quiet),
+        onchange: () => draft.setAnnotation("amserver_until_resolved", quiet ? "" : "10m"),
+      }),
+      "End when its alerts have resolved",
+    ),
+  );
 }
 
 /**
@@ -121,12 +150,12 @@ export function reasonFields(draft, field) {
           h("input.field", {
             "aria-label": `Name of annotation ${index + 1}`,
             placeholder: "name",
-            list: "annotation-names",
+
             ...bindText(pair, 0),
           }),
           h("input.field", {
             "aria-label": `Text of annotation ${index + 1}`,
-            placeholder: KNOWN_ANNOTATIONS.get(pair[0]) ?? "text",
+            placeholder: "text",
             ...bindText(pair, 1),
           }),
           iconButton("close", `Remove annotation ${index + 1}`, () => draft.annotations.splice(index, 1)),
@@ -137,6 +166,5 @@ export function reasonFields(draft, field) {
         textButton("Add annotation", () => draft.annotations.push(["", ""])),
       ),
     ),
-    dataList("annotation-names", store.has("ack") ? [...KNOWN_ANNOTATIONS.keys()] : []),
   ];
 }

@@ -1,6 +1,6 @@
 // A silence is three answers: what, how long, why. The preview beside them shows what falls silent.
 
-import { deleteSilence, postSilence, undoChanges } from "../../actions/write.js";
+import { saveSilence, undoChanges } from "../../actions/write.js";
 import { pageHead } from "../../components/content.js";
 import { textButton } from "../../components/controls.js";
 import { showToast } from "../../components/toast.js";
@@ -126,12 +126,10 @@ export class SilenceFormPage {
 
 /** @param {SilenceDraft} draft */
 async function save(draft) {
-  const before = store.silencesById.get(draft.id ?? "");
   const silence = draft.toApi(now());
-  const id = await postSilence(silence);
+  const { id, undo } = await saveSilence(silence);
   if (!draft.id) changeSettings({ creator: silence.createdBy });
   await connection.refresh();
   navigate(`#/silences/${id}`, { replace: true });
-  const undo = () => (before ? postSilence({ ...before.raw, id }) : deleteSilence(id));
   showToast(`Silenced until ${calendar.moment(silence.endsAt)}`, () => undoChanges([undo]));
 }

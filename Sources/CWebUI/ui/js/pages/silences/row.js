@@ -66,6 +66,7 @@ export function silenceRow(silence, props, marks, isTabStop) {
         ", ",
         timeText(raw.updatedAt),
       ),
+      h("p.small.soft.cut-off", silence.schedule),
     ),
     tally(store.alertsOf(silence)),
     h("div.row-actions", silenceButtons(silence, { class: "bare", tabindex })),

@@ -1,6 +1,5 @@
 // One silence: what it holds, what it would have matched, and who changed it.
 
-import { copyText } from "../../actions/clipboard.js";
 import { copySilencesMenu, extendSilences } from "../../actions/silences.js";
 import { linkedText, matcherChips, pageHead, pairs, timeline } from "../../components/content.js";
 import { menuButton } from "../../components/dialog.js";
@@ -16,7 +15,7 @@ import { writeSelector } from "../../filter/matcher.js";
 import { withQuery } from "../../model/address.js";
 import { describeRecord } from "../../model/records.js";
 import { formatDuration, HOUR } from "../../text/duration.js";
-import { plural } from "../../text/words.js";
+import { capitalize, plural } from "../../text/words.js";
 import { withSilence } from "./lookup.js";
 import { silenceButtons } from "./row.js";
 
@@ -29,7 +28,6 @@ export class SilencePage {
 
   /** @type {Shortcuts} */
   shortcuts = {
-    c: () => copyText("Link", location.href),
     e: () => {
       const silence = store.silencesById.get(address.id);
       if (silence && store.canWrite) extendSilences([silence], HOUR);
@@ -39,7 +37,7 @@ export class SilencePage {
 
   view() {
     return withSilence((silence) => [
-      pageHead(heading(silence), null, [
+      pageHead(heading(silence), scheduleNote(silence), [
         silenceButtons(silence),
         menuButton("Copy", () => copySilencesMenu([silence])),
       ]),
@@ -73,12 +71,23 @@ function heading({ state, startsAt, endsAt, isAcknowledgement }) {
 }
 
 /** @param {Silence} silence */
+function scheduleNote(silence) {
+  const next = store.silences.find((other) => other.state === "pending" && silence.isFollowedBy(other));
+  return [
+    silence.schedule && `${capitalize(silence.schedule)}. `,
+    next && h("a", { href: `#/silences/${next.id}` }, `Returns ${calendar.moment(next.startsAt)}`),
+  ];
+}
+
+/** @param {Silence} silence */
 function facts({ id, raw, matchers, startsAt, endsAt }) {
   return pairs([
     ["Matchers", h("span.matchers", matcherChips(matchers))],
     ["Comment", linkedText(raw.comment)],
     ["Created by", raw.createdBy],
-    ...Object.entries(raw.annotations ?? {}).map(([name, text]) => [name, linkedText(text)]),
+    ...Object.entries(raw.annotations ?? {})
+      .filter(([name]) => !name.startsWith("amserver_"))
+      .map(([name, text]) => [name, linkedText(text)]),
     ["Start", calendar.full(startsAt)],
     ["End", calendar.full(endsAt)],
     ["Updated", calendar.full(Date.parse(raw.updatedAt))],

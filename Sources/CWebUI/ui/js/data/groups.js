@@ -1,0 +1,26 @@
+// The state of all notification groups of the server.
+
+import { labelsKey } from "../model/labels.js";
+import { SECOND } from "../text/duration.js";
+import { API_OWN, getJson } from "./http.js";
+import { Query } from "./query.js";
+import { store } from "./store.js";
+
+/** @param {{route?: number, labels: Labels}} group */
+const keyOf = ({ route, labels }) => `${route} ${labelsKey(labels)}`;
+
+const groups = new Query(async () => {
+  /** @type {ApiGroup[]} */
+  const list = await getJson(`${API_OWN}/groups`);
+  // A long list is loaded less often.
+  groups.shortestAge = (list.length > 50 ? 15 : 2) * SECOND;
+  return new Map(list.map((group) => [keyOf(group), group]));
+});
+
+/**
+ * Undefined until it is loaded.
+ * @param {Membership} membership
+ */
+export function serverGroup(membership) {
+  return store.has("groups") ? groups.read(null)?.get(keyOf(membership)) : undefined;
+}

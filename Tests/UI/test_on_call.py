@@ -1,0 +1,72 @@
+"""Members on call, escalation and acknowledgement, in the list, an alert's details and the history."""
+
+from contextlib import ExitStack
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from deployment import Deployment
+from samples import alert
+from steps import click, press, rows, shows, visit
+
+
+@pytest.fixture
+def team(cleanup: ExitStack) -> Deployment:
+    server = cleanup.enter_context(Deployment(file="on-call.yml"))
+    server.post_alerts([alert({"alertname": f"{name}-down", "team": name}) for name in ("db", "shop", "lab")])
+    return server
+
+
+def test_the_link_in_a_notification_finds_the_alerts_of_members_and_steps(
+    page: Page, team: Deployment
+) -> None:
+    for receiver, names in {
+        "eu-1": ["db-down"],
+        "broken": ["shop-down"],
+        "eu-2": ["db-down"],
+        "unwatched": ["lab-down"],
+        "duty": ["db-down"],
+    }.items():
+        visit(page, team.url, f"alerts?receiver={receiver}")
+        expect(page.locator(".group h2 b")).to_have_text(names)
+
+
+def test_an_alert_escalates_is_acknowledged_and_given_back(page: Page, team: Deployment) -> None:
+    visit(page, team.url, "alerts?filter=team=db")
+    expect(page.locator(".notified p:has([aria-label=notified])")).to_contain_text(["eu-1 (duty)", "eu-2"])
+    press(page, "j", "o")
+    shows(page, ".explanation", "eu-1 (duty) was last notified", "eu-2 was last notified")
+    story = page.locator(".timeline p:first-child")
+    coming = ["Now", "eu-1 is notified again", "Escalates to everyone"]
+    expect(story).to_contain_text(["Started firing", "eu-1 notified", *coming])
+    shows(page, ".timeline", "Escalated to eu-2")
+    press(page, "a", *"eu-2", "Enter")
+    expect(page.locator(".timeline .now ~ li p:first-child")).to_have_text(["Acknowledgement ends"])
+    click(page, "Expire")
+    shows(page, "dialog[open]", "1 alert will notify duty at once")
+    click(page, "Expire")
+    expect(story).to_contain_text(["Acknowledged", "Acknowledgement ended", "eu-1 notified", *coming])
+
+
+def test_a_failing_step_is_not_blamed_on_the_receiver(page: Page, team: Deployment) -> None:
+    visit(page, team.url)
+    page.get_by_role("link", name="broken failing").click()
+    expect(rows(page)).to_have_count(1)
+    shows(page, ".notified .bad", "broken")
+    press(page, "j", "o")
+    shows(page, ".explanation", "everyone was last notified", "broken cannot be notified")
+
+
+def test_the_history_shows_what_is_planned_and_what_a_member_got(page: Page, team: Deployment) -> None:
+    visit(page, team.url, "history?filter=@receiver=eu-2")
+    for title in ("Escalated to eu-2", "Escalates to everyone"):
+        expect(page.locator(f"#lanes u[title*='{title}']")).to_be_attached()
+    team.post_alerts([alert({"alertname": "db-down", "team": "db"}, end=0)])
+    expect(page.locator("#lanes a")).to_have_accessible_name("other, resolved db-down")
+
+
+@pytest.mark.failing_requests
+def test_details_do_not_depend_on_the_history(page: Page, team: Deployment) -> None:
+    page.route("**/v1/history?*", lambda route: route.fulfill(status=503, json="the disk does not respond"))
+    visit(page, team.url, f"alert/{team.fingerprint(team='db')}")
+    shows(page, "#details", "the disk does not respond", "Escalated to eu-2", "Escalates to everyone")
