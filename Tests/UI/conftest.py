@@ -2,6 +2,7 @@
 
 import contextlib
 from collections.abc import Iterator
+from urllib.parse import urlsplit
 
 import pytest
 from playwright.sync_api import Browser, Page
@@ -72,4 +73,4 @@ def page(
     if request.node.get_closest_marker("failing_requests"):
         messages = [text for text in messages if not text.startswith(("Failed to load", "EventSource's"))]
     assert messages == []
-    assert [url for url in urls if not url.startswith("http://127.0.0.1:")] == []
+    assert [url for url in urls if urlsplit(url).hostname != "127.0.0.1"] == []

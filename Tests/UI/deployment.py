@@ -97,6 +97,7 @@ def night_zone() -> str:
 @contextlib.contextmanager
 def chromium() -> Iterator[Browser]:
     expect.set_options(timeout=PATIENCE)
+    os.environ["FONTCONFIG_FILE"] = str(Path(__file__).with_name("fonts.conf"))
     with sync_playwright() as playwright:
         yield playwright.chromium.launch(
             executable_path=shutil.which("chromium"), args=["--disable-gpu", "--font-render-hinting=none"]

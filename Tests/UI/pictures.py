@@ -1,7 +1,6 @@
 """Takes the pictures of the manual or, given a folder, every screen in both themes at three widths."""
 
 import io
-import os
 import random
 import sys
 from pathlib import Path
@@ -42,7 +41,6 @@ def save(page: Page, path: Path) -> None:
 
 
 def main(folder: Path | None) -> None:
-    os.environ["FONTCONFIG_FILE"] = str(Path(__file__).with_name("fonts.conf"))
     with chromium() as browser, Deployment(SHOP_DEFAULTS) as shop:
         fill(shop)
         page = browser.new_page(timezone_id=night_zone(), locale="en-GB")

@@ -25,7 +25,7 @@ def visit_screens(page: Page, shop: Deployment) -> Iterator[str]:
         "silences": ("silences", ".silence"),
         "silence": (f"silences/{shop.silences('Backup')[0]['id']}", ".result .row"),
         "silence-form": ("silences/new?filter={team=db,cluster=eu-1}&off=instance=pg-orders-3", ".share"),
-        "history": ("history", ".lane-row a"),
+        "history": ("history", ".lane u.planned"),
         "history-table": ("history?view=table", ".record"),
         "routes": ("routes?labels=severity=critical,team=db", ".route.taken"),
         "inhibitions": ("routes?tab=inhibitions", ".targets"),
@@ -37,4 +37,6 @@ def visit_screens(page: Page, shop: Deployment) -> Iterator[str]:
     for name, (link, last_part) in screens.items():
         page.goto(f"{shop.url}/#/{link}")
         expect(page.locator(last_part).first).to_be_attached()
+        # Its arrival moves the page.
+        expect(page.locator(".banner, .board .bad")).to_be_attached()
         yield name

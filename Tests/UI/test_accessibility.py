@@ -28,7 +28,7 @@ def violations(page: Page) -> list[str]:
     return texts
 
 
-@pytest.mark.parametrize(("width", "theme"), [(1440, "light"), (1440, "dark"), (320, "light")])
+@pytest.mark.parametrize(("width", "theme"), [(1440, "light"), (1440, "dark"), (768, "dark"), (320, "light")])
 def test_no_screen_breaks_a_rule(
     page: Page, shop: Deployment, width: int, theme: Literal["light", "dark"]
 ) -> None:

@@ -16,6 +16,7 @@ def test_no_alert_then_one_then_none(page: Page, empty: Deployment) -> None:
     empty.post_alerts([alert({"alertname": "Lonely"})])
     expect(page).to_have_title("(1) Alerts · AMServer")
     shows(page, "h1", "1 other")
+    expect(page.locator("#tab-icon[href*='%3E1%3C']")).to_be_attached()
     rows(page).get_by_role("link").click()
     empty.post_alerts([alert({"alertname": "Lonely"}, end=0)])
     shows(page, "#details", "Lonely has resolved", "Started firing", "Resolved")
@@ -147,6 +148,8 @@ def test_an_acknowledgement_holds_exactly_the_selection(page: Page, empty: Deplo
         press(page, "a")
     [renewed] = empty.silences()
     assert renewed["id"] == first["id"] and renewed["endsAt"] > first["endsAt"]
+    visit(page, empty.url, "silences/new?filter=alertname=A")
+    expect(page.locator(".result h2 + p")).to_have_text("4 other.")
 
 
 def test_text_of_alerts_stays_text(page: Page, empty: Deployment) -> None:

@@ -7,7 +7,7 @@ from playwright.sync_api import Page, expect
 
 from deployment import ALERTMANAGER, Deployment
 from proxy import compressed_size
-from samples import alert, shop_alerts
+from samples import SHOP, alert, shop_alerts
 from steps import click, press, rows, shows, visit
 
 NEWCOMER = alert({"alertname": "Newcomer", "severity": "critical"})
@@ -38,7 +38,13 @@ def test_a_paused_page_changes_only_on_request(page: Page, empty: Deployment) ->
     shows(page, "h1", "1 critical")
 
 
-def test_a_hidden_page_lets_go_of_the_stream_and_catches_up(page: Page, empty: Deployment) -> None:
+@pytest.mark.parametrize("watched_view", ["", "Mine"])
+def test_a_hidden_page_lets_go_of_the_stream_and_catches_up(
+    page: Page, empty: Deployment, watched_view: str
+) -> None:
+    page.add_init_script(
+        f"localStorage['amserver.settings'] = JSON.stringify({{notifyView: '{watched_view}'}})"
+    )
     set_hidden = """(value) => {
         Object.defineProperty(document, 'hidden', { value, configurable: true });
         document.dispatchEvent(new Event('visibilitychange'));
@@ -112,6 +118,15 @@ def test_a_read_only_server_under_a_prefix(page: Page, cleanup: ExitStack) -> No
     expect(page.locator("dialog, #details .actions *, [href*='silences/new']")).to_have_count(0)
     visit(page, server.direct_url, "silences/new")
     shows(page, "h1", "read-only")
+
+
+def test_a_password_in_the_address_and_the_strictest_policy(page: Page, cleanup: ExitStack) -> None:
+    server = cleanup.enter_context(Deployment(f"--web.config.file={SHOP / 'web.yml'}"))
+    visit(page, server.direct_url.replace("//", "//wall:board@"), "board")
+    shows(page, ".board", "All quiet")
+    press(page, "Escape")
+    shows(page, ".freshness", "live")
+    expect(page.locator("#tab-icon")).to_have_attribute("href", "favicon.ico")
 
 
 def test_the_user_that_a_proxy_announces_is_the_author(page: Page, cleanup: ExitStack) -> None:

@@ -45,7 +45,8 @@ def test_an_alert_escalates_is_acknowledged_and_given_back(page: Page, team: Dep
     click(page, "Expire")
     shows(page, "dialog[open]", "1 alert will notify duty at once")
     click(page, "Expire")
-    expect(story).to_contain_text(["Acknowledged", "Acknowledgement ended", "eu-1 notified", *coming])
+    expect(story).to_contain_text(["Acknowledged", "Acknowledgement ended", *coming])
+    shows(page, ".timeline", "no longer muted")
 
 
 def test_a_failing_step_is_not_blamed_on_the_receiver(page: Page, team: Deployment) -> None:
@@ -63,6 +64,13 @@ def test_the_history_shows_what_is_planned_and_what_a_member_got(page: Page, tea
         expect(page.locator(f"#lanes u[title*='{title}']")).to_be_attached()
     team.post_alerts([alert({"alertname": "db-down", "team": "db"}, end=0)])
     expect(page.locator("#lanes a")).to_have_accessible_name("other, resolved db-down")
+
+
+def test_routes_are_found_by_member_and_say_who_is_on_call(page: Page, team: Deployment) -> None:
+    for time, member in {"2030-01-01T12:00+01:00": "eu-1", "2050-01-01T12:00+01:00": "eu-2"}.items():
+        visit(page, team.url, f"routes?find=eu-2&labels=team=db&at={time}")
+        shows(page, ".result", f"{member} is on call")
+    expect(page.locator(".route strong")).to_have_text(["unwatched", "duty"])
 
 
 @pytest.mark.failing_requests

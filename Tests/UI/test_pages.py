@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from deployment import SHOP_DEFAULTS, Deployment
-from samples import alert
+from samples import alert, many_alerts
 from server_process import free_port
 from steps import click, copied, press, rows, shows, visit
 
@@ -56,7 +56,7 @@ def test_status_of_a_cluster_and_a_failed_reload(page: Page, cleanup: ExitStack)
     visit(page, first.url, "status")
     shows(page, "main", "last reload failed", "nobody", "(this server)", "<secret>")
     expect(page.locator(".facts dt", has_text="127.0.0.1")).to_have_count(2)
-    shows(page, ".on-call", "eu-1 until", "eu-2 until")
+    shows(page, ".on-call", "phone-1 until", "phone-2 until")
     page.get_by_label("Search the configuration").fill("name: chat-db")
     click(page.locator(".found").first, "chat-db")
     expect(page.locator(".route strong")).to_have_text(["mail-platform", "chat-db"])
@@ -112,3 +112,14 @@ def test_the_board_is_not_quiet_without_its_watchdog(page: Page, cleanup: ExitSt
     shows(page, ".board", "Unknown", "Watchdog is not firing")
     server.post_alerts([alert({"alertname": "Watchdog"})])
     shows(page, ".board", "All quiet")
+
+
+@pytest.mark.parametrize(("width", "height"), [(1920, 1080), (768, 1024), (320, 568)])
+def test_the_alarm_of_a_full_board_is_in_view(
+    page: Page, cleanup: ExitStack, width: int, height: int
+) -> None:
+    server = cleanup.enter_context(Deployment(SHOP_DEFAULTS))
+    server.post_alerts(many_alerts(80))
+    page.set_viewport_size({"width": width, "height": height})
+    visit(page, server.url, "board")
+    expect(page.locator(".alarm")).to_be_in_viewport(ratio=0.9)

@@ -22,9 +22,9 @@ receivers:
   - {name: chat-shop, webhook_configs: *working}
   - {name: chat-db, webhook_configs: *working}
   - {name: chat-payments, webhook_configs: [{url: 'RECEIVER/403'}]}
-  - {name: eu-1, webhook_configs: *working}
-  - {name: eu-2, webhook_configs: *working}
-  - {name: backup, on_call: [{receivers: [eu-1, eu-2], start: '2026-01-05 09:00'}]}  # own
+  - {name: phone-1, webhook_configs: *working}
+  - {name: phone-2, webhook_configs: *working}
+  - {name: backup, on_call: [{receivers: [phone-1, phone-2], start: '2026-01-05 09:00'}]}  # own
 inhibit_rules:
   - source_matchers: [alertname="NodeDown"]
     target_matchers: [alertname!="NodeDown"]

@@ -43,6 +43,7 @@ for (const [query, field] of Object.entries({
   "filter=a=1,b=~(": "matchers",
   "filter=a=1&duration=soon": "duration",
   "filter=a=1&start=soon": "start",
+  "filter=a=1&start=%2B275760-09-13": "start",
   "filter=a=1&end=2020-01-01T00:00Z": "end",
 })) {
   test(`a silence from ${query} cannot be saved`, () =>

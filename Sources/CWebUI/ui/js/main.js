@@ -6,7 +6,7 @@ import { settingsEvents } from "./data/preferences.js";
 import { store } from "./data/store.js";
 import { elementById } from "./dom/layout.js";
 import { mount, redraw } from "./dom/render.js";
-import { frameView } from "./frame/frame.js";
+import { checkIconPolicy, frameView } from "./frame/frame.js";
 import { loadOtherPages } from "./frame/router.js";
 import { notifyOfNewAlerts } from "./frame/saved-views.js";
 import { handleShortcut } from "./frame/shortcuts.js";
@@ -44,3 +44,4 @@ document.addEventListener("visibilitychange", () => {
 const firstData = connection.refresh().then(tick);
 if (address.page === "alerts") await firstData;
 loadOtherPages();
+checkIconPolicy();

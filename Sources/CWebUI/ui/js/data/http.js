@@ -4,6 +4,7 @@ import { withQuery } from "../model/address.js";
 import { SECOND } from "../text/duration.js";
 import { joinPresent } from "../text/words.js";
 import { readJson } from "./json.js";
+import { serverUrl } from "./navigation.js";
 
 export const API_V2 = "api/v2";
 export const API_OWN = "api/amserver/v1";
@@ -28,7 +29,8 @@ export class HttpError extends Error {
  * @param {RequestInit} [options]
  */
 export async function request(url, options) {
-  const response = await fetch(url, {
+  // The address of a wall board may contain a password, and `fetch` refuses URLs that inherit it.
+  const response = await fetch(serverUrl + url, {
     redirect: "manual",
     signal: AbortSignal.timeout(TIMEOUT),
     ...options,

@@ -2,14 +2,28 @@
 
 import { toastView } from "../components/toast.js";
 import { connection } from "../data/connection.js";
-import { address } from "../data/navigation.js";
+import { address, serverUrl } from "../data/navigation.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { elementById } from "../dom/layout.js";
+import { redraw } from "../dom/render.js";
 import { memoize } from "../model/collections.js";
 import { banners } from "./banners.js";
 import { topBar } from "./bar.js";
 import { currentPage } from "./router.js";
+
+let mayDrawIcon = false;
+
+/** The icon with the count is a `data:` URL, which an operator's content security policy may forbid. */
+export async function checkIconPolicy() {
+  const response = await fetch(serverUrl).catch(() => null);
+  const policies = response?.headers.get("Content-Security-Policy")?.split(",") ?? [];
+  mayDrawIcon = policies.every(
+    (policy) =>
+      (/img-src[^;]*/.exec(policy) ?? /default-src[^;]*/.exec(policy))?.[0].includes("data:") ?? true,
+  );
+  redraw();
+}
 
 export function frameView() {
   const page = currentPage();
@@ -31,7 +45,7 @@ function updateTab(pageTitle) {
   const { firing } = store;
   const title = `${firing.length ? `(${firing.length}) ` : ""}${pageTitle} · AMServer`;
   if (document.title !== title) document.title = title;
-  setTabIcon(firing.length, firing[0]?.severity.level);
+  if (mayDrawIcon) setTabIcon(firing.length, firing[0]?.severity.level);
 }
 
 const setTabIcon = memoize((/** @type {number} */ count, /** @type {string} */ level) => {

@@ -2,7 +2,7 @@
 
 import { matcherToApi } from "../filter/matcher.js";
 import { parseFilter } from "../filter/parse.js";
-import { isoTime } from "../text/calendar.js";
+import { isoTime, parseTime } from "../text/calendar.js";
 import { parseDuration, SECOND, writeDuration } from "../text/duration.js";
 import { termsOfQuery } from "./address.js";
 import { unique } from "./collections.js";
@@ -45,9 +45,9 @@ export class SilenceDraft {
     draft.addTerms(termsOfQuery(query));
     draft.addTerms(query.getAll("off").flatMap(parseFilter), false);
     if (draft.rows.length === 0) draft.addRow();
-    draft.start = start ? Date.parse(start) : null;
+    draft.start = start ? parseTime(start) : null;
     draft.end = end
-      ? Date.parse(end)
+      ? parseTime(end)
       : (query.get("duration") ?? writeDuration(settings.silenceDuration * SECOND));
     draft.createdBy = query.get("createdBy") ?? settings.creator;
     draft.comment = query.get("comment") ?? "";

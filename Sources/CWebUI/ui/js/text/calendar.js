@@ -7,6 +7,14 @@ const WEEKDAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 /** @param {number} time */
 export const isoTime = (time) => new Date(time).toISOString();
 
+/**
+ * NaN unless the API can express it. In a link that was not encoded, the plus of an offset has become a space.
+ * @param {string} text
+ */
+export function parseTime(text) {
+  return /^\d{4}-/.test(text) ? Date.parse(text.replace(/(T\S+) (?=\d\d:?\d\d$)/, "$1+")) : NaN;
+}
+
 /** @param {string} zone */
 export function isTimeZone(zone) {
   try {
@@ -138,7 +146,7 @@ export class Calendar {
    * @param {string} value
    */
   fromField(value) {
-    const wall = Date.parse(`${value}Z`);
+    const wall = parseTime(`${value}Z`);
     return Number.isNaN(wall) ? NaN : this.fromWall(wall);
   }
 

@@ -26,9 +26,10 @@ import { withQuery } from "../../model/address.js";
 import { memoize } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
 import { comingEvents, condenseEvents, explainGroup, pastEvents } from "../../model/explain.js";
-import { orderedLabels } from "../../model/labels.js";
+import { groupTitle, orderedLabels } from "../../model/labels.js";
 import { describeRecord } from "../../model/records.js";
 import { formatDuration } from "../../text/duration.js";
+import { joinPresent } from "../../text/words.js";
 import { suppressions } from "./suppressions.js";
 
 const querySuffix = memoize((/** @type {URLSearchParams} */ query) => withQuery("", {}, query));
@@ -81,6 +82,8 @@ function knownAlert(alert, facts) {
   const attempts = facts.records.filter(({ kind }) => kind === "notification").map(describeRecord);
   return [
     h("h2.title", summary?.trim() ? linkedText(summary) : alert.name),
+    summary?.trim() &&
+      h("p.faint", joinPresent([alert.name, groupTitle(alert.memberships[0]?.labels ?? {}).subtitle])),
     description && h("p.text", linkedText(description)),
     actionButtons(alert),
     suppressions(alert, facts),

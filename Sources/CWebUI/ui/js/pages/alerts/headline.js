@@ -54,7 +54,7 @@ function severityLinks() {
 function situation() {
   const { firing, alerts, watchdog } = store;
   const suppressed = alerts.filter((alert) => alert.state !== "firing").length;
-  const rest = suppressed > 0 && `${formatNumber(suppressed)} suppressed.`;
+  const rest = suppressed > 0 && `${formatNumber(suppressed)}\u00a0suppressed.`;
   if (firing.length === 0)
     return [watchdog ? `Nothing is firing except ${watchdog.name}. ` : "Nothing is firing. ", rest];
   const latest = firing.reduce((a, b) => (b.startsAt > a.startsAt ? b : a));

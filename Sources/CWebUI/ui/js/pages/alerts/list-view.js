@@ -8,7 +8,7 @@ import { address } from "../../data/navigation.js";
 import { calendar, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
-import { isNarrow, isPhone } from "../../dom/layout.js";
+import { isNarrow } from "../../dom/layout.js";
 import { clamp, Memo } from "../../model/collections.js";
 import { currentEpisode } from "../../model/episodes.js";
 import { groupTitle, labelsKey, labelsText, pickLabels } from "../../model/labels.js";
@@ -100,7 +100,7 @@ function groupHeader(list, group) {
       h("b.cut-off", title),
       h("span.cut-off", joinPresent([subtitle, count, ...shared])),
     ),
-    isPhone() && notifiedPhrase(group),
+    isNarrow() && notifiedPhrase(group),
   );
 }
 

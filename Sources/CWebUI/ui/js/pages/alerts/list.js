@@ -2,7 +2,7 @@
 
 import { address, chosenInQuery, navigate } from "../../data/navigation.js";
 import { changeSettings, settings } from "../../data/preferences.js";
-import { isPhone, isTouch, rem } from "../../dom/layout.js";
+import { isNarrow, isPhone, isTouch, rem } from "../../dom/layout.js";
 import { focusOn, redraw } from "../../dom/render.js";
 import { VirtualList } from "../../dom/virtual-list.js";
 import { groupingOfQuery } from "../../model/alert-query.js";
@@ -56,8 +56,9 @@ export class AlertList {
   get sizes() {
     if (isPhone()) return { row: rem(2.875), padding: rem(0.25), heading: rem(1.75) };
     const isDense = settings.density === "dense";
-    if (isTouch() && !isDense) return { row: rem(2.75), padding: rem(0.25), heading: 0 };
-    return { row: rem(isDense ? 1.5 : 2), padding: rem(isDense ? 0.125 : 0.5), heading: 0 };
+    const row = rem(isDense ? 1.5 : isTouch() ? 2.75 : 2);
+    if (isNarrow()) return { row, padding: rem(0.25), heading: rem(1.75) };
+    return { row, padding: rem(isDense ? 0.125 : 0.5), heading: 0 };
   }
 
   get cursorGroup() {

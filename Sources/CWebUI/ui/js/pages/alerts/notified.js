@@ -57,7 +57,13 @@ export function notifiedPhrase(group) {
   const state = states.find(({ error }) => error) ?? states[0];
   return (
     state &&
-    h("span.brief", { class: [state.error && "bad"] }, state.mark, state.error ? "failing" : state.text)
+    h(
+      "span.brief",
+      { class: [state.error && "bad"] },
+      state.mark,
+      h("span.not-phone", state.receiver),
+      state.error ? "failing" : state.text,
+    )
   );
 }
 

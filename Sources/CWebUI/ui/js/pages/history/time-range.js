@@ -4,7 +4,7 @@ import { now } from "../../data/clock.js";
 import { address, changeQuery } from "../../data/navigation.js";
 import { clamp } from "../../model/collections.js";
 import { fractionOf } from "../../model/episodes.js";
-import { isoTime } from "../../text/calendar.js";
+import { isoTime, parseTime } from "../../text/calendar.js";
 import { DAY, MINUTE, parseDuration } from "../../text/duration.js";
 
 const SHORTEST = 5 * MINUTE;
@@ -28,8 +28,8 @@ export class TimeRange {
    */
   get period() {
     const [start, end, range] = ["start", "end", "range"].map((name) => address.query.get(name) ?? "");
-    const from = Date.parse(start) || now() - Math.min(parseDuration(range) || DAY, LONGEST);
-    const to = Date.parse(end) || now() + (now() - from) / 8;
+    const from = parseTime(start) || now() - Math.min(parseDuration(range) || DAY, LONGEST);
+    const to = parseTime(end) || now() + (now() - from) / 8;
     return this.#moving ?? { from, to: clamp(to, from + SHORTEST, from + 2 * LONGEST) };
   }
 

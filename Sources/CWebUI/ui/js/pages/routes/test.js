@@ -3,7 +3,7 @@
 import { copyText } from "../../actions/clipboard.js";
 import { labelled, textButton } from "../../components/controls.js";
 import { menuButton } from "../../components/dialog.js";
-import { API_OWN, postJson } from "../../data/http.js";
+import { API_OWN, getJson, postJson } from "../../data/http.js";
 import { address, changeQuery, serverUrl } from "../../data/navigation.js";
 import { calendar } from "../../data/preferences.js";
 import { Query } from "../../data/query.js";
@@ -11,7 +11,7 @@ import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { equalMatchers, writeMatcher } from "../../filter/matcher.js";
 import { parseLabels } from "../../model/routes.js";
-import { isoTime } from "../../text/calendar.js";
+import { isoTime, parseTime } from "../../text/calendar.js";
 import { amtoolCommand } from "../../text/export.js";
 import { plural } from "../../text/words.js";
 import { mutedNote } from "./tree.js";
@@ -19,12 +19,15 @@ import { mutedNote } from "./tree.js";
 const MOST_EXAMPLES = 15;
 
 export class RouteTest {
-  /** @type {Query<{labels: Labels, at?: string}, ApiRouteTest>} */
-  #query = new Query((body) => postJson(`${API_OWN}/routes/test`, body));
+  /** @type {Query<{labels: Labels, at?: string}, ApiRouteTest & {onCall: ApiOnCall[]}>} */
+  #query = new Query(async (body) => ({
+    ...(await postJson(`${API_OWN}/routes/test`, body)),
+    onCall: store.has("oncall") ? await getJson(`${API_OWN}/oncall`, { start: body.at }) : [],
+  }));
 
   run() {
     const { labels, problem } = parseLabels(address.query.get("labels") ?? "");
-    const time = Date.parse(address.query.get("at") ?? "");
+    const time = parseTime(address.query.get("at") ?? "");
     if (problem || Object.keys(labels).length === 0) return { labels, time, problem };
     const result = this.#query.read({ labels, at: time ? isoTime(time) : undefined }) ?? this.#query.latest;
     return { labels, time, result, problem: this.#query.error };
@@ -75,10 +78,11 @@ function examples() {
 }
 
 /**
- * @param {ApiRouteTest} result
+ * @param {ApiRouteTest & {onCall: ApiOnCall[]}} result
  * @param {Labels} labels
  */
-function outcome({ matches, silencedBy }, labels) {
+function outcome({ matches, silencedBy, onCall }, labels) {
+  const members = new Map(onCall.map(({ receiver, shifts }) => [receiver, `${shifts[0].member} is on call`]));
   return [
     h("h3", `Goes to ${plural(matches.length, "receiver")}`),
     h(
@@ -86,7 +90,7 @@ function outcome({ matches, silencedBy }, labels) {
       matches.map((match) =>
         h(
           "li",
-          h("p.matchers", h("strong", match.receiver), mutedNote(match)),
+          h("p.matchers", h("strong", match.receiver), members.get(match.receiver), mutedNote(match)),
           h("code.soft", { title: "Group key" }, match.groupKey),
         ),
       ),

@@ -29,9 +29,9 @@ export class RouteTree {
     const onlyUsed = address.query.has("used");
     const root = pruneRoutes(
       store.routes[0],
-      ({ id, receiver, matchers }) =>
+      ({ id, receiver, recipients = [receiver], matchers }) =>
         (!onlyUsed || alertsByRoute(store.alerts).has(id)) &&
-        `${receiver} ${writeSelector(matchers.map(matcherFromApi))}`.toLowerCase().includes(text),
+        `${recipients.join(" ")} ${writeSelector(matchers.map(matcherFromApi))}`.toLowerCase().includes(text),
     );
     return h(
       "div.tree",

@@ -79,7 +79,7 @@ export class SilenceFormPage {
               !draft.id && to > from ? `Silence for ${formatDuration(to - from)}` : "Save",
             ),
             h("a.button.bare", { href: `#/silences/${address.id}` }, "Cancel"),
-            h("strong.phone-only", this.#preview.summary),
+            h("strong", this.#preview.summary),
           ),
         ),
       ),

@@ -9,7 +9,7 @@ import { settings, severityScale } from "../../data/preferences.js";
 import { Query } from "../../data/query.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
-import { isRegex, matcherToApi, writeSelector } from "../../filter/matcher.js";
+import { isRegex, labelsTest, matcherToApi, writeSelector } from "../../filter/matcher.js";
 import { compileRegex } from "../../filter/regex.js";
 import { byPriority, STATES } from "../../model/alert.js";
 import { labelsText } from "../../model/labels.js";
@@ -100,11 +100,17 @@ const unavailable = (reason) => [h("h2", "Preview"), h("p.soft", reason)];
  */
 async function fetchPreview({ matchers, limit }) {
   if (!store.has("preview")) return previewLocally(matchers, store, limit);
-  return postJson(`${API_OWN}/silences/preview`, {
+  /** @type {ApiPreview} */
+  const preview = await postJson(`${API_OWN}/silences/preview`, {
     matchers: matchers.map(matcherToApi),
     limit,
     severityLabel: settings.severityLabel,
   });
+  // The API counts acknowledged alerts as silenced.
+  const matches = labelsTest(matchers);
+  const held = store.firing.filter((alert) => alert.acknowledgement && matches(alert.labels)).length;
+  preview.byState.silenced = Math.max(0, preview.byState.silenced - held);
+  return preview;
 }
 
 /**

@@ -35,7 +35,7 @@ export function configurationView(text) {
 function linesView(text, search, routes) {
   const lines = text.trimEnd().split("\n");
   const found = lines.map((line) => line.toLowerCase().includes(search));
-  const receivers = new Set(routes.map(({ receiver }) => receiver));
+  const receivers = new Set(routes.flatMap(({ receiver, recipients }) => recipients ?? receiver));
   if (!found.includes(true)) return h("p.pad.soft", "No line contains this.");
   return h(
     "ol",
