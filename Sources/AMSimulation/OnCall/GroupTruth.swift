@@ -62,6 +62,9 @@ struct GroupTruth {
 }
 
 extension Silence {
+    /// A silence whose request waited beyond its end, at a paused node, begins after that end.
     /// Unit: seconds of the run.
-    var span: ClosedRange<Double> { (startsAt - World.start).inSeconds...(endsAt - World.start).inSeconds }
+    var span: ClosedRange<Double> {
+        (min(startsAt, endsAt) - World.start).inSeconds...(endsAt - World.start).inSeconds
+    }
 }
