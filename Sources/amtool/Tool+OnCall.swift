@@ -35,7 +35,7 @@ extension Tool {
     }
 
     func showOnCall() async throws(ToolError) {
-        let (start, end) = (try time(options.start), try time(options.end))
+        let (start, end) = (try dateOrTime(options.start), try dateOrTime(options.end))
         let first = start?.moment ?? system.now()
         let last = end?.moment ?? first
         if let text = Rotation.rangeError(from: first, to: last) { throw ToolError(text) }
@@ -56,6 +56,11 @@ extension Tool {
         if all.isEmpty { warn("Warning: no receiver of the configuration has on_call.") }
     }
 
+    private func dateOrTime(_ text: String) throws(ToolError) -> APITime? {
+        guard let local = LocalTime(text) else { return try time(text) }
+        return APITime(local.moment(in: system.zones().local))
+    }
+
     private func onCall(_ client: AlertmanagerClient, from start: APITime?, to end: APITime?)
         async throws(ToolError) -> [APIOnCall]
     {
@@ -69,7 +74,11 @@ extension Tool {
 }
 
 extension APISilence {
-    var isAcknowledgement: Bool { content.annotations[SilenceAnnotation.acknowledgement] != nil }
+    var isAcknowledgement: Bool { content.isAcknowledgement }
+}
+
+extension PostableSilence {
+    var isAcknowledgement: Bool { annotations[SilenceAnnotation.acknowledgement] != nil }
 }
 
 extension OutputFormats {

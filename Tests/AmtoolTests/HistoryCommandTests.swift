@@ -45,10 +45,28 @@ import Testing
 
     @Test func `the summary counts by alert name and by receiver`() async {
         let expected = [
-            "Alertname Notifications Fired Resolved Median Longest", "Down 1 1 1 5m30s 5m30s",
-            "Receiver Delivered Failed Attempts", "db 1 1",
+            "Alertname Notifications Escalations Fired Resolved Median Longest", "Down 1 0 1 1 5m30s 5m30s",
+            "Receiver Delivered Escalations Failed Attempts", "db 1 0 1",
         ]
         #expect(await rows("--summary") == expected)
+    }
+
+    @Test func `escalations and acknowledgements are counted, and a later start is shown`() async {
+        let ack = #""kind":"silence","createdBy":"db","annotations":{"amserver_ack":"true"}"#
+        let records = [
+            #"\#(Self.sent),"outcome":"delivered","reason":"not acknowledged""#,
+            #"\#(Self.sent),"outcome":"delivered","reason":"notification failed: a/sns[0]""#,
+            #"\#(Self.sent),"outcome":"delivered","reason":"acknowledged""#,
+            #"\#(Self.sent),"outcome":"failed","reason":"not acknowledged""#,
+            #"\#(ack),"action":"created""#, #"\#(ack),"action":"expired""#,
+            #""kind":"silence","action":"created","startsAt":"2026-01-05T11:00:00Z""#,
+        ].map { #"{"time":"2026-01-01T11:00:00.000Z",\#($0)}"# }.joined(separator: ",")
+        let machine = FakeMachine { _, _, _ in (200, #"{"records":[\#(records)]}"#) }
+        let summary = await machine.run("history", "--summary", "-o", "json").out
+        #expect(summary.contains(#""notifications":3,"escalations":2"#))
+        #expect(summary.contains(#""delivered":3,"escalations":2,"failed":1"#))
+        #expect(summary.contains(#""acknowledgements":[{"createdBy":"db","count":1}]"#))
+        #expect(await machine.run("history").out.contains("from 2026-01-05"))
     }
 
     @Test func `a limit that cuts the list is pointed out`() async {

@@ -15,8 +15,9 @@ struct OnCallCommandTests {
         #expect(outcome.code == 0 && outcome.out.contains(": 6 tests, "), "\(outcome.out)\(outcome.errors)")
     }
 
-    @Test func `a file and a server give the same shifts`() async throws {
-        let arguments = ["oncall", "--config.file=on-call.yml", "--start=2026-01-05T12:00:00Z"]
+    @Test(arguments: ["2026-01-05T12:00:00Z", "2026-01-05 12:00"])
+    func `a file and a server give the same shifts`(start: String) async throws {
+        let arguments = ["oncall", "--config.file=on-call.yml", "--start=" + start]
         let table = try await Self.example().run(arguments)
         let json = try await Self.example().run(arguments + ["-o", "json"]).out
         #expect(table.out.contains("on-call   eu-1     2026-01-05 08:00:00 UTC  2026-01-05 18:00:00 UTC"))

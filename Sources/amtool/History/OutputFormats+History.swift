@@ -12,7 +12,7 @@ extension OutputFormats {
             return String(decoding: VisibleText.json(out + [0x0A]), as: UTF8.self)
         }
         let rows: [[FittedTable.Cell]] = records.reversed().map { record in
-            let (event, subject, details) = describe(record.content, zone)
+            let (event, subject, details) = describe(record, zone)
             let all = (details + [record.isByPeer ? "by a peer" : ""]).filter { !$0.isEmpty }
             return [
                 .init(date(record.time, zone)), event, .init(subject), .init(all.joined(separator: ", ")),
@@ -28,10 +28,10 @@ extension OutputFormats {
     }
 
     private func describe(
-        _ content: APIHistoryRecord.Content, _ zone: Zone
+        _ record: APIHistoryRecord, _ zone: Zone
     ) -> (event: FittedTable.Cell, subject: String, details: [String]) {
         let isExtended = output == .extended
-        switch content {
+        switch record.content {
         case .notification(let sent):
             let event: FittedTable.Cell =
                 sent.outcome == "failed" ? .init("not delivered", .red) : .init("notified")
@@ -46,12 +46,14 @@ extension OutputFormats {
                 [lasted, isExtended ? alert.fingerprint : ""]
             )
         case .silence(let action, let silence):
-            let kind = silence.annotations["amserver_ack"] == nil ? "silence" : "ack"
+            let kind = silence.isAcknowledgement ? "ack" : "silence"
             let matchers = silence.matchers.map { (try? Matcher($0))?.description ?? $0.name }
-            let end = action == "expired" ? "" : "until " + date(silence.endsAt, zone)
+            let isPending = silence.startsAt.moment > record.time.moment
+            let start = isPending ? "from \(date(silence.startsAt, zone)) " : ""
+            let times = action == "expired" ? "" : start + "until " + date(silence.endsAt, zone)
             return (
                 .init("\(kind) \(action)", .blue), matchers.joined(separator: " "),
-                [end, "\(silence.createdBy): \(silence.comment)", isExtended ? silence.id : ""]
+                [times, "\(silence.createdBy): \(silence.comment)", isExtended ? silence.id : ""]
             )
         case .config("loaded"): return (.init("server started"), "", [])
         case .config("failed"): return (.init("reload failed", .red), "", [])
@@ -88,24 +90,31 @@ extension OutputFormats {
         if output == .json { return Self.line(Self.json(summary, limit: limit)) }
         let alerts = summary.alerts.prefix(limit).map { name, counts in
             Self.header(
-                name, "\(counts.notifications)", "\(counts.fired)", "\(counts.durations.count)",
-                Self.span(counts.median), Self.span(counts.durations.max()))
+                name, "\(counts.notifications)", "\(counts.escalations)", "\(counts.fired)",
+                "\(counts.durations.count)", Self.span(counts.median), Self.span(counts.durations.max()))
         }
         let receivers: [[FittedTable.Cell]] = summary.receivers.map { name, counts in
             [
-                .init(name), .init("\(counts.delivered)"),
+                .init(name), .init("\(counts.delivered)"), .init("\(counts.escalations)"),
                 .init("\(counts.failed)", counts.failed > 0 ? .red : nil),
             ]
         }
-        return table(
-            [Self.header("Alertname", "Notifications", "Fired", "Resolved", "Median", "Longest")] + alerts)
-            + "\n" + table([Self.header("Receiver", "Delivered", "Failed Attempts")] + receivers)
+        let authors = summary.acknowledgements.map { Self.header($0.key, "\($0.value)") }
+        let header = Self.header(
+            "Alertname", "Notifications", "Escalations", "Fired", "Resolved", "Median", "Longest")
+        var tables = [
+            table([header] + alerts),
+            table([Self.header("Receiver", "Delivered", "Escalations", "Failed Attempts")] + receivers),
+        ]
+        if !authors.isEmpty { tables.append(table([Self.header("Author", "Acknowledgements")] + authors)) }
+        return tables.joined(separator: "\n")
     }
 
     private static func json(_ summary: HistorySummary, limit: Int) -> JSONObject {
         let alerts = summary.alerts.prefix(limit).map { name, counts in
             var out = JSONObject(sorting: [("alertname", name)])
             out.integer("notifications", counts.notifications)
+            out.integer("escalations", counts.escalations)
             out.integer("fired", counts.fired)
             out.integer("resolved", counts.durations.count)
             if let median = counts.median { out.number("medianSeconds", median.inSeconds) }
@@ -115,12 +124,19 @@ extension OutputFormats {
         let receivers = summary.receivers.map { name, counts in
             var out = JSONObject(sorting: [("receiver", name)])
             out.integer("delivered", counts.delivered)
+            out.integer("escalations", counts.escalations)
             out.integer("failed", counts.failed)
+            return out
+        }
+        let acknowledgements = summary.acknowledgements.map { author, count in
+            var out = JSONObject(sorting: [("createdBy", author)])
+            out.integer("count", count)
             return out
         }
         var out = JSONObject()
         out.objects("alerts", alerts)
         out.objects("receivers", receivers)
+        out.objects("acknowledgements", acknowledgements)
         return out
     }
 }

@@ -1,4 +1,5 @@
 import AMClient
+import AMCore
 import AMText
 
 /// The flags of `amtool history`.
@@ -119,23 +120,21 @@ extension Tool {
         if let exact = APITime(text) { return exact }
         let now = system.now()
         if let span = try? GoDuration.parseFlag(text), span >= .zero { return APITime(now - span) }
-        func local(_ date: CivilDate, _ time: CivilTime) -> Timestamp {
-            let asUTC = CivilTime.moment(of: date, secondOfDay: time.minuteOfDay * 60)
-            let guess = asUTC - .seconds(Int64(zone.offset(at: asUTC)))
-            return asUTC - .seconds(Int64(zone.offset(at: guess)))
-        }
-        func parsed(_ layout: String) -> CivilTime? {
-            (try? GoTimeLayout(layout).parse(text)).map { CivilTime($0.moment) }
-        }
-        if let time = ["2006-01-02", "2006-01-02 15:04", "2006-01-02T15:04"].compactMap(parsed).first {
-            return APITime(local(time.date, time))
-        }
-        guard let time = parsed("15:04") else {
+        if let local = LocalTime(text) { return APITime(local.moment(in: zone)) }
+        guard var time = LocalTime(text, layouts: ["15:04"]) else {
             throw ToolError(
                 "--\(flag) must be a time such as 2h, 18:00 or 2026-01-05, not \(Quote.quote(text))")
         }
-        let today = zone.civil(at: now).date
-        let yesterday = CivilDate(daysSinceEpoch: today.daysSinceEpoch - 1)
-        return APITime(local(local(today, time) <= now ? today : yesterday, time))
+        time.day = LocalTime(now, in: zone).day
+        if time.moment(in: zone) > now { time.day -= 1 }
+        return APITime(time.moment(in: zone))
+    }
+}
+
+extension LocalTime {
+    /// Reads a date, with or without a time of day.
+    init?(_ text: String, layouts: [String] = ["2006-01-02", "2006-01-02 15:04", "2006-01-02T15:04"]) {
+        guard let parsed = layouts.compactMap({ try? GoTimeLayout($0).parse(text) }).first else { return nil }
+        self.init(parsed.moment, in: .utc)
     }
 }
