@@ -69,7 +69,7 @@ public struct APIHistoryRecord: Sendable {
         public var outcome: String
         /// The cause of a failure.
         public var error: String
-        /// Why it was sent; empty for a peer's.
+        /// Why it was sent; it may be empty for a peer's.
         public var reason: String
         /// Counted from 1; 0 for a peer's.
         public var attempt: Int

@@ -36,7 +36,8 @@ import Testing
             NotificationEvent(
                 group: EventGroup(key: "key of " + receiver, labels: ["g": "é"], receiver: receiver),
                 integration: ("sns", 1), alerts: sent,
-                origin: peerAt.map { .peer(at: $0, firing: 1, resolved: 0) } ?? .own(attempt)))
+                origin: peerAt.map { .peer(at: $0, firing: 1, resolved: 0, reason: .notAcknowledged) }
+                    ?? .own(attempt)))
     }
 
     /// One word for each record of all pages.
@@ -123,6 +124,30 @@ import Testing
         #expect(try names(file) { ($0.kinds, $0.isResolved) = ([.alert], false) } == ["a", "b"])
         #expect(try names(file) { $0.kinds = [.member, .silence] } == ["s", "m"])
         #expect(try names(file) { ($0.kinds, $0.isDelivered) = ([.alert], true) } == [])
+    }
+
+    @Test(arguments: [("a", ["s"]), ("b", []), ("c", []), ("", [])])
+    func `a silence of several alert names is found by one of them`(name: String, expected: [String]) throws {
+        let set = [
+            SilenceMatcher(name: "team", op: .equal, value: "db"),
+            .init(name: "n", op: .regexp, value: "a|c"),
+            .init(name: "n", op: .notEqual, value: "c"),
+        ]
+        let silence = Silence(
+            id: "s", matcherSets: [set], startsAt: now, endsAt: now, updatedAt: now, expiresAt: now)
+        let file = try file()
+        try file.append([EventBatch([.silence(SilenceEvent(.created, silence))], at: now)], at: now)
+        let matcher = try Matcher(name: "n", op: .equal, value: name)
+        #expect(try names(file) { $0.matchers = [matcher] } == expected)
+    }
+
+    @Test func `the reason of a peer's notification is kept`() throws {
+        let file = try file()
+        try file.append([EventBatch([notification("pager", [], peerAt: now)], at: now)], at: now)
+        let reasons = try file.page(HistoryQuery(), at: now) { false }.records.map { record -> String in
+            if case .notification(let sent) = record.content { sent.peerReason } else { "" }
+        }
+        #expect(reasons == ["not acknowledged"])
     }
 
     @Test func `a name of a label is not confused with the same text elsewhere`() throws {

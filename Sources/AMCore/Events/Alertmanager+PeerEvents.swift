@@ -24,7 +24,9 @@ extension Alertmanager {
         var event = NotificationEvent(
             group: EventGroup(key: key.groupKey, labels: LabelSet(), receiver: key.receiver),
             integration: (key.integration, key.index), alerts: [],
-            origin: .peer(at: entry.timestamp, firing: entry.firing.count, resolved: resolved.count))
+            origin: .peer(
+                at: entry.timestamp, firing: entry.firing.count, resolved: resolved.count,
+                reason: entry.reason))
         if let at = findGroup(key: key.groupKey) {
             event.group.labels = labels.texts.set(groups[at].labels)
             event.alerts = notifiedAlerts(in: at, firing: Set(entry.firing), resolved: Set(resolved))

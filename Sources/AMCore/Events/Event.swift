@@ -93,7 +93,7 @@ package struct NotificationEvent: Sendable {
     package enum Origin: Sendable {
         case own(NotificationAttempt)
         /// With the numbers of alerts in the peer's log entry; this node may know fewer.
-        case peer(at: Timestamp, firing: Int, resolved: Int)
+        case peer(at: Timestamp, firing: Int, resolved: Int, reason: NotifyReason?)
     }
 
     /// The flush that made the notification.

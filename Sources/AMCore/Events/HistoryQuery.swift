@@ -72,10 +72,17 @@ package struct HistoryQuery: Sendable {
     /// Whether a silence mutes the alert that the matchers spell out, or spells out one that they select.
     package func concerns(_ silence: Silence) -> Bool {
         silence.matches(LabelSet(matchers.filter { $0.op == .equal }.map { Label($0.name, $0.value) }))
-            || silence.matcherSets.contains { set in
-                let labels = LabelSet(set.filter { $0.op == .equal }.map { Label($0.name, $0.value) })
-                return matchers.allSatisfy { $0.matches(labels[$0.name] ?? "") }
-            }
+            || silence.matcherSets.contains { set in matchers.allSatisfy { Self.selects($0, set) } }
+    }
+
+    /// Whether a matcher accepts the value that a silence gives its label, or asks for a value that a regular
+    /// expression of the silence accepts.
+    private static func selects(_ wanted: Matcher, _ set: [SilenceMatcher]) -> Bool {
+        let named = (set.allUsable ?? []).filter { $0.name.sameBytes(as: wanted.name) }
+        if wanted.op == .equal, named.contains(where: { $0.op == .regexp }) {
+            return named.allSatisfy { $0.matches(wanted.value) }
+        }
+        return wanted.matches(named.first { $0.op == .equal }?.value ?? "")
     }
 }
 

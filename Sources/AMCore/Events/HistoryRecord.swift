@@ -27,6 +27,8 @@ package struct HistoryRecord: Sendable, Equatable {
         package var integration: String
         /// nil: a peer delivered it.
         package var attempt: NotificationAttempt?
+        /// Why a peer sent it; empty: it is not known.
+        package var peerReason = ""
         /// The numbers of all its alerts, listed or not.
         package var firing = 0
         package var resolved = 0

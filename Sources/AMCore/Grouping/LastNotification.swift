@@ -6,7 +6,7 @@ package struct LastNotification: Sendable, Hashable {
     /// A notification that arrived.
     package struct Success: Sendable, Hashable {
         package var at: Timestamp
-        /// Why it was sent; nil: it was sent before the last start.
+        /// Why it was sent; nil: it is known only from a log entry without a reason.
         package var reason: NotifyReason?
         /// How many firing alerts it reported.
         package var firing: Int
@@ -59,6 +59,17 @@ extension Alertmanager {
         noteForEscalation(flush, cursor, hasFailed: false)
     }
 
+    /// Records the notification of a log entry if it is newer than the last known one: a peer sent it.
+    mutating func noteLogged(_ entry: LogEntry, _ flush: borrowing Flush, _ cursor: Int) {
+        guard let success = LastNotification.Success(entry, of: flush.cursors[cursor].integration) else {
+            return
+        }
+        groups[flush.group].note(flush.cursors[cursor]) { last in
+            if last.success?.at ?? .zero < success.at { last.success = success }
+            if let failure = last.failure, failure.at < success.at { last.failure = nil }
+        }
+    }
+
     /// Limit: how much of a failure's text is kept. Unit: characters.
     private static var failureLength: Int { 500 }
 
@@ -76,15 +87,23 @@ extension Alertmanager {
         let key = key(of: group)
         return routes.entries[group.route].recipients.flatMap { receiver in
             receiver.integrations.compactMap { integration -> LastNotification? in
-                guard let entry = notificationLog[LogKey(key, receiver, integration)] else { return nil }
-                let success = LastNotification.Success(
-                    at: entry.timestamp, reason: nil, firing: entry.firing.count,
-                    resolved: entry.resolved.count)
+                guard let entry = notificationLog[LogKey(key, receiver, integration)],
+                    let success = LastNotification.Success(entry, of: integration)
+                else { return nil }
                 return LastNotification(
                     receiver: receiver.name, kind: integration.kind, index: integration.index,
                     success: success)
             }
         }
+    }
+}
+
+extension LastNotification.Success {
+    /// nil: the entry only notes an end that the integration does not report.
+    fileprivate init?(_ entry: LogEntry, of integration: IntegrationRef) {
+        let resolved = integration.sendResolved ? entry.resolved.count : 0
+        guard entry.firing.count + resolved > 0 else { return nil }
+        self.init(at: entry.timestamp, reason: entry.reason, firing: entry.firing.count, resolved: resolved)
     }
 }
 

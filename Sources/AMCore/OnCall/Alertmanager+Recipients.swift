@@ -30,7 +30,7 @@ extension Alertmanager {
             let role = Flush.Role.step(named: due.step.receiver, since: due.since, due.reason)
             wanted.append((recipient(due.step.receiver, of: route, at: now.wall), role))
         }
-        for receiver in route.recipients where waitsForEnd(receiver, flush.groupKey, route) {
+        for receiver in route.recipients where waitsForEnd(receiver, flush.groupKey) {
             wanted.append((receiver, .former))
         }
         var listed = Set<ByteKey>()
@@ -42,11 +42,27 @@ extension Alertmanager {
         }
     }
 
-    private func waitsForEnd(_ receiver: Receiver, _ groupKey: String, _ route: RouteTable.Entry) -> Bool {
-        !route.receiversOfSameKey.contains { $0.sameBytes(as: receiver.name) }
-            && receiver.integrations.contains {
-                notificationLog[LogKey(groupKey, receiver, $0)]?.openAlerts.isEmpty == false
-            }
+    private func waitsForEnd(_ receiver: Receiver, _ groupKey: String) -> Bool {
+        receiver.integrations.contains {
+            notificationLog[LogKey(groupKey, receiver, $0)]?.openAlerts.isEmpty == false
+        }
+    }
+
+    /// Whether another group notifies a step's or a former receiver of the same alerts. The groups of routes
+    /// with equal matchers have one key, and so they share their log entries.
+    func isLeftToOtherGroup(_ cursor: Flush.Cursor, of at: UInt32) -> Bool {
+        guard cursor.role != .own else { return false }
+        let groupKey = key(of: groups[at])
+        return Set(groups[at].alerts.flatMap { alerts[$0].groups }).contains { other in
+            guard other != at, key(of: groups[other]).sameBytes(as: groupKey) else { return false }
+            let running = groups[other].flush.flatMap { flushes[$0] }?.cursors ?? []
+            if case .delivering = running.first(where: cursor.hasSameIntegration)?.state { return true }
+            let route = routes.entries[groups[other].route]
+            let own = recipient(route.receiver.name, of: route, at: now.wall)
+            guard cursor.role == .former, own.name.sameBytes(as: cursor.receiver.name) else { return false }
+            return cursor.integration.notifyResolvedWhenMuted
+                || settings.intervals(muting: route.route, at: now.wall).isEmpty
+        }
     }
 
     /// The on-call receiver for which a cursor's receiver is notified, if any.
@@ -75,6 +91,13 @@ extension Alertmanager {
     }
 }
 
+extension Flush.Cursor {
+    fileprivate func hasSameIntegration(as other: Self) -> Bool {
+        receiver.name.sameBytes(as: other.receiver.name)
+            && MissedNotification(integration) == MissedNotification(other.integration)
+    }
+}
+
 extension Flush {
     /// Takes the place of a running flush. Its attempts and pauses go on, and what follows them uses the
     /// alerts of this one.
@@ -95,11 +118,7 @@ extension Flush {
 
     /// Adds a cursor, unless its integration is still busy. Returns: its position, if it was added.
     fileprivate mutating func add(_ cursor: Cursor) -> Int? {
-        let known = cursors.firstIndex {
-            $0.receiver.name.sameBytes(as: cursor.receiver.name)
-                && MissedNotification($0.integration) == MissedNotification(cursor.integration)
-        }
-        guard let known else {
+        guard let known = cursors.firstIndex(where: cursor.hasSameIntegration) else {
             cursors.append(cursor)
             return cursors.count - 1
         }

@@ -7,7 +7,8 @@ struct Repetition {
     private let zone: Zone
 
     init(_ text: String, zones: ZoneDatabase) throws(SilenceError) {
-        let words = text.split(separator: " ")
+        let words = text.split(separator: ",", omittingEmptySubsequences: false)
+            .map { String($0).trimmingWhiteSpace() }.joined(separator: ",").split(separator: " ")
         guard (1...2).contains(words.count) else {
             throw Self.error(
                 "\(Quote.quote(text)) is not days and a time zone such as \"tue,thu Europe/Berlin\"")

@@ -23,7 +23,11 @@ extension Alertmanager {
             owesMissed: groups[flush.group].missed.contains(
                 MissedNotification(flush.cursors[cursor].integration)))
         let current = decide(flush.alerts(of: cursor), flush, cursor, dedup, previous)
-        guard let reason = current.reason else { return .drop }
+        guard let reason = current.reason else {
+            if cluster != nil, let previous { noteLogged(previous, flush, cursor) }
+            return .drop
+        }
+        if isLeftToOtherGroup(flush.cursors[cursor], of: flush.group) { return .drop }
         // A change during the wait is no reason by itself, because the members before this one had no time to
         // report it. The next flush reports it.
         if flush.cursors[cursor].seen != nil,
@@ -108,6 +112,7 @@ extension Alertmanager {
             firing: flush.hashes(cursor, resolved: false),
             resolved: flush.hashes(cursor, resolved: true),
             receiverValues: keep ?? flush.cursors[cursor].receiverValues, expiresAt: expiresAt)
+        if !flush.alertMarks.isEmpty { entry.reason = flush.cursors[cursor].reason }
         carryOpenAlerts(into: &entry)
         traceLogEntry(entry, flush, cursor)
         let replaced = notificationLog[key]

@@ -20,8 +20,6 @@ package struct RouteTable: Sendable {
         package var recipients: [Receiver] = []
         /// Whether the route or one of its receivers has an on-call key.
         var usesOnCall = false
-        /// If so, the receivers of all routes whose groups have the same keys, and so the same log entries.
-        var receiversOfSameKey: [String] = []
 
         /// One of `recipients`; without integrations if a reload has removed it.
         func recipient(named name: String) -> Receiver {
@@ -50,15 +48,6 @@ package struct RouteTable: Sendable {
                 || entry.receiver.integrations.contains {
                     $0.notifyAcknowledged || $0.notifyResolvedWhenMuted
                 }
-        }
-        guard entries.contains(where: \.usesOnCall) else { return }
-        let byRouteKey = Dictionary(grouping: entries) { ByteKey($0.key) }
-        for (i, entry) in entries.enumerated() where entry.usesOnCall {
-            entries[i].receiversOfSameKey = (byRouteKey[ByteKey(entry.key)] ?? [])
-                .filter {
-                    $0.route.groupBy == entry.route.groupBy && ($0.route.continues || entry.route.continues)
-                }
-                .map(\.receiver.name)
         }
     }
 

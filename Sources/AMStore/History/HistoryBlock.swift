@@ -93,7 +93,9 @@ final class HistoryBlock {
         record.alerts = alerts
         record.firing = Int(UInt32(clamping: fields.number()))
         record.resolved = Int(UInt32(clamping: fields.number()))
-        if outcome != .deliveredByPeer {
+        if outcome == .deliveredByPeer {
+            record.peerReason = text(&fields)
+        } else {
             record.attempt = NotificationAttempt(
                 number: Int(clamping: fields.number()), reason: text(&fields),
                 seconds: Double(fields.number()) / 1e6, failure: outcome == .failed ? text(&fields) : nil)

@@ -125,9 +125,10 @@ private struct RecordEncoder {
         add(event.integration.kind)
         fields.signed(Int64(event.integration.index))
         switch event.origin {
-        case .peer(_, let firing, let resolved):
+        case .peer(_, let firing, let resolved, let reason):
             fields.number(UInt64(firing))
             fields.number(UInt64(resolved))
+            add(reason?.rawValue ?? "")
         case .own(let attempt):
             let resolved = event.alerts.count { $0.isResolved }
             fields.number(UInt64(event.alerts.count - resolved))

@@ -195,7 +195,7 @@ extension Event {
     /// When it happened at another member; nil: it happened here.
     fileprivate var timeAtPeer: Timestamp? {
         switch self {
-        case .notification(let event): if case .peer(let time, _, _) = event.origin { time } else { nil }
+        case .notification(let event): if case .peer(let time, _, _, _) = event.origin { time } else { nil }
         case .silence(let event): event.isByPeer ? event.silence.updatedAt : nil
         default: nil
         }

@@ -50,6 +50,8 @@ extension JSONObject {
             text("reason", attempt.reason)
             integer("attempt", attempt.number)
             number("seconds", attempt.seconds)
+        } else {
+            textIfAny("reason", notification.peerReason)
         }
         integer("firing", notification.firing)
         integer("resolved", notification.resolved)

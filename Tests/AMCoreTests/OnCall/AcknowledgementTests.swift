@@ -120,5 +120,6 @@ struct AcknowledgementTests {
         scene.advance(to: 200)
         #expect(scene.disk.groups.values.map(\.watch) == [nil])
         #expect(scene.disk.logEntries.values.map(\.stillOpen) == [[]])
+        #expect(scene.disk.logEntries.values.map(\.receiverValues) == [[]])
     }
 }

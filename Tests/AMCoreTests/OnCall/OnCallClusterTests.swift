@@ -80,4 +80,23 @@ struct OnCallClusterTests {
         #expect(silences == scene.nodes[1].disk.silences && silences.count == 2)
         #expect(silences.values.count { $0.endsAt > scene.wall(260) } == (isEnded ? 0 : 2))
     }
+
+    @Test func `every node explains who was notified and why, also after a restart`() {
+        var scene = Self.scene()
+        scene.run(to: 250)
+        scene.kill(0)
+        scene.restart(0)
+        for node in scene.nodes {
+            let last = node.value.view().explain(0, at: scene.wall(250)).flatMap(\.lastNotifications)
+            #expect(last.map(\.receiver) == ["team", "backup"])
+            #expect(last.map(\.success?.reason) == [.firstNotification, .notAcknowledged])
+        }
+    }
+
+    @Test func `a reason that was copied into a later log entry does not count`() throws {
+        var entry = try #require(Self.scene().nodes[1].disk.logEntries.values.first)
+        #expect(entry.reason == .firstNotification)
+        entry.timestamp = entry.timestamp + .seconds(1)
+        #expect(entry.reason == nil)
+    }
 }

@@ -51,7 +51,7 @@ struct SilenceAnnotationTests {
         // Saturday 2027-03-27, 02:30 in Berlin.
         let start = 71 * Self.day - 23_400
         scene.set(
-            SilenceDraft("A", start...(start + 7_200), ["amserver_repeat": "sun,mon Europe/Berlin"]), at: 0)
+            SilenceDraft("A", start...(start + 7_200), ["amserver_repeat": "sun, mon Europe/Berlin"]), at: 0)
         scene.standStill(for: Double(start))
         #expect(Self.times(scene) == ["2027-03-28T01:30:00Z 2027-03-28T02:30:00Z"])
         scene.standStill(for: Double(Self.day))
