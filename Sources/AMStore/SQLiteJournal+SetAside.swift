@@ -63,7 +63,7 @@ extension SQLiteJournal {
             let name = try Self.finishReplacement(folder, at: clock.now)
             // If another process has just removed the file, an empty one must not replace it.
             var new = try Self.openFile(folder, options, creates: false)
-            if let change = new.files.change(isAfterCommit: true) {
+            if let change = new.files.change(to: new.database, isAfterCommit: true) {
                 throw OpeningFailure.damaged(change)
             }
             file = new

@@ -39,10 +39,13 @@ extension SQLiteJournal {
     package func checkpoint() throws(JournalFailure) {
         // Changes that another process made must not be taken for this checkpoint's: the next commit detects
         // them as well.
-        if let change = files.change(isAfterCommit: false) {
+        if let change = files.change(to: database, isAfterCommit: false) {
             throw JournalFailure(text: "\(path): \(change)")
         }
-        defer { _ = files.change(isAfterCommit: true) }
+        defer {
+            files.noteContent(of: database)
+            _ = files.change(to: database, isAfterCommit: true)
+        }
         do throws(SQLiteFailure) { _ = try database.checkpoint() } catch {
             throw error.asJournalFailure(path)
         }

@@ -203,7 +203,7 @@ package final class SQLiteJournal {
     /// Checks that written data can be found again: before a commit, which may hide changes by others, and
     /// after it, before it is reported.
     private func lookAtFiles(isAfterCommit: Bool) throws(SQLiteFailure) {
-        if let change = files.change(isAfterCommit: isAfterCommit) {
+        if let change = files.change(to: database, isAfterCommit: isAfterCommit) {
             throw SQLiteFailure(code: SQLITE_CORRUPT, text: change)
         }
         if isAfterCommit {

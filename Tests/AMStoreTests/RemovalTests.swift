@@ -65,6 +65,22 @@ import Testing
         #expect(failure?.needsWholeState == true)
     }
 
+    @Test(arguments: [false, true])
+    func `an older file of the same size is detected, and a new time alone is no change`(isOlder: Bool) throws
+    {
+        let folder = TestFolder()
+        let (journal, _) = try Self.begun(folder, TestFolder())
+        try journal.checkpoint()
+        let older = folder.read("amserver.db")
+        try journal.commit([.alive(.epoch)])
+        try journal.checkpoint()
+        #expect(folder.read("amserver.db").count == older.count)
+        if isOlder { folder.write("amserver.db", older) }
+        utimes(journal.path, [timeval(), timeval()])
+        try? journal.commit([.alive(.zero)])
+        #expect((journal.failure?.needsWholeState == true) == isOlder)
+    }
+
     @Test(arguments: folderChanges.map(\.name))
     func `removed and replaced files are detected and written anew`(name: String) throws {
         let (folder, copy) = (TestFolder(), TestFolder())

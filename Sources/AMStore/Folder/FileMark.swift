@@ -45,6 +45,9 @@ struct FilesInUse {
     /// The checksum of the log after the last commit; nil: not known. A log that has started again keeps its
     /// size, so only this shows an older copy that was put over it.
     var logChecksum: UInt64?
+    /// The first pages of the file after the last checkpoint; nil: not known. They show an older copy of the
+    /// same size. The time of the file does not suffice: `touch` and network file systems change it too.
+    private var firstPages: (checksum: UInt64, mark: FileMark?)?
 
     init() {}
 
@@ -56,9 +59,14 @@ struct FilesInUse {
         }
     }
 
+    /// Call when the log was copied into the file.
+    mutating func noteContent(of database: Database) {
+        firstPages = database.firstPagesChecksum.map { ($0, all.first?.mark) }
+    }
+
     /// The change that another process made since the last call; nil: none that can be seen. A copy over a
-    /// file shows in its size. After a commit the sizes are those that the commit made.
-    mutating func change(isAfterCommit: Bool) -> String? {
+    /// file shows in its size or its first pages. After a commit the sizes are those that the commit made.
+    mutating func change(to database: Database, isAfterCommit: Bool) -> String? {
         for index in all.indices {
             let (name, path, known) = all[index]
             let now = FileMark(path)
@@ -72,6 +80,11 @@ struct FilesInUse {
             if !isAfterCommit, isUnexpected { return "\(name) was written by somebody else while in use" }
             all[index].mark = now
         }
+        guard !isCopied, let file = all.first, file.mark != firstPages?.mark else { return nil }
+        if let known = firstPages?.checksum, let found = database.firstPagesChecksum, found != known {
+            return "\(file.name) was written by somebody else while in use"
+        }
+        noteContent(of: database)
         return nil
     }
 }

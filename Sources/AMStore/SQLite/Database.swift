@@ -1,3 +1,4 @@
+import AMCore
 import AMSystem
 import CSQLite
 
@@ -84,6 +85,22 @@ final class Database {
         var checksum: UInt64 = 0
         let code = file?.pointee.pMethods?.pointee.xRead(file, &checksum, 8, Int64(headerEnd - 8))
         return code == SQLITE_OK ? checksum : nil
+    }
+
+    /// A checksum of the first pages in the file itself, without the log; nil: they cannot be read. They are
+    /// the roots of all tables, and so include the time at which the node last ran.
+    var firstPagesChecksum: UInt64? {
+        var file: UnsafeMutablePointer<sqlite3_file>?
+        guard sqlite3_file_control(handle, "main", SQLITE_FCNTL_FILE_POINTER, &file) == SQLITE_OK else {
+            return nil
+        }
+        var pages = [UInt8](repeating: 0, count: 16 * 4096)
+        let code = file?.pointee.pMethods?.pointee.xRead(file, &pages, CInt(pages.count), 0)
+        let shortRead = SQLITE_IOERR | 2 << 8
+        guard code == SQLITE_OK || code == shortRead else { return nil }
+        var digest = ContentDigest()
+        pages.withUnsafeBytes { digest.add(bytes: $0) }
+        return digest.value
     }
 
     /// Starts to count the pages of the write-ahead log. Setting `wal_autocheckpoint` ends this.

@@ -209,7 +209,10 @@ final class WriterLoop {
         hasFreshPages = false
         try body()
         hasFreshPages = isAlone && journal.logCommits > before
-        if isAlone { journal.files.isCopied = false }
+        if isAlone, journal.files.isCopied {
+            journal.files.isCopied = false
+            journal.files.noteContent(of: journal.database)
+        }
     }
 
     private func finishLog() {
