@@ -126,8 +126,7 @@ let networkModules: [Target] = [
         "AMServerTests",
         [
             "AMServer", "AMNet", "AMStore", "AMConfig", "AMNotify", "AMWeb", "AMCore", "AMGossip",
-            "AMTemplate",
-            "AMSystem", "AMText", "AMBytes",
+            "AMTemplate", "AMSystem", "AMText", "AMBytes", "CMemory",
         ]),
     tests("AMClientTests", ["AMClient", "AMNet", "AMText", "AMBytes"]),
     tests(
