@@ -43,6 +43,12 @@ struct KafkaFunctions {
     /// Gets a message, whose first field is its error code.
     typealias DeliveryCallback = @convention(c) (Handle, UnsafePointer<CInt>, Context) -> Void
     typealias ErrorCallback = @convention(c) (Handle, CInt, Text, Context) -> Void
+    /// Gets the broker's name and id, OpenSSL's error code, and a certificate with its depth in the chain.
+    typealias CertificateCallback =
+        @convention(c) (
+            Handle, Text, Int32, UnsafeMutablePointer<CInt>, CInt, UnsafePointer<UInt8>, Int, ErrorText, Int,
+            Context
+        ) -> CInt
 
     let confNew: @convention(c) () -> Handle
     let confDestroy: @convention(c) (Handle) -> Void
@@ -51,6 +57,7 @@ struct KafkaFunctions {
     let confSetLog: @convention(c) (Handle, UnsafeRawPointer?) -> Void
     let confSetDelivery: @convention(c) (Handle, DeliveryCallback?) -> Void
     let confSetError: @convention(c) (Handle, ErrorCallback?) -> Void
+    let confSetVerify: @convention(c) (Handle, CertificateCallback?) -> CInt
     let new: @convention(c) (CInt, Handle, ErrorText, Int) -> Handle
     let destroy: @convention(c) (Handle) -> Void
     let topicNew: @convention(c) (Handle, Text, Handle) -> Handle
@@ -69,6 +76,7 @@ struct KafkaFunctions {
         confSetLog = try library.function("conf_set_log_cb")
         confSetDelivery = try library.function("conf_set_dr_msg_cb")
         confSetError = try library.function("conf_set_error_cb")
+        confSetVerify = try library.function("conf_set_ssl_cert_verify_cb")
         new = try library.function("new")
         destroy = try library.function("destroy")
         topicNew = try library.function("topic_new")

@@ -1,18 +1,24 @@
+package import AMBytes
+
 /// Sends messages to one topic. librdkafka connects, batches and retries on threads of its own, so no call
 /// waits for a broker. It is used by one thread.
 package final class KafkaProducer {
-    /// What the callbacks collect during `poll`.
-    private final class Reports {
+    private final class CallbackState {
+        /// The threads of librdkafka read it.
+        let tls: KafkaTLS?
+        /// What the callbacks collect during `poll`.
         var codes: [CInt] = []
         var connectionErrors: [String] = []
 
-        static func of(_ context: KafkaFunctions.Context) -> Reports? {
-            context.map { Unmanaged<Reports>.fromOpaque($0).takeUnretainedValue() }
+        init(tls: KafkaTLS?) { self.tls = tls }
+
+        static func of(_ context: KafkaFunctions.Context) -> CallbackState? {
+            context.map { Unmanaged<CallbackState>.fromOpaque($0).takeUnretainedValue() }
         }
     }
 
     private let kafka: KafkaFunctions
-    private let reports = Reports()
+    private let callbacks: CallbackState
     private var client: OpaquePointer?
     private var topic: OpaquePointer?
     /// The messages that are neither delivered nor given up.
@@ -24,16 +30,31 @@ package final class KafkaProducer {
     private static let queueFull: CInt = -184
 
     /// - Parameter properties: settings of librdkafka, by name.
-    package init(topic name: String, properties: [String: String]) throws(KafkaFailure) {
+    package init(topic name: String, properties: [String: String], tls: HTTPClientOptions.TLS?)
+        throws(KafkaFailure)
+    {
+        callbacks = CallbackState(tls: tls.map(KafkaTLS.init))
+        let properties = properties.merging(callbacks.tls?.properties ?? [:]) { $1 }
         kafka = try KafkaFunctions(try KafkaLibrary())
         let configuration = kafka.confNew()
-        kafka.confSetContext(configuration, Unmanaged.passUnretained(reports).toOpaque())
+        kafka.confSetContext(configuration, Unmanaged.passUnretained(callbacks).toOpaque())
         kafka.confSetLog(configuration, nil)
         kafka.confSetDelivery(configuration) { _, code, context in
-            Reports.of(context)?.codes.append(code.pointee)
+            CallbackState.of(context)?.codes.append(code.pointee)
         }
         kafka.confSetError(configuration) { _, _, text, context in
-            Reports.of(context)?.connectionErrors.append(String(cString: text))
+            CallbackState.of(context)?.connectionErrors.append(String(cString: text))
+        }
+        if callbacks.tls?.serverName != nil {
+            // This fails only in a library without TLS, which refuses the properties too.
+            _ = kafka.confSetVerify(configuration) { _, _, _, code, depth, bytes, count, text, _, context in
+                let certificate = Array(UnsafeBufferPointer(start: bytes, count: count))
+                if depth == 0, CallbackState.of(context)?.tls?.isNamed(in: certificate) != true {
+                    code.pointee = 62  // X509_V_ERR_HOSTNAME_MISMATCH
+                }
+                text.pointee = 0
+                return code.pointee == 0 ? 1 : 0
+            }
         }
         var error = [CChar](repeating: 0, count: 512)
         let isAccepted = properties.sorted { $0.key < $1.key }.allSatisfy {
@@ -72,8 +93,8 @@ package final class KafkaProducer {
     /// What went wrong since the last call: one failure for each lost message, and the errors of connections.
     package func poll() -> (lost: [KafkaFailure], connectionErrors: [String]) {
         _ = kafka.poll(client, 0)
-        pendingCount -= reports.codes.count
-        defer { (reports.codes, reports.connectionErrors) = ([], []) }
-        return (reports.codes.filter { $0 != 0 }.map(kafka.failure), reports.connectionErrors)
+        pendingCount -= callbacks.codes.count
+        defer { (callbacks.codes, callbacks.connectionErrors) = ([], []) }
+        return (callbacks.codes.filter { $0 != 0 }.map(kafka.failure), callbacks.connectionErrors)
     }
 }

@@ -23,9 +23,18 @@ final class KafkaEventOutput: EventOutput {
         self.report = report
         self.key = Array(key.utf8)
         isProtobuf = settings.format == "protobuf"
-        let properties = try Self.properties(settings)
+        var tls: HTTPClientOptions.TLS?
+        do throws(ConfigError) {
+            if let given = settings.tls { tls = try HTTPClientOptions.TLS(given, .system) }
+        } catch {
+            throw TextFailure(error.text)
+        }
+        if let version = tls?.maxVersion, !["", "TLS13"].contains(version) {
+            report.warn("tls_config.max_version has no effect", "librdkafka also offers TLS 1.3")
+        }
         do throws(KafkaFailure) {
-            producer = try KafkaProducer(topic: settings.topic, properties: properties)
+            producer = try KafkaProducer(
+                topic: settings.topic, properties: Self.properties(settings), tls: tls)
         } catch {
             throw TextFailure(error.text)
         }
@@ -61,11 +70,9 @@ final class KafkaEventOutput: EventOutput {
     }
 
     /// The settings in librdkafka's terms.
-    private static func properties(_ settings: EventRecorderSettings.KafkaOutput) throws(TextFailure)
-        -> [String: String]
-    {
+    private static func properties(_ settings: EventRecorderSettings.KafkaOutput) -> [String: String] {
         let buffer = settings.bufferSize > 0 ? min(settings.bufferSize, 1 << 30) : 1024
-        var properties = try settings.tls.map(properties) ?? [:]
+        var properties: [String: String] = [:]
         properties["bootstrap.servers"] = settings.brokers.joined(separator: ",")
         properties["client.id"] = settings.clientID.isEmpty ? "alertmanager" : settings.clientID
         properties["acks"] = ["none": "0", "all": "-1"][settings.acks] ?? "1"
@@ -75,34 +82,6 @@ final class KafkaEventOutput: EventOutput {
         properties["queue.buffering.max.kbytes"] = String(64 << 10)
         // The partition that Kafka's own clients choose for a key.
         properties["partitioner"] = "murmur2_random"
-        return properties
-    }
-
-    private static func properties(_ settings: TLSClientSettings) throws(TextFailure) -> [String: String] {
-        let tls: HTTPClientOptions.TLS
-        do throws(ConfigError) {
-            tls = try HTTPClientOptions.TLS(settings, .system)
-        } catch {
-            throw TextFailure(error.text)
-        }
-        guard tls.serverName.isEmpty else {
-            throw TextFailure(
-                "librdkafka cannot apply tls_config.server_name: it verifies each broker's own name")
-        }
-        guard tls.minVersion != "TLS13", ["", "TLS13"].contains(tls.maxVersion) else {
-            throw TextFailure(
-                "librdkafka cannot apply this tls_config.min_version or max_version: it uses TLS 1.2 and 1.3")
-        }
-        var properties = ["security.protocol": "ssl"]
-        properties["enable.ssl.certificate.verification"] = String(!tls.insecureSkipVerify)
-        properties["ssl.endpoint.identification.algorithm"] = tls.insecureSkipVerify ? "none" : "https"
-        for (name, pem) in [("ca", tls.ca), ("certificate", tls.certificate), ("key", tls.key)] {
-            switch pem {
-            case .inline(let text): properties["ssl.\(name).pem"] = text
-            case .file(let path): properties["ssl.\(name).location"] = path
-            case nil: break
-            }
-        }
         return properties
     }
 }
