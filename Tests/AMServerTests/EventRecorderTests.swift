@@ -114,6 +114,8 @@ import Testing
         let node = try TestNode(Self.configuration("webhook_outputs: [{\(output)}]"), Self.flags)
         let drops = #"alertmanager_event_output_drops_total{output="webhook:http://\#(receiver.address)/in"}"#
         while try await node.metric(drops) != 1 {}
+        let connections = #"net_conntrack_dialer_conn_attempted_total{dialer_name="eventrecorder"}"#
+        #expect(try await node.metric(connections) != nil)
         node.server.stop()
         for expected in [Self.startup, Self.startup, Self.shutdown] {
             let request = try #require(await receiver.next())

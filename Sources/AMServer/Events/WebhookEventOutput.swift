@@ -26,6 +26,7 @@ final class WebhookEventOutput: EventOutput {
             .init("User-Agent", "Alertmanager/\(ProgramVersion.compatible)"),
         ])
         var request = OutgoingRequest(method: "POST", url: settings.url?.text ?? "", headers: headers)
+        request.dialer = "eventrecorder"
         request.timeoutMilliseconds = Int(settings.timeout.nanoseconds / 1_000_000)
         do throws(ConfigError) {
             request.options = try HTTPClientOptions(settings.http ?? .standard, .system)
