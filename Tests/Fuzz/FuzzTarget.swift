@@ -67,6 +67,8 @@ struct FuzzTarget: Sendable {
             name: "peer-message",
             summary: "messages between AMServer nodes, decoded and handled by a node",
             body: Peers.message),
+        FuzzTarget(name: "relay", summary: "requests to pass a batch on to a member", body: Peers.relay),
+        FuzzTarget(name: "traceparent", summary: "the trace that a request names", body: Traces.parent),
         FuzzTarget(name: "frame", summary: "frames of the gossip over TLS", body: Gossip.frame),
         FuzzTarget(name: "msgpack", summary: "values of memberlist's codec", body: Gossip.messagePack),
         FuzzTarget(name: "lzw", summary: "compression and decompression of memberlist", body: Gossip.lzw),

@@ -35,8 +35,15 @@ enum Peers {
                 )
             }
         }
+        receive(ClusterCodec.encodePart(key: PeerMessage.key, data: input))
+    }
+
+    static func relay(_ input: [UInt8]) {
+        receive(ClusterCodec.encodePart(key: ClusterCodec.relayKey, data: input))
+    }
+
+    private static func receive(_ part: [UInt8]) {
         var node = node
-        let part = ClusterCodec.encodePart(key: PeerMessage.key, data: input)
         for second in 1...3 as ClosedRange<Int64> {
             let now = Now(
                 wall: Timestamp(seconds: 1_800_000_000 + 10 * second),
