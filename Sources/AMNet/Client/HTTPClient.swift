@@ -30,7 +30,7 @@ package final class HTTPClient: Sendable {
             guard HTTPClient.libraryFailure == nil else { return }
             curl_global_init(Int(CURL_GLOBAL_ALL))
             let loop = TransferLoop(
-                box: queue, limits: limits, environment: environment, dials: dials)
+                inbox: queue, limits: limits, environment: environment, dials: dials)
             precondition(loop != nil, "libcurl must provide a multi handle.")
             loop?.run()
         }

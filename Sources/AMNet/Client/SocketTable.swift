@@ -28,10 +28,10 @@ final class SocketTable {
     private var unacknowledgedLimit: Int32 = 30_000
     private var events = [epoll_event](repeating: epoll_event(), count: 256)
 
-    init(bell: Int32) {
+    init(wakeEvent: Int32) {
         epoll = epoll_create1(Int32(EPOLL_CLOEXEC))
         precondition(epoll >= 0, "An HTTP client needs an epoll set.")
-        control(EPOLL_CTL_ADD, bell, EPOLLIN.rawValue)
+        control(EPOLL_CTL_ADD, wakeEvent, EPOLLIN.rawValue)
     }
 
     deinit { _ = Glibc.close(epoll) }
@@ -99,14 +99,14 @@ final class SocketTable {
         return nil
     }
 
-    /// Waits for events and passes each socket with its events, as CURL_CSELECT bits. For `bell` the events
-    /// are 0.
-    func wait(milliseconds: Int32, bell: Int32, tell handle: (_ fd: Int32, _ events: Int32) -> Void) {
+    /// Waits for events and passes each socket with its events, as CURL_CSELECT bits. For `wakeEvent` the
+    /// events are 0.
+    func wait(milliseconds: Int32, wakeEvent: Int32, _ handle: (_ fd: Int32, _ events: Int32) -> Void) {
         let count = epoll_wait(epoll, &events, Int32(events.count), milliseconds)
         for index in 0..<max(0, Int(count)) {
             let fd = events[index].data.fd
             let got = events[index].events
-            if fd == bell {
+            if fd == wakeEvent {
                 handle(fd, 0)
                 continue
             }

@@ -11,7 +11,7 @@ import Glibc
 final class TransferLoop {
     let multi: UnsafeMutableRawPointer
     let sockets: SocketTable
-    let box: TransferQueue
+    let inbox: TransferQueue
     let limits: ClientLimits
     let environment: [String: String]
     /// Trusted if the options name no authorities.
@@ -37,13 +37,13 @@ final class TransferLoop {
     /// After `stop`: when the remaining requests are cancelled.
     private var end: UInt64?
 
-    init?(box: TransferQueue, limits: ClientLimits, environment: [String: String], dials: DialTally) {
+    init?(inbox: TransferQueue, limits: ClientLimits, environment: [String: String], dials: DialTally) {
         guard let multi = curl_multi_init() else { return nil }
         self.multi = multi
-        self.box = box
+        self.inbox = inbox
         self.limits = limits
         self.environment = environment
-        sockets = SocketTable(bell: box.wakeEvent)
+        sockets = SocketTable(wakeEvent: inbox.wakeEvent)
         roots = AuthorityBundle(environment: environment)
         self.dials = dials
         am_curlm_set_long(multi, CURLMOPT_PIPELINING, Int(CURLPIPE_MULTIPLEX))
@@ -93,7 +93,7 @@ final class TransferLoop {
     }
 
     private func takeCommands() {
-        box.take(into: &commands)
+        inbox.take(into: &commands)
         for command in commands {
             switch command {
             case .send(let sending): accept(sending)
@@ -119,9 +119,9 @@ final class TransferLoop {
     private func sleep() {
         // If a request can start, do not wait.
         let canStart = !readyHosts.isEmpty && running < limits.total
-        let mayWait = !canStart && box.prepareToSleep()
-        sockets.wait(milliseconds: mayWait ? sleepLimit() : 0, bell: box.wakeEvent) { fd, events in
-            if fd == box.wakeEvent { box.sleep() } else { notifyCurl(fd, events) }
+        let mayWait = !canStart && inbox.prepareToSleep()
+        sockets.wait(milliseconds: mayWait ? sleepLimit() : 0, wakeEvent: inbox.wakeEvent) { fd, events in
+            if fd == inbox.wakeEvent { inbox.sleep() } else { notifyCurl(fd, events) }
         }
         collectDone()
     }

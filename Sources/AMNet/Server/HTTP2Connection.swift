@@ -24,7 +24,7 @@ final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2Fram
     /// Nil while a stream is open, and before the client's first frame.
     private var idleSince: SteadyTime?
     private var timer: Scheduled<Void>?
-    /// Whether the client was told of a protocol error that ends the connection.
+    /// Whether GOAWAY was sent for a protocol error that ends the connection.
     private var hasFailed = false
 
     private var limits: HTTPServerLimits { loop.shared.configuration.limits }

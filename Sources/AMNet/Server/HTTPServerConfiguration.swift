@@ -45,7 +45,7 @@ package struct HTTPServerLimits: Sendable, Equatable {
     /// The requests of one connection that may wait for their responses; the server reads no more until one
     /// is sent.
     package var pipelined = 32
-    /// The open requests of one HTTP/2 connection. The client is told, and holds back further ones.
+    /// The open requests of one HTTP/2 connection. The client learns it, and holds back further ones.
     package var streams = 100
     /// How long a request's header section may take, with the TLS handshake on a new connection.
     package var headMilliseconds = 30_000

@@ -99,7 +99,7 @@ package struct Checkers: Sendable {
 
     /// A machine was paused. The others may not know what it sent shortly before, and it may not know the
     /// answers, so each node may repeat that once.
-    mutating func excuse(toldBy machine: Int, since second: Double) {
+    mutating func excuse(notifiedBy machine: Int, since second: Double) {
         let all = Set(machines.indices)
         // any order, each is changed on its own
         for (target, known) in received where (known.byMachine[machine]?.at ?? -1) >= second {

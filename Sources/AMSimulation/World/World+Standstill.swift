@@ -33,7 +33,7 @@ extension World {
         standstills += 1
         machines[machine].standstill = Pause(
             number: standstills, since: time, hasFrozenClocks: withClocks)
-        checkers.excuse(toldBy: machine, since: second - raceWindow)
+        checkers.excuse(notifiedBy: machine, since: second - raceWindow)
     }
 
     /// Resumes a process. If its clocks had stopped, they are late, and the wall clock is corrected some
