@@ -1,3 +1,4 @@
+import CEpoll
 import Glibc
 
 /// A server process: AMServer, Alertmanager, or another program with the same flags.
