@@ -50,6 +50,7 @@ import Testing
 
     /// A sender for one integration, and its reports: number and outcome.
     private static func sender(
+        context: IntegrationContext = context,
         _ body:
             @escaping @Sendable (Notification, IntegrationContext) async throws(DeliveryFailure) -> Receipt
     ) throws -> (NotificationSender, AsyncStream<String>) {
@@ -120,6 +121,41 @@ import Testing
         sender.cancel(DeliveryID(number: 1))
         sender.cancel(DeliveryID(number: 3))
         #expect(wasCancelled == true && all == ["3: delivered, keeps 0"] && sender.count == 0)
+    }
+
+    /// A task that ends when it is cancelled.
+    private static func endlessTask() -> Task<Void, Never> {
+        Task {
+            let (never, hold) = AsyncStream.makeStream(of: Void.self)
+            for await _ in never {}
+            withExtendedLifetime(hold) {}
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `a burst waits until an attempt ends or its time is over`(isTimeOver: Bool) async throws {
+        let limit = UInt64(NotificationSender.mostAttempts)
+        let (firstResponse, responses, time) = (Self.endlessTask(), Self.endlessTask(), Self.endlessTask())
+        defer { for task in [firstResponse, responses, time] { task.cancel() } }
+        var context = Self.context
+        context.machine.pause = { _ in await time.value }
+        let (sender, reports) = try Self.sender(context: context) { notification, _ throws(DeliveryFailure) in
+            let number = notification.id.number
+            if number <= limit { await (number == 1 ? firstResponse : responses).value }
+            return Receipt()
+        }
+        for number in 1...limit + 3 { sender.deliver(Self.notification(number)) }
+        sender.cancel(DeliveryID(number: limit + 2))
+
+        sender.deliver(Self.notification(1000, kind: "slack"))
+        let other = await Self.first(1, of: reports)
+        #expect(other == ["1000: team/slack[0] is not configured any more, false, other"])
+        #expect(sender.count == limit + 2)
+
+        (isTimeOver ? time : firstResponse).cancel()
+        let ended = (isTimeOver ? [] : [1]) + [limit + 1, limit + 3]
+        let all = await Self.first(ended.count, of: reports)
+        #expect(all == ended.map { "\($0): delivered, keeps 0" }.sorted())
     }
 
     @Test func `a configuration is found by its generation until it is old`() throws {

@@ -34,12 +34,13 @@ package enum DeliveryAttempt {
         let seen = SeenSecrets(secrets, over: context)
         var observed = seen.observing(to: context)
         if !notification.ackURL.isEmpty { observed.noteSecret(notification.ackURL) }
+        let (http, now, kind) = (context.http, context.machine.now, notification.integration.kind)
         observed.http = { request in
             seen.note(request)
             var request = request
-            request.dialer = notification.integration.kind
-            let outcome = await context.http(request)
-            last.note(outcome, at: context.machine.now())
+            request.dialer = kind
+            let outcome = await http(request)
+            last.note(outcome, at: now())
             return outcome
         }
         do throws(DeliveryFailure) {

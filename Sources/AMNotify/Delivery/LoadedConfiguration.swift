@@ -6,12 +6,6 @@ internal import AMText
 /// A configuration with everything that its notifications need: the integrations, the labels of the routes
 /// and the secrets to hide. It never changes: a reload makes another one.
 package struct LoadedConfiguration: Sendable {
-    private struct IntegrationID: Hashable {
-        var receiver: String
-        var kind: String
-        var index: Int
-    }
-
     /// What the engine needs.
     package let settings: Settings
     package let eventRecorder: EventRecorderSettings
@@ -74,10 +68,9 @@ extension LoadedConfiguration {
         _ notification: Notification, in context: IntegrationContext,
         note: (@Sendable (_ label: String, _ failure: String) -> Void)? = nil
     ) async -> DeliveryAttempt.Ending {
-        let id = IntegrationID(
-            receiver: notification.receiver, kind: notification.integration.kind,
-            index: notification.integration.index)
-        guard let integration = integrations[id] else { return .notConfigured(notification) }
+        guard let integration = integrations[IntegrationID(notification)] else {
+            return .notConfigured(notification)
+        }
         var notification = notification
         if let keys = settings.ackKeys, let link = AckLink(notification, sentAt: context.machine.now()) {
             notification.ackURL = context.externalURL + AckLink.path + keys.token(for: link)

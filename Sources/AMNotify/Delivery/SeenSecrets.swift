@@ -26,20 +26,20 @@ final class SeenSecrets: Sendable {
     /// A copy of a context that notes secrets when they are read, and hides them when something is logged.
     func observing(to context: IntegrationContext) -> IntegrationContext {
         var copy = context
-        copy.readFile = { [self] path in
-            let found = context.readFile(path)
+        copy.readFile = { [self, read = context.readFile] path in
+            let found = read(path)
             if case .success(let bytes) = found { note(String(decoding: bytes, as: UTF8.self)) }
             return found
         }
-        copy.noteSecret = { [self] text in
+        copy.noteSecret = { [self, report = context.noteSecret] text in
             note(text)
-            context.noteSecret(text)
+            report(text)
         }
-        copy.log = { [self] line in context.log(hide(line)) }
-        copy.noteTemplateFailure = { [self] notification, failure in
+        copy.log = { [self, log = context.log] line in log(hide(line)) }
+        copy.noteTemplateFailure = { [self, report = context.noteTemplateFailure] notification, failure in
             var failure = failure
             failure.error = hide(failure.error)
-            context.noteTemplateFailure(notification, failure)
+            report(notification, failure)
         }
         return copy
     }

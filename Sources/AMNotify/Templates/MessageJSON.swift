@@ -24,7 +24,7 @@ struct MessageJSON {
     /// - Parameter limit: The most alerts in the list. Everything else covers all alerts.
     func bytes(showing limit: Int = .max) -> [UInt8] {
         var out: [UInt8] = []
-        out.reserveCapacity(512 + alerts.count * 640)
+        out.reserveCapacity(1280 + alerts.count * 768)
         field("{\"receiver\":", Regexp.quoteMeta(notification.receiver), &out)
         let isFiring = alerts.contains { !$0.isResolved }
         field(",\"status\":", isFiring ? "firing" : "resolved", &out)
@@ -42,7 +42,7 @@ struct MessageJSON {
         if !notification.ackURL.isEmpty { field(",\"ackURL\":", notification.ackURL, &out) }
         field(",\"version\":", version, &out)
         field(",\"groupKey\":", notification.groupKey, &out)
-        raw(",\"truncatedAlerts\":\(truncated)}\n", &out)
+        out += ",\"truncatedAlerts\":\(truncated)}\n".utf8
         return out
     }
 
@@ -61,14 +61,14 @@ struct MessageJSON {
         raw("}", &out)
     }
 
-    private func raw(_ text: String, _ out: inout [UInt8]) { out.append(contentsOf: text.utf8) }
+    private func raw(_ text: StaticString, _ out: inout [UInt8]) { text.withUTF8Buffer { out += $0 } }
 
-    private func field(_ key: String, _ text: String, _ out: inout [UInt8]) {
+    private func field(_ key: StaticString, _ text: String, _ out: inout [UInt8]) {
         raw(key, &out)
         JSONWriter.string(text, to: &out)
     }
 
-    private func map(_ key: String, _ labels: LabelSet, _ out: inout [UInt8]) {
+    private func map(_ key: StaticString, _ labels: LabelSet, _ out: inout [UInt8]) {
         raw(key, &out)
         raw("{", &out)
         for (i, label) in labels.labels.enumerated() {
