@@ -1,3 +1,4 @@
+import CFileStatus
 import Glibc
 
 /// Identifies a file and its content, as far as `stat` shows them.
@@ -22,6 +23,16 @@ struct FileMark: Equatable {
         var status = stat()
         guard stat(path, &status) == 0 else { return nil }
         self.init(status)
+    }
+
+    /// A mark that need not show when the file was written. After a question for that time, Linux 6.13 and later
+    /// store the exact time of the next write, which makes a small commit half as expensive again.
+    static func withoutTime(_ path: String) -> FileMark? {
+        var found = am_file_status()
+        guard am_status_without_times(path, &found) else { return FileMark(path) }
+        var mark = FileMark(stat())
+        (mark.device, mark.inode, mark.size) = (UInt(found.device), UInt(found.inode), Int(found.size))
+        return mark
     }
 
     init?(descriptor: CInt) {
@@ -69,13 +80,13 @@ struct FilesInUse {
     mutating func change(to database: Database, isAfterCommit: Bool) -> String? {
         for index in all.indices {
             let (name, path, known) = all[index]
-            let now = FileMark(path)
+            let isFile = index == 0
+            let now = isFile ? FileMark(path) : .withoutTime(path)
             // A process that may no longer access the folder can still write the open files.
             if now == nil, errno == EACCES { continue }
             guard let now, let known, now.isSameFile(as: known) else {
                 return "\(name) was moved or removed while in use"
             }
-            let isFile = index == 0
             let isUnexpected = isFile ? !isCopied && now.size != known.size : now.size < known.size
             if !isAfterCommit, isUnexpected { return "\(name) was written by somebody else while in use" }
             all[index].mark = now
