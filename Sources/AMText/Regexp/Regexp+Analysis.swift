@@ -24,6 +24,19 @@ extension Regexp {
         return string(prefix(node).scalars)
     }
 
+    /// Whether each match has at least one character.
+    static func needsCharacter(_ node: RegexpNode) -> Bool {
+        switch node {
+        case .empty, .start, .end, .boundary: false
+        case .anyOf, .oneOf: true
+        case .literal(let scalars, _): !scalars.isEmpty
+        case .capture(let inner): needsCharacter(inner)
+        case .sequence(let nodes): nodes.contains(where: needsCharacter)
+        case .alternatives(let nodes): !nodes.isEmpty && nodes.allSatisfy(needsCharacter)
+        case .repetition(let inner, let minimum, _): minimum > 0 && needsCharacter(inner)
+        }
+    }
+
     static func tree(_ pattern: String) -> RegexpNode? {
         var pattern = pattern
         return pattern.withUTF8 { bytes in
@@ -35,7 +48,7 @@ extension Regexp {
 
     static func string(_ scalars: [UInt32]) -> String {
         var text = String.UnicodeScalarView()
-        text.append(contentsOf: scalars.compactMap { Unicode.Scalar($0) })
+        for case let scalar? in scalars.lazy.map(Unicode.Scalar.init) { text.append(scalar) }
         return String(text)
     }
 
@@ -75,6 +88,8 @@ extension Regexp {
 
     /// All combinations of a text of the first node with a text of the second, and so on.
     private static func product(_ nodes: [RegexpNode], atStart: Bool, atEnd: Bool) -> [[UInt32]]? {
+        // The usual reason for nil, found before any text is made.
+        for case .repetition(_, _, nil) in nodes { return nil }
         var all: [[UInt32]] = [[]]
         for (i, node) in nodes.enumerated() {
             guard let some = texts(node, atStart: atStart && i == 0, atEnd: atEnd && i == nodes.count - 1),

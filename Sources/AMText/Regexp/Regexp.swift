@@ -10,41 +10,61 @@ package final class Regexp: Sendable {
     package let groupNames: [String]
     // Safe: created in init, freed in deinit, and never changed between them. RE2's matching is thread-safe.
     private nonisolated(unsafe) let handle: OpaquePointer
+    /// If true, the empty text does not match.
+    private let needsCharacter: Bool
 
     /// Limit: of the memory of a compiled pattern with its caches, tried in turn. Unit: bytes. Almost every
     /// pattern fits the first; large repetitions of Unicode classes need the second.
     private static let memory: [Int64] = [8 << 20, 64 << 20]
 
-    /// Compiles a pattern.
+    /// Checks a pattern. A plain one is compiled only at its first use, which for the patterns of many silences
+    /// never comes.
     /// Throws: `RegexpError` with Go's text.
     package init(_ pattern: String) throws(RegexpError) {
         self.pattern = pattern
-        (handle, groupNames) = try Array(pattern.utf8).withUnsafeBufferPointer {
-            (bytes) throws(RegexpError) -> (OpaquePointer, [String]) in
+        (handle, groupNames, needsCharacter) = try Array(pattern.utf8).withUnsafeBufferPointer {
+            (bytes) throws(RegexpError) -> (OpaquePointer, [String], Bool) in
             var parser = RegexpParser(bytes)
-            _ = try parser.parse()
-            return (try Self.compile(parser.rewritten, bytes), parser.groupNames)
+            let tree = try parser.parse()
+            return (
+                try Self.makeHandle(parser.rewritten, bytes), parser.groupNames, Self.needsCharacter(tree)
+            )
         }
     }
 
     deinit { am_re2_free(handle) }
 
-    /// Compiles a pattern that Go accepts with RE2.
-    private static func compile(
+    /// Whether RE2 takes the pattern, which `init` promises.
+    package var compiles: Bool {
+        var isTooLarge = false
+        return am_re2_failure(handle, &isTooLarge) == nil
+    }
+
+    /// Hands a pattern that Go accepts to RE2.
+    private static func makeHandle(
         _ rewritten: [UInt8], _ original: UnsafeBufferPointer<UInt8>
     ) throws(RegexpError) -> OpaquePointer {
-        var reason = ""
         for limit in memory {
-            var code: CInt = 0
-            var text = [CChar](repeating: 0, count: 200)
-            let made = rewritten.withUnsafeBytes { raw in
-                am_re2_new(raw.baseAddress, raw.count, limit, &code, &text, text.count)
-            }
-            if let made { return made }
-            reason = String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-            if code != AM_RE2_TOO_LARGE { throw RegexpError(text: "error parsing regexp: \(reason)") }
+            let handle = am_re2_new(rewritten, rewritten.count, limit)
+            var isTooLarge = false
+            guard !isPlain(original), let failure = am_re2_failure(handle, &isTooLarge) else { return handle }
+            let reason = String(cString: failure).prefix(200)
+            am_re2_free(handle)
+            if !isTooLarge { throw RegexpError(text: "error parsing regexp: \(reason)") }
         }
         throw RegexpError(.tooLarge, original)
+    }
+
+    /// Whether a pattern has nothing that could be too large or unknown for RE2: it is short, and has no counts,
+    /// Unicode classes, quotations or names.
+    private static func isPlain(_ pattern: UnsafeBufferPointer<UInt8>) -> Bool {
+        pattern.count <= 256
+            && zip(pattern, pattern.dropFirst()).allSatisfy { byte, next in
+                switch (Unicode.Scalar(byte), Unicode.Scalar(next)) {
+                case ("{", _), ("<", _), ("\\", "p"), ("\\", "P"), ("\\", "Q"): false
+                default: true
+                }
+            }
     }
 
     /// Whether the whole text matches. The caller has wrapped the pattern of a matcher as `^(?:…)$`.
@@ -55,7 +75,7 @@ package final class Regexp: Sendable {
     /// Whether the whole text matches.
     /// Shape: UTF-8.
     package func matchesWhole(_ text: UnsafeRawBufferPointer) -> Bool {
-        am_re2_full(handle, text.baseAddress, text.count)
+        !(text.isEmpty && needsCharacter) && am_re2_full(handle, text.baseAddress, text.count)
     }
 
     /// Whether the text matches anywhere.
