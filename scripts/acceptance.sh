@@ -6,8 +6,8 @@ set -u -o pipefail
 cd "$(dirname "$0")/.."
 server=$1
 folder=$(mktemp -d)
-told="$folder/told"
-: >"$told"
+notifications="$folder/notifications"
+: >"$notifications"
 pids=()
 
 end() {
@@ -34,7 +34,7 @@ until_true() {
 }
 
 # The receiver: prints each notification as one line.
-python3 scripts/print_webhooks.py "$folder/port" >"$told" &
+python3 scripts/print_webhooks.py "$folder/port" >"$notifications" &
 pids+=($!)
 until_true 20 test -s "$folder/port" || fail "the receiver did not start"
 
@@ -72,16 +72,16 @@ post silences "{\"matchers\": [{\"name\": \"alertname\", \"value\": \"Slow\", \"
   \"startsAt\": \"$(date -u -d "@$now" +%Y-%m-%dT%H:%M:%SZ)\", \"endsAt\": \"$(date -u -d "@$((now + 600))" +%Y-%m-%dT%H:%M:%SZ)\",
   \"createdBy\": \"demo\", \"comment\": \"known\"}" || fail "the silence was not accepted"
 echo
-until_true 30 grep -q 'firing.*DiskFull.*3 alerts' "$told" || fail "there was no notification of the three alerts"
+until_true 30 grep -q 'firing.*DiskFull.*3 alerts' "$notifications" || fail "there was no notification of the three alerts"
 echo "-- resolving the three alerts"
 end_at=$(date -u -d "@$((now - 1))" +%Y-%m-%dT%H:%M:%SZ)
 post alerts "[{\"labels\": {\"alertname\": \"DiskFull\", \"instance\": \"a\"}, \"endsAt\": \"$end_at\"},
   {\"labels\": {\"alertname\": \"DiskFull\", \"instance\": \"b\"}, \"endsAt\": \"$end_at\"},
   {\"labels\": {\"alertname\": \"DiskFull\", \"instance\": \"c\"}, \"endsAt\": \"$end_at\"}]" || fail "the resolved alerts were not accepted"
-until_true 30 grep -q 'resolved.*DiskFull.*3 alerts' "$told" || fail "there was no notification that they are resolved"
-if grep -q Slow "$told"; then fail "there was a notification of a silenced alert"; fi
+until_true 30 grep -q 'resolved.*DiskFull.*3 alerts' "$notifications" || fail "there was no notification that they are resolved"
+if grep -q Slow "$notifications"; then fail "there was a notification of a silenced alert"; fi
 echo "-- notifications:"
-cat "$told"
+cat "$notifications"
 kill -TERM "$pid"
 wait "$pid"
 status=$?

@@ -61,8 +61,10 @@ extension Alertmanager {
         let longest = max(options.groupWait, options.groupInterval)
         let left = row.flush != nil ? .zero : min(max(row.dueAt - now.wall, .zero), longest)
         groups[at].missed = row.missed
-        groups[at].keyHash = NotificationLog.hash(key(of: groups[at]))
-        groups[at].lastNotifications = lastNotifications(of: groups[at])
+        let key = GroupKey.text(routeKey: routes.entries[route].key, labels: row.labels)
+        groups[at].keyHash = NotificationLog.hash(key)
+        groups[at].lastNotifications = notificationLog.lastNotifications(
+            of: key, to: routes.entries[route].recipients)
         schedule(at, in: left)
         if let stored = row.watch {
             watch(at, from: stored)

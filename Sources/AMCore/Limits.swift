@@ -27,7 +27,7 @@ package struct Limits: Sendable {
     package var slice = 4096
     package var slicePause: GoDuration = .milliseconds(20)
     /// Inputs that may wait for the engine loop; further ones are refused with status 503.
-    package var mailbox = 20_000
+    package var waitingInputs = 20_000
     /// How often the configured names of peers are resolved.
     /// Source: cluster.go DefaultRefreshInterval.
     package var peerRefresh: GoDuration = .seconds(15)

@@ -120,7 +120,7 @@ import Testing
         let isFree = ask()
         inbox.stop()
         let isLate = ask() || inbox.submit(.wake) || inbox.submit(.gossip(.wake))
-        #expect(taken == Limits().mailbox && isAccepted && count == taken + 1 && isFree && !isLate)
+        #expect(taken == Limits().waitingInputs && isAccepted && count == taken + 1 && isFree && !isLate)
         #expect(answers.withLock { $0 } == taken + 1)
     }
 

@@ -49,7 +49,7 @@ import Testing
             ("time for a header section", [seconds(server.headMilliseconds)]),
             ("requests of one connection", [count(server.pipelined)]),
             ("HTTP/2: open requests", [count(server.streams)]),
-            ("inputs that wait", [count(engine.mailbox)]),
+            ("inputs that wait", [count(engine.waitingInputs)]),
             ("lines that wait for a reader", [mebibytes(LogWriter.queueBytes)]),
             ("a file |", [mebibytes(ConfigLimits.documentBytes)]),
             ("one scalar", [mebibytes(ConfigLimits.scalarBytes)]),

@@ -81,13 +81,14 @@ extension Alertmanager {
         }
         noteForEscalation(flush, cursor, hasFailed: true)
     }
+}
 
+extension NotificationLog {
     /// What the notification log says of a group.
-    func lastNotifications(of group: borrowing Group) -> [LastNotification] {
-        let key = key(of: group)
-        return routes.entries[group.route].recipients.flatMap { receiver in
+    func lastNotifications(of key: String, to receivers: [Receiver]) -> [LastNotification] {
+        receivers.flatMap { receiver in
             receiver.integrations.compactMap { integration -> LastNotification? in
-                guard let entry = notificationLog[LogKey(key, receiver, integration)],
+                guard let entry = self[LogKey(key, receiver, integration)],
                     let success = LastNotification.Success(entry, of: integration)
                 else { return nil }
                 return LastNotification(

@@ -51,7 +51,7 @@ final class EngineLoop {
                 withPart: unwrittenParts.count < Self.mostUnwrittenParts)
             let hasProgress = parts.inbox.durableUpTo > durableUpTo
             if !inputs.isEmpty || hasProgress || SystemClock.isDue(wakeAt) { wakeAt = turn(inputs) }
-            parts.views.publish(value)
+            if parts.views.hasReaders { parts.views.publish(value.view()) }
             if inputs.contains(where: \.isStop) { end = SystemClock.now().steady + Self.longestGoodbye }
         }
         finish()
@@ -61,7 +61,7 @@ final class EngineLoop {
     private func turn(_ inputs: [Input]) -> SteadyTime? {
         durableUpTo = parts.inbox.durableUpTo
         let turn = value.turn(inputs, at: SystemClock.now(), durableUpTo: durableUpTo)
-        parts.views.turnEnded(value)
+        parts.views.turnEnded(generation: value.generation) { value.bareView() }
         if !turn.changes.isEmpty { parts.journal.submit(turn.changes, number: turn.number) }
         if !turn.spans.isEmpty { parts.spans?.export(turn.spans) }
         for batch in turn.events { parts.events.submit(batch) }
@@ -86,7 +86,7 @@ final class EngineLoop {
         turn([.journal(failure: "the journal is closed")])
         // If the disk was slow, the last files are only written now.
         _ = parts.exporter.finish()
-        parts.views.publishLast(value)
+        parts.views.publish(value.view())
         parts.inbox.close()
     }
 

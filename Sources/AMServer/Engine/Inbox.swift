@@ -23,7 +23,7 @@ final class Inbox: Sendable {
     /// The most inputs that wait before requests are refused.
     private let limit: Int
 
-    init(limit: Int = Limits().mailbox) { self.limit = limit }
+    init(limit: Int = Limits().waitingInputs) { self.limit = limit }
 
     /// The number of waiting inputs.
     var count: Int { state.withLock { $0.queue.count } }

@@ -41,23 +41,20 @@ final class ViewPublisher: Sendable {
 /// For the engine loop.
 extension ViewPublisher {
     /// Forgets the view from before a turn. Call this before any reply of the turn is sent.
-    func turnEnded(_ value: Alertmanager) {
+    func turnEnded(generation: Int, bareView: () -> AlertmanagerView) {
         state.withLock { state in
             // While an old view is kept, each table that is written exists in memory twice.
             state.current = nil
-            guard state.generation != value.generation else { return }
-            (state.bareView, state.generation) = (value.bareView(), value.generation)
+            guard state.generation != generation else { return }
+            (state.bareView, state.generation) = (bareView(), generation)
         }
     }
 
-    /// Gives waiting readers the view after the last turn.
-    func publish(_ value: Alertmanager) {
-        if state.withLock({ !$0.readers.isEmpty }) { publishLast(value) }
-    }
+    /// Whether readers wait for a view.
+    var hasReaders: Bool { state.withLock { !$0.readers.isEmpty } }
 
-    /// Gives all readers, later ones too, the final view.
-    func publishLast(_ value: Alertmanager) {
-        let view = value.view()
+    /// Gives a view to the waiting readers, and to all that come before the next turn ends.
+    func publish(_ view: AlertmanagerView) {
         let readers = state.withLock { state in
             state.current = view
             defer { state.readers = [] }

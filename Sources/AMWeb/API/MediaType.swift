@@ -24,6 +24,7 @@ enum MediaType {
 
     /// The type of a `Content-Type`, in lower case and without parameters. Source: Go mime.ParseMediaType.
     static func parse(_ header: String) throws(MediaTypeFault) -> String {
+        if header == "application/json" { return header }
         let end = header.firstIndex(of: ";") ?? header.endIndex
         let base = header[..<end].trimmingBlanks().lowercased()
         var rest = base[...].utf8

@@ -13,14 +13,14 @@ struct RequestTarget: Sendable {
     /// Nil if the target is invalid.
     init?(_ target: String) {
         var rest = target[...]
-        if let scheme = rest.range(of: "://"), !rest.hasPrefix("/") {
+        if !rest.hasPrefix("/"), let scheme = rest.range(of: "://") {
             let authority = rest[scheme.upperBound...]
             rest = authority[(authority.firstIndex(of: "/") ?? authority.endIndex)...]
             if rest.isEmpty { rest = "/" }
         }
-        if let mark = rest.firstIndex(of: "?") {
+        if let mark = rest.utf8.firstIndex(of: UInt8(ascii: "?")) {
             path = String(rest[..<mark])
-            query = String(rest[rest.index(after: mark)...])
+            query = String(rest[rest.utf8.index(after: mark)...])
         } else {
             path = String(rest)
             query = nil
@@ -47,6 +47,9 @@ struct RequestTarget: Sendable {
     /// The decoded path without empty, `.` and `..` parts; a trailing slash stays.
     /// Source: Go net/http cleanPath.
     private var cleanPath: String {
+        let (slash, dot) = (UInt8(ascii: "/"), UInt8(ascii: "."))
+        let pairs = zip(decodedPath.utf8, decodedPath.utf8.dropFirst())
+        guard pairs.contains(where: { $0 == slash && ($1 == slash || $1 == dot) }) else { return decodedPath }
         var parts: [Substring] = []
         for part in decodedPath.split(separator: "/", omittingEmptySubsequences: true) {
             if part == ".." {
