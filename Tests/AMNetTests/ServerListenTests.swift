@@ -1,7 +1,8 @@
 import AMBytes
-import AMNet
 import Glibc
 import Testing
+
+@testable import AMNet
 
 /// Listening, and stopping.
 @Suite struct ServerListenTests {
@@ -30,7 +31,7 @@ import Testing
         (":nosuchservice", "listen tcp: lookup tcp/nosuchservice: unknown port"),
         ("no..such.host:80", "listen tcp: lookup no..such.host: no such host"),
         ("203.0.113.7:1", "listen tcp 203.0.113.7:1: bind: cannot assign requested address"),
-        ("vsock://:9093", "listen vsock: sockets of virtual machines are not supported: vsock://:9093"),
+        ("vsock://:http", "listen vsock: address vsock://:http: invalid port"),
     ]) func `an unusable listen address is refused with Go's error text`(address: String, text: String) {
         #expect(Self.start([.address(address)]) == .failure(HTTPServerError(Self.kind(of: text), text)))
     }
@@ -87,6 +88,37 @@ import Testing
         client.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n")
         #expect(address.hasPrefix("0.0.0.0:") && client.answer()?.body == "GET / ")
     }
+
+    @Test func `the port of a virtual machine has 32 bits`() throws {
+        let name = try SocketName(vsock: "vsock://:70000")
+        #expect(name.family == AF_VSOCK && name.text == "vsock://:70000")
+    }
+
+    @Test func `a socket without the options of TCP is served`() throws {
+        let (listener, client) = (Self.unixSocket(), Self.unixSocket())
+        defer { close(client) }
+        // Given only the family, the kernel chooses a name.
+        var unnamed = SocketName()
+        withUnsafeMutableBytes(of: &unnamed.storage) { $0.storeBytes(of: UInt16(AF_UNIX), as: UInt16.self) }
+        unnamed.length = 2
+        try #require(unnamed.bind(listener) && listen(listener, 5) == 0)
+        let name = try #require(SocketName(boundTo: listener))
+        let server = HTTPServer(
+            configuration: HTTPServerConfiguration(listen: [.descriptor(listener)]),
+            handler: ServerUnderTest.echo)
+        defer { server.stop(deadlineMilliseconds: 0) }
+        _ = try server.start()
+        let status = withUnsafeBytes(of: name.storage) { bytes in
+            bytes.withMemoryRebound(to: sockaddr.self) { connect(client, $0.baseAddress, name.length) }
+        }
+        let request = "GET / HTTP/1.1\r\nHost: h\r\n\r\n"
+        try #require(status == 0 && write(client, request, request.utf8.count) > 0)
+        var start = [UInt8](repeating: 0, count: 12)
+        _ = read(client, &start, 12)
+        #expect(String(decoding: start, as: UTF8.self) == "HTTP/1.1 200")
+    }
+
+    private static func unixSocket() -> CInt { socket(AF_UNIX, CInt(SOCK_STREAM.rawValue), 0) }
 
     @Test func `activated sockets are used only by the process they are meant for`() {
         let cases: [(String?, String?, [CInt]?)] = [

@@ -29,7 +29,7 @@ LEFT_OUT = ("http.", "alertFilter", "silence.Silences.CountState")
 class Collector(service.TraceServiceServicer):
     """Takes spans over gRPC, gRPC with TLS and HTTP, and notifications at /secret-path."""
 
-    def __init__(self, keys: Path) -> None:
+    def __init__(self, keys: Path, plain_address: str = "127.0.0.1:0") -> None:
         self.spans: list[Span] = []
         self.tenants: set[str] = set()
         self.traceparents: list[str | None] = []
@@ -38,7 +38,7 @@ class Collector(service.TraceServiceServicer):
         self.grpc = grpc.server(ThreadPoolExecutor(2))
         service.add_TraceServiceServicer_to_server(self, self.grpc)
         pair = ((keys / "key.pem").read_bytes(), (keys / "ca.pem").read_bytes())
-        self.plain_port = self.grpc.add_insecure_port("127.0.0.1:0")
+        self.plain_port = self.grpc.add_insecure_port(plain_address)
         self.tls_port = self.grpc.add_secure_port("127.0.0.1:0", grpc.ssl_server_credentials([pair]))
         self.grpc.start()
         self.http = ThreadingHTTPServer(("127.0.0.1", 0), HTTPHandler)
@@ -193,6 +193,10 @@ def main(keys: Path, program: str, alertmanager: str | None = None) -> None:
         })
         check_traces(collector)
         print(f"ok: {client}, TLS {is_secure}, {compression or 'not compressed'}: {len(collector.spans)} spans")
+    local = Collector(keys, f"unix://{keys}/collector.sock")
+    use_everything(program, local, {"endpoint": f"unix://{keys}/collector.sock", "insecure": True})
+    check_traces(local)
+    print("ok: a Unix socket")
     check_reloads(program, Collector(keys))
     print("ok: reloads and sampling")
     if alertmanager:

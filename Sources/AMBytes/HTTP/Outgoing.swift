@@ -56,6 +56,8 @@ package struct HTTPClientOptions: Sendable, Hashable {
     package var enableHTTP2 = true
     /// For gRPC: HTTP/2 is used even without TLS, and trailers are returned among the headers.
     package var requiresHTTP2 = false
+    /// The path of a Unix socket that takes the place of the URL's host; empty: none.
+    package var unixSocket = ""
 
     /// The defaults of `http_config`.
     package init() {}

@@ -45,6 +45,8 @@ extension Transfer {
         am_curl_set_str(easy, CURLOPT_PROXY, "")
         am_curl_set_str(easy, CURLOPT_NOPROXY, "")
         am_curl_set_ptr(easy, CURLOPT_ERRORBUFFER, errorText)
+        let unixSocket = profile.options.unixSocket
+        if !unixSocket.isEmpty { am_curl_set_str(easy, CURLOPT_UNIX_SOCKET_PATH, unixSocket) }
         setCallbacks(me)
         setVersion()
         setTLS()

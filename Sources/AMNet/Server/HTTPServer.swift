@@ -81,6 +81,8 @@ package final class HTTPServer: Sendable {
         do throws(HTTPServerError) {
             for place in shared.configuration.listen {
                 switch place {
+                case .address(let text) where text.hasPrefix("vsock://"):
+                    sockets.append(try ListeningSocket(vsock: text))
                 case .address(let text): sockets.append(try ListeningSocket(try ListenAddress(text)))
                 case .descriptor(let descriptor): sockets.append(try ListeningSocket(adopting: descriptor))
                 }
@@ -107,7 +109,7 @@ package final class HTTPServer: Sendable {
         let shared = shared
         let loops = running.loops
         let descriptor = socket.descriptor
-        let bootstrap = ServerBootstrap(group: running.group)
+        var bootstrap = ServerBootstrap(group: running.group)
             .serverChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     let limiter = ConnectionLimiter(descriptor: descriptor, shared: shared, loops: loops)
@@ -116,13 +118,6 @@ package final class HTTPServer: Sendable {
             }
             // One at a time, so that the limiter checks the limit before each.
             .serverChannelOption(.maxMessagesPerRead, value: 1)
-            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-            // Idle connections have no time limit, so the kernel probes whether the client is still there.
-            // Source: Go net `KeepAliveConfig`, whose defaults these are.
-            .childChannelOption(.socketOption(.so_keepalive), value: 1)
-            .childChannelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: 15)
-            .childChannelOption(.tcpOption(.init(rawValue: TCP_KEEPINTVL)), value: 15)
-            .childChannelOption(.tcpOption(.init(rawValue: TCP_KEEPCNT)), value: 9)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -131,6 +126,17 @@ package final class HTTPServer: Sendable {
                     }
                 }
             }
+        if socket.isTCP {
+            bootstrap =
+                bootstrap
+                .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+                // Idle connections have no time limit, so the kernel probes whether the client is still there.
+                // Source: Go net `KeepAliveConfig`, whose defaults these are.
+                .childChannelOption(.socketOption(.so_keepalive), value: 1)
+                .childChannelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: 15)
+                .childChannelOption(.tcpOption(.init(rawValue: TCP_KEEPINTVL)), value: 15)
+                .childChannelOption(.tcpOption(.init(rawValue: TCP_KEEPCNT)), value: 9)
+        }
         let channel = try bootstrap.withBoundSocket(descriptor).wait()
         // NIO calls `listen` again with a shorter queue. This restores the length.
         _ = listen(descriptor, ListeningSocket.backlog)

@@ -12,10 +12,6 @@ struct ListenAddress: Equatable {
 
     /// Throws: Go's error text, for example `listen tcp: address bad: missing port in address`.
     init(_ text: String) throws(HTTPServerError) {
-        guard !text.hasPrefix("vsock://") else {
-            throw HTTPServerError(
-                .address, "listen vsock: sockets of virtual machines are not supported: \(text)")
-        }
         do {
             let parts = try HostPort(text)
             (self.text, host, port) = (text, parts.host, parts.port)

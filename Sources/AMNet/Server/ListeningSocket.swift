@@ -3,7 +3,7 @@ import AMSystem
 import CCurl
 import Glibc
 
-/// A bound, listening TCP socket, opened as Go's net.Listen does.
+/// A bound, listening socket, opened as Go's net.Listen does.
 struct ListeningSocket {
     let descriptor: CInt
 
@@ -34,6 +34,14 @@ struct ListeningSocket {
         do throws(SocketFault) { descriptor = try Self.open(target) } catch { throw error.shown(target.text) }
     }
 
+    /// Listens at `vsock://:PORT`.
+    init(vsock text: String) throws(HTTPServerError) {
+        let name = try SocketName(vsock: text)
+        do throws(SocketFault) { descriptor = try Self.open(name) } catch {
+            throw error.shown(text, network: "vsock")
+        }
+    }
+
     /// Takes ownership of a socket from the service manager.
     /// Throws: if it is not a listening socket.
     init(adopting descriptor: CInt) throws(HTTPServerError) {
@@ -48,6 +56,8 @@ struct ListeningSocket {
 
     /// The bound address as Go prints it: `[::]:9093`, `127.0.0.1:9093`.
     var boundAddress: String { SocketName(boundTo: descriptor)?.text ?? "" }
+
+    var isTCP: Bool { [AF_INET, AF_INET6].contains(SocketName(boundTo: descriptor)?.family) }
 
     func close() { _ = Glibc.close(descriptor) }
 
@@ -91,7 +101,7 @@ struct SocketFault: Error {
     let code: CInt
 
     /// The error as Go writes it.
-    func shown(_ address: String) -> HTTPServerError {
-        HTTPServerError(.bind, "listen tcp \(address): \(call): \(SystemError.text(code))")
+    func shown(_ address: String, network: String = "tcp") -> HTTPServerError {
+        HTTPServerError(.bind, "listen \(network) \(address): \(call): \(SystemError.text(code))")
     }
 }

@@ -2,7 +2,7 @@
 import CCurl
 import Glibc
 
-/// A socket address: IP address and port.
+/// A socket address: IP address and port, or the port of a virtual machine.
 struct SocketName {
     var storage = sockaddr_storage()
     var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
@@ -34,6 +34,16 @@ struct SocketName {
         return found
     }
 
+    /// The address of `vsock://:PORT`, at which the host of a virtual machine reaches it.
+    init(vsock text: String) throws(HTTPServerError) {
+        guard let port = text.split(separator: ":").last.flatMap({ UInt32($0) }) else {
+            throw HTTPServerError(.address, "listen vsock: address \(text): invalid port")
+        }
+        // Source: vsock(7), `struct sockaddr_vm`. The greatest context id and port mean any.
+        let address = (sa_family_t(AF_VSOCK), UInt16(0), port == 0 ? .max : port, UInt32.max, UInt32(0))
+        self = withUnsafePointer(to: address) { SocketName(raw: $0, length: 16) }
+    }
+
     /// Copies an address from a list of the system; nil for other families than IPv4 and IPv6.
     init?(_ address: UnsafeMutablePointer<sockaddr>) {
         // Which C module declares the member `sa_family` depends on the order of loading.
@@ -58,7 +68,6 @@ struct SocketName {
         self.length = socklen_t(count)
     }
 
-    /// `AF_INET` or `AF_INET6`.
     var family: CInt { CInt(storage.ss_family) }
 
     /// Whether this means all addresses of both families.
@@ -73,6 +82,11 @@ struct SocketName {
 
     /// The address as Go prints it: `127.0.0.1:80`, `[::1]:80`, `[fe80::1%eth0]:80`.
     var text: String {
+        if family == AF_VSOCK {
+            return withUnsafeBytes(of: storage) {
+                "vsock://:\($0.loadUnaligned(fromByteOffset: 4, as: UInt32.self))"
+            }
+        }
         let host = hostText
         return host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
     }

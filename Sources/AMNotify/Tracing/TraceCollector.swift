@@ -21,7 +21,7 @@ package struct TraceCollector: Sendable {
     private static let retryableGRPCCodes = ["1", "4", "8", "10", "11", "14", "15"]
     private static let retryableStatuses = [429, 502, 503, 504]
 
-    /// Throws: if the endpoint is no address, or a file of `tls_config` cannot be used.
+    /// Throws: if a file of `tls_config` cannot be used.
     package init(_ settings: TracingSettings, _ files: FileAccess) throws(ConfigError) {
         samplingFraction = settings.samplingFraction
         usesGRPC = settings.clientType == "grpc"
@@ -32,19 +32,21 @@ package struct TraceCollector: Sendable {
         client.followRedirects = false
         var options = try HTTPClientOptions(client, files)
         options.requiresHTTP2 = usesGRPC
-        // HTTP/2 without TLS cannot pass a proxy.
-        if !(usesGRPC && settings.insecure) { options.proxy = .environment }
-        let timeout = settings.timeout > .zero ? settings.timeout : .seconds(10)
         // gRPC allows the name of a resolver before the address, and people write URLs.
-        let address = settings.endpoint.split(separator: "/").first { !$0.hasSuffix(":") } ?? ""
+        var address = settings.endpoint.split(separator: "/").first { !$0.hasSuffix(":") } ?? ""
+        if usesGRPC, let scheme = ["unix://", "unix:"].first(where: { settings.endpoint.hasPrefix($0) }) {
+            options.unixSocket = String(settings.endpoint.dropFirst(scheme.count))
+            address = "localhost"
+        } else if !(usesGRPC && settings.insecure) {
+            // HTTP/2 without TLS cannot pass a proxy.
+            options.proxy = .environment
+        }
+        let timeout = settings.timeout > .zero ? settings.timeout : .seconds(10)
         template = OutgoingRequest(
             method: "POST",
             url: (settings.insecure ? "http://" : "https://") + address
                 + (usesGRPC ? Self.grpcPath : "/v1/traces"),
             options: options, timeoutMilliseconds: max(1, Int(timeout.nanoseconds / 1_000_000)))
-        guard !settings.endpoint.hasPrefix("unix:") else {
-            throw ConfigError("endpoint \(Quote.quote(settings.endpoint)) must be HOST:PORT")
-        }
         template.headers.add("User-Agent", "Alertmanager/\(ProgramVersion.compatible)")
         template.headers.add("Content-Type", usesGRPC ? "application/grpc" : "application/x-protobuf")
         if usesGRPC { template.headers.add("TE", "trailers") }
