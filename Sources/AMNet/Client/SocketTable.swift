@@ -53,7 +53,7 @@ final class SocketTable {
 
     /// Opens a socket for libcurl. Source: CURLOPT_OPENSOCKETFUNCTION.
     func open(_ address: curl_sockaddr, for dial: ClientDial) -> Int32 {
-        let fd = socket(
+        let fd = am_socket(
             address.family, address.socktype | Int32(SOCK_CLOEXEC.rawValue), address.`protocol`)
         if fd >= 0 {
             grow(to: fd)

@@ -73,7 +73,7 @@ struct ListeningSocket {
     static func open(_ name: SocketName, isStream: Bool = true) throws(SocketFault) -> CInt {
         let form = isStream ? SOCK_STREAM : SOCK_DGRAM
         let kind = CInt(form.rawValue) | CInt(SOCK_CLOEXEC.rawValue) | CInt(SOCK_NONBLOCK.rawValue)
-        let descriptor = socket(name.family, kind, 0)
+        let descriptor = am_socket(name.family, kind, 0)
         guard descriptor >= 0 else { throw SocketFault(call: "socket", code: errno) }
         var on: CInt = 1
         var off: CInt = 0
