@@ -128,6 +128,7 @@ class Debian12(Case):
         self.assertEqual(api.silences(), silences)
         webhook.expect_notification_from(api)
         log = self.shell(f"journalctl --sync; journalctl _PID=$(systemctl show --value -p MainPID {NAME})")
+        self.assertEqual([line for line in log.splitlines() if " level=" not in line], [])
         for name in re.findall(r"web\.ui-path|auto-gomaxprocs", self.old_flags):
             self.assertRegex(log, f"level=WARN.*{name}")
 
