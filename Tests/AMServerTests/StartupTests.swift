@@ -50,9 +50,9 @@ struct StartupTests {
         let head = "route: {receiver: a}\nreceivers: [{name: a}]\n"
         #expect(try Self.refusal(head + "tracing: {endpoint: '127.0.0.1:4317'}\n") == nil)
         #expect(try Self.refusal(head + "event_recorder: {file_outputs: [{path: events}]}\n") == nil)
-        #expect(
-            try Self.refusal(head + "tracing: {endpoint: 'unix:collector'}\n")
-                == "failed to apply initial configuration: failed to apply tracing config: "
-                + "endpoint \"unix:collector\" must be HOST:PORT")
+        let tracing = "tracing: {endpoint: '127.0.0.1:4317', tls_config: {ca_file: missing.pem}}\n"
+        let refusal = try #require(try Self.refusal(head + tracing))
+        #expect(refusal.hasPrefix("failed to apply initial configuration: failed to apply tracing config: "))
+        #expect(refusal.contains("missing.pem"))
     }
 }

@@ -4,6 +4,7 @@
 # The last line is "N passed, N failed". The exit status is 0 only if something passed and nothing failed.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
+# shellcheck source=/dev/null
 source Tests/Conformance/setup.sh
 exec </dev/null
 cache=.build-trees

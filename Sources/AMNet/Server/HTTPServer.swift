@@ -130,7 +130,8 @@ package final class HTTPServer: Sendable {
             bootstrap =
                 bootstrap
                 .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-                // Idle connections have no time limit, so the kernel probes whether the client is still there.
+                // Idle connections have no time limit, so the kernel probes whether the client is still
+                // there.
                 // Source: Go net `KeepAliveConfig`, whose defaults these are.
                 .childChannelOption(.socketOption(.so_keepalive), value: 1)
                 .childChannelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: 15)

@@ -6,8 +6,8 @@ import Synchronization
 
 /// Sends notifications: one task, one attempt and one outcome for each.
 ///
-/// An attempt takes about 20 kB, and only a few at a time get a connection. So in a burst, the notifications of
-/// an integration wait for its earlier attempts, and reuse their memory.
+/// An attempt takes about 20 kB, and only a few at a time get a connection. So in a burst, the notifications
+/// of an integration wait for its earlier attempts, and reuse their memory.
 final class NotificationSender: Sendable {
     /// Limit: the attempts of one integration before notifications wait; twice the requests to one host.
     static let mostAttempts = 128

@@ -25,8 +25,8 @@ struct FileMark: Equatable {
         self.init(status)
     }
 
-    /// A mark that need not show when the file was written. After a question for that time, Linux 6.13 and later
-    /// store the exact time of the next write, which makes a small commit half as expensive again.
+    /// A mark that need not show when the file was written. After a question for that time, Linux 6.13 and
+    /// later store the exact time of the next write, which makes a small commit half as expensive again.
     static func withoutTime(_ path: String) -> FileMark? {
         var found = am_file_status()
         guard am_status_without_times(path, &found) else { return FileMark(path) }

@@ -17,8 +17,8 @@ package final class Regexp: Sendable {
     /// pattern fits the first; large repetitions of Unicode classes need the second.
     private static let memory: [Int64] = [8 << 20, 64 << 20]
 
-    /// Checks a pattern. A plain one is compiled only at its first use, which for the patterns of many silences
-    /// never comes.
+    /// Checks a pattern. A plain one is compiled only at its first use, which for the patterns of many
+    /// silences never comes.
     /// Throws: `RegexpError` with Go's text.
     package init(_ pattern: String) throws(RegexpError) {
         self.pattern = pattern
@@ -55,8 +55,8 @@ package final class Regexp: Sendable {
         throw RegexpError(.tooLarge, original)
     }
 
-    /// Whether a pattern has nothing that could be too large or unknown for RE2: it is short, and has no counts,
-    /// Unicode classes, quotations or names.
+    /// Whether a pattern has nothing that could be too large or unknown for RE2: it is short, and has no
+    /// counts, Unicode classes, quotations or names.
     private static func isPlain(_ pattern: UnsafeBufferPointer<UInt8>) -> Bool {
         pattern.count <= 256
             && zip(pattern, pattern.dropFirst()).allSatisfy { byte, next in
