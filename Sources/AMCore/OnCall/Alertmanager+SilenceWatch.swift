@@ -107,7 +107,8 @@ extension Alertmanager {
     /// Creates the next occurrence of a silence that has begun, and moves the annotation to it.
     private mutating func passOn(_ days: String, from silence: inout Silence) {
         var nextID = Repetition.id(after: silence.id)
-        guard silence.startsAt < silence.endsAt else {
+        // One that was stored only after its posted end begins after that end. Its series goes on.
+        guard silence.startsAt != silence.endsAt else {
             // It was ended while pending. A node that did not know that may have continued the series.
             while let later = silences[nextID] {
                 expire(later)

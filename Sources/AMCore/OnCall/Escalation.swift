@@ -50,12 +50,16 @@ package struct Escalation: Sendable, Hashable {
     package var failures: [Failure] = []
     /// Whether an earlier escalation of the group has ended.
     package var hasEnded = false
+    /// The latest end of an acknowledgement or a mute at which the count went on, because other alerts were
+    /// free; zero: none.
+    package var continuedAt = Timestamp.zero
 
     package init() {}
 
     mutating func end() {
         hasEnded = hasEnded || unacknowledgedSince != nil
         unacknowledgedSince = nil
+        continuedAt = .zero
         failures = []
     }
 
@@ -132,12 +136,15 @@ extension Alertmanager {
         let route = routes.entries[groups[at].route]
         guard !route.route.escalation.isEmpty else { return Escalation() }
         var escalation = watch.escalation
-        guard let freedAt = survey.freeAlerts.map(\.marks.freedAt).min() else {
+        let freedTimes = survey.freeAlerts.map(\.marks.freedAt)
+        guard let firstFreed = freedTimes.min(), let lastFreed = freedTimes.max() else {
             escalation.end()
             return escalation
         }
         // A node that was away learns of an acknowledgement only after its end.
-        if let since = escalation.unacknowledgedSince, since < freedAt { escalation.end() }
+        if let since = escalation.unacknowledgedSince, max(since, escalation.continuedAt) < firstFreed {
+            escalation.end()
+        }
         let receiver = recipient(route.receiver.name, of: route, at: now.wall)
         let groupKey = key(of: groups[at])
         escalation.failures.removeAll { failure in
@@ -154,6 +161,9 @@ extension Alertmanager {
             .compactMap { beginning(after: $0, watch, survey) }.min()
         // A clock that was set back must not postpone the steps.
         escalation.unacknowledgedSince = beganAt.map { min($0, now.wall) }
+        if let beganAt, beganAt < lastFreed {
+            escalation.continuedAt = min(max(escalation.continuedAt, lastFreed), now.wall)
+        }
         for i in escalation.failures.indices {
             escalation.failures[i].since = min(escalation.failures[i].since, now.wall)
         }

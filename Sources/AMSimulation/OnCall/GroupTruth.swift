@@ -44,6 +44,18 @@ struct GroupTruth {
         timelines.contains { states(of: $0, in: span).contains(.free) }
     }
 
+    /// Whether the end of a silence would have freed an alert, had that not ended at most `delay` before.
+    func wouldHaveFreed(_ silence: Silence, endedWithin delay: Double) -> Bool {
+        let end = silence.span.upperBound
+        let others = mutes.filter { $0.span.contains(end + 1e-6) }
+        return timelines.contains { alert in
+            alert.firing.map { $0.upperBound - 1e-6 }.filter(((end - delay)...end).contains).contains {
+                last in
+                !others.contains { covers($0, alert, at: last) }
+            }
+        }
+    }
+
     /// Whether one alert was free all the time.
     func stayedFree(in span: ClosedRange<Double>) -> Bool {
         timelines.contains { states(of: $0, in: span) == [.free] }

@@ -99,12 +99,26 @@ struct OnCallChecks {
         run.crashTimes.contains { span.overlaps(($0 - 5)...($0 + 5)) }
     }
 
+    private func hasEndedItself(_ silence: Silence) -> Bool {
+        run.chosenEnds[silence.id].map { silence.endsAt < $0 } ?? false
+    }
+
+    /// Whether an alert was free, or its mute ended before a node could know that the alert was over.
+    private func seemedFree(_ group: GroupTruth, in span: ClosedRange<Double>) -> Bool {
+        let delay = run.world.workload.resend + (run.world.isCluster ? run.world.raceWindow : 0)
+        return group.wasEverFree(in: span)
+            || group.mutes.contains {
+                span.contains($0.span.upperBound) && !hasEndedItself($0)
+                    && group.wouldHaveFreed($0, endedWithin: delay)
+            }
+    }
+
     /// Nobody is paged for what is held or muted, no step runs early, and nothing is sent twice.
     private mutating func checkCause(ofMessage index: Int, _ group: GroupTruth) {
         let (sent, at) = (group.messages[index].notification, group.messages[index].second)
         if sent.alerts.contains(where: { !$0.isResolved && $0.acknowledgedBy.isEmpty }) {
             require(
-                group.wasEverFree(in: (at - slack)...at), "a held or muted alert was sent as free",
+                seemedFree(group, in: (at - slack)...at), "a held or muted alert was sent as free",
                 group.name, at: at)
         }
         if let step = run.route.escalation.first(where: { $0.condition == sent.reason.escalation }) {
@@ -184,7 +198,7 @@ struct OnCallChecks {
         let (period, end) = (
             isAcknowledgement ? 0.0 : 120, min(silence.span.upperBound, OnCallRun.phases.end)
         )
-        if let chosen = run.chosenEnds[silence.id], silence.endsAt < chosen {
+        if hasEndedItself(silence) {
             let quiet = (end - period + 0.1)...max(end - period + 0.1, end - slack)
             require(!fires(in: quiet), "a silence ended itself too early", group.name, at: end)
         }

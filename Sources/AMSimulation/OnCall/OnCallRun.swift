@@ -75,8 +75,23 @@ package struct OnCallRun {
             perform(action, on: world.anyMachine())
         }
         world.run(until: Self.phases.end)
+        if world.isTraced { traceTruth() }
         for fault in OnCallChecks(self).faults { world.reportFault(fault) }
         return world.finish()
+    }
+
+    /// Adds to the trace what the checks compare the notifications with.
+    private mutating func traceTruth() {
+        let steps = route.escalation.map(\.after.inSeconds)
+        let timers = "wait \(route.groupWait), interval \(route.groupInterval), steps \(steps)"
+        world.trace("truth: \(timers)")
+        for alert in world.workload.timelines {
+            world.trace("truth: \(Fingerprint(of: alert.labels)) \(alert.labels) fires \(alert.firing)")
+        }
+        for one in world.silences(0) {
+            let group = one.matcherSets.joined().map(\.value)
+            world.trace("truth: silence \(one.id) of \(group) lasts \(one.span), \(one.annotations)")
+        }
     }
 
     private mutating func perform(_ action: Action, on machine: Int) {

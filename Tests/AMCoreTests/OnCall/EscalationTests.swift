@@ -28,6 +28,18 @@ struct EscalationTests {
         #expect(scene.pages(until: 1_500, after: 260) == expected)
     }
 
+    @Test(arguments: [SilenceDraft.acknowledging, [:]], [false, true])
+    func `the count goes on as long as any alert is free`(annotations: LabelSet, restarts: Bool) {
+        let settings = Settings.onCall(
+            steps: [.to("backup", after: 250)], route: { $0.notifyWhenUnmuted = true })
+        var scene = EngineScene(settings, firing: "A", "B")
+        scene.set(SilenceDraft("A", 50...100, annotations), at: 50)
+        scene.resolve("B", at: 150)
+        if restarts { scene.restart() }
+        #expect(
+            scene.pages(until: 600).filter { $0.contains("backup") } == ["260 backup +A not acknowledged"])
+    }
+
     @Test func `a former receiver gets no new alerts, and one end with all of its own`() {
         var scene = EngineScene(Self.twoSteps, firing: "A", "B")
         scene.acknowledge("A|B", 300...5_000)

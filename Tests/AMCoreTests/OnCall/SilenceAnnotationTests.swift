@@ -46,6 +46,13 @@ struct SilenceAnnotationTests {
         #expect(Self.times(scene) == [])
     }
 
+    @Test func `a series goes on if its first occurrence is over when it is stored`() {
+        var scene = Self.scene()
+        scene.set(SilenceDraft("A", 0...600, ["amserver_repeat": "tue"]), at: 700)
+        scene.advance(to: 710)
+        #expect(Self.times(scene) == ["2027-01-19T08:00:00Z 2027-01-19T08:10:00Z"])
+    }
+
     @Test func `local times survive the night in which the clocks skip them`() {
         var scene = Self.scene()
         // Saturday 2027-03-27, 02:30 in Berlin.
