@@ -135,7 +135,9 @@ def check_traces(collector: Collector) -> None:
     assert len({span.span_id for span in collector.spans}) == len(collector.spans), "a span arrived twice"
     routed = collector.named("dispatch.Dispatcher.routeAlert")
     assert [span.trace_id.hex() for span in routed] == [TRACE_ID] * 3
-    assert collector.ancestors(routed[0]) == ["provider.mem.Put", "api.postAlertsHandler", "POST /api/v2/alerts"]
+    assert collector.ancestors(routed[0]) == [
+        "provider.mem.Put", "api.postAlertsHandler", "POST", "POST /api/v2/alerts",
+    ]
     [request] = collector.named("HTTP POST")
     assert collector.traceparents == [f"00-{request.trace_id.hex()}-{request.span_id.hex()}-01"]
     assert collector.ancestors(request) == [

@@ -24,6 +24,8 @@ struct RequestTrace: Sendable {
 
     private let exporter: SpanExporter
     private var server: TraceSpan
+    /// A request to the API has a second span like `server`, named by its method alone.
+    private var api: TraceSpan?
     private var operation: TraceSpan?
     private var step: String?
 
@@ -49,7 +51,9 @@ struct RequestTrace: Sendable {
         server.attributes["client.address"] = server.attributes["network.peer.address"]
         server.setAddress("server", Self.bounded(request.headers["Host"] ?? ""))
         guard let known = Self.operations["\(request.method) \(route.handler ?? "")"] else { return }
-        (operation, step) = (context.begin(known.name), known.step)
+        var api = context.begin(request.method)
+        (api.kind, api.attributes) = (.server, server.attributes)
+        (self.api, operation, step) = (api, api.context.begin(known.name), known.step)
     }
 
     /// The path without the token of an acknowledgement link, which is a secret.
@@ -108,11 +112,12 @@ struct RequestTrace: Sendable {
             if status >= 400 { operation.failure = "status code \(status)" }
             exporter.finish(operation)
         }
-        var server = server
-        server.attributes["http.response.status_code"] = .int(status)
-        server.attributes["http.response.body.size"] = .int(bytes)
-        if status >= 500 { server.failure = "status code \(status)" }
-        exporter.finish(server)
+        for case var span? in [api, server] {
+            span.attributes["http.response.status_code"] = .int(status)
+            span.attributes["http.response.body.size"] = .int(bytes)
+            if status >= 500 { span.failure = "status code \(status)" }
+            exporter.finish(span)
+        }
     }
 }
 
