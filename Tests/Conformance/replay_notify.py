@@ -8,13 +8,12 @@
     --jobs N         parallel cases (default 8)
     --again N        repetitions of a case with a difference (default 1), as a busy machine can disturb cases that depend
                      on the clock
-    --all            also run the cases with unsupported features
     --verbose        also list the cases without a difference
 
 Compares the requests with headers, bodies (as bytes) and TLS hello, the pauses between them, the counters of /metrics, and
 the log lines about notifications. A server below version 0.34 must match the captures exactly. Others must match them with
-the changes of 0.34 in each case, and with the intended differences in differences.tsv. Cases with unsupported features
-(NOT_YET) are skipped and listed. Exit code 1: there are other differences.
+the changes of 0.34 in each case, and with the intended differences in differences.tsv.
+Exit code 1: there are other differences.
 """
 
 import argparse
@@ -35,28 +34,6 @@ from server_process import Server, TestError, free_port, version
 from differences import HERE, Results
 
 EXTERNAL_URL = "http://am.example.test:9093"
-
-# Patterns of unsupported features in the configuration or the files of a case.
-NOT_YET = [
-    (r"(?m)\boauth2\s*:", "OAuth2 of a webhook's HTTP client"),
-    (r"(?m)\bpayload\s*:", "payload templates"),
-    (r"(?m)^.*\burl\s*:.*\{\{", "templates in a URL"),
-]
-NOT_YET_FILES = [(r"\{\{", "templates in a URL")]
-
-
-def not_yet(case):
-    """Why a case is skipped, or None."""
-    for pattern, reason in NOT_YET:
-        if re.search(pattern, case["config"]):
-            return reason
-    written = list((case.get("files") or {}).values())
-    for step in case["input"]["steps"]:
-        written += (step.get("write") or {}).values()
-    for pattern, reason in NOT_YET_FILES:
-        if any(re.search(pattern, text) for text in written):
-            return reason
-    return None
 
 
 def tokens_in(value):
@@ -360,7 +337,6 @@ def main():
     arguments.add_argument("--only", default="")
     arguments.add_argument("--jobs", type=int, default=8)
     arguments.add_argument("--again", type=int, default=1)
-    arguments.add_argument("--all", action="store_true")
     arguments.add_argument("--verbose", action="store_true")
     options = arguments.parse_args()
     cases = load(options.cases, options.only)
@@ -379,12 +355,8 @@ def main():
                         break
                 return found
 
-            chosen = [case for case in cases if options.all or not not_yet(case)]
-            for case in cases:
-                if case not in chosen:
-                    score.not_yet(case["name"], not_yet(case))
             with ThreadPoolExecutor(options.jobs) as pool:
-                for case, found in zip(chosen, pool.map(play, chosen)):
+                for case, found in zip(cases, pool.map(play, cases)):
                     score.add(case["name"], found)
             code |= score.close()
     finally:

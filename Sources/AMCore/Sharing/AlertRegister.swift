@@ -6,17 +6,23 @@ internal import CXXHash
 package struct AlertRegister: Sendable, Hashable {
     /// The node, as its number in `OriginTable`.
     package var origin: UInt16
+    /// Whether the node knew that the alert had ended before this start, although an older register still has
+    /// it firing then. The register that had that end may have been replaced since.
+    package var followsEnd: Bool
     package var stamp: HybridStamp
     /// A hash of annotations and generator URL. It shows whether a node holds the right ones.
     package var details: UInt64
     /// `updatedAt` is the time of the post by the clock of that node.
     package var times: AlertTimes
 
-    package init(origin: UInt16, stamp: HybridStamp, details: UInt64, times: AlertTimes) {
+    package init(
+        origin: UInt16, stamp: HybridStamp, details: UInt64, times: AlertTimes, followsEnd: Bool = false
+    ) {
         self.origin = origin
         self.stamp = stamp
         self.details = details
         self.times = times
+        self.followsEnd = followsEnd
     }
 
     /// The hash of an alert's details, the same on every node.

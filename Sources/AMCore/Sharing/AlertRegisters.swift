@@ -59,8 +59,11 @@ package struct AlertRegisters: Sendable, Hashable {
             }
             var newer = register.times
             newer.updatedAt = max(newer.updatedAt, before.times.updatedAt)
-            let merged = AlertMerge.received(newer, over: before.times, now: register.times.updatedAt)
-            result = (merged.times, register.details)
+            var merged = AlertMerge.received(newer, over: before.times, now: register.times.updatedAt).times
+            if register.followsEnd {
+                (merged.startsAt, merged.startOffset) = (newer.startsAt, newer.startOffset)
+            }
+            result = (merged, register.details)
         }
         for register in all {
             if let own = unsent, Self.isBefore(own, register, origins) {

@@ -102,7 +102,8 @@ extension AlertSharing {
             guard let origin = origins[register.origin] else { return nil }
             clock.receive(register.stamp, at: now.wall)
             return AlertRegister(
-                origin: origin, stamp: register.stamp, details: register.details, times: register.times)
+                origin: origin, stamp: register.stamp, details: register.details, times: register.times,
+                followsEnd: register.followsEnd)
         }
     }
 

@@ -48,8 +48,13 @@ extension AlertSharing {
         var times = merged
         times.updatedAt = receivedAt
         let stamp = clock.stamp(at: now.wall, after: entry.newest)
+        // Without an end in between, merging would have given the post the start of such a register.
+        let followsEnd = entry.registers.all.contains {
+            $0.times.startsAt < merged.startsAt && merged.startsAt < $0.times.endsAt
+        }
         entry.pending = AlertRegister(
-            origin: OriginTable.own, stamp: stamp, details: entry.details, times: times)
+            origin: OriginTable.own, stamp: stamp, details: entry.details, times: times,
+            followsEnd: followsEnd)
         entry.isGrace = false
         entry.isRestored = false
         entry.postedAt = now.steady.nanoseconds / 1_000_000_000

@@ -29,12 +29,16 @@ package struct PeerMessage: Sendable, Hashable {
         package var stamp: HybridStamp
         package var details: UInt64
         package var times: AlertTimes
+        package var followsEnd: Bool
 
-        package init(origin: Int, stamp: HybridStamp, details: UInt64, times: AlertTimes) {
+        package init(
+            origin: Int, stamp: HybridStamp, details: UInt64, times: AlertTimes, followsEnd: Bool = false
+        ) {
             self.origin = origin
             self.stamp = stamp
             self.details = details
             self.times = times
+            self.followsEnd = followsEnd
         }
     }
 

@@ -28,7 +28,7 @@ struct RecordPacker {
             record.registers.append(
                 PeerMessage.Register(
                     origin: position(of: register.origin, origins), stamp: register.stamp,
-                    details: register.details, times: register.times))
+                    details: register.details, times: register.times, followsEnd: register.followsEnd))
         }
         let length = PeerMessage.size(of: record)
         used += length

@@ -49,6 +49,24 @@ struct OnCallClusterTests {
             ])
     }
 
+    @Test(arguments: [0, 1], [0, 1])
+    func `an acknowledged alert that ends and fires again pages, whichever nodes get the posts`(
+        ending: Int, firing: Int
+    ) {
+        var scene = Self.scene()
+        scene.turn(
+            0, [.setSilence(SilenceDraft("A", 60...5_000, SilenceDraft.acknowledging), scene.request())])
+        for (second, end, node) in [(100.0, 100.0, ending), (110, 9_000, firing), (120, 9_010, ending)] {
+            scene.run(to: second)
+            scene.post(["alertname": "A"], until: end, to: [node])
+        }
+        #expect(
+            Self.pages(&scene, until: 250) == ["60 a team ~A acknowledged", "160 a team +A new alerts added"])
+        for node in scene.nodes {
+            #expect(node.disk.alerts.values.map(\.times.startsAt) == [scene.wall(110)])
+        }
+    }
+
     @Test func `a node that has lost a peer keeps an acknowledgement until the peer is back`() {
         var scene = Self.scene()
         scene.turn(
