@@ -60,7 +60,7 @@ class Results:
         self.table = IntendedDifferences(suite)
         self.is_alertmanager = is_alertmanager
         self.verbose = verbose
-        self.same, self.explained, self.different, self.skipped = 0, {}, [], []
+        self.same, self.explained, self.different = 0, {}, []
 
     def add(self, case, differences):
         """Adds a case. `differences` is a list of (location, text)."""
@@ -88,19 +88,14 @@ class Results:
             if self.verbose:
                 print("same       %s" % case)
 
-    def not_yet(self, case, reason):
-        self.skipped.append((case, reason))
-
     def close(self):
         """Prints the result. Returns the exit code."""
         for reason in sorted(self.explained):
             cases = self.explained[reason]
             print("explained  %s  (%s)" % (reason, ", ".join(sorted(cases))))
-        for case, reason in sorted(self.skipped):
-            print("not yet    %s  (%s)" % (case, reason))
         explained = len({case for cases in self.explained.values() for case in cases})
-        print("%s: %d same, %d explained, %d different, %d not yet" % (
-            self.name, self.same, explained, len(self.different), len(self.skipped)))
+        print("%s: %d same, %d explained, %d different" % (
+            self.name, self.same, explained, len(self.different)))
         return 1 if self.different else 0
 
 

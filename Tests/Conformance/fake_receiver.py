@@ -11,7 +11,7 @@ import threading
 import time
 from urllib.parse import urlsplit
 
-REASONS = {200: "OK", 302: "Found", 307: "Temporary Redirect"}
+REASONS = {200: "OK", 302: "Found", 307: "Temporary Redirect", 500: "Internal Server Error"}
 
 
 def make_certificate(folder):
