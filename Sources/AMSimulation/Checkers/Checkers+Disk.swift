@@ -24,6 +24,9 @@ extension Checkers {
     /// Checks what a node writes to its disk. By its own clock, it may drop an alert once that is resolved,
     /// and a silence once its retention has ended.
     mutating func watch(_ changes: [Change], on machine: Int, wall: Timestamp, at second: Double) {
+        if machine < clockLeads.count {
+            clockLeads[machine] = max(clockLeads[machine], wall - World.moment(second))
+        }
         if case .startOver? = changes.first { watchDropped(changes, machine, wall, second) }
         for change in changes {
             switch change {
@@ -74,7 +77,9 @@ extension Checkers {
         }
         // A node whose clock is behind may follow the clocks of the others.
         let trueWall = World.start + GoDuration(nanoseconds: Int64(second * 1e9) + 1_000_000)
-        let latest = max(wall, trueWall)
+        // If two others are ahead, it cannot tell that from being behind.
+        let leads = clockLeads.indices.filter { $0 != machine }.map { clockLeads[$0] }.sorted()
+        let latest = max(wall, trueWall + (leads.dropLast().last ?? .zero))
         if let endsAt = machines[machine].alerts.removeValue(forKey: row.fingerprint), endsAt > latest,
             row.endsAt > latest
         {

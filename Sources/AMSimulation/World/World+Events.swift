@@ -178,6 +178,7 @@ extension World {
         checkers.hadWrongClocks =
             faultPlan.clockJumps > 0 || network.clockSkew > 0
             || faultPlan.standstills * faultPlan.frozenClocks > 0
+        checkers.clockLeads = []
         checkers.endExcuses()
         // Even in the strict phase, paused nodes must not cause duplicate notifications.
         if isCluster, plan.faultsEndAt < .infinity, !checkers.followsOnCall { scheduleStrictPause() }

@@ -114,6 +114,7 @@ package struct World {
         for number in 0..<plan.cluster.nodes { addMachine("node-\(number)", isStranger: false) }
         for number in 0..<plan.cluster.strangers { addMachine("other-\(number)", isStranger: true) }
         checkers.begin(machines.count)
+        if plan.cluster.sharesAlerts { checkers.clockLeads = clusterNodes.map { _ in .zero } }
     }
 
     var seconds: Double { plan.seconds }

@@ -4,9 +4,9 @@ import Testing
 
 struct OnCallClusterTests {
     /// Two settled nodes; the first notifies of A at second 30.
-    private static func scene() -> ClusterScene {
+    private static func scene(sharesAlerts: Bool = false) -> ClusterScene {
         let settings = Settings.onCall(steps: [.to("backup", after: 150)]) { $0.notifyAcknowledged = true }
-        var scene = ClusterScene(settings, count: 2)
+        var scene = ClusterScene(settings, count: 2) { $1.cluster?.sharesAlerts = sharesAlerts }
         scene.run(to: 20)
         scene.post(["alertname": "A"], until: 9_000, to: [0, 1])
         scene.run(to: 60)
@@ -53,7 +53,7 @@ struct OnCallClusterTests {
     func `an acknowledged alert that ends and fires again pages, whichever nodes get the posts`(
         ending: Int, firing: Int
     ) {
-        var scene = Self.scene()
+        var scene = Self.scene(sharesAlerts: true)
         scene.turn(
             0, [.setSilence(SilenceDraft("A", 60...5_000, SilenceDraft.acknowledging), scene.request())])
         for (second, end, node) in [(100.0, 100.0, ending), (110, 9_000, firing), (120, 9_010, ending)] {
