@@ -68,7 +68,7 @@ package struct Checkers: Sendable {
     /// Whether this is an `OnCallRun`. Its checks take the place of those that know of only one receiver for
     /// a group and of no events between flushes.
     var followsOnCall = false
-    /// The most that each node's clock was ahead. Shape: empty unless nodes may follow wrong clocks of others.
+    /// The most that each node's clock was ahead. Shape: empty unless nodes may follow wrong clocks.
     var clockLeads: [GoDuration] = []
     var received: [GroupReceiver: ReceivedMessages] = [:]
     var machines: [MachineRecord] = []
