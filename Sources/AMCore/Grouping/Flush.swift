@@ -54,6 +54,8 @@ package struct Flush: Sendable {
         package var othersFrom = SteadyTime(nanoseconds: .min)
         /// The alerts as they were at its last check; nil: as in `snapshot`.
         package var seen: [FlushAlert]?
+        /// The time of the log entry that the alerts were compared with.
+        var comparedWith = Timestamp.zero
         /// What the integration stored at its last success.
         package var receiverValues: [LogEntry.ReceiverPair] = []
         /// Positions of the alerts of its message; nil: `remaining`.

@@ -41,6 +41,7 @@ extension Alertmanager {
             count(flush, cursor) { $0.notifications += 1 }
         }
         flush.cursors[cursor].reason = reason
+        flush.cursors[cursor].comparedWith = previous?.timestamp ?? .zero
         let isFirst =
             reason == .firstNotification || reason != .allAlertsResolved && previous?.firing.isEmpty == true
         flush.cursors[cursor].receiverValues = isFirst ? [] : previous?.receiverValues ?? []
@@ -131,14 +132,15 @@ extension Alertmanager {
 
     /// The timestamp of the log entry.
     private func notifiedAt(_ flush: Flush, _ cursor: Int, _ key: LogKey) -> Timestamp {
-        // If the node stood still, notifications that others sent meanwhile are newer than this one.
-        let start = flush.cursors[cursor].startedAt
-        if stoodStill(since: start) { return now.wall + (start - now.steady) }
-        // The event that replaced its flush is newer than this notification.
-        let sentAt = flush.cursors[cursor].isOutdated ? now.wall + (start - now.steady) : now.wall
+        let state = flush.cursors[cursor]
+        // If the node stood still, notifications that others sent meanwhile are newer than this one. So is an
+        // event that replaced its flush.
+        let wasPaused = stoodStill(since: state.startedAt)
+        let sentAt = wasPaused || state.isOutdated ? now.wall + (state.startedAt - now.steady) : now.wall
         // If the clock was set back, the entry must still replace the previous one. Otherwise the
-        // notification would be repeated forever.
-        return max(sentAt, notificationLog[key].map { $0.timestamp + GoDuration(nanoseconds: 1) } ?? .zero)
+        // notification would be repeated.
+        let previous = wasPaused ? state.comparedWith : notificationLog[key]?.timestamp ?? .zero
+        return max(sentAt, previous + GoDuration(nanoseconds: 1))
     }
 
     /// Changes the counters of a cursor's integration.

@@ -59,7 +59,10 @@ extension Alertmanager {
     /// If the clock stepped back, a change must still count as later than the previous one.
     private func orderAfterKnown(_ silence: inout Silence) {
         guard let known = silences[silence.id], known.updatedAt >= silence.updatedAt else { return }
-        silence.updatedAt = known.updatedAt + GoDuration(nanoseconds: 1)
+        // Peers with different versions of the same time would each keep their own. So the step differs from
+        // node to node, and is longer than those of `amend`.
+        let step = cluster == nil ? 1 : 1000 + Int64(now.wall.nanoseconds) % 499_979
+        silence.updatedAt = known.updatedAt + GoDuration(nanoseconds: step)
     }
 
     private var silenceRules: SilenceRules {

@@ -27,6 +27,8 @@ extension Checkers {
         if machine < clockLeads.count {
             clockLeads[machine] = max(clockLeads[machine], wall - World.moment(second))
         }
+        let before = exchange(&machines[machine].clock, with: (wall, wall - World.moment(second)))
+        if wall < before.wall { machines[machine].setBack = (before.wall, second) }
         if case .startOver? = changes.first { watchDropped(changes, machine, wall, second) }
         for change in changes {
             switch change {
@@ -91,7 +93,9 @@ extension Checkers {
         _ silence: Silence, _ machine: Int, _ wall: Timestamp, _ second: Double
     ) {
         if machines[machine].learned[silence.id]?.version != silence.updatedAt {
-            machines[machine].learned[silence.id] = (silence.updatedAt, wall)
+            // A flush from before the clock was set back may still wait for its turn, and seems to be later.
+            let flushed = machines[machine].setBack.flatMap { second - $0.at < 120 ? $0.from : nil }
+            machines[machine].learned[silence.id] = (silence.updatedAt, max(wall, flushed ?? wall))
         }
         guard let known = machines[machine].silences[silence.id] else { return }
         if silence.updatedAt < known.updatedAt {

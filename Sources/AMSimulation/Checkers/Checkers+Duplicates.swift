@@ -50,7 +50,13 @@ extension Checkers {
         // The logs of other nodes may be out of date for this receiver from now on.
         // any order, each is checked on its own
         for (machine, own) in history.byMachine where machine != process.machine && !own.isSame(as: summary) {
-            if strictly == nil { history.excused.insert(machine) }
+            guard strictly == nil else { break }
+            history.excused.insert(machine)
+            // The earlier entry replaces this one if it is still on its way, and is the later one by the
+            // clocks.
+            let lead =
+                machines[machine].clock.error.inSeconds - machines[process.machine].clock.error.inSeconds
+            if second - own.at < min(lead, 120) { history.excused.insert(process.machine) }
         }
         if !ownsAnswer { history.excused = Set(machines.indices) }
         history.last = summary

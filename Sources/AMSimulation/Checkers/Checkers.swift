@@ -52,6 +52,11 @@ package struct Checkers: Sendable {
         /// Since when each alert has fired for the node, by its own clock.
         var firingSince: [Fingerprint: Timestamp] = [:]
         var hasStarted = false
+        /// Its clock at its last turn, and how far that was from the correct time.
+        var clock: (wall: Timestamp, error: GoDuration) = (.zero, .zero)
+        /// What its clock showed before it was last set back, and the second of the run at which that
+        /// happened.
+        var setBack: (from: Timestamp, at: Double)?
     }
 
     /// Error texts. Shape: in the order of discovery.

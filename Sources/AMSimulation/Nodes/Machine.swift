@@ -31,6 +31,8 @@ struct Machine {
     var endpoint: Endpoint
     /// Nil: the process is not paused.
     var standstill: Pause?
+    /// Its last pause; one that goes on has no end. Unit: seconds of the run.
+    var lastPause = 0.0..<0.0
     /// Its positions among the members, with the times of their changes. Shape: in the order of time.
     var positions: [(second: Double, position: Int)] = []
     /// Whether its process is shutting down.

@@ -83,6 +83,7 @@ extension World {
         machines[machine].node = nil
         machines[machine].alarm = nil
         machines[machine].standstill = nil
+        machines[machine].lastPause = 0..<0
         // any order, what stays is a dictionary again
         requests = requests.filter { $0.value.process != process }
         cancelled[process] = nil

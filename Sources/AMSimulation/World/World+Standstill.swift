@@ -31,6 +31,7 @@ extension World {
         guard machines[machine].node != nil, machines[machine].standstill == nil else { return }
         trace("\(machine) is paused, clocks too: \(withClocks)")
         standstills += 1
+        machines[machine].lastPause = second..<Double.infinity
         machines[machine].standstill = Pause(
             number: standstills, since: time, hasFrozenClocks: withClocks)
         checkers.excuse(notifiedBy: machine, since: second - raceWindow)
@@ -41,6 +42,7 @@ extension World {
     package mutating func resume(_ machine: Int) {
         guard let standstill = machines[machine].standstill else { return }
         trace("\(machine) resumes")
+        machines[machine].lastPause = machines[machine].lastPause.lowerBound..<second
         machines[machine].standstill = nil
         if standstill.hasFrozenClocks {
             let span = time - standstill.since
