@@ -74,7 +74,9 @@ extension Transfer {
         am_curl_set_ptr(easy, CURLOPT_OPENSOCKETDATA, me)
         am_curl_set_prereq_cb(easy) { user, _, _, _, _ in
             guard let user else { return Int32(CURL_PREREQFUNC_ABORT) }
-            Unmanaged<Transfer>.fromOpaque(user).takeUnretainedValue().dial?.connected()
+            let transfer = Unmanaged<Transfer>.fromOpaque(user).takeUnretainedValue()
+            transfer.sendings += 1
+            transfer.dial?.connected()
             return Int32(CURL_PREREQFUNC_OK)
         }
         am_curl_set_ptr(easy, CURLOPT_PREREQDATA, me)

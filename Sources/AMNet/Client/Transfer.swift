@@ -46,6 +46,8 @@ final class Transfer {
     /// The connection attempt for this request; nil if it reuses a connection.
     var dial: ClientDial?
     var dials: DialTally?
+    /// How often libcurl began to send this request: again if the server had closed a reused connection.
+    var sendings = 0
     var isAlone = false
     var trustsRoots = false
 
@@ -102,6 +104,7 @@ final class Transfer {
         overflow = .none
         status = 0
         dropped = 0
+        sendings = 0
         dialled.removeAll(keepingCapacity: true)
         errorText[0] = 0
         result = nil

@@ -156,7 +156,8 @@ extension TransferLoop {
 
     private func release(_ transfer: Transfer) {
         transfer.becomeIdle()
-        guard idleHandles < limits.idleHandles else { return }
+        // libcurl may count repetitions over all requests of a handle, and then refuses the sixth.
+        guard idleHandles < limits.idleHandles, transfer.sendings < 2 else { return }
         idleHandles += 1
         transfer.profile.idle.append(transfer)
     }

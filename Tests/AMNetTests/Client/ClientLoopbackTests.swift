@@ -1,6 +1,7 @@
 import AMBytes
 import AMNet
 import Glibc
+import Synchronization
 import Testing
 
 /// The client against a server on the loopback interface.
@@ -280,6 +281,21 @@ import Testing
         #expect(try await quick.status == 200)
         #expect(await hung?.kind == .cancelled)
         #expect(await Self.failure(client, Self.post(server.url("/quick")))?.kind == .cancelled)
+        server.stop()
+    }
+
+    @Test(arguments: [LoopbackServer.Reply.hangUp, .reset])
+    func `no request fails because the server closed a connection just when it was reused`(
+        closing: LoopbackServer.Reply
+    ) async throws {
+        let used = Mutex<Set<Int>>([])
+        let server = LoopbackServer { request in
+            used.withLock { $0.insert(request.connection).inserted } ? .answer(200) : closing
+        }
+        let client = HTTPClient()
+        for _ in 0..<20 { #expect(try await client.send(Self.post(server.url())).status == 200) }
+        #expect(server.connections == 20)
+        client.stop(graceMilliseconds: 0)
         server.stop()
     }
 
