@@ -59,14 +59,14 @@ import Testing
         // The tables are in the log, too: a cut before their end leaves a new journal.
         var cuts = (0..<90).map { _ in random.number(0...length) }.sorted()
         cuts.append(length)
-        var found: [Int] = []
+        var reached = 0
         for cut in cuts {
             let other = TestFolder()
             folder.copy(to: other, cut: cut)
-            let state = try other.recovered()
-            found.append(states.lastIndex { $0 == state } ?? -1)
+            // Two commits may leave the same state.
+            reached = try #require(states[reached...].firstIndex(of: try other.recovered()), "cut at \(cut)")
         }
-        #expect(found == found.sorted() && found.first != -1 && found.last == 12, "\(found)")
+        #expect(states[reached] == states.last)
         journal.close()
     }
 
