@@ -27,6 +27,9 @@ extension Alertmanager {
             _ = notificationLog.put(entry)
         }
         stateFiles = contents.stateFiles
+        if let aliveAt = contents.aliveAt, now.wall - aliveAt > options.limits.senderGrace {
+            downtime = (aliveAt, now.steady)
+        }
         var indexes: [UInt64: UInt32] = Dictionary(minimumCapacity: contents.groups.count)
         let positions = routes.positions
         for number in contents.groups.keys.sorted() {

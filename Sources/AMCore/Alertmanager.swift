@@ -54,6 +54,8 @@ package struct Alertmanager: Sendable {
     /// Alerts shared with other AMServer nodes; nil: none are shared.
     var sharing: AlertSharing?
     var standstill = StandstillWatch()
+    /// When the node last ran and when it started again, if it missed posts in between.
+    var downtime: (begin: Timestamp, end: SteadyTime)?
     /// The notifications that this node sent most recently, if it is in a cluster.
     var recentNotifications = RecentNotifications()
     /// Attempts to notify that became due while the node was catching up with the cluster.

@@ -19,9 +19,19 @@ extension Alertmanager {
         return flush.deadline <= wentOnAt + options.limits.catchUp
     }
 
-    /// Whether a group has an alert that expired only because the node did not receive its refreshes. Its
-    /// sender gets time to post again before the alert is reported as resolved.
-    func waitsForSenders(_ at: UInt32) -> Bool {
+    /// Whether a group has an alert that may be resolved only because the node missed posts. Its sender gets
+    /// time to post again before that is reported.
+    func waitsForSenders(_ at: UInt32) -> Bool { hasEndInStandstill(at) || hasEndBeforeDowntime(at) }
+
+    /// The other members have reported such an end already, and the alert may be firing again.
+    private func hasEndBeforeDowntime(_ at: UInt32) -> Bool {
+        guard let downtime, now.steady - downtime.end < options.limits.senderGrace,
+            let cluster, cluster.peers.count > 1
+        else { return false }
+        return groups[at].alerts.contains { alerts[$0].times.isResolved(at: downtime.begin) }
+    }
+
+    private func hasEndInStandstill(_ at: UInt32) -> Bool {
         guard let gap = standstill.gap, now.steady - gap.noticedAt < options.limits.senderGrace
         else { return false }
         return groups[at].alerts.contains { slot in

@@ -148,6 +148,25 @@ import Testing
     }
 
     /// The nodes restart one after the other, while all firing alerts are silenced.
+    @Test(arguments: [false, true])
+    func `a node that returns does not report an old end of an alert that fires again`(sharesAlerts: Bool) {
+        for returnsAt in stride(from: 900.0, to: 960, by: 10) {
+            let alert = Workload.AlertTimeline(
+                labels: SceneSetup.labels("A"), firing: [30...100, 500...2_000])
+            let workload = Workload(SceneSetup.settings(interval: 300), stories: [alert])
+            var world = SceneSetup.world(nodes: 2, seconds: 1_500, workload) { plan in
+                plan.cluster.sharesAlerts = sharesAlerts
+                plan.cluster.settleTimeout = 0
+            }
+            world.run(until: 200)
+            world.kill(0)
+            world.run(until: returnsAt)
+            world.start(0)
+            world.run(until: 1_400)
+            #expect(Array(SceneSetup.received(world).values) == [["F", "R", "F"]], "\(returnsAt)")
+        }
+    }
+
     @Test func `a rolling restart sends no silenced alerts`() {
         var wrong: [String] = []
         for (kind, change) in [(false, false), (true, false), (true, true)].enumerated() {
