@@ -135,7 +135,6 @@ enum Program {
         sink.write(LogLine(.info, "Build context", [LogField("build_context", build)]))
         do throws(StartFailure) {
             try Server.checkDescriptors(options)
-            RuntimeWarmup.run()
             let server = try Server(options, features: features, sink: sink, zones: zones)
             MemoryRelease.start()
             ServiceManager.report(.ready, logging: sink)
@@ -167,7 +166,6 @@ enum Program {
     static func main() {
         StandardStreams.open()
         DescriptorLimit.raise()
-        SystemThread.silencePool()
         let code = Program.run(ProgramArguments.all)
         // Everything is written and closed. `exit` would run the cleanup of C libraries while other threads
         // still use them.

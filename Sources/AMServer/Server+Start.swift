@@ -84,10 +84,7 @@ extension Server {
                     var generator = SecureRandom()
                     return generator.next()
                 },
-                pause: { milliseconds in
-                    // A cancelled sleep ends the pause.
-                    try? await Task.sleep(for: .milliseconds(milliseconds))
-                }))
+                pause: { await Tasks.sleep(for: .milliseconds(Int64($0))) }))
     }
 
     static func webOptions(

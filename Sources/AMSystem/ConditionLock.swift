@@ -50,6 +50,12 @@ package final class ConditionLock<State: Sendable>: @unchecked Sendable {
         return withLock(body)
     }
 
+    /// Changes the state and wakes one thread, of several that wait for the same.
+    package func changeForOne<Value>(_ body: (inout State) -> Value) -> Value {
+        defer { pthread_cond_signal(condition) }
+        return withLock(body)
+    }
+
     /// Waits until `body` returns a value. It runs at once and after each change.
     package func wait<Value>(_ body: (inout State) -> Value?) -> Value {
         locked {

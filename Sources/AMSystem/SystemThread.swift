@@ -42,10 +42,6 @@ package struct SystemThread: Sendable {
         _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 5)
     }
 
-    /// Swift's thread pool tries to raise the priority of each new thread, and without root's rights writes
-    /// the refusal to the system's log. Call this before any thread is started.
-    package static func silencePool() { setenv("LIBDISPATCH_LOG", "NO", 0) }
-
     package var isCurrent: Bool { pthread_equal(pthread_self(), thread) != 0 }
 
     /// Waits for the end of the thread.

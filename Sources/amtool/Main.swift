@@ -3,11 +3,10 @@ import AMText
 import Glibc
 
 @main struct Main {
-    static func main() async {
+    static func main() {
         StandardStreams.open()
         DescriptorLimit.raise()
-        SystemThread.silencePool()
-        let code = await Program.run(Array(ProgramArguments.all.dropFirst()), in: .system())
+        let code = Tasks.wait { await Program.run(Array(ProgramArguments.all.dropFirst()), in: .system()) }
         // `exit` would run the cleanup of C libraries while threads still use them.
         _exit(code)
     }

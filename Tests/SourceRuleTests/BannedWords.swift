@@ -27,15 +27,11 @@ struct BannedWord: Sendable {
             except: ["Sources/AMBytes/SecureRandom.swift", "Sources/AMServer/", "Tests/"]
         ) { _ in true },
         BannedWord(
-            name: "Task",
-            instead: "an effect that the engine returns; only the senders of requests start tasks",
-            except: [
-                "Sources/AMServer/Delivery/NotificationSender.swift",
-                "Sources/AMServer/Events/WebhookEventOutput.swift",
-                "Sources/AMServer/Process/RuntimeWarmup.swift", "Tests/",
-            ]
-        ) {
-            $0.isFollowed(by: "{") || $0.isFollowed(by: "(") || $0.rest.hasPrefix(".detached")
+            name: "Task", instead: "`Tasks`, which works without /proc",
+            except: ["Sources/AMSystem/Tasks.swift", "Tests/"]
+        ) { use in
+            use.isFollowed(by: "{") || use.isFollowed(by: "(")
+                || [".detached", ".sleep"].contains { use.rest.hasPrefix($0) }
         },
         BannedWord(
             name: "CommandLine", instead: "`ProgramArguments`, which works without /proc",
@@ -67,7 +63,10 @@ struct BannedWord: Sendable {
                 "Sources/AMText/Regexp/Regexp.swift",
             ]
         ) { $0.rest.hasPrefix("(unsafe)") },
-        BannedWord(name: "sleep", instead: "a clock that the test controls", except: ["Sources/"]) {
+        BannedWord(
+            name: "sleep", instead: "a clock that the test controls",
+            except: ["Sources/", "Tests/AMServerTests/TasksTests.swift"]
+        ) {
             $0.isFollowed(by: "(")
         },
     ]

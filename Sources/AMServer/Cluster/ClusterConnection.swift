@@ -2,6 +2,7 @@ import AMBytes
 import AMCore
 import AMGossip
 import AMNet
+import AMSystem
 import AMText
 import AMWeb
 import Synchronization

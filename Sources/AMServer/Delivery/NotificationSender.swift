@@ -82,11 +82,11 @@ final class NotificationSender: Sendable {
         while queue.attempts < limit, let notification = queue.waiting.popFirst() {
             guard state.waiting.remove(notification.id) != nil else { continue }
             queue.attempts += 1
-            state.tasks[notification.id] = Task { await self.send(notification) }
+            state.tasks[notification.id] = Tasks.start { await self.send(notification) }
         }
         if !queue.waiting.isEmpty, !queue.hasTimer {
             queue.hasTimer = true
-            Task { await self.endWait(of: integration) }
+            Tasks.start { await self.endWait(of: integration) }
         }
         if queue.attempts > 0 || queue.hasTimer { state.queues[integration] = queue }
     }

@@ -118,7 +118,7 @@ private final class EventPoster: Sendable {
             if state.workers.count < settings.workers {
                 let number = state.nextWorker
                 state.nextWorker += 1
-                state.workers[number] = Task { await self.work(as: number) }
+                state.workers[number] = Tasks.start { await self.work(as: number) }
             }
             return true
         }
@@ -154,7 +154,7 @@ private final class EventPoster: Sendable {
             attemptsLeft -= 1
             if attemptsLeft == 0 { return failure }
             report.warn("Posting events failed and is tried again", failure)
-            try? await Task.sleep(for: .nanoseconds(backoff.nanoseconds))
+            await Tasks.sleep(for: backoff)
             backoff = min(backoff * 2, Self.longestBackoff)
         }
         return "the output was closed"

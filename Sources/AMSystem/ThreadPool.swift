@@ -1,9 +1,7 @@
-import AMSystem
-
-/// A few threads that render responses and check passwords, so that neither the engine nor the event loop
-/// waits. A thread is started when there is work and no thread is idle.
-final class ThreadPool: Sendable {
-    typealias Job = @Sendable () -> Void
+/// A few threads for work that neither the engine nor the event loop should wait for. A thread is started
+/// when there is work and no thread is idle.
+package final class ThreadPool: Sendable {
+    package typealias Job = @Sendable () -> Void
 
     private struct State {
         var jobs = FIFOQueue<Job>()
@@ -18,14 +16,14 @@ final class ThreadPool: Sendable {
     private let isBackground: Bool
 
     /// `count` is the most threads. Background threads run with a lower priority.
-    init(count: Int, isBackground: Bool = false) {
+    package init(count: Int, isBackground: Bool = false) {
         self.count = count
         self.isBackground = isBackground
     }
 
     /// Runs a job on one of the threads. Jobs start in the order in which they came.
-    func run(_ job: @escaping Job) {
-        let needsThread = state.change { state in
+    package func run(_ job: @escaping Job) {
+        let needsThread = state.changeForOne { state in
             state.jobs.append(job)
             guard state.idle < state.jobs.count, state.started < count else { return false }
             state.started += 1
@@ -36,7 +34,7 @@ final class ThreadPool: Sendable {
     }
 
     /// Ends the threads when all jobs are done. Does not wait for it.
-    func stop() { state.change { $0.isStopping = true } }
+    package func stop() { state.change { $0.isStopping = true } }
 
     private func work() {
         if isBackground { SystemThread.lowerPriority() }

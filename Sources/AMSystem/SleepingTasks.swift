@@ -1,0 +1,60 @@
+import AMText
+
+/// Resumes tasks at their times. It has a thread only while a task sleeps.
+final class SleepingTasks: Sendable {
+    private struct State {
+        var sleepers: [Int: (end: SteadyTime, task: CheckedContinuation<Void, Never>)] = [:]
+        var lastNumber = 0
+        /// When the thread looks at the sleepers next; nil: there is no thread.
+        var checkAt: SteadyTime?
+    }
+
+    /// The least time between two looks, each of which visits all sleepers.
+    private static let resolution = GoDuration.milliseconds(10)
+
+    private let state = ConditionLock(State())
+
+    /// Returns at `end`, or as soon as the task is cancelled.
+    func sleep(until end: SteadyTime) async {
+        let number = state.withLock { state in
+            state.lastNumber += 1
+            return state.lastNumber
+        }
+        await withTaskCancellationHandler {
+            await withCheckedContinuation { task in
+                state.change { state in
+                    state.sleepers[number] = (end, task)
+                    if state.checkAt == nil { SystemThread.detached { self.run() } }
+                    state.checkAt = min(state.checkAt ?? end, end)
+                }
+                if Task.isCancelled { resume(number) }
+            }
+        } onCancel: {
+            resume(number)
+        }
+    }
+
+    private func resume(_ number: Int) {
+        state.withLock { $0.sleepers.removeValue(forKey: number) }?.task.resume()
+    }
+
+    private func run() {
+        var checkAt = state.withLock { $0.checkAt }
+        while let time = checkAt {
+            let earlier = state.wait(until: time) { $0.checkAt == time ? nil : $0.checkAt }
+            checkAt = earlier ?? resumeDue()
+        }
+    }
+
+    /// Returns: when to look again; nil: no task sleeps.
+    private func resumeDue() -> SteadyTime? {
+        let now = SystemClock.steady()
+        let (due, checkAt) = state.withLock { state in
+            let next = state.sleepers.values.lazy.map(\.end).filter { $0 > now }.min()
+            state.checkAt = next.map { max($0, now + Self.resolution) }
+            return (state.sleepers.filter { $0.value.end <= now }.keys.sorted(), state.checkAt)
+        }
+        for number in due { resume(number) }
+        return checkAt
+    }
+}

@@ -1,0 +1,39 @@
+package import AMText
+import Glibc
+
+/// Runs asynchronous code on threads of the project.
+///
+/// Swift's own pool opens files in /proc while it has work, and ends the process if it cannot: without /proc,
+/// or while clients use all descriptors. Its timers do the same. So no task starts or sleeps in another way.
+package enum Tasks {
+    /// Two threads at least, because a task may block on a file.
+    private static let threads = ThreadPool(count: min(max(sysconf(Int32(_SC_NPROCESSORS_ONLN)), 2), 8))
+    private static let sleepers = SleepingTasks()
+
+    @discardableResult
+    package static func start(_ body: @escaping @Sendable () async -> Void) -> Task<Void, Never> {
+        Task.detached(executorPreference: threads, operation: body)
+    }
+
+    /// Runs a task, and blocks the calling thread until it has ended.
+    package static func wait<Value: Sendable>(for body: @escaping @Sendable () async -> Value) -> Value {
+        let result = ConditionLock<Value?>(nil)
+        start {
+            let value = await body()
+            result.change { $0 = value }
+        }
+        return result.wait { $0 }
+    }
+
+    /// Suspends the calling task until the time has passed or the task is cancelled.
+    package static func sleep(for duration: GoDuration) async {
+        await sleepers.sleep(until: SystemClock.steady() + duration)
+    }
+}
+
+extension ThreadPool: TaskExecutor {
+    package func enqueue(_ job: consuming ExecutorJob) {
+        let job = UnownedJob(job)
+        run { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
+    }
+}

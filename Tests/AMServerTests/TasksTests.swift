@@ -1,0 +1,35 @@
+import AMSystem
+import AMText
+import Testing
+
+@Suite(.timeLimit(.minutes(1))) struct TasksTests {
+    private static let day = GoDuration.seconds(86_400)
+
+    private static func isOnOwnThreads() -> Bool { withUnsafeCurrentTask { $0?.unownedTaskExecutor != nil } }
+
+    @Test func `a task and its children stay off Swift's pool after they were suspended`() {
+        let found = Tasks.wait {
+            await Tasks.sleep(for: .zero)
+            async let child = Self.isOnOwnThreads()
+            return await [child, Self.isOnOwnThreads()]
+        }
+        #expect(found == [true, true])
+    }
+
+    @Test func `a sleep that is due ends among long ones, which end when they are cancelled`() async {
+        let ended = ConditionLock(0)
+        let long = (0..<200).map { _ in
+            Tasks.start {
+                await Tasks.sleep(for: Self.day)
+                // Now the task is cancelled before it sleeps.
+                await Tasks.sleep(for: Self.day)
+                ended.withLock { $0 += 1 }
+            }
+        }
+        await Tasks.start { await Tasks.sleep(for: .zero) }.value
+        #expect(ended.withLock { $0 } == 0)
+        for task in long { task.cancel() }
+        for task in long { await task.value }
+        #expect(ended.withLock { $0 } == 200)
+    }
+}
