@@ -72,8 +72,6 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
         nullError = Entry.nullError
         globalFields = Entry.globalFields
         checkGlobal = { (global) throws(ConfigError) in try Entry.check(global) }
-        // Most configurations have one or two kinds of integrations, and declaring the keys of all kinds
-        // takes longer than reading such a file.
         let declared = LazyValue { Self.declared(Entry.self) }
         empty = { declared.value.entry.zero }
         print = { declared.value.entry.print($0) }
@@ -90,15 +88,7 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
             reference.notifyResolvedWhenMuted = written?.notifyResolvedWhenMuted ?? false
             return reference
         }
-        list = FieldType(
-            name: "[]*" + Entry.typeName, zero: [], isEmpty: \.isEmpty,
-            print: { $0.isEmpty ? .list([]) : declared.value.list.print($0) },
-            decode: { (index, value, decoding) throws(ConfigError) in
-                try declared.value.list.decode(index, &value, decoding)
-            }
-        ).walked { entries, texts in
-            if !entries.isEmpty { declared.value.list.templates?(entries, &texts) }
-        }
+        list = .deferred(declared.value.list)
     }
 
     /// The keys of a kind, as the type of one entry and of a list of entries.

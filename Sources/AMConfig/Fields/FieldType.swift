@@ -4,7 +4,8 @@ package struct FieldType<Value: Sendable>: Sendable {
     package typealias Decode = @Sendable (Int32, inout Value, Decoding) throws(ConfigError) -> Bool
 
     /// The name of the type in error texts.
-    package let name: String
+    package var name: String { makeName() }
+    private let makeName: @Sendable () -> String
     /// The value that a null gives.
     package let zero: Value
     let decode: Decode
@@ -16,10 +17,11 @@ package struct FieldType<Value: Sendable>: Sendable {
     package typealias TemplateWalk = @Sendable (Value, inout ConfiguredTemplates) -> Void
 
     package init(
-        name: String, zero: Value, isEmpty: @escaping @Sendable (Value) -> Bool,
+        name: @autoclosure @escaping @Sendable () -> String, zero: Value,
+        isEmpty: @escaping @Sendable (Value) -> Bool,
         print: @escaping @Sendable (Value) -> YAMLOutput, decode: @escaping Decode
     ) {
-        self.name = name
+        makeName = name
         self.zero = zero
         self.isEmpty = isEmpty
         self.print = print

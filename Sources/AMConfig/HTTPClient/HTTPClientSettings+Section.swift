@@ -8,9 +8,11 @@ extension HTTPClientSettings {
     ) { (settings, _) throws(ConfigError) in try settings.check() }
 
     private static let fields: [Field<HTTPClientSettings>] = [
-        Field("basic_auth", \.basicAuth, .optional(BasicAuthSettings.section.type.ofSecrets)),
-        Field("authorization", \.authorization, .optional(AuthorizationSettings.section.type.ofSecrets)),
-        Field("oauth2", \.oauth2, .optional(OAuth2Settings.section.type.ofSecrets)),
+        Field("basic_auth", \.basicAuth, .deferred(.optional(BasicAuthSettings.section.type.ofSecrets))),
+        Field(
+            "authorization", \.authorization,
+            .deferred(.optional(AuthorizationSettings.section.type.ofSecrets))),
+        Field("oauth2", \.oauth2, .deferred(.optional(OAuth2Settings.section.type.ofSecrets))),
         Field("bearer_token", \.bearerToken, .secret),
         Field("bearer_token_file", \.bearerTokenFile, .string),
         Field("tls_config", \.tls, TLSClientSettings.section.type.ofSecrets),

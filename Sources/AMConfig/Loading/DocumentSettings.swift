@@ -27,7 +27,7 @@ struct DocumentSettings: Sendable {
                 Field("route", \.route, .optional(RouteSettings.type)),
                 Field(
                     "inhibit_rules", \.inhibitRules,
-                    .list(InhibitRuleSettings.section.type, named: "[]common.InhibitRule")),
+                    .deferred(.list(InhibitRuleSettings.section.type, named: "[]common.InhibitRule"))),
                 Field("receivers", \.receivers, .list(receiver.type, named: "[]config.Receiver")),
                 Field("templates", \.templates, .list(.string), print: .always),
                 Field(

@@ -47,16 +47,16 @@ package struct EventRecorderSettings: Sendable, Equatable {
         let fields = [
             Field(
                 "file_outputs", \EventRecorderSettings.files,
-                .list(FileOutput.section.type, named: "[]eventrecorder.FileOutputConfig")),
+                .deferred(.list(FileOutput.section.type, named: "[]eventrecorder.FileOutputConfig"))),
             Field(
                 "webhook_outputs", \.webhooks,
-                .list(WebhookOutput.section.type, named: "[]eventrecorder.WebhookOutputConfig")),
+                .deferred(.list(WebhookOutput.section.type, named: "[]eventrecorder.WebhookOutputConfig"))),
             Field(
                 "kafka_outputs", \.kafkas,
-                .list(KafkaOutput.section.type, named: "[]eventrecorder.KafkaOutputConfig")),
+                .deferred(.list(KafkaOutput.section.type, named: "[]eventrecorder.KafkaOutputConfig"))),
             Field(
                 "stdout_outputs", \.standardOutputs,
-                .list(StandardOutput.section.type, named: "[]eventrecorder.StdoutOutputConfig")),
+                .deferred(.list(StandardOutput.section.type, named: "[]eventrecorder.StdoutOutputConfig"))),
         ]
         return Section.bare("eventrecorder.Config", zero: EventRecorderSettings(), fields: fields)
     }()

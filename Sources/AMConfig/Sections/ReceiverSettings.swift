@@ -23,7 +23,7 @@ struct ReceiverSettings: Sendable {
             "config.plain", zero: zero,
             fields: [
                 Field("name", \.name, .string, print: .always), Field("labels", \.labels, .map(.string)),
-                Field("on_call", \.shifts, .nullableList(ShiftSettings.section.type)).own(),
+                Field("on_call", \.shifts, .deferred(.nullableList(ShiftSettings.section.type))).own(),
             ]
                 + fields
         ) { (receiver, _) throws(ConfigError) in

@@ -14,7 +14,8 @@ struct NamedIntervalSettings: Sendable {
                 Field("name", \.name, .string, print: .always),
                 Field(
                     "time_intervals", \.elements,
-                    .list(IntervalSettings.section.type, named: "[]timeinterval.TimeInterval"), print: .always
+                    .deferred(.list(IntervalSettings.section.type, named: "[]timeinterval.TimeInterval")),
+                    print: .always
                 ),
             ]
         ) { (interval, _) throws(ConfigError) in

@@ -94,7 +94,7 @@ extension EmailSection: IntegrationSection {
             Field("auth_secret", \.authSecret, .secret),
             Field("auth_secret_file", \.authSecretFile, .string),
             Field("auth_identity", \.authIdentity, .string),
-            Field("auth_xoauth2", \.authXOAuth2, .optional(OAuth2Settings.section.type)).own(),
+            Field("auth_xoauth2", \.authXOAuth2, .deferred(.optional(OAuth2Settings.section.type))).own(),
             Field("headers", \.headers, .map(.template)),
             Field("html", \.html, .htmlTemplate),
             Field("text", \.text, .template),
@@ -190,7 +190,7 @@ private enum Global {
     static let authSecret = GlobalKey("smtp_auth_secret", .secret)
     static let authSecretFile = GlobalKey("smtp_auth_secret_file", .string)
     static let authIdentity = GlobalKey("smtp_auth_identity", .string)
-    static let authXOAuth2 = GlobalKey("smtp_auth_xoauth2", .optional(OAuth2Settings.section.type))
+    static let authXOAuth2 = GlobalKey("smtp_auth_xoauth2", .deferred(.optional(OAuth2Settings.section.type)))
     static let requireTLS = GlobalKey("smtp_require_tls", .bool, default: true)
     static let tls = GlobalKey(
         "smtp_tls_config", .optional(TLSClientSettings.section.type), default: TLSClientSettings())

@@ -1,0 +1,32 @@
+/// Types whose keys are declared only when a file uses them. Declaring all keys would take longer than
+/// reading most files.
+extension FieldType {
+    /// The same as `type`, which is an optional one.
+    package static func deferred<Wrapped>(_ type: @autoclosure @escaping @Sendable () -> FieldType)
+        -> FieldType
+    where Value == Wrapped? {
+        deferred(type, zero: nil, printedZero: .null) { $0 == nil }
+    }
+
+    /// The same as `type`, which is a list.
+    static func deferred<Element>(_ type: @autoclosure @escaping @Sendable () -> FieldType) -> FieldType
+    where Value == [Element] {
+        deferred(type, zero: [], printedZero: .list([])) { $0.isEmpty }
+    }
+
+    private static func deferred(
+        _ make: @escaping @Sendable () -> FieldType, zero: Value, printedZero: YAMLOutput,
+        isZero: @escaping @Sendable (Value) -> Bool
+    ) -> FieldType {
+        let type = LazyValue(make)
+        return FieldType(
+            name: type.value.name, zero: zero, isEmpty: { isZero($0) || type.value.isEmpty($0) },
+            print: { isZero($0) ? printedZero : type.value.print($0) },
+            decode: { (index, value, decoding) throws(ConfigError) in
+                try type.value.decode(index, &value, decoding)
+            }
+        ).walked { value, texts in
+            if !isZero(value) { type.value.templates?(value, &texts) }
+        }
+    }
+}
