@@ -25,12 +25,7 @@ struct CompiledMatcher {
         matchesMissing = matcher.matches("")
         generation = table.generation
         isNegative = matcher.op == .notEqual || matcher.op == .notRegexp
-        let values =
-            switch matcher.op {
-            case .equal, .notEqual: [matcher.value]
-            case .regexp, .notRegexp: Regexp.literalAlternatives(of: matcher.value)
-            }
-        if let values {
+        if let values = matcher.listedValues {
             // No alert has a label with an empty value.
             var labels: ContiguousArray<LabelID> = []
             for value in values where !value.isEmpty {
@@ -59,7 +54,7 @@ struct CompiledMatcher {
     /// The text that the value must begin with if the label is required; nil: the label may be missing.
     var requiredPrefix: [UInt8]? {
         if matchesMissing { return nil }
-        return matcher.op == .regexp ? Array(Regexp.requiredPrefix(of: matcher.value).utf8) : []
+        return matcher.op == .regexp ? Array(matcher.regexpPrefix.utf8) : []
     }
 
     /// Whether the probed labels satisfy the matcher; nil: `evaluate` must decide by its regular expression.

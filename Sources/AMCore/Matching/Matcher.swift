@@ -47,6 +47,15 @@ package struct Matcher: Sendable {
         }
     }
 
+    /// The values that it names, whether it accepts or excludes them; nil: they cannot be listed.
+    var listedValues: [String]? {
+        guard let regexp else { return [value] }
+        return regexp.hasWildcard ? nil : Regexp.literalAlternatives(of: value)
+    }
+
+    /// What the matches of its regular expression begin with.
+    var regexpPrefix: String { regexp?.requiredPrefix ?? "" }
+
     /// Whether a label's value (empty when missing) satisfies the matcher.
     package func matches(_ text: String) -> Bool { text.withBytes { matches(bytes: $0) } }
 

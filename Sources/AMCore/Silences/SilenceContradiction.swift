@@ -8,6 +8,10 @@ package enum SilenceContradiction {
     /// Whether matchers can exclude each other at all. Most lists have one matcher for each label and need no
     /// further check.
     package static func isPossible(_ matchers: [Matcher]) -> Bool {
+        isPossible(matchers.map { ($0.name, $0.op) })
+    }
+
+    fileprivate static func isPossible(_ matchers: [(name: String, op: MatchOperator)]) -> Bool {
         // One matcher alone excludes every alert with an expression such as `!~".*"`.
         Set(matchers.map(\.name)).count < matchers.count || matchers.contains { $0.op == .notRegexp }
     }
@@ -44,6 +48,7 @@ extension SilenceDraft {
     /// The warning for the client if the matchers exclude each other. nil: there is none, or a matcher is
     /// invalid, which is an error of its own.
     package var contradiction: String? {
+        guard SilenceContradiction.isPossible(matchers.map { ($0.name, $0.op) }) else { return nil }
         var compiled: [Matcher] = []
         for matcher in matchers {
             guard let made = try? Matcher(name: matcher.name, op: matcher.op, value: matcher.value) else {

@@ -20,14 +20,17 @@ extension SilenceDraft {
         var set: [SilenceMatcher] = []
         var excludesEmptyValue = false
         for (i, matcher) in matchers.enumerated() {
-            let place = "invalid label matcher \(i) in set 0: "
+            var place: String { "invalid label matcher \(i) in set 0: " }
             // Alertmanager also refuses values here that are not valid UTF-8. A Swift `String` always is.
             guard dialect.isValidLabelName(matcher.name) else {
                 throw Self.invalid(place + "invalid label name " + Quote.quote(matcher.name))
             }
             do throws(RegexpError) {
-                set.append(.matcher(try matcher.compiled()))
-                if try !matcher.matchesEmpty() { excludesEmptyValue = true }
+                let compiled = try matcher.compiled()
+                set.append(.matcher(compiled))
+                // Negative matchers never count as matching the empty string.
+                let isNegative = matcher.op == .notEqual || matcher.op == .notRegexp
+                if isNegative || !compiled.matches("") { excludesEmptyValue = true }
             } catch {
                 throw Self.invalid(
                     place + "invalid regular expression " + Quote.quote(matcher.value) + ": " + error.text)
@@ -46,23 +49,12 @@ extension SilenceDraft {
 }
 
 extension SilenceDraft.DraftMatcher {
-    /// Compiles the pattern without anchors first, so that an error shows it as the user wrote it.
+    /// The pattern must also be valid without its anchors, and an error shows it as the user wrote it.
     fileprivate func compiled() throws(RegexpError) -> Matcher {
-        switch op {
-        case .equal, .notEqual: break
-        case .regexp, .notRegexp: _ = try Regexp(value)
-        }
+        // Anchors can only make a pattern valid that closes their group.
+        let mayCloseGroup = (op == .regexp || op == .notRegexp) && value.utf8.contains(UInt8(ascii: ")"))
+        if !mayCloseGroup, let matcher = try? Matcher(name: name, op: op, value: value) { return matcher }
+        _ = try Regexp(value)
         return try Matcher(name: name, op: op, value: value)
-    }
-
-    /// Whether the matcher matches the empty string. Negative matchers never count as doing so. The pattern
-    /// needs no anchors here, because an empty text has no other part to match.
-    /// Source: silence/silence.go matchesEmpty.
-    fileprivate func matchesEmpty() throws(RegexpError) -> Bool {
-        switch op {
-        case .equal: value.isEmpty
-        case .regexp: try Regexp(value).matchesWhole("")
-        case .notEqual, .notRegexp: false
-        }
     }
 }

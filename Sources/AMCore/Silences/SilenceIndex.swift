@@ -66,6 +66,11 @@ struct SilenceIndex {
     /// Limit: cached labels of one name.
     private static let cacheLimit = 200_000
 
+    mutating func reserveCapacity(_ count: Int) {
+        anchors.reserveCapacity(count)
+        crowds.reserveCapacity(count)
+    }
+
     /// Adds every matcher set of a silence.
     mutating func insert(_ silence: Silence, number: UInt32, _ table: inout LabelTable) {
         // One pattern that does not compile disables the whole silence.
@@ -127,7 +132,9 @@ struct SilenceIndex {
         for element in run {
             let label = LabelID(truncatingIfNeeded: element)
             if !byLabel.isEmpty, let some = byLabel[label] { found.append(contentsOf: some) }
-            if !byName.isEmpty { byName[UInt32(element >> 32)]?.appendCandidates(label, table, to: &found) }
+            if let at = byName.index(forKey: UInt32(element >> 32)) {
+                byName.values[at].appendCandidates(label, table, to: &found)
+            }
         }
         found.sort()
         return found
@@ -136,9 +143,8 @@ struct SilenceIndex {
     /// Where a set would be indexed with this matcher as its anchor; nil: it cannot be one.
     private static func places(of matcher: Matcher) -> [Place]? {
         guard matcher.op == .equal || matcher.op == .regexp, !matcher.matches("") else { return nil }
-        let values = matcher.op == .equal ? [matcher.value] : Regexp.literalAlternatives(of: matcher.value)
-        return values?.map { Place(name: matcher.name, text: $0) }
-            ?? [Place(name: matcher.name, text: Regexp.requiredPrefix(of: matcher.value), isPrefix: true)]
+        return matcher.listedValues?.map { Place(name: matcher.name, text: $0) }
+            ?? [Place(name: matcher.name, text: matcher.regexpPrefix, isPrefix: true)]
     }
 
     /// The least crowded choice. Often many silences share one label, which many alerts have too, and differ

@@ -15,6 +15,11 @@ package struct SilenceTable: Sendable {
 
     package init() {}
 
+    mutating func reserveCapacity(_ count: Int) {
+        numbers.reserveCapacity(count)
+        index.reserveCapacity(count)
+    }
+
     /// The silences that the API shows, expired ones included.
     package var count: Int { numbers.count }
     /// Every silence that the API shows. Shape: in the order of creation.

@@ -6,7 +6,7 @@ enum SilencedSlots {
     static func find(_ silence: Silence, _ labels: borrowing LabelTable, _ alerts: borrowing AlertTable)
         -> [UInt32]
     {
-        guard !silence.isBroken else { return [] }
+        guard !silence.isBroken, alerts.count > 0 else { return [] }
         var found = Set<UInt32>()
         for set in silence.matcherSets {
             guard let matchers = set.allUsable else { continue }
@@ -25,12 +25,11 @@ enum SilencedSlots {
         func find(_ value: String) -> LabelID? {
             labels.find(name: name, value: value).map { LabelID(truncatingIfNeeded: $0) }
         }
-        if matcher.op == .equal { return find(matcher.value).map { [$0] } ?? [] }
-        if let values = Regexp.literalAlternatives(of: matcher.value) {
+        if let values = matcher.listedValues {
             return Array(Set(values.compactMap { find($0) }))
         }
         // The prefix is checked first: it excludes most values and costs less than the regular expression.
-        let prefix = Array(Regexp.requiredPrefix(of: matcher.value).utf8)
+        let prefix = Array(matcher.regexpPrefix.utf8)
         let texts = labels.texts
         return texts.names[Int(name)].labels.filter {
             texts.value(of: $0, hasPrefix: prefix) && matcher.matches($0, in: texts)

@@ -57,7 +57,7 @@ package struct AlertFilter {
             required.append(UInt64(name) << 32 | UInt64(label))
             return
         }
-        let prefix = matcher.regexp == nil ? [] : Array(Regexp.requiredPrefix(of: matcher.value).utf8)
+        let prefix = Array(matcher.regexpPrefix.utf8)
         terms.append(Term(matcher: matcher, name: name, matchesMissing: matchesMissing, prefix: prefix))
     }
 

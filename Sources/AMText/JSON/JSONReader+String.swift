@@ -21,14 +21,15 @@ extension JSONReader {
             // Reads eight bytes at a time, until one of them is a quote, a backslash, a control character or
             // not ASCII.
             while i + 8 <= count {
-                let word = raw.loadUnaligned(fromByteOffset: i, as: UInt64.self)
+                let word = raw.loadUnaligned(fromByteOffset: i, as: UInt64.self).littleEndian
                 let quote = word ^ (ones &* 0x22)
                 let slash = word ^ (ones &* 0x5C)
                 let found =
                     ((quote &- ones) & ~quote) | ((slash &- ones) & ~slash)
                     | ((word &- ones &* 0x20) & ~word) | word
+                // The lowest mark is always right.
+                i += (found & tops).trailingZeroBitCount / 8
                 if found & tops != 0 { break }
-                i += 8
             }
             guard i < count else { throw .end(at: count) }
             let byte = base[i]

@@ -20,8 +20,18 @@ extension Regexp {
     /// known.
     /// Shape: compare it byte by byte (UTF-8), not by canonical equivalence.
     package static func requiredPrefix(of unwrappedPattern: String) -> String {
-        guard let node = tree(unwrappedPattern) else { return "" }
-        return string(prefix(node).scalars)
+        tree(unwrappedPattern).map(requiredPrefix) ?? ""
+    }
+
+    static func requiredPrefix(_ node: RegexpNode) -> String { string(prefix(node).scalars) }
+
+    static func hasWildcard(_ node: RegexpNode) -> Bool {
+        switch node {
+        case .empty, .start, .end, .boundary, .literal, .oneOf: false
+        case .anyOf, .repetition(_, _, nil): true
+        case .capture(let inner), .repetition(let inner, _, _): hasWildcard(inner)
+        case .sequence(let nodes), .alternatives(let nodes): nodes.contains(where: hasWildcard)
+        }
     }
 
     /// Whether each match has at least one character.
@@ -47,6 +57,9 @@ extension Regexp {
     }
 
     static func string(_ scalars: [UInt32]) -> String {
+        if scalars.allSatisfy({ $0 < 0x80 }) {
+            return String(decoding: scalars.map(UInt8.init), as: UTF8.self)
+        }
         var text = String.UnicodeScalarView()
         for case let scalar? in scalars.lazy.map(Unicode.Scalar.init) { text.append(scalar) }
         return String(text)

@@ -12,6 +12,10 @@ package final class Regexp: Sendable {
     private nonisolated(unsafe) let handle: OpaquePointer
     /// If true, the empty text does not match.
     private let needsCharacter: Bool
+    /// Whether it has a large class or an unlimited repetition, so that its matches cannot be listed.
+    package let hasWildcard: Bool
+    /// The bytes that each text begins with if it matches as a whole.
+    package let requiredPrefix: String
 
     /// Limit: of the memory of a compiled pattern with its caches, tried in turn. Unit: bytes. Almost every
     /// pattern fits the first; large repetitions of Unicode classes need the second.
@@ -22,14 +26,16 @@ package final class Regexp: Sendable {
     /// Throws: `RegexpError` with Go's text.
     package init(_ pattern: String) throws(RegexpError) {
         self.pattern = pattern
-        (handle, groupNames, needsCharacter) = try Array(pattern.utf8).withUnsafeBufferPointer {
-            (bytes) throws(RegexpError) -> (OpaquePointer, [String], Bool) in
+        let tree: RegexpNode
+        (handle, groupNames, tree) = try Array(pattern.utf8).withUnsafeBufferPointer {
+            (bytes) throws(RegexpError) -> (OpaquePointer, [String], RegexpNode) in
             var parser = RegexpParser(bytes)
             let tree = try parser.parse()
-            return (
-                try Self.makeHandle(parser.rewritten, bytes), parser.groupNames, Self.needsCharacter(tree)
-            )
+            return (try Self.makeHandle(parser.rewritten, bytes), parser.groupNames, tree)
         }
+        needsCharacter = Self.needsCharacter(tree)
+        hasWildcard = Self.hasWildcard(tree)
+        requiredPrefix = Self.requiredPrefix(tree)
     }
 
     deinit { am_re2_free(handle) }
@@ -59,8 +65,8 @@ package final class Regexp: Sendable {
     /// counts, Unicode classes, quotations or names.
     private static func isPlain(_ pattern: UnsafeBufferPointer<UInt8>) -> Bool {
         pattern.count <= 256
-            && zip(pattern, pattern.dropFirst()).allSatisfy { byte, next in
-                switch (Unicode.Scalar(byte), Unicode.Scalar(next)) {
+            && pattern.indices.dropFirst().allSatisfy { next in
+                switch (Unicode.Scalar(pattern[next - 1]), Unicode.Scalar(pattern[next])) {
                 case ("{", _), ("<", _), ("\\", "p"), ("\\", "P"), ("\\", "Q"): false
                 default: true
                 }
