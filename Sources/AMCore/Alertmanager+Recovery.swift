@@ -4,17 +4,29 @@ internal import AMText
 extension Alertmanager {
     /// Restores everything that the journal held.
     mutating func restore(_ contents: JournalContents) {
-        let indexes = restoreAllButAlerts(contents)
+        restore(silences: Array(contents.silences.values))
+        for entry in contents.logEntries.values.sorted(by: { $0.timestamp }, thenBy: { $0.key.text }) {
+            _ = notificationLog.put(entry)
+        }
+        stateFiles = contents.stateFiles
+        let positions = routes.positions
+        for row in contents.groups.values.sorted(by: { $0.number < $1.number }) { restore(row, positions) }
         for slot in contents.alerts.keys.sorted() {
             guard let row = contents.alerts[slot] else { continue }
-            restore(row, slot: slot, indexes, aliveAt: contents.aliveAt)
+            restore(row, slot: slot, aliveAt: contents.aliveAt)
         }
-        endRestoring()
+        endRestoring(aliveAt: contents.aliveAt)
     }
 
-    /// Restores silences, the notification log and groups. Returns the index of each group by its number.
-    mutating func restoreAllButAlerts(_ contents: JournalContents) -> [UInt64: UInt32] {
-        for silence in contents.silences.values.sorted(by: { $0.updatedAt }, thenBy: { $0.id }) {
+    /// Restores all silences, given in any order.
+    mutating func restore(silences stored: [Silence]) {
+        silences.reserveCapacity(stored.count)
+        for silence in stored.sorted(by: { $0.updatedAt }, thenBy: { $0.id }) {
+            // A damaged file may have two rows with one id.
+            if silences.number(silence.id) != nil {
+                _ = silences.replace(silence, &labels)
+                continue
+            }
             guard !SilenceTable.isPastRetention(silence, now: now.wall, retention: options.retention) else {
                 silences.insertHidden(silence)
                 continue
@@ -23,35 +35,25 @@ extension Alertmanager {
             _ = silences.insert(silence, &labels)
             silenceChanged(silence)
         }
-        for entry in contents.logEntries.values.sorted(by: { $0.timestamp }, thenBy: { $0.key.text }) {
-            _ = notificationLog.put(entry)
-        }
-        stateFiles = contents.stateFiles
-        if let aliveAt = contents.aliveAt, now.wall - aliveAt > options.limits.senderGrace {
-            downtime = (aliveAt, now.steady)
-        }
-        var indexes: [UInt64: UInt32] = Dictionary(minimumCapacity: contents.groups.count)
-        let positions = routes.positions
-        for number in contents.groups.keys.sorted() {
-            guard let row = contents.groups[number] else { continue }
-            groups.nextNumber = max(groups.nextNumber, number + 1)
-            guard let route = positions[ByteKey(row.route)] else {
-                out.changes.append(.dropGroup(number: number))
-                continue
-            }
-            indexes[number] = restore(row, route: route)
-        }
-        return indexes
     }
 
     /// Call after all alerts are restored: drops the groups that hold none.
-    mutating func endRestoring() {
+    mutating func endRestoring(aliveAt: Timestamp?) {
+        if let aliveAt, now.wall - aliveAt > options.limits.senderGrace { downtime = (aliveAt, now.steady) }
         for at in 0..<groups.slots.count where groups.slots[at]?.alerts.isEmpty == true {
             dropGroup(UInt32(at))
         }
     }
 
-    private mutating func restore(_ row: GroupRow, route: Int) -> UInt32 {
+    /// Restores a group, after the silences and the notification log.
+    /// - Parameter positions: Those of the routes, by their identity.
+    mutating func restore(_ row: GroupRow, _ positions: [ByteKey: Int]) {
+        // Numbers ascend, unless a damaged file repeats a row.
+        guard row.number >= groups.nextNumber else { return }
+        groups.nextNumber = row.number + 1
+        guard let route = positions[ByteKey(row.route)] else {
+            return out.changes.append(.dropGroup(number: row.number))
+        }
         let options = routes.entries[route].route
         let run = labels.retain(row.labels)
         let at = groups.insert(
@@ -73,14 +75,11 @@ extension Alertmanager {
             watch(at, from: stored)
             scheduleReview(at, in: .zero)
         }
-        return at
     }
 
     /// Restores an alert.
     /// Shape: call with ascending slots.
-    mutating func restore(
-        _ row: AlertRow, slot: UInt32, _ indexes: [UInt64: UInt32], aliveAt: Timestamp?
-    ) {
+    mutating func restore(_ row: AlertRow, slot: UInt32, aliveAt: Timestamp?) {
         var times = row.times
         // The journal may lack the last refresh. So an end shortly before the node died counts as an end
         // after it, unless the sender itself resolved the alert, or the end was already reported.
@@ -103,17 +102,15 @@ extension Alertmanager {
         sharing?.restore(alerts[slot], at: slot, written: row.times)
         inhibition.add(&alerts[slot], slot: slot, probe, labels)
         labels.addSlot(slot: slot, run: alert.labels)
-        _ = nameLimit.admits(
-            alert.fingerprint, name: labels.texts.value(of: "alertname", in: alert.labels),
-            endsAt: times.endsAt,
-            now: now.wall)
+        if options.perAlertnameLimit > 0 {
+            let name = labels.texts.value(of: "alertname", in: alert.labels)
+            _ = nameLimit.admits(alert.fingerprint, name: name, endsAt: times.endsAt, now: now.wall)
+        }
         // If a resolved alert is in no group, its end was already reported.
         let needsNotification = !row.groups.isEmpty || !times.isResolved(at: now.wall)
         for route in matched {
             let run = router.groupLabels(of: route, run: alert.labels, probe)
-            let known = groups.find(route: route, labels: run)
-            let wasHeld = known.map { at in row.groups.contains { indexes[$0] == at } } ?? false
-            if wasHeld, let known {
+            if let known = groups.find(route: route, labels: run), row.groups.contains(groups[known].number) {
                 groups[known].alerts.append(slot)
                 groups[known].states.append(.unprocessed)
                 alerts[slot].groups.append(known)
@@ -121,7 +118,7 @@ extension Alertmanager {
                 join(slot, route)
             }
         }
-        if alerts[slot].groups.map({ groups[$0].number }).sorted() != row.groups {
+        if groupNumbers(slot) != row.groups {
             out.changes.append(.membership(slot: slot, groups: groupNumbers(slot)))
         }
         if getsGrace { writeLater(slot) }

@@ -1,47 +1,44 @@
 package import AMText
 
-/// Builds the engine from a journal piece by piece, so that the alerts, which are many, are never in memory
-/// twice.
-package struct Recovery {
-    /// Everything except alerts and log entries, until the first alert comes.
-    private var contents = JournalContents()
+/// Builds the engine from a journal record by record, so that the state is never in memory twice.
+package struct Recovery: Sendable {
     private var engine: Alertmanager
-    /// The index of each group by its number; nil until the first alert comes.
-    private var indexes: [UInt64: UInt32]?
+    private let routePositions: [ByteKey: Int]
+    /// They wait for the last one, because they are restored in the order of their changes.
+    private var silences: [Silence] = []
+    private var aliveAt: Timestamp?
 
     package init(options: EngineOptions, settings: Settings, randomSource: SeededRandom, now: Now) {
         engine = Alertmanager(blank: options, settings: settings, randomSource: randomSource, now: now)
+        routePositions = engine.routes.positions
     }
 
     /// Restores one record of the journal.
-    /// Shape: alerts come after everything else, with ascending slots.
+    /// Shape: the node's own records, silences, log entries, groups by number, and alerts by slot.
     package mutating func take(_ change: Change) {
-        guard case .alert(let slot, let row) = change else {
-            precondition(indexes == nil, "a journal returns alerts last")
-            if case .logEntry(let entry) = change {
-                _ = engine.notificationLog.put(entry)
-            } else {
-                contents.apply(change)
-            }
-            return
+        if !change.isSilence { restoreSilences() }
+        switch change {
+        case .alive(let moment): aliveAt = moment
+        case .stateFiles(let files): engine.stateFiles = files
+        case .silence(let silence): silences.append(silence)
+        case .logEntry(let entry): _ = engine.notificationLog.put(entry)
+        case .group(let row): engine.restore(row, routePositions)
+        case .alert(let slot, let row): engine.restore(row, slot: slot, aliveAt: aliveAt)
+        case .refresh, .membership, .dropAlert, .dropGroup, .dropSilence, .dropLogEntry, .startOver:
+            preconditionFailure("a journal returns whole rows only")
         }
-        engine.restore(row, slot: slot, begin(), aliveAt: contents.aliveAt)
     }
 
     /// Returns the engine after everything was restored.
     package mutating func finish() -> Alertmanager {
-        _ = begin()
-        engine.endRestoring()
+        restoreSilences()
+        engine.endRestoring(aliveAt: aliveAt)
         return engine
     }
 
-    private mutating func begin() -> [UInt64: UInt32] {
-        if let indexes { return indexes }
-        let fresh = engine.restoreAllButAlerts(contents)
-        indexes = fresh
-        let aliveAt = contents.aliveAt
-        contents = JournalContents()
-        contents.aliveAt = aliveAt
-        return fresh
+    private mutating func restoreSilences() {
+        guard !silences.isEmpty else { return }
+        engine.restore(silences: silences)
+        silences = []
     }
 }

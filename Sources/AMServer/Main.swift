@@ -135,6 +135,8 @@ enum Program {
         sink.write(LogLine(.info, "Build context", [LogField("build_context", build)]))
         do throws(StartFailure) {
             try Server.checkDescriptors(options)
+            // Loading libcurl takes as long as reading the configuration.
+            SystemThread.detached { _ = HTTPClient.libraryFailure }
             let server = try Server(options, features: features, sink: sink, zones: zones)
             MemoryRelease.start()
             ServiceManager.report(.ready, logging: sink)

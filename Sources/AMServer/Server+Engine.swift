@@ -37,11 +37,7 @@ extension Server.Running {
         var recovery = Recovery(
             options: options, settings: settings, randomSource: SeededRandom(seed: Server.seed()),
             now: SystemClock.now())
-        do throws(JournalFailure) {
-            try database.load { recovery.take($0) }
-        } catch {
-            // The journal keeps its failure, and the engine receives it when it takes the journal.
-        }
+        JournalReader.read(database) { recovery.take($0) }
         for line in database.takeNotices() { log(line) }
         return recovery.finish()
     }

@@ -33,14 +33,14 @@ import Testing
         SystemThread.detached { loop.run() }
     }
 
-    @Test func `restoring state change by change gives the same engine as restoring it at once`() {
+    @Test func `restoring state change by change gives the same engine as restoring it at once`() throws {
         let route = Route(receiver: "a")
         let settings = Settings(route: route, receivers: [Receiver(name: "a")])
         let now = SystemClock.now()
         let options = EngineOptions(dispatchAt: now.steady)
         var first = Alertmanager(
             options: options, settings: settings, randomSource: SeededRandom(seed: 3), now: now)
-        let alerts = (0..<500).map { PlainAlert(labels: LabelSet([Label("a", "\($0)")])) }
+        let alerts = (0..<9000).map { PlainAlert(labels: LabelSet([Label("a", "\($0)")])) }
         let intake = AlertBatch(alerts: alerts, now: now.wall)
         _ = first.turn(
             [.alerts(intake, RequestID(number: 1)), .setSilence(Self.draft(), RequestID(number: 2))], at: now)
@@ -53,12 +53,14 @@ import Testing
             now: later)
         var recovery = Recovery(
             options: options, settings: settings, randomSource: SeededRandom(seed: 4), now: later)
-        let isAlert: (Change) -> Bool = { if case .alert = $0 { true } else { false } }
-        for change in whole where !isAlert(change) { recovery.take(change) }
-        for change in whole where isAlert(change) { recovery.take(change) }
+        let folder = TestFolder()
+        let journal = try SQLiteJournal.open(directory: folder.path, at: now.wall)
+        defer { withExtendedLifetime(folder) { journal.close() } }
+        try journal.commit(whole)
+        JournalReader.read(journal) { recovery.take($0) }
         let other = recovery.finish()
         #expect(one.wholeState() == other.wholeState() && one.tableSizes == other.tableSizes)
-        #expect(one.tableSizes.alerts == 500 && other.brokenInvariants() == [])
+        #expect(one.tableSizes.alerts == 9000 && other.brokenInvariants() == [])
     }
 
     private static func draft() -> SilenceDraft {

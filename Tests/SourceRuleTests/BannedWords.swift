@@ -51,7 +51,7 @@ struct BannedWord: Sendable {
         BannedWord(
             name: "unchecked", instead: "a value type, or a `Mutex`",
             except: [
-                "Sources/AMServer/HTTP/RequestHandler.swift",
+                "Sources/AMServer/Engine/JournalReader.swift", "Sources/AMServer/HTTP/RequestHandler.swift",
                 "Sources/AMServer/HTTP/WebAccessControl.swift",
                 "Sources/AMSystem/ConditionLock.swift",
             ]
