@@ -56,7 +56,8 @@ package struct GroupRow: Sendable, Hashable {
     }
 }
 
-/// One change of the journal. The changes of a turn are written in order, all or none.
+/// One change of the journal. The changes of a turn are written in order, all or none. Large rows are
+/// indirect, so that the many changes of alerts stay small.
 package enum Change: Sendable, Hashable {
     /// An alert that is new or has other details or groups.
     case alert(slot: UInt32, AlertRow)
@@ -66,16 +67,16 @@ package enum Change: Sendable, Hashable {
     /// The alert is in other groups now.
     case membership(slot: UInt32, groups: [UInt64])
     case dropAlert(slot: UInt32)
-    case group(GroupRow)
+    indirect case group(GroupRow)
     case dropGroup(number: UInt64)
-    case silence(Silence)
+    indirect case silence(Silence)
     case dropSilence(id: String)
-    case logEntry(LogEntry)
+    indirect case logEntry(LogEntry)
     case dropLogEntry(key: LogKey)
     /// The node was alive at this moment.
     case alive(Timestamp)
     /// How the two snapshot files of Alertmanager looked when they were last read or written.
-    case stateFiles(SnapshotFileStamps)
+    indirect case stateFiles(SnapshotFileStamps)
     /// Delete everything: the changes after this one are the whole state, written anew from memory.
     case startOver
 

@@ -205,7 +205,7 @@ private struct AlertBlock {
         _ slot: UInt32, _ body: UnsafeRawBufferPointer, cut: Int, _ times: AlertTimes, _ groups: [UInt64]
     ) {
         let start = bytes.count
-        bytes.append(contentsOf: body)
+        body.append(to: &bytes)
         items.append(
             Item(slot: slot, start: start, end: bytes.count, cut: cut, times: times, groups: groups))
     }

@@ -52,7 +52,7 @@ package struct AlertBody: Sendable, Hashable {
     /// Appends a text in the format of a body.
     package static func append(_ text: String, to bytes: inout [UInt8]) {
         appendVarint(UInt64(text.utf8.count), to: &bytes)
-        bytes.append(contentsOf: text.utf8)
+        text.withBytes { $0.append(to: &bytes) }
     }
 
     /// Appends a LEB128 number.

@@ -159,17 +159,7 @@ extension Alertmanager {
 
     /// A body in the form of the table. Adds a reference to each label.
     mutating func intern(_ body: AlertBody) -> AlertContent {
-        var run: [UInt64] = []
-        body.bytes.withUnsafeBytes { raw in
-            var cursor = BodyCursor(raw)
-            let count = cursor.varint() ?? 0
-            run.reserveCapacity(min(count, 64))
-            for _ in 0..<count {
-                guard let name = cursor.text(), let value = cursor.text() else { return }
-                run.append(labels.retain(name: labels.internName(name), value: value))
-            }
-        }
-        return content(run, body.details)
+        content(body.bytes.withUnsafeBytes { labels.retain(body: $0) }, body.details)
     }
 
     /// Numbers of the groups that hold an alert. Shape: ascending.

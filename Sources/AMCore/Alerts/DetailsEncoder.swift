@@ -36,40 +36,44 @@ private struct DetailsBase: Sendable {
 
     /// Limit: longer details are no base. Unit: bytes.
     static let longest = 8192
-    private static let word = 8
+    private static let wordSize = 8
 
     init(_ bytes: [UInt8]) {
         self.bytes = bytes
         var positions = [UInt16](repeating: 0, count: bytes.count < 1024 ? 512 : 2048)
         bytes.withUnsafeBytes { raw in
-            for at in stride(from: raw.count - Self.word, through: 0, by: -1) {
-                positions[Self.hash(raw, at: at) & (positions.count - 1)] = UInt16(at)
+            for at in stride(from: raw.count - Self.wordSize, through: 0, by: -1) {
+                positions[Self.hash(Self.word(of: raw, at: at)) & (positions.count - 1)] = UInt16(at)
             }
         }
         self.positions = positions
     }
 
-    private static func hash(_ bytes: UnsafeRawBufferPointer, at: Int) -> Int {
-        Int((bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self) &* 0x9E37_79B9_7F4A_7C15) >> 48)
+    private static func word(of bytes: UnsafeRawBufferPointer, at: Int) -> UInt64 {
+        bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self)
     }
+
+    private static func hash(_ word: UInt64) -> Int { Int((word &* 0x9E37_79B9_7F4A_7C15) >> 48) }
 
     /// Appends how other details are made from these. Returns: false if it would not save half of them.
     /// Shape: in turns a text, and the start and length of a piece of the base; nothing if they are equal.
     func appendDifference(of details: UnsafeRawBufferPointer, to out: inout ByteBuilder) -> Bool {
         bytes.withUnsafeBytes { base in
             if base.sameBytes(as: details) { return true }
+            guard base.count >= Self.wordSize else { return false }
             let limit = details.count / 2
             var written = 0
             var at = 0
-            while at + Self.word <= details.count, out.count + at - written <= limit {
-                var start = Int(positions[Self.hash(details, at: at) & (positions.count - 1)])
+            while at + Self.wordSize <= details.count, out.count + at - written <= limit {
+                let word = Self.word(of: details, at: at)
+                var start = Int(positions[Self.hash(word) & (positions.count - 1)])
+                guard Self.word(of: base, at: start) == word else {
+                    at &+= 1
+                    continue
+                }
                 var count = commonPrefix(
                     UnsafeRawBufferPointer(rebasing: base[start...]),
                     UnsafeRawBufferPointer(rebasing: details[at...]))
-                guard count >= Self.word else {
-                    at += 1
-                    continue
-                }
                 // The table loses positions whose hashes collide, so the piece may begin earlier.
                 while at > written, start > 0, details[at - 1] == base[start - 1] {
                     (at, start, count) = (at - 1, start - 1, count + 1)

@@ -23,10 +23,7 @@ extension String {
     }
 
     /// Whether this text sorts before another one by bytes, as Go compares strings.
-    @inlinable
-    package func precedesByBytes(_ other: String) -> Bool {
-        utf8.lexicographicallyPrecedes(other.utf8)
-    }
+    package func precedesByBytes(_ other: String) -> Bool { compareTexts(self, other) < 0 }
 }
 
 extension UnsafeRawBufferPointer {
@@ -37,20 +34,22 @@ extension UnsafeRawBufferPointer {
 
     func hasPrefix(_ prefix: UnsafeRawBufferPointer) -> Bool { commonPrefix(self, prefix) == prefix.count }
 
-    /// Whether both have the same bytes; compared eight at a time.
+    /// Whether both have the same bytes; compared by words, of which the last two may overlap.
     @inlinable
     package func sameBytes(as other: UnsafeRawBufferPointer) -> Bool {
         guard count == other.count else { return false }
+        guard count >= 4 else {
+            return isEmpty || self[0] == other[0] && self[count / 2] == other[count / 2] && last == other.last
+        }
+        @inline(__always) func isSame<Word: BitwiseCopyable & Equatable>(_ word: Word.Type, at: Int) -> Bool {
+            loadUnaligned(fromByteOffset: at, as: word) == other.loadUnaligned(fromByteOffset: at, as: word)
+        }
+        guard count >= 8 else { return isSame(UInt32.self, at: 0) && isSame(UInt32.self, at: count &- 4) }
         var at = 0
-        while at + 8 <= count {
-            let word = loadUnaligned(fromByteOffset: at, as: UInt64.self)
-            guard word == other.loadUnaligned(fromByteOffset: at, as: UInt64.self) else { return false }
-            at += 8
+        while at < count &- 8 {
+            guard isSame(UInt64.self, at: at) else { return false }
+            at &+= 8
         }
-        while at < count {
-            guard self[at] == other[at] else { return false }
-            at += 1
-        }
-        return true
+        return isSame(UInt64.self, at: count &- 8)
     }
 }

@@ -41,6 +41,15 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
         }
     }
 
+    /// Calls `body` with the number of each label. Unlike an iterator, it counts no reference to the bytes.
+    @inline(__always)
+    func forEachLabel(_ body: (LabelID) -> Void) {
+        let raw = bytes.unretained
+        for at in stride(from: 0, to: byteCount, by: isWide ? 8 : 5) {
+            body(raw.loadUnaligned(fromByteOffset: at, as: LabelID.self).littleEndian)
+        }
+    }
+
     /// The label with a name, if there is one.
     @inline(__always)
     func label(named name: UInt32?) -> LabelID? {

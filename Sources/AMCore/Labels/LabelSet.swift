@@ -29,6 +29,10 @@ package struct LabelSet: Hashable, Sendable {
 
     /// Labels in any order; the last of repeated names wins.
     package init(_ labels: [Label]) {
+        if labels.indices.dropFirst().allSatisfy({ labels[$0 - 1].name.precedesByBytes(labels[$0].name) }) {
+            self.labels = labels
+            return
+        }
         var sorted: [Label] = []
         sorted.reserveCapacity(labels.count)
         for (_, label) in labels.enumerated().sorted(by: { a, b in

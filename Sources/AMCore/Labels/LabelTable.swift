@@ -85,13 +85,37 @@ package struct LabelTable: Sendable {
 
     /// The element of a label; adds the label if it is missing. Adds a reference.
     package mutating func retain(name: UInt32, value: UnsafeRawBufferPointer) -> UInt64 {
-        let hash = Self.hash(name, value)
+        retain(name: name, value: value, hash: Self.hash(name, value))
+    }
+
+    /// The elements of the labels at the start of an `AlertBody`. Adds a reference to each.
+    mutating func retain(body: UnsafeRawBufferPointer) -> [UInt64] {
+        typealias Wanted = (name: UInt32, value: UnsafeRawBufferPointer, hash: UInt64)
+        var cursor = BodyCursor(body)
+        let count = cursor.varint() ?? 0
+        return withUnsafeTemporaryAllocation(of: Wanted.self, capacity: count) { wanted in
+            // All hashes come first, so that the waits for the index overlap.
+            for i in 0..<count {
+                guard let name = cursor.text(), let value = cursor.text() else {
+                    preconditionFailure("a body ends within its labels")
+                }
+                let id = internName(name)
+                wanted.initializeElement(at: i, to: (id, value, Self.hash(id, value)))
+                index.prefetch(hash: wanted[i].hash)
+            }
+            return wanted.prefix(count).map { retain(name: $0.name, value: $0.value, hash: $0.hash) }
+        }
+    }
+
+    private mutating func retain(name: UInt32, value: UnsafeRawBufferPointer, hash: UInt64) -> UInt64 {
         if let known = lookUp(name, value, hash: hash) {
             if texts.entries[Int(known)].users == 0 { live += 1 }
             texts.entries[Int(known)].users += 1
+            texts.entries[Int(known)].slots.prefetch()
             return UInt64(name) << 32 | UInt64(known)
         }
-        let entry = LabelEntry(packed: PackedBytes(Array(value)), nameID: name)
+        let entry = LabelEntry(
+            packed: PackedBytes(Array(value.assumingMemoryBound(to: UInt8.self))), nameID: name)
         let id: LabelID
         if let reused = free.popLast() {
             id = reused

@@ -30,11 +30,8 @@ package struct LogKey: Sendable, Hashable {
     }
 
     package func hash(into hasher: inout Hasher) {
-        for text in [groupKey, receiver, integration] {
-            var text = text
-            text.withUTF8 { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
-            hasher.combine(UInt8(0xFF))
-        }
+        hasher.combine(NotificationLog.hash(groupKey))
+        hasher.combine(NotificationLog.hash(receiver) &+ 31 &* NotificationLog.hash(integration))
         hasher.combine(index)
     }
 

@@ -26,32 +26,28 @@ struct GroupStage {
 /// A stage that each integration of the receiver passes separately.
 struct IntegrationStage {
     let name: String
-    let run: (inout Alertmanager, inout Flush, Int) -> StageResult
+    let run: @Sendable (inout Alertmanager, inout Flush, Int) -> StageResult
 }
 
 /// The notification pipeline, as two lists of stages. A flush passes the first list as a whole, and the
 /// remaining alerts pass the second one for each integration. After a failed delivery the second list starts
 /// again, so that every attempt reads the current notification log.
 enum Pipeline {
-    static var perGroup: [GroupStage] {
-        [
-            GroupStage(name: "settled") { $0.waitForCluster(&$1) },
-            GroupStage(name: "uninhibited", suppresses: .inhibition) { $0.dropInhibited(&$1) },
-            GroupStage(name: "inActiveTime", suppresses: .activeTimeInterval) {
-                $0.dropOutsideActiveTime(&$1)
-            },
-            GroupStage(name: "outsideMuteTime", suppresses: .muteTimeInterval) { $0.dropInMuteTime(&$1) },
-            GroupStage(name: "unsilenced", suppresses: .silence) { $0.dropSilenced(&$1) },
-        ]
-    }
+    static let perGroup = [
+        GroupStage(name: "settled") { $0.waitForCluster(&$1) },
+        GroupStage(name: "uninhibited", suppresses: .inhibition) { $0.dropInhibited(&$1) },
+        GroupStage(name: "inActiveTime", suppresses: .activeTimeInterval) {
+            $0.dropOutsideActiveTime(&$1)
+        },
+        GroupStage(name: "outsideMuteTime", suppresses: .muteTimeInterval) { $0.dropInMuteTime(&$1) },
+        GroupStage(name: "unsilenced", suppresses: .silence) { $0.dropSilenced(&$1) },
+    ]
 
-    static var perIntegration: [IntegrationStage] {
-        [
-            IntegrationStage(name: "ownTurn") { $0.waitForTurn(&$1, $2) },
-            IntegrationStage(name: "deduplicated") { $0.deduplicate(&$1, $2) },
-            IntegrationStage(name: "deliver") { $0.makeNotification(&$1, $2) },
-        ]
-    }
+    static let perIntegration = [
+        IntegrationStage(name: "ownTurn") { $0.waitForTurn(&$1, $2) },
+        IntegrationStage(name: "deduplicated") { $0.deduplicate(&$1, $2) },
+        IntegrationStage(name: "deliver") { $0.makeNotification(&$1, $2) },
+    ]
 }
 
 extension Alertmanager {

@@ -43,8 +43,24 @@ package struct ByteBuilder: ~Copyable {
     @inlinable @inline(__always)
     package mutating func append(_ bytes: UnsafeRawBufferPointer) {
         guard let source = bytes.baseAddress else { return }
-        reserve(bytes.count).copyMemory(from: source, byteCount: bytes.count)
-        used &+= bytes.count
+        let (target, count) = (reserve(bytes.count), bytes.count)
+        used &+= count
+        // Most names and values are so short that a call of memcpy would cost more than the copy.
+        switch count {
+        case 4..<8: Self.copyEnds(UInt32.self, of: source, count: count, to: target)
+        case 8...16: Self.copyEnds(UInt64.self, of: source, count: count, to: target)
+        default: target.copyMemory(from: source, byteCount: count)
+        }
+    }
+
+    /// Copies bytes as their first and their last word, which may overlap.
+    @inlinable @inline(__always)
+    static func copyEnds<Word: BitwiseCopyable>(
+        _ word: Word.Type, of source: UnsafeRawPointer, count: Int, to target: UnsafeMutableRawPointer
+    ) {
+        let last = count &- MemoryLayout<Word>.size
+        target.storeBytes(of: source.loadUnaligned(as: word), as: word)
+        (target + last).storeBytes(of: (source + last).loadUnaligned(as: word), as: word)
     }
 
     @inlinable @inline(__always)
@@ -53,6 +69,12 @@ package struct ByteBuilder: ~Copyable {
     @inlinable @inline(__always)
     package mutating func append(_ text: StaticString) {
         append(UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
+    }
+
+    /// Lets `write` fill up to `count` bytes, and keeps as many of them as it returns.
+    @inlinable @inline(__always)
+    package mutating func append(atMost count: Int, _ write: (UnsafeMutableRawBufferPointer) -> Int) {
+        used &+= min(count, write(UnsafeMutableRawBufferPointer(start: reserve(count), count: count)))
     }
 
     /// Appends a number as `BodyCursor.varint` reads it.

@@ -7,16 +7,26 @@ package struct Chunked<Element: Sendable>: Sendable {
     package static var chunk: Int { 64 }
 
     @usableFromInline var chunks: ContiguousArray<ContiguousArray<Element>> = []
-    package private(set) var count = 0
+    @usableFromInline package private(set) var count = 0
 
     package init() {}
 
     /// The element of a slot below `count`.
     @inlinable
     package subscript(_ index: Int) -> Element {
-        // Always inlined, so that reading one field of an element does not copy the whole element.
-        @inline(__always) get { chunks[index >> 6][index & 63] }
+        // In place: a getter would count a reference to the chunk, and to each array of the element.
+        @inline(__always) unsafeAddress { address(of: index) }
         _modify { yield &chunks[index >> 6][index & 63] }
+    }
+
+    /// Valid until the next change. It does not touch the memory of the chunk.
+    @inlinable @inline(__always)
+    func address(of index: Int) -> UnsafePointer<Element> {
+        precondition(index >= 0 && index < count, "a table has no such slot")
+        let start = chunks.withUnsafeBufferPointer {
+            $0[index >> 6].withUnsafeBufferPointer { $0.baseAddress }
+        }
+        return start.unsafelyUnwrapped + index & 63
     }
 
     /// Adds a slot at the end.
@@ -49,7 +59,6 @@ extension Chunked {
             return element
         }
         _modify {
-            precondition(self[index] != nil, "the slot \(index) is free")
             // An optional can be changed in place only by a forced unwrap.
             // swift-format-ignore: NeverForceUnwrap
             yield &self[index]!

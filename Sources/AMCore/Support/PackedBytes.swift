@@ -4,10 +4,10 @@
 /// block, an arena, which saves about 50 bytes for each. A block is never written again, so any thread may
 /// read it, and it is freed with the last table, view or flush that refers to it.
 struct PackedBytes: Sendable {
-    fileprivate var block: [UInt8]
+    private let block: [UInt8]
     fileprivate var start: UInt16 = 0
     /// `.max`: the whole block, which may be longer.
-    private var length: UInt16
+    fileprivate var length: UInt16
 
     init(_ bytes: [UInt8] = []) {
         block = bytes
@@ -43,8 +43,8 @@ protocol Packable: Sendable {
 
 extension Optional: Packable where Wrapped: Packable {
     var packed: PackedBytes {
-        get { self?.packed ?? PackedBytes() }
-        set { self?.packed = newValue }
+        @inline(__always) get { self?.packed ?? PackedBytes() }
+        @inline(__always) set { self?.packed = newValue }
     }
 }
 
@@ -70,16 +70,19 @@ struct Packer<Element: Packable>: Sendable {
     }
 
     private static func pack(_ elements: inout ContiguousArray<Element>) {
-        let short = elements.indices.filter { (1...longest).contains(elements[$0].packed.count) }
-        var block: [UInt8] = []
-        block.reserveCapacity(short.reduce(0) { $0 + elements[$1].packed.count })
-        for i in short { elements[i].packed.read { $0.append(to: &block) } }
-        var start = 0
-        for i in short {
-            var moved = elements[i].packed
-            (moved.block, moved.start) = (block, UInt16(start))
-            start += moved.count
-            elements[i].packed = moved
+        var all = ByteBuilder(capacity: 8192)
+        var places: [(index: Int, start: UInt16, length: UInt16)] = []
+        places.reserveCapacity(elements.count)
+        for index in elements.indices {
+            let bytes = elements[index].packed.unretained
+            guard (1...longest).contains(bytes.count) else { continue }
+            places.append((index, UInt16(all.count), UInt16(bytes.count)))
+            all.append(bytes)
+        }
+        var moved = PackedBytes(all.array)
+        for place in places {
+            (moved.start, moved.length) = (place.start, place.length)
+            elements[place.index].packed = moved
         }
     }
 }

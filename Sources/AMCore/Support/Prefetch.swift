@@ -14,11 +14,7 @@ func prefetchBytes(of base: UnsafeRawPointer?, at offset: Int, count: Int) {
 extension Chunked {
     @inline(__always)
     fileprivate func prefetch(_ index: Int) {
-        let size = MemoryLayout<Element>.stride
-        let base = chunks[index >> 6].withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress) }
-        // The count of the array, which a subscript checks, stands before its elements.
-        am_prefetch(base, -16)
-        prefetchBytes(of: base, at: (index & 63) &* size, count: size)
+        prefetchBytes(of: address(of: index), at: 0, count: MemoryLayout<Element>.stride)
     }
 }
 
@@ -41,8 +37,7 @@ extension AlertmanagerView {
         var wanted: [Int] = []
         wanted.reserveCapacity(16 * slots.count)
         for slot in slots {
-            guard let run = alerts[Int(slot)]?.labels else { continue }
-            for element in run { wanted.append(Int(element & 0xFFFF_FFFF)) }
+            alerts[Int(slot)]?.labels.forEachLabel { wanted.append(Int($0)) }
         }
         for label in wanted { labels.entries.prefetch(label) }
         for label in wanted { labels.entries[label].packed.unretained.prefetch() }

@@ -42,7 +42,9 @@ struct ResponseHead {
         for field in fields.all where Self.isName(field.name) && !Self.isWrittenByServer(field.name) {
             bytes += field.name.utf8
             bytes += ": ".utf8
-            bytes += field.value.utf8.lazy.map(Self.printable)
+            let start = bytes.count
+            bytes += field.value.utf8
+            for i in start..<bytes.count where bytes[i] < 0x20 { bytes[i] = Self.printable(bytes[i]) }
             bytes += "\r\n".utf8
         }
         bytes += "Date: ".utf8

@@ -64,6 +64,7 @@ private struct RecordEncoder {
     private(set) var texts = HistoryTexts()
     /// Those of the latest record.
     private(set) var fields = RowWriter()
+    private var scratch = RowWriter()
 
     /// Limit: the alerts of a delivered notification of which only the fingerprint is kept.
     private static let mostFingerprints = 10_000
@@ -147,25 +148,27 @@ private struct RecordEncoder {
     }
 
     private mutating func add(_ text: String) {
-        var text = text
-        fields.number(text.withUTF8 { texts.offset(of: UnsafeRawBufferPointer($0), nil) })
+        scratch.clear()
+        scratch.text(text)
+        fields.number(scratch.bytes.withUnsafeBytes { texts.offset(of: $0) })
     }
 
     private mutating func add(_ labels: LabelSet) {
-        fields.number(UInt64(labels.labels.count))
-        for label in labels.labels {
-            var (name, value) = (label.name, label.value)
-            let offset = name.withUTF8 { name in
-                value.withUTF8 { texts.offset(of: UnsafeRawBufferPointer(name), UnsafeRawBufferPointer($0)) }
-            }
-            fields.number(offset)
-        }
+        scratch.clear()
+        scratch.labels(labels)
+        let encoded = scratch.bytes
+        encoded.withUnsafeBytes { addLabels(ofBody: $0) }
     }
 
+    /// A body encodes each label as `HistoryTexts` does.
     private mutating func addLabels(ofBody body: UnsafeRawBufferPointer) {
-        var reader = RowReader(body)
-        let count = reader.count(ofSize: 2)
+        var cursor = BodyCursor(body)
+        let count = cursor.varint() ?? 0
         fields.number(UInt64(count))
-        for _ in 0..<count { fields.number(texts.offset(of: reader.piece(), reader.piece())) }
+        for _ in 0..<count {
+            let start = cursor.position
+            _ = (cursor.text(), cursor.text())
+            fields.number(texts.offset(of: UnsafeRawBufferPointer(rebasing: body[start..<cursor.position])))
+        }
     }
 }

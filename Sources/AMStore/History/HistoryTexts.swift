@@ -9,40 +9,29 @@ struct HistoryTexts {
 
     private static var hashBits: Int { 12 }
 
-    /// The offset of a text, or of a label's name and value. Adds them if they are missing.
-    mutating func offset(of text: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?) -> UInt64 {
-        var hash = Self.hash(text, seed: 0)
-        if let value { hash = Self.hash(value, seed: hash) }
-        let slot = Int(hash >> (64 - Self.hashBits))
+    /// The offset of an encoded text or label. Adds it if it is missing.
+    mutating func offset(of entry: UnsafeRawBufferPointer) -> UInt64 {
+        let slot = Int(Self.hash(entry) >> (64 - Self.hashBits))
         let known = Int(offsets[slot])
         let isKnown = bytes.withUnsafeBytes { all in
-            guard known < all.count else { return false }
-            var entry = RowReader(UnsafeRawBufferPointer(rebasing: all[known...]))
-            guard entry.piece().sameBytes(as: text) else { return false }
-            guard let value else { return true }
-            return entry.hasMore && entry.piece().sameBytes(as: value)
+            known + entry.count <= all.count
+                && UnsafeRawBufferPointer(rebasing: all[known..<known + entry.count]).sameBytes(as: entry)
         }
         if isKnown { return UInt64(known) }
         let offset = bytes.count
         offsets[slot] = UInt32(clamping: offset)
-        append(text)
-        if let value { append(value) }
+        entry.append(to: &bytes)
         return UInt64(offset)
-    }
-
-    private mutating func append(_ text: UnsafeRawBufferPointer) {
-        AlertBody.appendVarint(UInt64(text.count), to: &bytes)
-        bytes.append(contentsOf: text.assumingMemoryBound(to: UInt8.self))
     }
 
     /// Made for short texts: eight bytes at a time, the last ones overlapping. Its upper bits are the best.
     @inline(__always)
-    private static func hash(_ text: UnsafeRawBufferPointer, seed: UInt64) -> UInt64 {
+    private static func hash(_ text: UnsafeRawBufferPointer) -> UInt64 {
         func mix(_ hash: UInt64, _ word: UInt64) -> UInt64 {
             (hash ^ hash >> 32 ^ word) &* 0x9E37_79B9_7F4A_7C15
         }
-        guard text.count >= 8 else { return mix(seed, text.reduce(1) { $0 << 8 | UInt64($1) }) }
-        var hash = seed
+        guard text.count >= 8 else { return mix(0, text.reduce(1) { $0 << 8 | UInt64($1) }) }
+        var hash: UInt64 = 0
         for start in stride(from: 0, to: text.count, by: 8) {
             hash = mix(hash, text.loadUnaligned(fromByteOffset: min(start, text.count - 8), as: UInt64.self))
         }

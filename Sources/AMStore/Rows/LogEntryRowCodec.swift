@@ -39,7 +39,7 @@ enum LogEntryRowCodec {
 
     /// The checksum of the key, which is a column of its own. The checksum of the row continues it.
     private static func sum(_ key: LogKey) -> RowSum {
-        var row = RowWriter()
+        var row = RowWriter(capacity: key.groupKey.utf8.count + 64)
         writeKey(key, to: &row)
         var sum = RowSum(0)
         row.bytes.withUnsafeBytes { sum.add($0) }

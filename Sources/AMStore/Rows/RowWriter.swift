@@ -6,6 +6,8 @@ import AMText
 struct RowWriter {
     private(set) var bytes: [UInt8] = []
 
+    init(capacity: Int = 0) { bytes.reserveCapacity(capacity) }
+
     mutating func clear() { bytes.removeAll(keepingCapacity: true) }
 
     mutating func byte(_ value: UInt8) { bytes.append(value) }
@@ -18,7 +20,7 @@ struct RowWriter {
 
     /// Eight bytes, little-endian: for hashes, which are longer as varints.
     mutating func fixed(_ value: UInt64) {
-        withUnsafeBytes(of: value.littleEndian) { bytes.append(contentsOf: $0) }
+        withUnsafeBytes(of: value.littleEndian) { $0.append(to: &bytes) }
     }
 
     mutating func hashes(_ values: [UInt64]) {
@@ -30,7 +32,7 @@ struct RowWriter {
     mutating func seal(_ key: RowSum) {
         var sum = key
         bytes.withUnsafeBytes { sum.add($0) }
-        withUnsafeBytes(of: sum.value.littleEndian) { bytes.append(contentsOf: $0) }
+        withUnsafeBytes(of: sum.value.littleEndian) { $0.append(to: &bytes) }
     }
 
     mutating func text(_ value: String) { AlertBody.append(value, to: &bytes) }

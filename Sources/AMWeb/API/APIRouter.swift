@@ -44,7 +44,7 @@ struct APIRouter {
     }
 
     private var operation: Operation? {
-        var rest = path.dropFirst(Self.root.count)
+        var rest = Substring(path.utf8.dropFirst(Self.root.utf8.count))
         if rest.hasSuffix("/") { rest.removeLast() }
         switch rest {
         case "status": return .status

@@ -1,9 +1,9 @@
 internal import AMCore
 internal import AMText
 
-/// Writes the texts of an `AlertBody` as JSON, exactly as `JSONWriter` does, but eight bytes at a time.
+/// Writes the texts of an `AlertBody` as JSON, exactly as `JSONWriter` does, but 16 bytes at a time.
 struct BodyTranscoder {
-    private typealias Block = UInt64
+    private typealias Block = SIMD16<UInt8>
 
     /// It ends one block before the memory does, so a whole block can be loaded at any byte of a text.
     var cursor: BodyCursor
@@ -52,36 +52,40 @@ struct BodyTranscoder {
             preconditionFailure("a body of the table ends too early")
         }
         out.append(UInt8(ascii: "\""))
-        var at = 0
+        var at = Self.appendPlain(base, count: text.count, to: &out)
         while at < text.count {
-            let block = base.loadUnaligned(fromByteOffset: at, as: Block.self)
-            let count = min(text.count &- at, MemoryLayout<Block>.size)
-            let plain = Self.plainPrefix(block)
-            if plain >= count {
-                out.append(bytesOf: block, first: UInt(bitPattern: count))
-                at &+= count
-            } else {
-                out.append(bytesOf: block, first: UInt(plain))
-                at +=
-                    plain
-                    + Self.appendSpecial(UnsafeRawBufferPointer(rebasing: text[(at + plain)...]), to: &out)
-            }
+            at += Self.appendSpecial(UnsafeRawBufferPointer(rebasing: text[at...]), to: &out)
+            at += Self.appendPlain(base + at, count: text.count - at, to: &out)
         }
         out.append(UInt8(ascii: "\""))
+    }
+
+    /// Appends the start of a text, as far as it needs no escape. Returns: the bytes taken.
+    @inline(__always)
+    private static func appendPlain(_ text: UnsafeRawPointer, count: Int, to out: inout ByteBuilder) -> Int {
+        var at = 0
+        out.append(atMost: count &+ Block.scalarCount) { target in
+            repeat {
+                let block = text.loadUnaligned(fromByteOffset: at, as: Block.self)
+                target.storeBytes(of: block, toByteOffset: at, as: Block.self)
+                let plain = plainPrefix(block)
+                at &+= plain
+                if plain < Block.scalarCount { break }
+            } while at < count
+            return min(at, count)
+        }
+        return min(at, count)
     }
 
     /// How many bytes at the start are ASCII characters that need no escape.
     @inline(__always)
     private static func plainPrefix(_ block: Block) -> Int {
-        let word = block.littleEndian
-        let ones: Block = 0x0101_0101_0101_0101
-        // A subtraction sets the top bit of a byte that is too small. The lowest such mark is always right.
-        let controls = word &- ones &* 0x20
-        let quotesAndAmpersands = ((word | ones &* 4) ^ (ones &* 0x26)) &- ones
-        let angles = ((word | ones &* 2) ^ (ones &* 0x3E)) &- ones
-        let backslashes = (word ^ (ones &* 0x5C)) &- ones
-        let special = word | controls | quotesAndAmpersands | angles | backslashes
-        return (special & 0x8080_8080_8080_8080).trailingZeroBitCount / 8
+        let controlsAndUnicode = (block &- Block(repeating: 0x20)) .>= Block(repeating: 0x60)
+        let quotesAndAmpersands = (block | Block(repeating: 4)) .== Block(repeating: 0x26)
+        let angles = (block | Block(repeating: 2)) .== Block(repeating: 0x3E)
+        let backslashes = block .== Block(repeating: 0x5C)
+        let special = controlsAndUnicode .| quotesAndAmpersands .| angles .| backslashes
+        return unsafeBitCast(special, to: UInt128.self).littleEndian.trailingZeroBitCount / 8
     }
 
     /// Appends the first character if it is ASCII, otherwise the whole text. Returns: the bytes taken.

@@ -48,8 +48,11 @@ struct RequestTarget: Sendable {
     /// Source: Go net/http cleanPath.
     private var cleanPath: String {
         let (slash, dot) = (UInt8(ascii: "/"), UInt8(ascii: "."))
-        let pairs = zip(decodedPath.utf8, decodedPath.utf8.dropFirst())
-        guard pairs.contains(where: { $0 == slash && ($1 == slash || $1 == dot) }) else { return decodedPath }
+        let bytes = Array(decodedPath.utf8)
+        let mayChange = bytes.indices.dropFirst().contains {
+            bytes[$0 - 1] == slash && (bytes[$0] == slash || bytes[$0] == dot)
+        }
+        guard mayChange else { return decodedPath }
         var parts: [Substring] = []
         for part in decodedPath.split(separator: "/", omittingEmptySubsequences: true) {
             if part == ".." {
