@@ -45,6 +45,9 @@ static const unsigned char ui_css_status_css[] = {
 static const unsigned char ui_css_tokens_css[] = {
 #embed "ui/css/tokens.css"
 };
+static const unsigned char ui_css_touch_css[] = {
+#embed "ui/css/touch.css"
+};
 static const unsigned char ui_favicon_ico[] = {
 #embed "ui/favicon.ico"
 };
@@ -353,6 +356,7 @@ static const am_webui_file files[] = {
     {"css/silences.css", "text/css; charset=utf-8", ui_css_silences_css, sizeof ui_css_silences_css},
     {"css/status.css", "text/css; charset=utf-8", ui_css_status_css, sizeof ui_css_status_css},
     {"css/tokens.css", "text/css; charset=utf-8", ui_css_tokens_css, sizeof ui_css_tokens_css},
+    {"css/touch.css", "text/css; charset=utf-8", ui_css_touch_css, sizeof ui_css_touch_css},
     {"favicon.ico", "image/vnd.microsoft.icon", ui_favicon_ico, sizeof ui_favicon_ico},
     {"index.html", "text/html; charset=utf-8", ui_index_html, sizeof ui_index_html},
     {"js/actions/alerts.js", "text/javascript; charset=utf-8", ui_js_actions_alerts_js, sizeof ui_js_actions_alerts_js},

@@ -53,14 +53,24 @@ def zone() -> str:
 
 
 @pytest.fixture
+def has_touch() -> bool:
+    return False
+
+
+@pytest.fixture
 def page(
-    browser: Browser, zone: str, cleanup: contextlib.ExitStack, request: pytest.FixtureRequest
+    browser: Browser,
+    zone: str,
+    has_touch: bool,
+    cleanup: contextlib.ExitStack,
+    request: pytest.FixtureRequest,
 ) -> Iterator[Page]:
     messages: list[str] = []
     urls: list[str] = []
     with browser.new_context(
         viewport={"width": 1280, "height": 900},
         timezone_id=zone,
+        has_touch=has_touch,
         permissions=["clipboard-read", "clipboard-write", "notifications"],
     ) as context:
         context.set_default_timeout(PATIENCE)

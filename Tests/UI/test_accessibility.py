@@ -1,5 +1,6 @@
 """WCAG 2.2 AA and best practices by the rules of axe, and what a screen reader is told."""
 
+from pathlib import Path
 from typing import Literal
 
 import pytest
@@ -49,6 +50,34 @@ def test_overlays_and_errors_in_high_contrast(page: Page, shop: Deployment) -> N
     for name in ("Silence for 2 h", "Menu"):
         click(page, name)
         assert violations(page) == []
+
+
+@pytest.mark.parametrize("has_touch", [True])
+def test_every_target_on_a_phone_fits_a_finger(page: Page, shop: Deployment) -> None:
+    page.set_viewport_size({"width": 320, "height": 800})
+    page.emulate_media(reduced_motion="reduce")
+    page.add_init_script(path=Path(__file__).with_name("small-targets.js"))
+    for name in visit_screens(page, shop):
+        assert page.evaluate("smallTargets()") == [], name
+        assert page.evaluate("document.documentElement.scrollWidth <= innerWidth"), name
+    visit(page, shop.url, "alerts?filter=team=db")
+    for keys, overlay in (("jx", ".selection"), ("?", ".keys"), ("/se", ".suggestions")):
+        press(page, *keys)
+        expect(page.locator(overlay)).to_be_visible()
+        assert page.evaluate("smallTargets()") == [], overlay
+        press(page, "Escape")
+    visit(page, shop.url, "silences/new")
+    for name in ("Silence for 2 h", "Menu"):
+        click(page, name)
+        assert page.evaluate("smallTargets()") == [], name
+
+
+def test_the_details_slide_in_unless_motion_is_reduced(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url)
+    press(page, "j", "o")
+    expect(page.locator("#details")).to_have_css("animation-name", "slide-in")
+    page.emulate_media(reduced_motion="reduce")
+    expect(page.locator("#details")).to_have_css("animation-name", "none")
 
 
 def test_a_row_is_read_with_severity_state_and_place(page: Page, shop: Deployment) -> None:

@@ -170,8 +170,7 @@ def test_thousands_of_alerts_need_few_elements(page: Page, empty: Deployment) ->
     for count in (5_000, 20_000):
         page.goto("about:blank")
         empty.post_alerts(many_alerts(count))
-        with page.expect_worker():
-            visit(page, empty.url, "alerts?view=groups")
+        visit(page, empty.url, "alerts?view=groups")
         press(page, "L")
         page.mouse.wheel(0, 10**7)
         expect(page.locator(".group[aria-posinset='80'] .row").last).to_be_in_viewport()
@@ -179,3 +178,12 @@ def test_thousands_of_alerts_need_few_elements(page: Page, empty: Deployment) ->
         add_filter(page, f"host-{count - 1}")
         shows(page, ".filter", f"1 of {count:,}")
         expect(rows(page)).to_be_in_viewport()
+
+
+def test_a_large_update_is_parsed_in_a_worker(page: Page, empty: Deployment) -> None:
+    visit(page, empty.url)
+    press(page, "p")
+    with page.expect_worker():
+        empty.post_alerts(many_alerts(5_000))
+        press(page, "r")
+    shows(page, ".states", "5,000")

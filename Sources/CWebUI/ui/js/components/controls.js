@@ -136,3 +136,9 @@ export function selectionBar(count, actions, clear) {
     )
   );
 }
+
+/**
+ * A box without a text. The label around it takes the taps that just miss it.
+ * @param {Props} props
+ */
+export const checkbox = (props) => h("label.checkbox", h("input", { type: "checkbox", ...props }));

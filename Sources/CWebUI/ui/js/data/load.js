@@ -69,7 +69,8 @@ async function fetchChanges(until) {
   const changed = answer.alerts.map((raw) => ({
     raw,
     memberships: (raw.routes ?? [])
-      .flatMap((id) => store.routes[id] ?? [])
+      .map((id) => store.routes[id])
+      .filter(Boolean)
       .map(({ id, receiver, recipients, groupBy }) => ({
         route: id,
         receiver,

@@ -17,6 +17,16 @@ export function navigate(link, { replace = false } = {}) {
   if (replace) history.replaceState(null, "", link);
   else history.pushState(null, "", link);
   readAddress();
+  redraw();
+}
+
+/**
+ * Replaces the address at the start of a redraw, without asking for another.
+ * @param {string} link a fragment
+ */
+export function redirect(link) {
+  history.replaceState(null, "", link);
+  readAddress();
 }
 
 /**
@@ -46,7 +56,9 @@ function readAddress() {
   // An unchanged query stays the same object, so that opening an alert does not filter the list again.
   address = String(next.query) === String(address.query) ? { ...next, query: address.query } : next;
   addressEvents.dispatchEvent(new Event("change"));
-  redraw();
 }
 
-addEventListener("hashchange", readAddress);
+addEventListener("hashchange", () => {
+  readAddress();
+  redraw();
+});

@@ -21,6 +21,7 @@ export class Query {
   error = "";
   #load;
   #timer = 0;
+  #redrawTime = 0;
   #isLoading = false;
   #loaded = { key: "", at: 0, changes: 0, demands: 0 };
 
@@ -42,7 +43,7 @@ export class Query {
     const isKnown = key === this.#loaded.key;
     const remaining = isKnown ? this.#outdatedAt() - now() : 0;
     if (!this.#isLoading && remaining <= 0) this.#ask(input, key);
-    else if (remaining > 0 && remaining <= this.shortestAge) this.#redrawIn(remaining);
+    else if (remaining > 0 && remaining <= this.shortestAge) this.#redrawAt(this.#outdatedAt());
     return isKnown ? this.latest : undefined;
   }
 
@@ -54,10 +55,15 @@ export class Query {
     return at + (changes === changeCount() && !this.error ? LONGEST_AGE : this.shortestAge);
   }
 
-  /** @param {number} delay */
-  #redrawIn(delay) {
+  /** @param {number} time */
+  #redrawAt(time) {
+    if (time === this.#redrawTime) return;
+    this.#redrawTime = time;
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(redraw, delay);
+    this.#timer = setTimeout(() => {
+      this.#redrawTime = 0;
+      redraw();
+    }, time - now());
   }
 
   /**
@@ -67,6 +73,8 @@ export class Query {
   async #ask(input, key) {
     const [changes, demands] = [changeCount(), connection.demands];
     this.#isLoading = true;
+    // Views call this while they draw, and starting a request would hold up their frame.
+    await new Promise((resolve) => setTimeout(resolve));
     try {
       this.latest = await this.#load(input);
       this.error = "";

@@ -2,6 +2,12 @@
 
 import { joinPresent } from "../text/words.js";
 
+/**
+ * `plain` is shared by all elements that have no properties of their own.
+ * @type {Map<string, {tag: string, plain: Props}>}
+ */
+const selectors = new Map();
+
 export class VNode {
   /**
    * @param {string} tag
@@ -22,10 +28,19 @@ export class VNode {
  * @param {Child[]} rest
  */
 export function h(selector, first, ...rest) {
-  const [tag, ...fixed] = selector.split(".");
-  const props = isProps(first) ? first : {};
-  const classes = joinPresent([...fixed, ...(Array.isArray(props.class) ? props.class : [props.class])], " ");
-  return new VNode(tag, { ...props, class: classes || undefined }, isProps(first) ? rest : [first, ...rest]);
+  const { tag, plain } = selectors.get(selector) ?? parseSelector(selector);
+  if (!isProps(first)) return new VNode(tag, plain, [first, ...rest]);
+  const added = Array.isArray(first.class) ? joinPresent(first.class, " ") : first.class;
+  const classes = added ? joinPresent([plain.class, added], " ") : plain.class;
+  return new VNode(tag, { ...first, class: classes }, rest);
+}
+
+/** @param {string} selector */
+function parseSelector(selector) {
+  const [tag, ...classes] = selector.split(".");
+  const parsed = { tag, plain: { class: classes.join(" ") || undefined } };
+  selectors.set(selector, parsed);
+  return parsed;
 }
 
 /**

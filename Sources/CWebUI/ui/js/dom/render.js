@@ -57,6 +57,14 @@ export async function focusOn(id, options) {
 }
 
 /**
+ * For a view: focuses an element of the redraw that is under way, without asking for another.
+ * @param {string} id
+ */
+export function focusWhenDrawn(id) {
+  queueMicrotask(() => document.getElementById(id)?.focus({ preventScroll: true }));
+}
+
+/**
  * Names each child by its key, or else by its position in the view.
  * @param {Child[]} children
  * @param {Map<string, VNode | string>} named
@@ -77,18 +85,18 @@ function nameChildren(children, named = new Map(), path = "") {
  */
 function patchChildren(parent, children, before) {
   const wanted = nameChildren(children);
-  for (const [name, { node }] of before ?? []) {
+  before?.forEach(({ node }, name) => {
     if (!wanted.has(name)) node.remove();
-  }
+  });
   /** @type {Map<string, Drawn>} */
   const after = new Map();
   let next = parent.firstChild;
-  for (const [name, source] of wanted) {
+  wanted.forEach((source, name) => {
     const drawn = patch(source, before?.get(name));
     if (drawn.node === next) next = next.nextSibling;
     else parent.insertBefore(drawn.node, next);
     after.set(name, drawn);
-  }
+  });
   return after;
 }
 
@@ -107,7 +115,10 @@ function patch(source, before) {
   const node = /** @type {HTMLElement} */ (before?.node ?? createElement(source.tag));
   const children = patchChildren(node, source.children, before?.children);
   const old = currentProps.get(node) ?? {};
-  for (const name in { ...old, ...source.props }) {
+  for (const name in old) {
+    if (!(name in source.props) && old[name] !== undefined) patchProp(node, name, source.props, old);
+  }
+  for (const name in source.props) {
     if (source.props[name] !== old[name]) patchProp(node, name, source.props, old);
   }
   currentProps.set(node, source.props);

@@ -3,11 +3,11 @@
 import { pageHead } from "../components/content.js";
 import { textButton } from "../components/controls.js";
 import { connection } from "../data/connection.js";
-import { address, linkWith, navigate } from "../data/navigation.js";
+import { address, linkWith, redirect } from "../data/navigation.js";
 import { settings } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
-import { focusOn, redraw } from "../dom/render.js";
+import { focusWhenDrawn, redraw } from "../dom/render.js";
 import { viewLink } from "../model/alert-query.js";
 import { AlertsPage } from "../pages/alerts/page.js";
 
@@ -39,12 +39,12 @@ export function currentPage() {
     );
   if (!store.isLoaded || !PageClass)
     return notice(connection.outage ? "No data yet" : "Loading", "Waiting for the server.");
-  if (address.path === "/") navigate(startLink(), { replace: true });
+  if (address.path === "/") redirect(startLink());
 
   // A form is filled from its link once, so another link is another form.
   const key = address.page === "silenceForm" ? linkWith({}) : address.page;
   if (opened?.key !== key) {
-    if (opened) focusOn("main", { preventScroll: true });
+    if (opened) focusWhenDrawn("main");
     opened = { key, page: new PageClass() };
     scrollTo(0, 0);
   }

@@ -60,9 +60,9 @@ export class Alert {
    */
   classify(silencesById) {
     const { silencedBy, inhibitedBy, mutedBy } = this.raw.status;
-    this.silences = silencedBy
-      .flatMap((id) => silencesById.get(id) ?? [])
-      .sort((a, b) => b.endsAt - a.endsAt);
+    this.silences = silencedBy.length
+      ? silencedBy.flatMap((id) => silencesById.get(id) ?? []).sort((a, b) => b.endsAt - a.endsAt)
+      : [];
     if (silencedBy.some((id) => !silencesById.get(id)?.isAcknowledgement)) this.state = "silenced";
     else if (inhibitedBy.length) this.state = "inhibited";
     else if (mutedBy?.length) this.state = "muted";

@@ -20,14 +20,19 @@ import { groupHeadings, tableHeadings } from "./toolbar.js";
 
 /** @param {AlertList} list */
 export function alertListView(list) {
-  const { row, padding } = list.sizes;
+  const { row, padding, heading } = list.sizes;
   const hasExtras = !list.isTable && !address.id && !isNarrow();
   const columns = settings.columns.map(() => "minmax(0, 3fr)").join(" ");
   return h(
     "div",
     {
       class: [list.isTable ? "table" : "groups", hasExtras && "extras", store.has("history") && "with-lanes"],
-      style: { "--row": `${row}px`, "--padding": `${padding}px`, "--label-columns": columns },
+      style: {
+        "--row": `${row}px`,
+        "--padding": `${padding}px`,
+        "--heading": `${heading}px`,
+        "--label-columns": columns,
+      },
     },
     list.isTable ? tableHeadings() : groupHeadings(list, hasExtras),
     h(

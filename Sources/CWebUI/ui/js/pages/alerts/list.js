@@ -54,10 +54,11 @@ export class AlertList {
 
   /** In pixels. */
   get sizes() {
-    if (isPhone()) return { row: rem(2.875), padding: rem(0.25), heading: rem(1.75) };
+    const heading = rem(isTouch() ? 2.5 : 1.75);
+    if (isPhone()) return { row: rem(2.875), padding: rem(0.25), heading };
     const isDense = settings.density === "dense";
     const row = rem(isDense ? 1.5 : isTouch() ? 2.75 : 2);
-    if (isNarrow()) return { row, padding: rem(0.25), heading: rem(1.75) };
+    if (isNarrow()) return { row, padding: rem(0.25), heading };
     return { row, padding: rem(isDense ? 0.125 : 0.5), heading: 0 };
   }
 

@@ -12,7 +12,7 @@ import { calendar } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { isPhone } from "../../dom/layout.js";
-import { focusOn } from "../../dom/render.js";
+import { focusWhenDrawn } from "../../dom/render.js";
 import { stateParameter, statesOfQuery } from "../../model/alert-query.js";
 import { countBy, Memo, toggleAll, unique } from "../../model/collections.js";
 import { HOUR } from "../../text/duration.js";
@@ -95,7 +95,7 @@ export class AlertsPage {
     if (address.id === this.#openId) return;
     this.#openId = address.id;
     if (address.id) this.#list.cursor = store.alertsById.get(address.id);
-    if (address.id && !this.#list.isMoving) focusOn("details", { preventScroll: true });
+    if (address.id && !this.#list.isMoving) focusWhenDrawn("details");
     else this.#list.focusCursor();
   }
 

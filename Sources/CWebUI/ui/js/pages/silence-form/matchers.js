@@ -1,6 +1,14 @@
 // The rows of matchers in the silence form.
 
-import { bindText, dataList, dropdown, iconButton, labelled, textButton } from "../../components/controls.js";
+import {
+  bindText,
+  checkbox,
+  dataList,
+  dropdown,
+  iconButton,
+  labelled,
+  textButton,
+} from "../../components/controls.js";
 import { openDialog } from "../../components/dialog.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
@@ -75,8 +83,7 @@ function matcherRow(draft, index) {
   return h(
     "div.matcher",
     { class: [!row.enabled && "off"] },
-    h("input", {
-      type: "checkbox",
+    checkbox({
       "aria-label": `Use ${name}`,
       checked: row.enabled,
       onchange: ({ target }) => {

@@ -2,7 +2,7 @@
 
 import { expireSilences, extendMenu } from "../../actions/silences.js";
 import { linkedText, matcherChips, timeText } from "../../components/content.js";
-import { button } from "../../components/controls.js";
+import { button, checkbox } from "../../components/controls.js";
 import { menuButton } from "../../components/dialog.js";
 import { percentOf } from "../../components/lane.js";
 import { tally } from "../../components/signs.js";
@@ -42,8 +42,7 @@ export function silenceRow(silence, props, marks, isTabStop) {
         marks.cursor = id;
       },
     },
-    h("input", {
-      type: "checkbox",
+    checkbox({
       tabindex,
       "aria-label": `Select ${selector}`,
       checked: marks.selected.has(id),
