@@ -6,6 +6,12 @@ extension Checkers {
     /// A node acknowledged a silence.
     mutating func keeps(_ silence: Silence, on machine: Int) {
         machines[machine].silences[silence.id] = silence
+        machines[machine].answeredVersions[silence.id] = silence.updatedAt
+    }
+
+    /// A node acknowledged the end of a silence.
+    mutating func keepsEnd(of id: String, on machine: Int) {
+        if let silence = machines[machine].silences[id] { keeps(silence, on: machine) }
     }
 
     /// A client asked to expire a silence. Whatever the answer, nodes may delete it earlier from now on.
@@ -119,7 +125,9 @@ extension Checkers {
                 fault("a silence is gone after the restart at \(second): \(id)")
                 continue
             }
-            if found.updatedAt < silence.updatedAt {
+            machines[machine].silences[id]?.updatedAt = found.updatedAt
+            let answered = machines[machine].answeredVersions[id] ?? .zero
+            if found.updatedAt < max(answered, disk.silences[id]?.updatedAt ?? .zero) {
                 fault("an older version of a silence came back at \(second): \(id)")
             }
         }

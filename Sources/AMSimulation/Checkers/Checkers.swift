@@ -44,6 +44,8 @@ package struct Checkers: Sendable {
     /// What the checks know of one machine.
     struct MachineRecord: Sendable {
         var silences: [String: Silence] = [:]
+        /// By silence: the last version that a client got an answer for. Later ones may wait for the disk.
+        var answeredVersions: [String: Timestamp] = [:]
         /// The current version of each silence, and when the node got it, by its own clock.
         var learned: [String: (version: Timestamp, at: Timestamp)] = [:]
         var alerts: [Fingerprint: Timestamp] = [:]

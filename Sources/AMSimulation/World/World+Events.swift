@@ -224,6 +224,8 @@ extension World {
             if let silence = silence(id, on: process.machine) {
                 checkers.keeps(silence, on: process.machine)
             }
+        case (.endOfSilence(let index), .done):
+            if let id = silenceIDs[index] { checkers.keepsEnd(of: id, on: process.machine) }
         case (.endOfSilence(let index), .notFound):
             guard isCluster else { break }
             if isStrict { checkers.fault("a silence is unknown to node \(process.machine) at \(second)") }
