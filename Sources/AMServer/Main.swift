@@ -168,6 +168,7 @@ enum Program {
     static func main() {
         StandardStreams.open()
         DescriptorLimit.raise()
+        SystemThread.silenceDispatch()
         let code = Program.run(ProgramArguments.all)
         // Everything is written and closed. `exit` would run the cleanup of C libraries while other threads
         // still use them.

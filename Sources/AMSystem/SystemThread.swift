@@ -42,6 +42,18 @@ package struct SystemThread: Sendable {
         _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 5)
     }
 
+    /// SwiftNIO looks up names and shuts down on threads of Dispatch. Each tries to raise its priority, and
+    /// without root's rights writes the refusal to the system's log. Call this before any thread is started.
+    package static func silenceDispatch() { setenv("LIBDISPATCH_LOG", "NO", 0) }
+
+    /// Lets a write to a closed pipe have the effect that the program chose, whichever thread started this
+    /// one.
+    static func unblockBrokenPipe() {
+        var signals = sigset_t()
+        sigaddset(&signals, SIGPIPE)
+        pthread_sigmask(SIG_UNBLOCK, &signals, nil)
+    }
+
     package var isCurrent: Bool { pthread_equal(pthread_self(), thread) != 0 }
 
     /// Waits for the end of the thread.

@@ -37,6 +37,7 @@ package final class ThreadPool: Sendable {
     package func stop() { state.change { $0.isStopping = true } }
 
     private func work() {
+        SystemThread.unblockBrokenPipe()
         if isBackground { SystemThread.lowerPriority() }
         while let job = next() {
             job()

@@ -32,6 +32,7 @@ enum AllowedImports {
     /// Modules of the compiler and the C library, with the modules that may import them. The others cannot
     /// wait, lock, read a file or ask for the time.
     static let systemModules: [String: Set<String>] = [
+        "Dispatch": ["AMNet"],
         "Glibc": ["AMNet", "AMSystem", "AMStore", "AMServer", "amtool", "amsim"],
         "Synchronization": ["AMConfig", "AMNet", "AMNotify", "AMStore", "AMWeb", "AMServer", "amtool"],
     ]

@@ -37,7 +37,14 @@ struct BannedWord: Sendable {
             name: "CommandLine", instead: "`ProgramArguments`, which works without /proc",
             except: ["Tests/AMServerTests/ProgramTests.swift"]
         ) { _ in true },
-        BannedWord(name: "DispatchQueue", instead: "a thread of the project") { _ in true },
+        BannedWord(
+            name: "DispatchQueue", instead: "a thread of the project",
+            except: ["Sources/AMNet/ThreadShutdown.swift"]
+        ) { _ in true },
+        BannedWord(
+            name: "shutdownGracefully", instead: "`stop`", except: ["Sources/AMNet/ThreadShutdown.swift"]
+        ) { _ in true },
+        BannedWord(name: "syncShutdownGracefully", instead: "`stop`", except: ["Tests/"]) { _ in true },
         BannedWord(name: "NSLock", instead: "`Mutex` or `ConditionLock`") { _ in true },
         BannedWord(name: "print", instead: "a log line, or bytes written to descriptor 1") {
             $0.before != 0x2E && $0.isFollowed(by: "(")

@@ -171,9 +171,8 @@ package final class GossipTransport: Sendable {
         case .running(let running):
             shared.close()
             packets?.stop()
-            // A failure means that it is shut down already.
-            try? shared.coders.syncShutdownGracefully()
-            try? running.group.syncShutdownGracefully()
+            shared.coders.stop().wait()
+            running.group.stop().wait()
         }
     }
 }

@@ -103,9 +103,8 @@ package final class PeerResolver: Sendable {
             return isOpen
         }
         guard wasOpen else { return }
-        // A lookup that hangs is not waited for. A failure means that the threads have ended already.
-        let group = group
-        pool.shutdownGracefully { _ in group.shutdownGracefully { _ in } }
+        // A lookup that hangs is not waited for.
+        pool.stop(before: group)
     }
 
     private static func systemLookup(_ host: String) -> Found {

@@ -1,4 +1,5 @@
 package import AMBytes
+import AMSystem
 import Glibc
 import NIOCore
 import NIOPosix
@@ -42,8 +43,7 @@ package final class MailClient: Sendable {
             defer { state.group = nil }
             return state.group
         }
-        // If this fails, nothing more can be done.
-        try? group?.syncShutdownGracefully()
+        group?.stop().wait()
     }
 
     /// Connects to a server. Cancelling the task cancels the attempt.

@@ -1,4 +1,5 @@
 package import AMBytes
+import AMSystem
 import Glibc
 import NIOCore
 import NIOPosix
@@ -158,8 +159,7 @@ package final class HTTPServer: Sendable {
             try? future.wait()
         }
         shared.loopsEnd()
-        shared.pool.shutdownGracefully { _ in }
-        // A failure means that it is shut down already.
-        try? running.group.syncShutdownGracefully()
+        shared.pool.stop()
+        running.group.stop().wait()
     }
 }

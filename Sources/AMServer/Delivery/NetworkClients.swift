@@ -1,6 +1,7 @@
 import AMBytes
 import AMNet
 import AMNotify
+import AMSystem
 import AMText
 import AMWeb
 

@@ -1,0 +1,30 @@
+import AMSystem
+import Dispatch
+import NIOCore
+import NIOPosix
+
+// SwiftNIO reports a shutdown on Swift's pool, unless it is given a queue. `Tasks` says why that pool is not
+// used. A failure only means that the threads have ended already.
+
+extension EventLoopGroup {
+    /// Ends the threads. The latch opens after that.
+    @discardableResult
+    func stop() -> Latch {
+        let ended = Latch()
+        shutdownGracefully(queue: DispatchQueue(label: "shutdown")) { _ in ended.open() }
+        return ended
+    }
+}
+
+extension NIOThreadPool {
+    /// Ends the threads, and then those of a group that their jobs use. The latch opens in between.
+    @discardableResult
+    func stop(before group: (any EventLoopGroup)? = nil) -> Latch {
+        let ended = Latch()
+        shutdownGracefully(queue: DispatchQueue(label: "shutdown")) { _ in
+            ended.open()
+            group?.stop()
+        }
+        return ended
+    }
+}
