@@ -170,7 +170,8 @@ def test_thousands_of_alerts_need_few_elements(page: Page, empty: Deployment) ->
     for count in (5_000, 20_000):
         page.goto("about:blank")
         empty.post_alerts(many_alerts(count))
-        visit(page, empty.url, "alerts?view=groups")
+        with page.expect_worker():
+            visit(page, empty.url, "alerts?view=groups")
         press(page, "L")
         page.mouse.wheel(0, 10**7)
         expect(page.locator(".group[aria-posinset='80'] .row").last).to_be_in_viewport()

@@ -1,17 +1,13 @@
 // Parses answers: large ones in a worker, so that the page keeps responding.
 
-import { store } from "./store.js";
-
 const LARGE = 1_000_000;
 
 /** @param {Response} response */
 export async function readJson(response) {
   const bytes = await response.arrayBuffer();
   const parseHere = () => JSON.parse(new TextDecoder().decode(bytes));
-  // The worker takes several times as long, and before the first data there is nothing to respond to.
-  if (bytes.byteLength < LARGE || !store.isLoaded) return parseHere();
   // A proxy's content security policy may forbid workers.
-  return parseInWorker(bytes).catch(parseHere);
+  return bytes.byteLength < LARGE ? parseHere() : parseInWorker(bytes).catch(parseHere);
 }
 
 /** @param {ArrayBuffer} bytes */
