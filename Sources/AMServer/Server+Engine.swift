@@ -34,11 +34,11 @@ extension Server.Running {
     private func restore(
         _ options: EngineOptions, _ settings: Settings, _ database: SQLiteJournal
     ) -> Alertmanager {
-        var recovery = Recovery(
+        let recovery = Recovery(
             options: options, settings: settings, randomSource: SeededRandom(seed: Server.seed()),
             now: SystemClock.now())
-        JournalReader.read(database) { recovery.take($0) }
+        let engine = recovery.engine(from: database)
         for line in database.takeNotices() { log(line) }
-        return recovery.finish()
+        return engine
     }
 }

@@ -1,6 +1,6 @@
 import AMText
 
-/// Resumes tasks at their times. It has a thread only while a task sleeps.
+/// Resumes tasks at their times. Its thread ends when it finds none that sleeps.
 final class SleepingTasks: Sendable {
     private struct State {
         var sleepers: [Int: (end: SteadyTime, task: CheckedContinuation<Void, Never>)] = [:]

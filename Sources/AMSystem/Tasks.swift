@@ -17,12 +17,7 @@ package enum Tasks {
 
     /// Runs a task, and blocks the calling thread until it has ended.
     package static func wait<Value: Sendable>(for body: @escaping @Sendable () async -> Value) -> Value {
-        let result = ConditionLock<Value?>(nil)
-        start {
-            let value = await body()
-            result.change { $0 = value }
-        }
-        return result.wait { $0 }
+        waitForResult { report in start { report(await body()) } }
     }
 
     /// Suspends the calling task until the time has passed or the task is cancelled.

@@ -57,10 +57,17 @@ import Testing
         let journal = try SQLiteJournal.open(directory: folder.path, at: now.wall)
         defer { withExtendedLifetime(folder) { journal.close() } }
         try journal.commit(whole)
-        JournalReader.read(journal) { recovery.take($0) }
-        let other = recovery.finish()
+        let other = recovery.engine(from: journal)
         #expect(one.wholeState() == other.wholeState() && one.tableSizes == other.tableSizes)
         #expect(one.tableSizes.alerts == 9000 && other.brokenInvariants() == [])
+
+        // A damaged file may repeat rows.
+        try journal.load { change in
+            recovery.take(change)
+            if case .alert = change { return }
+            recovery.take(change)
+        }
+        #expect(recovery.finish().wholeState() == one.wholeState())
     }
 
     private static func draft() -> SilenceDraft {

@@ -34,6 +34,14 @@ struct BannedWord: Sendable {
                 || [".detached", ".sleep"].contains { use.rest.hasPrefix($0) }
         },
         BannedWord(
+            name: "Tasks",
+            instead: "an effect that the engine returns; only the senders of requests start tasks",
+            except: [
+                "Sources/AMServer/Delivery/NotificationSender.swift",
+                "Sources/AMServer/Events/WebhookEventOutput.swift", "Sources/amtool/Main.swift", "Tests/",
+            ]
+        ) { $0.rest.hasPrefix(".start") || $0.rest.hasPrefix(".wait") },
+        BannedWord(
             name: "CommandLine", instead: "`ProgramArguments`, which works without /proc",
             except: ["Tests/AMServerTests/ProgramTests.swift"]
         ) { _ in true },
@@ -58,7 +66,7 @@ struct BannedWord: Sendable {
         BannedWord(
             name: "unchecked", instead: "a value type, or a `Mutex`",
             except: [
-                "Sources/AMServer/Engine/JournalReader.swift", "Sources/AMServer/HTTP/RequestHandler.swift",
+                "Sources/AMServer/HTTP/RequestHandler.swift",
                 "Sources/AMServer/HTTP/WebAccessControl.swift",
                 "Sources/AMSystem/ConditionLock.swift",
             ]

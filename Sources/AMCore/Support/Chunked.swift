@@ -26,7 +26,7 @@ package struct Chunked<Element: Sendable>: Sendable {
         let start = chunks.withUnsafeBufferPointer {
             $0[index >> 6].withUnsafeBufferPointer { $0.baseAddress }
         }
-        return start.unsafelyUnwrapped + index & 63
+        return start.unsafelyUnwrapped + (index & 63)
     }
 
     /// Adds a slot at the end.

@@ -2,28 +2,31 @@ import AMCore
 import AMStore
 import AMSystem
 
-/// Reads and decodes the journal on a thread of its own, while the start builds the engine from it.
-enum JournalReader {
+extension Recovery {
+    /// Decoded rows on their way to the thread that builds the engine.
     private struct Queue {
         var pieces = FIFOQueue<[Change]>()
         var isComplete = false
     }
 
-    /// Lends the journal to the thread. Safe: its owner waits for the thread's end.
-    private struct Loan: @unchecked Sendable { let journal: SQLiteJournal }
-
     /// The changes of a piece, and the most pieces that wait.
     private static let limits = (changes: 256, pieces: 32)
 
-    /// Calls `take` with everything that can be read, in the order of `SQLiteJournal.load`.
-    static func read(_ journal: SQLiteJournal, _ take: (Change) -> Void) {
-        let (queue, loan) = (ConditionLock(Queue()), Loan(journal: journal))
-        let thread = SystemThread { fill(queue, from: loan.journal) }
-        defer { thread.join() }
+    /// The engine with all that can be read. A second thread builds it while this one decodes the rows.
+    func engine(from journal: SQLiteJournal) -> Alertmanager {
+        let queue = ConditionLock(Queue())
+        return waitForResult { report in
+            SystemThread.detached { report(engine(from: queue)) }
+            Self.fill(queue, from: journal)
+        }
+    }
+
+    private func engine(from queue: ConditionLock<Queue>) -> Alertmanager {
+        var recovery = self
         while true {
             queue.wait { $0.isComplete || !$0.pieces.isEmpty ? () : nil }
-            guard let piece = queue.change({ $0.pieces.popFirst() }) else { return }
-            for change in piece { take(change) }
+            guard let piece = queue.change({ $0.pieces.popFirst() }) else { return recovery.finish() }
+            for change in piece { recovery.take(change) }
         }
     }
 
