@@ -101,8 +101,7 @@ check_modules() {
 
 # The tests of the engine simulate days, so they run optimised.
 check_engine() {
-    # The other half has the longer tests, so its build gets more of the processor.
-    must "build of the engine, optimised" nice -n 2 scripts/swift.sh engine build --build-tests || return
+    must "build of the engine, optimised" scripts/swift.sh engine build --build-tests || return
     say "tests of the engine"
     run_tests engine
 
