@@ -99,3 +99,29 @@ enum Command {
         }
     }
 }
+
+extension TestAuthority {
+    /// Sends the client's certificate, some bytes and the end of the connection in one segment of TCP.
+    /// Returns: whether that succeeded.
+    func sendWithHandshake(_ bytes: [UInt8], to port: UInt16) -> Bool {
+        let script = """
+            import contextlib, socket, ssl, sys
+            context = ssl._create_unverified_context(certfile='\(path("client.pem"))',
+                keyfile='\(path("client.key"))')
+            line = socket.create_connection(('127.0.0.1', \(port)))
+            incoming, outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+            tls = context.wrap_bio(incoming, outgoing)
+            while True:
+                with contextlib.suppress(ssl.SSLWantReadError):
+                    tls.do_handshake()
+                    break
+                line.sendall(outgoing.read())
+                incoming.write(line.recv(65536))
+            tls.write(sys.stdin.buffer.read())
+            with contextlib.suppress(ssl.SSLWantReadError): tls.unwrap()
+            line.sendall(outgoing.read(), socket.MSG_MORE)
+            line.close()
+            """
+        return Command.run(["timeout", "60", "python3", "-c", script], bytes: bytes).status == 0
+    }
+}

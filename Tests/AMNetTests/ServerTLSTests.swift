@@ -112,6 +112,23 @@ import Testing
         #expect(served == expected)
     }
 
+    @Test func `a request that arrives with the certificate and the end of its connection counts`() throws {
+        let authority = try TestAuthority()
+        var settings = ServerTLS(
+            certificate: authority.bytes("server.pem"), key: authority.bytes("server.key"))
+        settings.clientAuth = .requireAndVerifyClientCert
+        settings.clientCA = authority.bytes("ca.pem")
+        let targets = BlockingQueue<String>()
+        let server = try ServerUnderTest(change: { [settings] in $0.tls = { .success(settings) } }) {
+            request, responder in
+            targets.put(request.target)
+            responder.respond(HTTPResponse(status: 200, body: .bytes([])))
+        }
+        try #require(
+            authority.sendWithHandshake(Array("GET /x HTTP/1.1\r\nHost: h\r\n\r\n".utf8), to: server.port))
+        #expect(targets.take() == "/x" && server.server.counts.acceptedConnections == 1)
+    }
+
     @Test func `a client certificate must have an allowed name`() throws {
         let authority = try TestAuthority()
         let notices = BlockingQueue<HTTPServerNotice>()

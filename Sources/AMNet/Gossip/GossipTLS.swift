@@ -67,7 +67,7 @@ final class GossipTLSContexts {
         }
         let pipeline = channel.pipeline.syncOperations
         let layer = settings.layer(on: channel)
-        try pipeline.addHandler(layer)
+        try pipeline.addHandlers(DelayedInputEnd(), layer)
         guard settings.checksClients else { return }
         let bound = NIOLoopBound(channel, eventLoop: channel.eventLoop)
         let check = ClientCertificateCheck(layer: layer, settings) { text in

@@ -57,5 +57,6 @@ final class TLSDetector: ChannelInboundHandler, RemovableChannelHandler {
         }
         handler.admission = ClientAdmission(source: source, layer: layer, settings)
         try pipeline.addHandler(layer, position: .after(self))
+        try pipeline.addHandler(DelayedInputEnd(), position: .before(layer))
     }
 }

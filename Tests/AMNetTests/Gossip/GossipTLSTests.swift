@@ -134,6 +134,17 @@ import Testing
         #expect(b.transport.counts.readErrors == 1)
     }
 
+    @Test func `what arrives together with the certificate and the end of its connection is read`() throws {
+        let authority = try TestAuthority()
+        let node = try TestGossipNode(isAnswering: true) { $0.tls = Self.tls(authority, asks: true) }
+        let message = StreamMessage.user([1, 2, 3])
+        let stream = GossipFrame.stream.encoded + message.encoded(WireForm(), isDialling: true)
+        try #require(authority.sendWithHandshake(stream, to: node.port))
+        try #require(node.next() == "in " + TestGossipNode.words(message))
+        try #require(authority.sendWithHandshake(Self.packet(1), to: node.port))
+        #expect(node.next() == "packet 2: [1, 1]")
+    }
+
     @Test func `an invalid frame closes its connection only`() throws {
         let authority = try TestAuthority()
         let b = try TestGossipNode(isAnswering: true) { $0.tls = Self.tls(authority) }
