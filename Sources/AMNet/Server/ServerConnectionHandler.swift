@@ -28,6 +28,8 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
     private var isPerforming = false
     /// Bytes that are not passed to the channel yet.
     private var output = ByteBuffer()
+    /// Set while a streamed response is sent.
+    private var producer: PieceProducer?
     /// Between a read and its completion. The responses to the requests of one read are sent together.
     private var isReading = false
     /// The channel wanted to read and has to wait.
@@ -111,6 +113,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
         timer = nil
         _ = connection.handle(.close, at: SystemClock.now())
         actions = FIFOQueue()
+        producer = nil
         loop.remove(self)
     }
 
@@ -207,7 +210,9 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
         case .handle(let request, let number): pass(request, number)
         case .send(let bytes): output.writeBytes(bytes)
         case .sendHead(let status, let fields): stream?.writeHead(status: status, fields)
-        case .produce(let next, let number): produce(next, number)
+        case .produce(let next, let number):
+            producer = producer ?? makeProducer(next, number)
+            producer?.request()
         case .subscribe(let next, let number):
             next { [shared = loop.shared, bound = NIOLoopBound(self, eventLoop: loop.eventLoop)] piece in
                 shared.execute(on: bound.eventLoop) { bound.value.handle(.piece(piece, of: number)) }
@@ -233,13 +238,16 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
         shared.handler(request, responder)
     }
 
-    private func produce(_ next: @escaping @Sendable () -> [UInt8]?, _ number: Int) {
+    private func makeProducer(_ next: @escaping @Sendable () -> [UInt8]?, _ number: Int) -> PieceProducer {
         let bound = NIOLoopBound(self, eventLoop: loop.eventLoop)
         let shared = loop.shared
-        shared.pool.submit { state in
-            guard case .active = state else { return }
-            let piece = next()
-            shared.execute(on: bound.eventLoop) { bound.value.handle(.piece(piece, of: number)) }
+        return PieceProducer(next: next) { job in
+            shared.pool.submit { if case .active = $0 { job() } }
+        } deliver: { piece in
+            shared.execute(on: bound.eventLoop) {
+                if piece == nil { bound.value.producer = nil }
+                bound.value.handle(.piece(piece, of: number))
+            }
         }
     }
 

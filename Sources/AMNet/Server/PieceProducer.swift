@@ -1,0 +1,61 @@
+import Synchronization
+
+/// Makes the pieces of one streamed response on other threads, at most one more than was asked for. While a
+/// client keeps up, one thread makes pieces without a pause and the event loop sends them meanwhile.
+final class PieceProducer: Sendable {
+    /// Nil: the end of the response.
+    typealias Piece = [UInt8]?
+    typealias Job = @Sendable () -> Void
+
+    private enum State {
+        case idle
+        case making(isWanted: Bool)
+        case ready(Piece)
+    }
+
+    /// Limit: the pieces after which a thread lets other responses have their turn.
+    static let piecesPerJob = 8
+
+    private let state = Mutex(State.idle)
+    private let next: @Sendable () -> Piece
+    private let submit: @Sendable (@escaping Job) -> Void
+    private let deliver: @Sendable (Piece) -> Void
+
+    /// - Parameter submit: Runs a job on another thread.
+    init(
+        next: @escaping @Sendable () -> Piece, submit: @escaping @Sendable (@escaping Job) -> Void,
+        deliver: @escaping @Sendable (Piece) -> Void
+    ) {
+        (self.next, self.submit, self.deliver) = (next, submit, deliver)
+    }
+
+    /// Asks for a piece. The one before it must have been delivered, and must not be the end.
+    func request() {
+        let before = state.withLock { state in
+            let isReady = if case .ready = state { true } else { false }
+            return exchange(&state, with: .making(isWanted: !isReady))
+        }
+        switch before {
+        case .making: break
+        case .idle: submit(work)
+        case .ready(let piece):
+            if piece != nil { submit(work) }
+            deliver(piece)
+        }
+    }
+
+    @Sendable private func work() {
+        for _ in 0..<Self.piecesPerJob {
+            let piece = next()
+            let isWanted = state.withLock { state in
+                let isWanted = if case .making(true) = state { true } else { false }
+                state = isWanted ? .making(isWanted: false) : .ready(piece)
+                return isWanted
+            }
+            guard isWanted else { return }
+            deliver(piece)
+            if piece == nil { return }
+        }
+        submit(work)
+    }
+}
