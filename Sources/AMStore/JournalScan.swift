@@ -51,8 +51,11 @@ struct JournalScan {
                 return true
             }
         }
+        var patterns = SilenceRowCodec.Patterns()
         try walk("SELECT id, name, row FROM silence WHERE id >= ?1 ORDER BY id") { scan, row in
-            guard let silence = SilenceRowCodec.read(row.bytes(2), id: row.text(1)) else { return false }
+            guard let silence = SilenceRowCodec.read(row.bytes(2), id: row.text(1), &patterns) else {
+                return false
+            }
             scan.silences += 1
             each(.silence(silence))
             return true

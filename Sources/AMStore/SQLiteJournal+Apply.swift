@@ -52,8 +52,8 @@ extension SQLiteJournal {
         statement.bind(1, Int64(slot))
         statement.bind(2, state.sequence)
         statement.bind(3, Int64(row.body.detailsOffset))
-        let code = scratch.bytes.withUnsafeBytes { times in
-            secondColumn.bytes.withUnsafeBytes { groups in
+        let code = scratch.read { times in
+            secondColumn.read { groups in
                 row.body.bytes.withUnsafeBytes { body in
                     let sum = AlertRowCodec.sum(
                         slot, state.sequence, cut: row.body.detailsOffset, times, body)
@@ -118,8 +118,8 @@ extension SQLiteJournal {
         secondColumn.clear()
         LogEntryRowCodec.write(entry, to: &secondColumn)
         let statement = statements.putLogEntry
-        let code = scratch.bytes.withUnsafeBytes { key in
-            secondColumn.bytes.withUnsafeBytes { row in
+        let code = scratch.read { key in
+            secondColumn.read { row in
                 statement.borrow(1, key)
                 statement.borrow(2, row)
                 return statement.runBorrowing()
@@ -142,7 +142,7 @@ extension SQLiteJournal {
 
     /// Runs a statement with the encoded row as one of its values.
     func run(_ statement: Statement, borrowing row: RowWriter, at index: CInt) throws(SQLiteFailure) {
-        let code = row.bytes.withUnsafeBytes { bytes in
+        let code = row.read { bytes in
             statement.borrow(index, bytes)
             return statement.runBorrowing()
         }

@@ -66,7 +66,7 @@ extension SQLiteJournal {
         let row = code.sealed(id: id)
         statements.putRefresh.bind(1, id)
         try run(statements.putRefresh, borrowing: row, at: 2)
-        return row.bytes.count
+        return row.count
     }
 
     /// Folds the refresh records of a partition into one with the newest times of each alert that still

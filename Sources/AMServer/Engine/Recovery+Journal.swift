@@ -7,10 +7,12 @@ extension Recovery {
     private struct Queue {
         var pieces = FIFOQueue<[Change]>()
         var isComplete = false
+        /// Pieces that are restored. The decoding thread frees them, as it has less to do.
+        var used: [[Change]] = []
     }
 
     /// The changes of a piece, and the most pieces that wait.
-    private static let limits = (changes: 256, pieces: 32)
+    private static let limits = (changes: 256, pieces: 8)
 
     /// The engine with all that can be read. A second thread builds it while this one decodes the rows.
     func engine(from journal: SQLiteJournal) -> Alertmanager {
@@ -27,6 +29,7 @@ extension Recovery {
             queue.wait { $0.isComplete || !$0.pieces.isEmpty ? () : nil }
             guard let piece = queue.change({ $0.pieces.popFirst() }) else { return recovery.finish() }
             for change in piece { recovery.take(change) }
+            queue.withLock { $0.used.append(piece) }
         }
     }
 
@@ -37,7 +40,10 @@ extension Recovery {
             piece.append(change)
             guard piece.count == limits.changes else { return }
             queue.wait { $0.pieces.count < limits.pieces ? () : nil }
-            queue.change { $0.pieces.append(piece) }
+            _ = queue.change { queue in
+                queue.pieces.append(piece)
+                return exchange(&queue.used, with: [])
+            }
             piece.removeAll(keepingCapacity: true)
         }
         queue.change { queue in

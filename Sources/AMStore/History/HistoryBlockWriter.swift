@@ -31,7 +31,7 @@ final class HistoryBlockWriter {
     }
 
     func hasRoom(at position: HistoryPosition) -> Bool {
-        records.bytes.count + encoder.texts.bytes.count < Self.size
+        records.count + encoder.texts.bytes.count < Self.size
             && position.milliseconds - lowest.milliseconds < Self.span
             && highest.milliseconds - position.milliseconds < Self.span
     }
@@ -41,7 +41,7 @@ final class HistoryBlockWriter {
         encoder.encode(event)
         records.signed(position.milliseconds - previous.milliseconds)
         records.signed(position.sequence - previous.sequence)
-        records.piece(encoder.fields.bytes)
+        records.piece(encoder.fields)
         previous = position
         lowest.milliseconds = min(lowest.milliseconds, position.milliseconds)
         highest.milliseconds = max(highest.milliseconds, position.milliseconds)
@@ -50,10 +50,10 @@ final class HistoryBlockWriter {
     }
 
     func encoded(node: String) -> [UInt8] {
-        var row = RowWriter()
+        var row = RowWriter(capacity: records.count + encoder.texts.bytes.count + 128)
         row.text(node)
         row.piece(encoder.texts.bytes)
-        row.piece(records.bytes)
+        row.piece(records)
         row.seal(RowSum(UInt64(bitPattern: lowest.sequence)))
         return row.bytes
     }
@@ -83,7 +83,7 @@ private struct RecordEncoder {
             add(change.silence.id)
             var row = RowWriter()
             SilenceRowCodec.write(change.silence, to: &row)
-            fields.piece(row.bytes)
+            fields.piece(row)
         case .configuration(let action): add(action.rawValue)
         case .member(let member):
             fields.byte(member.hasJoined ? 1 : 0)
@@ -150,14 +150,14 @@ private struct RecordEncoder {
     private mutating func add(_ text: String) {
         scratch.clear()
         scratch.text(text)
-        fields.number(scratch.bytes.withUnsafeBytes { texts.offset(of: $0) })
+        fields.number(scratch.read { texts.offset(of: $0) })
     }
 
     private mutating func add(_ labels: LabelSet) {
         scratch.clear()
         scratch.labels(labels)
-        let encoded = scratch.bytes
-        encoded.withUnsafeBytes { addLabels(ofBody: $0) }
+        let encoded = scratch
+        encoded.read { addLabels(ofBody: $0) }
     }
 
     /// A body encodes each label as `HistoryTexts` does.

@@ -42,7 +42,7 @@ enum LogEntryRowCodec {
         var row = RowWriter(capacity: key.groupKey.utf8.count + 64)
         writeKey(key, to: &row)
         var sum = RowSum(0)
-        row.bytes.withUnsafeBytes { sum.add($0) }
+        row.read { sum.add($0) }
         return sum
     }
 

@@ -4,24 +4,68 @@ import AMText
 /// Encodes one row. It is reused, so that writing a row allocates nothing.
 /// Shape: numbers are LEB128 varints, signed ones in zigzag; a text is its length and its UTF-8.
 struct RowWriter {
-    private(set) var bytes: [UInt8] = []
+    /// Longer than the row. Writing a whole value into it costs as much as appending one byte to an array.
+    private var storage: [UInt8]
+    private(set) var count = 0
 
-    init(capacity: Int = 0) { bytes.reserveCapacity(capacity) }
+    /// Unit: bytes.
+    private static var longestVarint: Int { 10 }
 
-    mutating func clear() { bytes.removeAll(keepingCapacity: true) }
+    init(capacity: Int = 0) { storage = Array(repeating: 0, count: capacity) }
 
-    mutating func byte(_ value: UInt8) { bytes.append(value) }
+    /// A copy of the row.
+    var bytes: [UInt8] { Array(storage[..<count]) }
 
-    mutating func number(_ value: UInt64) { AlertBody.appendVarint(value, to: &bytes) }
+    /// Calls `body` with the row, which it must not keep.
+    @inline(always)
+    func read<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        storage.withUnsafeBytes { body(UnsafeRawBufferPointer(start: $0.baseAddress, count: count)) }
+    }
+
+    mutating func clear() { count = 0 }
+
+    /// Lets `write` fill up to `most` bytes, and keeps as many of them as it returns.
+    @inline(always)
+    private mutating func append(atMost most: Int, _ write: (UnsafeMutableRawBufferPointer) -> Int) {
+        let start = count
+        if most > storage.count - start { grow(by: most) }
+        count += storage.withUnsafeMutableBytes {
+            write(UnsafeMutableRawBufferPointer(start: $0.baseAddress?.advanced(by: start), count: most))
+        }
+    }
+
+    @inline(never)
+    private mutating func grow(by least: Int) {
+        storage += repeatElement(0, count: max(least, storage.count, 128))
+    }
+
+    private mutating func append<Value: FixedWidthInteger & BitwiseCopyable>(littleEndian value: Value) {
+        append(atMost: MemoryLayout<Value>.size) { room in
+            room.storeBytes(of: value.littleEndian, as: Value.self)
+            return MemoryLayout<Value>.size
+        }
+    }
+
+    mutating func byte(_ value: UInt8) { append(littleEndian: value) }
+
+    mutating func number(_ value: UInt64) {
+        append(atMost: Self.longestVarint) { room in
+            var (rest, at) = (value, 0)
+            while rest >= 0x80 {
+                room[at] = UInt8(truncatingIfNeeded: rest) | 0x80
+                (rest, at) = (rest >> 7, at &+ 1)
+            }
+            room[at] = UInt8(rest)
+            return at &+ 1
+        }
+    }
 
     mutating func signed(_ value: Int64) {
         number(UInt64(bitPattern: value << 1) ^ UInt64(bitPattern: value >> 63))
     }
 
     /// Eight bytes, little-endian: for hashes, which are longer as varints.
-    mutating func fixed(_ value: UInt64) {
-        withUnsafeBytes(of: value.littleEndian) { $0.append(to: &bytes) }
-    }
+    mutating func fixed(_ value: UInt64) { append(littleEndian: value) }
 
     mutating func hashes(_ values: [UInt64]) {
         number(UInt64(values.count))
@@ -31,15 +75,25 @@ struct RowWriter {
     /// Ends the row with its checksum, which begins with the row's key.
     mutating func seal(_ key: RowSum) {
         var sum = key
-        bytes.withUnsafeBytes { sum.add($0) }
-        withUnsafeBytes(of: sum.value.littleEndian) { $0.append(to: &bytes) }
+        read { sum.add($0) }
+        append(littleEndian: sum.value)
     }
 
-    mutating func text(_ value: String) { AlertBody.append(value, to: &bytes) }
+    mutating func text(_ value: String) {
+        var value = value
+        value.withUTF8 { piece(UnsafeRawBufferPointer($0)) }
+    }
 
-    mutating func piece(_ value: [UInt8]) {
+    mutating func piece(_ value: [UInt8]) { value.withUnsafeBytes { piece($0) } }
+
+    mutating func piece(_ row: RowWriter) { row.read { piece($0) } }
+
+    private mutating func piece(_ value: UnsafeRawBufferPointer) {
         number(UInt64(value.count))
-        bytes.append(contentsOf: value)
+        append(atMost: value.count) { room in
+            room.copyMemory(from: value)
+            return value.count
+        }
     }
 
     /// Fields that this version does not know; nothing is written if there are none and nothing follows.
@@ -48,7 +102,13 @@ struct RowWriter {
         for part in [fields.inner, fields.outer, fields.matchers] { piece(part) }
     }
 
-    mutating func labels(_ set: LabelSet) { AlertBody.append(set, to: &bytes) }
+    mutating func labels(_ set: LabelSet) {
+        number(UInt64(set.labels.count))
+        for label in set.labels {
+            text(label.name)
+            text(label.value)
+        }
+    }
 
     mutating func moment(_ value: Timestamp) {
         signed(value.seconds)

@@ -41,12 +41,23 @@ enum SilenceRowCodec {
 
     /// The silence; nil: the bytes are damaged.
     static func read(_ bytes: UnsafeRawBufferPointer, id: String) -> Silence? {
+        var patterns = Patterns()
+        return read(bytes, id: id, &patterns)
+    }
+
+    /// Matchers with regular expressions, by their expression. Silences that are made again and again repeat
+    /// them, and then share one compiled form.
+    typealias Patterns = [String: Matcher]
+
+    static func read(_ bytes: UnsafeRawBufferPointer, id: String, _ patterns: inout Patterns) -> Silence? {
         var row = RowReader(sealed: bytes, sum(id))
         var sets: [[SilenceMatcher]] = []
         for _ in 0..<row.count(ofSize: 1) {
             var set: [SilenceMatcher] = []
-            for _ in 0..<row.count(ofSize: 3) {
-                guard let matcher = matcher(&row) else { return nil }
+            let count = row.count(ofSize: 3)
+            set.reserveCapacity(min(count, 16))
+            for _ in 0..<count {
+                guard let matcher = matcher(&row, &patterns) else { return nil }
                 set.append(matcher)
             }
             sets.append(set)
@@ -66,15 +77,22 @@ enum SilenceRowCodec {
 
     /// The next matcher. If its expression compiled when it was written but does not compile now, it is
     /// marked as broken: it is kept and shown, and never matches.
-    private static func matcher(_ row: inout RowReader) -> SilenceMatcher? {
+    private static func matcher(_ row: inout RowReader, _ patterns: inout Patterns) -> SilenceMatcher? {
         let flags = row.byte()
         guard let op = MatchOperator(rawValue: flags & ~broken) else { return nil }
         let name = row.text()
         let value = row.text()
-        // The reason is not needed: the expression is shown with the silence.
-        if flags & broken == 0, let matcher = try? Matcher(name: name, op: op, value: value) {
-            return .matcher(matcher)
+        guard flags & broken == 0 else { return .broken(name: name, op: op, value: value) }
+        guard op == .regexp || op == .notRegexp else {
+            return SilenceMatcher(name: name, op: op, value: value)
         }
-        return .broken(name: name, op: op, value: value)
+        if let known = patterns[value], known.op == op, known.name.sameBytes(as: name),
+            known.value.sameBytes(as: value)
+        {
+            return .matcher(known)
+        }
+        let fresh = SilenceMatcher(name: name, op: op, value: value)
+        if case .matcher(let matcher) = fresh { patterns[value] = matcher }
+        return fresh
     }
 }
