@@ -93,23 +93,16 @@ extension Alertmanager {
             times.endsAt = now.wall + settings.resolveTimeout
             times.isTimeout = true
         }
-        var alert = Alert(fingerprint: row.body.fingerprint, content: intern(row.body), times: times)
-        probe.load(alert.labels)
-        let matched = router.match(probe, labels)
-        alert.routeSet = routeSets.number(matched)
-        alert.silences = silences.matching(alert.labels, labels)
-        alerts.restore(alert, at: slot)
+        let matched = store(row.body.fingerprint, row.body, times, at: slot).routes
         sharing?.restore(alerts[slot], at: slot, written: row.times)
-        inhibition.add(&alerts[slot], slot: slot, probe, labels)
-        labels.addSlot(slot: slot, run: alert.labels)
         if options.perAlertnameLimit > 0 {
-            let name = labels.texts.value(of: "alertname", in: alert.labels)
-            _ = nameLimit.admits(alert.fingerprint, name: name, endsAt: times.endsAt, now: now.wall)
+            let name = labels.texts.value(of: "alertname", in: probe.run)
+            _ = nameLimit.admits(alerts[slot].fingerprint, name: name, endsAt: times.endsAt, now: now.wall)
         }
         // If a resolved alert is in no group, its end was already reported.
         let needsNotification = !row.groups.isEmpty || !times.isResolved(at: now.wall)
         for route in matched {
-            let run = router.groupLabels(of: route, run: alert.labels, probe)
+            let run = router.groupLabels(of: route, probe)
             if let known = groups.find(route: route, labels: run), row.groups.contains(groups[known].number) {
                 groups[known].alerts.append(slot)
                 groups[known].states.append(.unprocessed)
@@ -127,12 +120,14 @@ extension Alertmanager {
 
 extension Collection {
     /// Sorts large values by a time and a text. Each key is made once, and only positions are moved.
-    fileprivate func sorted(by time: (Element) -> Timestamp, thenBy text: (Element) -> String) -> [Element] {
+    fileprivate func sorted(by time: (Element) -> Timestamp, thenBy text: (Element) -> String)
+        -> some Sequence<Element>
+    {
         let values = Array(self)
         let (times, texts) = (values.map(time), values.map(text))
         let order = values.indices.sorted { a, b in
             times[a] == times[b] ? compareTexts(texts[a], texts[b]) < 0 : times[a] < times[b]
         }
-        return order.map { values[$0] }
+        return order.lazy.map { values[$0] }
     }
 }

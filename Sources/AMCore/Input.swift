@@ -57,7 +57,7 @@ package enum Reply: Sendable, Equatable {
 package enum Effect: Sendable {
     case reply(RequestID, Reply)
     /// Send a notification, and report exactly one `DeliveryOutcome` for it.
-    case deliver(Notification)
+    indirect case deliver(Notification)
     /// Cancel a delivery. No outcome is expected any more.
     case cancel(DeliveryID)
     /// Write a line to the log.

@@ -44,7 +44,11 @@ package enum Quote {
     package static func appendContent(
         _ bytes: UnsafeBufferPointer<UInt8>, isASCII: Bool, to out: inout [UInt8]
     ) {
-        var i = 0
+        let plain = bytes.prefix {
+            $0 >= 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\")
+        }
+        out.append(contentsOf: UnsafeBufferPointer(rebasing: plain))
+        var i = plain.count
         while i < bytes.count {
             let byte = bytes[i]
             if byte >= 0x20 && byte < 0x7F {

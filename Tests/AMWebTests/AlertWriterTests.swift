@@ -11,15 +11,23 @@ struct AlertWriterTests {
         let characters = (UInt8(0)..<0x80).map { String(Unicode.Scalar($0)) } + ["é", "\u{2028}", "😀<", ""]
         for character in characters {
             let set = LabelSet(
-                (0..<34).map {
-                    Label("n\($0)", String(repeating: "x", count: $0) + character + ($0 % 2 == 0 ? "" : "y"))
+                (0..<34).flatMap { before in
+                    [0, 1, 5, 9, 17].map { after in
+                        let (start, end) = (
+                            String(repeating: "x", count: before), String(repeating: "y", count: after)
+                        )
+                        return Label("n\(before)-\(after)", start + character + end)
+                    }
                 })
             var expected: [UInt8] = []
             JSONText.append(set, to: &expected)
             var body = ByteBuilder(capacity: 0)
             body.append(Array(AlertBody(labels: set, annotations: [:], generatorURL: "").bytes))
             var json = ByteBuilder(capacity: 0)
-            BodyTranscoder.with(&body) { $0.appendObject(to: &json) }
+            body.read { bytes in
+                var cursor = BodyCursor(bytes)
+                json.appendJSONObject(from: &cursor)
+            }
             let written = json.array
             #expect(written == expected)
         }

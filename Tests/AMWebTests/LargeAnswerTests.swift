@@ -1,4 +1,6 @@
 import AMBytes
+import AMCore
+import AMTesting
 import AMText
 import AMWeb
 import Testing
@@ -27,6 +29,41 @@ import Testing
         _ = server.answer(
             HTTPRequest("POST", "/api/v2/alerts", json: "[" + list.joined(separator: ",") + "]"))
         return server
+    }
+
+    /// Common and rare labels of all lengths compete for the positions of a response's cache, and some alerts
+    /// are too large to be unpacked with others.
+    @Test(arguments: [1, 3, 33, 700]) func `alerts are listed with the texts that were posted`(count: Int)
+        throws
+    {
+        var random = TestRandom(seed: UInt64(count))
+        func text(of variants: Int) -> String {
+            let n = random.below(variants)
+            return String(repeating: "x", count: n % 70) + ["", "<", "é", "\"\n"][n % 4] + "\(n)"
+        }
+        var posted: [String: [LabelSet]] = [:]
+        var server = try Self.server(alerts: 0)
+        for i in 0..<count {
+            let long = String(repeating: "y", count: i % 50 == 2 ? 70_000 : 1)
+            let labels: LabelSet = ["a&": text(of: 3), "b": text(of: 70), "c": text(of: 300), "n": "\(i)"]
+            let annotations: LabelSet = i % 5 == 0 ? [:] : ["empty": "", "text": text(of: 1000) + long]
+            posted[AlertBody(labels: labels, annotations: [:], generatorURL: "").fingerprint.description] = [
+                labels, annotations,
+            ]
+            let alert = PlainAlert(labels: labels, annotations: annotations)
+            server.take(.alerts(AlertBatch(alerts: [alert], now: server.now.wall), RequestID(number: 0)))
+        }
+        let all = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts"))))
+        let groups = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts/groups"))))
+        for list in [all.array, groups.array?.first?["alerts"]?.array] {
+            #expect(list?.count == count)
+            for alert in list ?? [] {
+                let sets = try #require(posted[alert["fingerprint"]?.string ?? ""])
+                for (key, set) in zip(["labels", "annotations"], sets) {
+                    #expect(set.labels.allSatisfy { alert[key]?[$0.name]?.string == $0.value })
+                }
+            }
+        }
     }
 
     @Test func `a large response comes in pieces and is complete`() throws {

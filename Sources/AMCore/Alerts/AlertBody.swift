@@ -71,37 +71,46 @@ package struct AlertBody: Sendable, Hashable {
 /// bytes.
 @usableFromInline
 package struct BodyCursor {
-    @usableFromInline let base: UnsafeRawBufferPointer
+    @usableFromInline let start: UnsafePointer<UInt8>
+    @usableFromInline let end: Int
     /// How far it has read. Unit: bytes.
     @usableFromInline package var position = 0
 
     /// A cursor at the start of some bytes, which must outlive it.
     @inlinable
-    package init(_ base: UnsafeRawBufferPointer) { self.base = base }
+    package init(_ base: UnsafeRawBufferPointer) {
+        start = base.baseAddress?.assumingMemoryBound(to: UInt8.self) ?? ("" as StaticString).utf8Start
+        end = base.count
+    }
 
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     package mutating func varint() -> Int? {
-        if position < base.count, base[position] < 0x80 {
+        if _fastPath(position < end && start[position] < 0x80) {
             defer { position &+= 1 }
-            return Int(base[position])
+            return Int(start[position])
         }
+        return longVarint()
+    }
+
+    @inlinable
+    mutating func longVarint() -> Int? {
         var value: UInt64 = 0
         var shift: UInt64 = 0
-        while position < base.count, shift < 63 {
-            let byte = base[position]
+        while position < end, shift < 63 {
+            let byte = start[position]
             position += 1
-            value |= UInt64(byte & 0x7F) << shift
+            value |= UInt64(byte & 0x7F) &<< shift
             if byte < 0x80 { return Int(value) }
             shift += 7
         }
         return nil
     }
 
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     package mutating func text() -> UnsafeRawBufferPointer? {
-        guard let n = varint(), n <= base.count - position else { return nil }
-        let piece = UnsafeRawBufferPointer(rebasing: base[position..<position + n])
-        position += n
+        guard let n = varint(), n <= end &- position else { return nil }
+        let piece = UnsafeRawBufferPointer(start: start + position, count: n)
+        position &+= n
         return piece
     }
 }

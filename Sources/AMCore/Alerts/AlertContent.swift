@@ -41,20 +41,33 @@ struct AlertContent: Sendable {
         return offset
     }
 
-    /// Calls `body` with the consecutive pieces of the details.
-    @inline(__always)
+    @inline(always)
     private func forEachPiece(_ body: (UnsafeRawBufferPointer) -> Void) {
-        base.withUnsafeBytes { base in
-            labels.bytes.read { bytes in
-                guard bytes.count > labels.byteCount else { return body(base) }
-                var cursor = BodyCursor(bytes)
-                cursor.position = labels.byteCount
-                while let text = cursor.text() {
-                    body(text)
-                    guard let start = cursor.varint(), let count = cursor.varint() else { return }
-                    precondition(start + count <= base.count, "a difference belongs to another base")
-                    body(UnsafeRawBufferPointer(rebasing: base[start..<start + count]))
-                }
+        withExtendedLifetime(self) { unretained.forEachPiece(body) }
+    }
+
+    /// Valid as long as the content lives.
+    var unretained: Bytes {
+        @inline(always) get { Bytes(labels: labels.unretained, base: base.withUnsafeBytes { $0 }) }
+    }
+
+    struct Bytes {
+        let labels: LabelRun.Elements
+        fileprivate let base: UnsafeRawBufferPointer
+
+        func prefetch() { labels.bytes.prefetch() }
+
+        /// Calls `body` with the consecutive pieces of the details.
+        @inline(always)
+        func forEachPiece(_ body: (UnsafeRawBufferPointer) -> Void) {
+            guard labels.bytes.count > labels.byteCount else { return body(base) }
+            var cursor = BodyCursor(labels.bytes)
+            cursor.position = labels.byteCount
+            while let text = cursor.text() {
+                if !text.isEmpty { body(text) }
+                guard let start = cursor.varint(), let count = cursor.varint() else { return }
+                precondition(start + count <= base.count, "a difference belongs to another base")
+                body(UnsafeRawBufferPointer(rebasing: base[start..<start + count]))
             }
         }
     }

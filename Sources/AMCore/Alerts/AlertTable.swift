@@ -17,26 +17,22 @@ package struct AlertTable: Sendable {
 
     /// The alert in a slot. Fault: if the slot is free.
     package subscript(_ slot: UInt32) -> Alert {
-        @inline(__always) get { slots[taken: Int(slot)] }
+        @inline(__always) _read { yield slots[taken: Int(slot)] }
         _modify { yield &slots[taken: Int(slot)] }
     }
 
     /// Adds an alert that is not in the table. Returns: its slot.
-    package mutating func insert(_ alert: Alert) -> UInt32 {
-        let slot = free.popLast() ?? UInt32(slots.count)
-        restore(alert, at: slot)
-        return slot
-    }
-
-    /// Puts an alert back into the slot that it had.
-    package mutating func restore(_ alert: Alert, at slot: UInt32) {
+    /// - Parameter former: The slot that it had before a restart. Shape: above all others.
+    package mutating func insert(_ alert: consuming Alert, at former: UInt32? = nil) -> UInt32 {
+        let slot = former ?? free.popLast() ?? UInt32(slots.count)
         while slots.count < Int(slot) {
             free.append(UInt32(slots.count))
             set(slots.count, to: nil)
         }
-        set(Int(slot), to: alert)
         index.insert(slot, hash: alert.fingerprint.rawValue)
+        set(Int(slot), to: alert)
         count += 1
+        return slot
     }
 
     package mutating func remove(_ slot: UInt32) {
@@ -52,7 +48,7 @@ package struct AlertTable: Sendable {
         packer.noteChange(at: Int(slot), in: &slots)
     }
 
-    private mutating func set(_ slot: Int, to alert: Alert?) {
+    private mutating func set(_ slot: Int, to alert: consuming Alert?) {
         if slot == slots.count { slots.append(alert) } else { slots[slot] = alert }
         packer.noteChange(at: slot, in: &slots)
     }

@@ -59,19 +59,29 @@ extension Alertmanager {
 
     /// Adds an alert that is not in the table, and adds it to its groups.
     mutating func insert(_ fingerprint: Fingerprint, _ body: AlertBody, _ times: AlertTimes) -> UInt32 {
-        var alert = Alert(fingerprint: fingerprint, content: intern(body), times: times)
-        probe.load(alert.labels)
-        let matched = router.match(probe, labels)
-        alert.routeSet = routeSets.number(matched)
-        alert.silences = silences.matching(alert.labels, labels)
-        let slot = alerts.insert(alert)
-        inhibition.add(&alerts[slot], slot: slot, probe, labels)
-        labels.addSlot(slot: slot, run: alert.labels)
+        let (slot, matched) = store(fingerprint, body, times)
         for route in matched { join(slot, route) }
         out.changes.append(
             .alert(slot: slot, AlertRow(body: body, times: times, groups: groupNumbers(slot))))
         emitCreated(slot, EventAlert(fingerprint, body, times))
         return slot
+    }
+
+    /// Puts an alert into the table and the indexes, at a free slot unless it had one before a restart.
+    /// Afterwards `probe` holds its labels.
+    mutating func store(
+        _ fingerprint: Fingerprint, _ body: AlertBody, _ times: AlertTimes, at former: UInt32? = nil
+    ) -> (slot: UInt32, routes: [Int]) {
+        let content = content(body.bytes.withUnsafeBytes { labels.retain(body: $0) }, body.details)
+        probe.load(content.labels)
+        let matched = router.match(probe, labels)
+        let slot = alerts.insert(
+            Alert(
+                fingerprint: fingerprint, content: content, times: times, routeSet: routeSets.number(matched),
+                silences: silences.matching(probe.run, labels)), at: former)
+        inhibition.add(&alerts[slot], slot: slot, probe, labels)
+        labels.addSlot(slot: slot, run: probe.run)
+        return (slot, matched)
     }
 
     /// Receives an alert that is already in the table.
@@ -147,7 +157,7 @@ extension Alertmanager {
         probe.load(alerts[slot].labels)
         var joined = false
         for route in routeSets.lists[Int(alerts[slot].routeSet)] {
-            let run = router.groupLabels(of: route, run: alerts[slot].labels, probe)
+            let run = router.groupLabels(of: route, probe)
             if let known = groups.find(route: route, labels: run), alerts[slot].groups.contains(known) {
                 continue
             }
@@ -155,11 +165,6 @@ extension Alertmanager {
             joined = true
         }
         return joined
-    }
-
-    /// A body in the form of the table. Adds a reference to each label.
-    mutating func intern(_ body: AlertBody) -> AlertContent {
-        content(body.bytes.withUnsafeBytes { labels.retain(body: $0) }, body.details)
     }
 
     /// Numbers of the groups that hold an alert. Shape: ascending.

@@ -16,7 +16,7 @@ struct DetailsEncoder: Sendable {
             difference.removeAll()
             guard recent[list][i].appendDifference(of: details, to: &difference) else { continue }
             if i > 0 { recent[list].insert(recent[list].remove(at: i), at: 0) }
-            let run = LabelRun(labels) { out in difference.read { out.append($0) } }
+            let run = difference.read { LabelRun(labels, rest: $0) }
             return AlertContent(labels: run, base: recent[list][0].bytes)
         }
         let bytes = Array(details)
@@ -55,22 +55,35 @@ private struct DetailsBase: Sendable {
 
     private static func hash(_ word: UInt64) -> Int { Int((word &* 0x9E37_79B9_7F4A_7C15) >> 48) }
 
+    /// Moves `at` to the next eight bytes that the base has too. Returns: where they stand in the base.
+    @inline(always)
+    private func find(
+        _ details: UnsafeRawBufferPointer, from at: inout Int, through last: Int,
+        in base: UnsafeRawBufferPointer
+    ) -> Int? {
+        positions.withUnsafeBufferPointer { positions in
+            while at <= last {
+                let word = Self.word(of: details, at: at)
+                let start = Int(positions[Self.hash(word) & (positions.count &- 1)])
+                if Self.word(of: base, at: start) == word { return start }
+                at &+= 1
+            }
+            return nil
+        }
+    }
+
     /// Appends how other details are made from these. Returns: false if it would not save half of them.
     /// Shape: in turns a text, and the start and length of a piece of the base; nothing if they are equal.
     func appendDifference(of details: UnsafeRawBufferPointer, to out: inout ByteBuilder) -> Bool {
         bytes.withUnsafeBytes { base in
             if base.sameBytes(as: details) { return true }
             guard base.count >= Self.wordSize else { return false }
-            let limit = details.count / 2
+            let (limit, last) = (details.count / 2, details.count - Self.wordSize)
             var written = 0
             var at = 0
-            while at + Self.wordSize <= details.count, out.count + at - written <= limit {
-                let word = Self.word(of: details, at: at)
-                var start = Int(positions[Self.hash(word) & (positions.count - 1)])
-                guard Self.word(of: base, at: start) == word else {
-                    at &+= 1
-                    continue
-                }
+            while var start = find(
+                details, from: &at, through: min(last, written + limit - out.count), in: base)
+            {
                 var count = commonPrefix(
                     UnsafeRawBufferPointer(rebasing: base[start...]),
                     UnsafeRawBufferPointer(rebasing: details[at...]))

@@ -2,15 +2,17 @@
 /// that lack it last, then by all labels. Source: types.AlertSlice of Alertmanager.
 struct AlertOrder {
     /// A label with the start of its value, which decides most comparisons.
-    private struct Value {
+    fileprivate struct Value {
         /// The first eight bytes, big-endian. No UTF-8 text has the default, so a missing label sorts last.
         var head = UInt64.max
         var label = LabelID.max
     }
 
-    private struct Key {
-        var job: Value
-        var instance: Value
+    /// What most alerts can be sorted by without reading them again.
+    struct Key {
+        fileprivate var job: Value
+        fileprivate var instance: Value
+        /// The caller's number for the alert.
         var position: UInt32
     }
 
@@ -22,27 +24,31 @@ struct AlertOrder {
     static func sort(_ alerts: inout [Flush.FlushAlert], _ labels: borrowing LabelTable) {
         let order = AlertOrder(
             texts: labels.texts, job: labels.nameID("job"), instance: labels.nameID("instance"))
-        alerts = order.sorted(alerts) { $0.alert.labels }
+        var keys = alerts.indices.map { order.key(of: alerts[$0].alert.labels, at: UInt32($0)) }
+        order.sort(&keys) { alerts[Int($0)].alert.labels }
+        alerts = keys.map { alerts[Int($0.position)] }
     }
 
-    func sorted<Element>(_ alerts: [Element], labels: (Element) -> LabelRun) -> [Element] {
-        var keys = alerts.indices.map { position in
-            let run = labels(alerts[position])
-            return Key(
-                job: value(job, in: run), instance: value(instance, in: run), position: UInt32(position))
-        }
+    @inline(always)
+    func key(of labels: LabelRun, at position: UInt32) -> Key {
+        Key(job: value(job, in: labels), instance: value(instance, in: labels), position: position)
+    }
+
+    /// - Parameter labels: Those of the alert at a position.
+    func sort(_ keys: inout [Key], labels: (UInt32) -> LabelRun) {
         keys.sort { a, b in
             if a.job.label != b.job.label { return isBefore(a.job, b.job) }
             if a.instance.label != b.instance.label { return isBefore(a.instance, b.instance) }
-            return texts.compare(labels(alerts[Int(a.position)]), labels(alerts[Int(b.position)])) < 0
+            return texts.compare(labels(a.position), labels(b.position)) < 0
         }
-        return keys.map { alerts[Int($0.position)] }
     }
 
+    @inline(always)
     private func value(_ name: UInt32?, in run: LabelRun) -> Value {
         guard let label = run.label(named: name) else { return Value() }
         let head = texts.withValue(label) { bytes in
-            (0..<8).reduce(UInt64(0)) { $0 << 8 | ($1 < bytes.count ? UInt64(bytes[$1]) : 0) }
+            if bytes.count >= 8 { return bytes.loadUnaligned(as: UInt64.self).bigEndian }
+            return bytes.reduce(UInt64(0)) { $0 << 8 | UInt64($1) } << (64 - 8 * bytes.count)
         }
         return Value(head: head, label: label)
     }

@@ -5,7 +5,7 @@ extension Alertmanager {
     /// Adds an alert to its group of a route, and creates the group if there is none. `probe` must hold the
     /// alert's labels.
     mutating func join(_ slot: UInt32, _ route: Int) {
-        let run = router.groupLabels(of: route, run: alerts[slot].labels, probe)
+        let run = router.groupLabels(of: route, probe)
         if let known = groups.find(route: route, labels: run) {
             insert(slot, known)
             return

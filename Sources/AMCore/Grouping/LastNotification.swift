@@ -86,16 +86,19 @@ extension Alertmanager {
 extension NotificationLog {
     /// What the notification log says of a group.
     func lastNotifications(of key: String, to receivers: [Receiver]) -> [LastNotification] {
-        receivers.flatMap { receiver in
-            receiver.integrations.compactMap { integration -> LastNotification? in
+        var found: [LastNotification] = []
+        for receiver in receivers {
+            for integration in receiver.integrations {
                 guard let entry = self[LogKey(key, receiver, integration)],
                     let success = LastNotification.Success(entry, of: integration)
-                else { return nil }
-                return LastNotification(
-                    receiver: receiver.name, kind: integration.kind, index: integration.index,
-                    success: success)
+                else { continue }
+                found.append(
+                    LastNotification(
+                        receiver: receiver.name, kind: integration.kind, index: integration.index,
+                        success: success))
             }
         }
+        return found
     }
 }
 

@@ -1,7 +1,7 @@
 /// The labels of one alert laid out by name number, so that a matcher finds its label in one step.
 struct LabelProbe {
-    private var labels: ContiguousArray<LabelID> = []
-    private var stamps: ContiguousArray<UInt32> = []
+    /// By name. A label counts if it has the current stamp.
+    private var labels: ContiguousArray<(label: LabelID, stamp: UInt32)> = []
     private var stamp: UInt32 = 0
     /// The labels that were loaded last.
     private(set) var run: LabelRun = []
@@ -9,20 +9,13 @@ struct LabelProbe {
     /// Loads the labels of an alert in place of the previous ones.
     mutating func load(_ run: LabelRun) {
         self.run = run
-        stamp &+= 1
-        if stamp == 0 {
-            for i in stamps.indices { stamps[i] = 0 }
-            stamp = 1
-        }
-        for element in run {
-            let name = Int(element >> 32)
-            if name >= labels.count {
-                let grown = max(name + 1, labels.count * 2)
-                labels.append(contentsOf: repeatElement(0, count: grown - labels.count))
-                stamps.append(contentsOf: repeatElement(0, count: grown - stamps.count))
-            }
-            labels[name] = LabelID(truncatingIfNeeded: element)
-            stamps[name] = stamp
+        if stamp == .max { (labels, stamp) = ([], 0) }
+        stamp += 1
+        var bound = 0
+        run.forEachElement { bound = max(bound, Int($0 >> 32) + 1) }
+        if bound > labels.count { labels += repeatElement((label: 0, stamp: 0), count: bound - labels.count) }
+        labels.withUnsafeMutableBufferPointer { [stamp] labels in
+            run.forEachElement { labels[Int($0 >> 32)] = (LabelID(truncatingIfNeeded: $0), stamp) }
         }
     }
 
@@ -30,6 +23,6 @@ struct LabelProbe {
     @inline(__always)
     subscript(_ name: UInt32) -> LabelID? {
         let at = Int(name)
-        return at < labels.count && stamps[at] == stamp ? labels[at] : nil
+        return at < labels.count && labels[at].stamp == stamp ? labels[at].label : nil
     }
 }

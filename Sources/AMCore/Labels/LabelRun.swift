@@ -6,48 +6,68 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
     /// Twice the number of labels, plus 1 if names take four bytes.
     private let shape: UInt32
 
-    package init(_ elements: some Collection<UInt64>) { self.init(elements) { _ in } }
-
     package init(arrayLiteral elements: UInt64...) { self.init(elements) }
 
-    /// A run whose bytes continue with those that `appendRest` writes.
-    init(_ elements: some Collection<UInt64>, appendRest: (inout ByteBuilder) -> Void) {
-        let isWide = elements.contains { $0 >> 40 != 0 }
-        var out = ByteBuilder()
-        for element in elements { out.append(bytesOf: element.littleEndian, first: isWide ? 8 : 5) }
-        appendRest(&out)
-        bytes = PackedBytes(out.array)
-        shape = UInt32(2 * elements.count + (isWide ? 1 : 0))
+    /// - Parameter rest: The bytes that follow those of the labels.
+    package init(
+        _ elements: some Collection<UInt64>, rest: UnsafeRawBufferPointer = .init(start: nil, count: 0)
+    ) {
+        let width = elements.contains { $0 >> 40 != 0 } ? 8 : 5
+        shape = UInt32(2 * elements.count + (width == 8 ? 1 : 0))
+        // Each label is stored as a whole word, of which the next one may overwrite three bytes.
+        let capacity = width * elements.count + Swift.max(rest.count, 3)
+        bytes = PackedBytes(
+            Array(unsafeUninitializedCapacity: capacity) { buffer, count in
+                let raw = UnsafeMutableRawBufferPointer(buffer)
+                for element in elements {
+                    raw.storeBytes(of: element.littleEndian, toByteOffset: count, as: UInt64.self)
+                    count += width
+                }
+                UnsafeMutableRawBufferPointer(rebasing: raw[count...]).copyMemory(from: rest)
+                count += rest.count
+            })
     }
 
     package var startIndex: Int { 0 }
     package var endIndex: Int { Int(shape >> 1) }
 
-    private var isWide: Bool { shape & 1 == 1 }
-
-    /// How many of `bytes` the labels take.
-    var byteCount: Int { endIndex * (isWide ? 8 : 5) }
-
-    package subscript(_ index: Int) -> UInt64 {
+    /// The labels, valid as long as the run lives. A loop over them counts no references.
+    var unretained: Elements {
         @inline(__always) get {
-            precondition(index >= 0 && index < endIndex, "a run has no such label")
-            return bytes.read { raw in
+            Elements(bytes: bytes.unretained, endIndex: endIndex, isWide: shape & 1 == 1)
+        }
+    }
+
+    struct Elements: RandomAccessCollection {
+        let bytes: UnsafeRawBufferPointer
+        var startIndex: Int { 0 }
+        let endIndex: Int
+        fileprivate let isWide: Bool
+
+        /// How many of `bytes` the labels take.
+        var byteCount: Int { endIndex &* (isWide ? 8 : 5) }
+
+        subscript(_ index: Int) -> UInt64 {
+            @inline(__always) get {
+                precondition(index >= 0 && index < endIndex, "a run has no such label")
                 if isWide {
-                    return raw.loadUnaligned(fromByteOffset: 8 &* index, as: UInt64.self).littleEndian
+                    return bytes.loadUnaligned(fromByteOffset: 8 &* index, as: UInt64.self).littleEndian
                 }
-                let label = raw.loadUnaligned(fromByteOffset: 5 &* index, as: UInt32.self).littleEndian
-                return UInt64(raw[5 &* index &+ 4]) << 32 | UInt64(label)
+                let label = bytes.loadUnaligned(fromByteOffset: 5 &* index, as: UInt32.self).littleEndian
+                return UInt64(bytes[5 &* index &+ 4]) << 32 | UInt64(label)
             }
         }
     }
 
-    /// Calls `body` with the number of each label. Unlike an iterator, it counts no reference to the bytes.
-    @inline(__always)
-    func forEachLabel(_ body: (LabelID) -> Void) {
-        let raw = bytes.unretained
-        for at in stride(from: 0, to: byteCount, by: isWide ? 8 : 5) {
-            body(raw.loadUnaligned(fromByteOffset: at, as: LabelID.self).littleEndian)
-        }
+    package subscript(_ index: Int) -> UInt64 {
+        @inline(__always) get { withExtendedLifetime(self) { unretained[index] } }
+    }
+
+    /// Calls `body` with each label. Unlike an iterator, it counts no reference to the bytes.
+    @inline(always)
+    func forEachElement(_ body: (UInt64) -> Void) {
+        for element in unretained { body(element) }
+        extendLifetime(self)
     }
 
     /// The label with a name, if there is one.
@@ -60,7 +80,7 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
     /// Calls `body` with the bytes of the labels. Equal runs have equal bytes.
     @inline(__always)
     func read<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        bytes.read { body(UnsafeRawBufferPointer(rebasing: $0[..<byteCount])) }
+        bytes.read { body(UnsafeRawBufferPointer(rebasing: $0[..<unretained.byteCount])) }
     }
 }
 

@@ -14,6 +14,8 @@ package struct LabelTable: Sendable {
 
     private var nameIndex = TextIndex()
     private var freeNames: [UInt32] = []
+    /// By position in the last body: its name, which the next body is likely to have there too.
+    private var recentNames = ContiguousArray<UInt32>(repeating: .max, count: 64)
     private var index = TextIndex()
     private var packer = Packer<LabelEntry>()
     private var dead: [LabelID] = []
@@ -47,6 +49,16 @@ package struct LabelTable: Sendable {
             texts.names.append(entry)
         }
         nameIndex.insert(id, hash: Self.hash(.max, name))
+        return id
+    }
+
+    @inline(always)
+    private mutating func internName(_ name: UnsafeRawBufferPointer, at position: Int) -> UInt32 {
+        let recent = recentNames[position]
+        // A name that was removed is empty.
+        if recent != .max, !name.isEmpty, texts.withName(recent, { $0.sameBytes(as: name) }) { return recent }
+        let id = internName(name)
+        recentNames[position] = id
         return id
     }
 
@@ -99,7 +111,7 @@ package struct LabelTable: Sendable {
                 guard let name = cursor.text(), let value = cursor.text() else {
                     preconditionFailure("a body ends within its labels")
                 }
-                let id = internName(name)
+                let id = internName(name, at: i & 63)
                 wanted.initializeElement(at: i, to: (id, value, Self.hash(id, value)))
                 index.prefetch(hash: wanted[i].hash)
             }
@@ -108,12 +120,15 @@ package struct LabelTable: Sendable {
     }
 
     private mutating func retain(name: UInt32, value: UnsafeRawBufferPointer, hash: UInt64) -> UInt64 {
-        if let known = lookUp(name, value, hash: hash) {
-            if texts.entries[Int(known)].users == 0 { live += 1 }
-            texts.entries[Int(known)].users += 1
-            texts.entries[Int(known)].slots.prefetch()
-            return UInt64(name) << 32 | UInt64(known)
+        guard let known = lookUp(name, value, hash: hash) else {
+            return add(name: name, value: value, hash: hash)
         }
+        if texts.entries[Int(known)].retain() { live += 1 }
+        return UInt64(name) << 32 | UInt64(known)
+    }
+
+    @inline(never)
+    private mutating func add(name: UInt32, value: UnsafeRawBufferPointer, hash: UInt64) -> UInt64 {
         let entry = LabelEntry(
             packed: PackedBytes(Array(value.assumingMemoryBound(to: UInt8.self))), nameID: name)
         let id: LabelID
@@ -125,8 +140,7 @@ package struct LabelTable: Sendable {
             texts.entries.append(entry)
         }
         packer.noteChange(at: Int(id), in: &texts.entries)
-        texts.names[Int(name)].labels.append(id)
-        texts.names[Int(name)].hashes.append(UInt16(truncatingIfNeeded: hash))
+        texts.names[Int(name)].add(id, hash: hash)
         index.insert(id, hash: hash)
         live += 1
         return UInt64(name) << 32 | UInt64(id)
@@ -166,7 +180,7 @@ package struct LabelTable: Sendable {
 
     /// Records that the alert in a slot has these labels.
     package mutating func addSlot(slot: UInt32, run: LabelRun) {
-        for element in run { texts.entries[Int(element & 0xFFFF_FFFF)].slots.append(slot) }
+        run.forEachElement { texts.entries[Int($0 & 0xFFFF_FFFF)].slots.append(slot) }
     }
 
     /// Removes the slots of removed alerts from the lists of their labels, in one pass.

@@ -15,6 +15,14 @@ package struct LabelEntry: Sendable, Packable {
     package var users: UInt32 = 1
 
     package var value: String { packed.read { String(decoding: $0, as: UTF8.self) } }
+
+    /// Adds a reference, which a slot is likely to follow. Returns: whether it is the only one.
+    @inline(always)
+    mutating func retain() -> Bool {
+        slots.prefetch()
+        users += 1
+        return users == 1
+    }
 }
 
 /// One label name that is in use.
@@ -33,6 +41,11 @@ package struct NameEntry: Sendable {
     init(_ bytes: [UInt8]) {
         self.bytes = PackedBytes(bytes)
         name = String(decoding: bytes, as: UTF8.self)
+    }
+
+    mutating func add(_ label: LabelID, hash: UInt64) {
+        labels.append(label)
+        hashes.append(UInt16(truncatingIfNeeded: hash))
     }
 
     /// Removes labels.

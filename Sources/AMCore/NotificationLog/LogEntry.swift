@@ -29,10 +29,15 @@ package struct LogKey: Sendable, Hashable {
             && a.integration.sameBytes(as: b.integration)
     }
 
-    package func hash(into hasher: inout Hasher) {
-        hasher.combine(NotificationLog.hash(groupKey))
-        hasher.combine(NotificationLog.hash(receiver) &+ 31 &* NotificationLog.hash(integration))
-        hasher.combine(index)
+    package func hash(into hasher: inout Hasher) { hasher.combine(digest) }
+
+    var digest: UInt64 {
+        var digest = ContentDigest()
+        digest.add(NotificationLog.hash(groupKey))
+        digest.add(NotificationLog.hash(receiver))
+        digest.add(NotificationLog.hash(integration))
+        digest.add(index)
+        return digest.value
     }
 
     /// The key as peers and snapshot files have it: `GROUPKEY:RECEIVER/KIND/INDEX`.

@@ -4,16 +4,16 @@ internal import CXXHash
 /// The notification log: the last notification of each integration about each group.
 package struct NotificationLog: Sendable {
     /// Shape: in the order in which they were added; nil: a free place.
-    private var slots: ContiguousArray<LogEntry?> = []
+    private var slots: Chunked<LogEntry?> = Chunked()
     private var free: [Int] = []
     /// Where the entry of a key is.
-    private var places: [LogKey: Int] = [:]
+    private var index = TextIndex()
 
     package init() {}
 
-    package var count: Int { places.count }
+    package var count: Int { slots.count - free.count }
     /// Every entry. Shape: in a reproducible order, but not sorted, because sorting takes long.
-    package var stored: [LogEntry] { slots.compactMap(\.self) }
+    package var stored: [LogEntry] { (0..<slots.count).compactMap { slots[$0] } }
     /// Every entry. Shape: sorted by key text.
     package var all: [LogEntry] {
         stored.map { ($0.key.text, $0) }.sorted { $0.0.precedesByBytes($1.0) }.map(\.1)
@@ -26,18 +26,23 @@ package struct NotificationLog: Sendable {
     }
 
     /// The entry of a key. An expired entry still counts until `collect` removes it.
-    package subscript(_ key: LogKey) -> LogEntry? { places[key].flatMap { slots[$0] } }
+    package subscript(_ key: LogKey) -> LogEntry? { place(of: key, hash: key.digest).flatMap { slots[$0] } }
+
+    private func place(of key: LogKey, hash: UInt64) -> Int? {
+        index.find(hash: hash) { slots[taken: Int($0)].key == key }.map { Int($0) }
+    }
 
     /// Stores an entry unless a newer one is known. Returns: whether it was stored.
     package mutating func put(_ entry: LogEntry) -> Bool {
-        if let place = places[entry.key] {
+        let hash = entry.key.digest
+        if let place = place(of: entry.key, hash: hash) {
             guard LogMerge.mayWrite(entry, known: slots[place]) else { return false }
             slots[place] = entry
             return true
         }
         let place = free.popLast() ?? slots.count
         if place == slots.count { slots.append(entry) } else { slots[place] = entry }
-        places[entry.key] = place
+        index.insert(UInt32(place), hash: hash)
         return true
     }
 
@@ -51,7 +56,8 @@ package struct NotificationLog: Sendable {
         .map { ($0.key.text, $0.key) }
         .sorted { $0.0.precedesByBytes($1.0) }.map(\.1)
         for key in gone {
-            guard let place = places.removeValue(forKey: key) else { continue }
+            guard let place = place(of: key, hash: key.digest) else { continue }
+            index.remove(UInt32(place), hash: key.digest)
             slots[place] = nil
             free.append(place)
         }

@@ -80,7 +80,6 @@ extension Alertmanager {
             flush.startedAt = now
             if let current = currentAlerts(flush.snapshot) { flush.snapshot = current }
             passGroupStages(&flush)
-            flushes[number] = flush
             settle(flush)
         }
     }

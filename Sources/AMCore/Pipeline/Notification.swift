@@ -55,7 +55,6 @@ package struct Notification: Sendable {
     /// All alerts of the flush, including those that are not sent. Templates in the labels of the route refer
     /// to them.
     /// Shape: in the dispatcher's order; empty if no label of the route is a template.
-    /// Shape: sorted as the dispatcher sorts; empty where no label of the route is a template.
     package var flushAlerts: [NotifiedAlert] = []
     package var reason: NotifyReason
     /// The link that acknowledges its alerts, set when it is sent; empty: none.

@@ -124,11 +124,13 @@ extension Alertmanager {
                     hash: AlertHash.hash(of: alert.labels, labels.texts)))
         }
         if snapshot.count > 1 { AlertOrder.sort(&snapshot, labels) }
+        let groupLabels = labels.texts.set(group.labels)
         let number = nextFlush
         nextFlush += 1
         return Flush(
-            number: number, group: at, groupNumber: group.number, groupKey: key(of: group),
-            groupLabels: labels.texts.set(group.labels), startedAt: now, deadline: now.steady + deadline,
+            number: number, group: at, groupNumber: group.number,
+            groupKey: GroupKey.text(routeKey: route.key, labels: groupLabels),
+            groupLabels: groupLabels, startedAt: now, deadline: now.steady + deadline,
             repeatInterval: route.route.repeatInterval,
             routeLabels: route.route.labels,
             muteTimeIntervals: route.route.muteTimeIntervals,
@@ -187,7 +189,6 @@ extension Alertmanager {
                 &flush, cursor, text, retry: retry ? max(.zero, outcome.retryAfter) : nil, reason: reason)
         }
         if flush.cursors[cursor].isOutdated { catchUp(&flush, cursor) }
-        flushes[number] = flush
         settle(flush)
     }
 
@@ -237,7 +238,6 @@ extension Alertmanager {
         } else {
             flush.cursors[cursor].state = .done
         }
-        flushes[number] = flush
         settle(flush)
     }
 
@@ -279,7 +279,6 @@ extension Alertmanager {
             if last.isEmpty { noteFailed(flush, i, why) }
             fail(&flush, i, text, flush.cursors[i].lastReason)
         }
-        flushes[number] = flush
         settle(flush)
     }
 
@@ -304,12 +303,13 @@ extension Alertmanager {
         endAttemptsSpan(flush, cursor)
     }
 
-    /// Ends a flush if all its integrations are done. Otherwise writes its progress to the journal.
+    /// Ends a flush that was taken out of `flushes` if all its integrations are done. Otherwise puts it back,
+    /// and writes its progress to the journal.
     mutating func settle(_ flush: Flush) {
         if flush.isOver {
-            flushes[flush.number] = nil
             endFlush(flush)
         } else {
+            flushes[flush.number] = flush
             writeGroup(flush.group)
         }
     }

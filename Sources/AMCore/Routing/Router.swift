@@ -75,14 +75,17 @@ struct Router {
     }
 
     /// The labels by which a route groups the probed alert.
-    func groupLabels(of route: Int, run: LabelRun, _ probe: borrowing LabelProbe) -> LabelRun {
+    func groupLabels(of route: Int, _ probe: borrowing LabelProbe) -> LabelRun {
         // A copy, because the run of an alert would keep its whole arena in memory.
-        guard let names = nodes[route].groupBy else { return LabelRun(run) }
-        var labels: [UInt64] = []
-        labels.reserveCapacity(names.count)
-        for name in names {
-            if let label = probe[name] { labels.append(UInt64(name) << 32 | UInt64(label)) }
+        guard let names = nodes[route].groupBy else { return LabelRun(probe.run) }
+        return withUnsafeTemporaryAllocation(of: UInt64.self, capacity: names.count) { labels in
+            var count = 0
+            for name in names {
+                guard let label = probe[name] else { continue }
+                labels.initializeElement(at: count, to: UInt64(name) << 32 | UInt64(label))
+                count += 1
+            }
+            return LabelRun(labels[..<count])
         }
-        return LabelRun(labels)
     }
 }

@@ -19,6 +19,17 @@ struct SilenceIndex {
         var cached: [LabelID: [Anchored]] = [:]
         var generation = 0
 
+        mutating func add(
+            _ anchored: Anchored, _ matcher: Matcher, under prefix: [UInt8], _ texts: LabelTexts
+        ) {
+            byPrefix.add((anchored, matcher), under: prefix)
+            // any order, each of them gets the same
+            let accepted = cached.keys.filter {
+                texts.value(of: $0, hasPrefix: prefix) && matcher.matches($0, in: texts)
+            }
+            for label in accepted { cached[label, default: []].append(anchored) }
+        }
+
         /// Appends the sets whose anchor may accept a label.
         mutating func appendCandidates(
             _ label: LabelID, _ table: borrowing LabelTable, to found: inout [Anchored]
@@ -44,24 +55,35 @@ struct SilenceIndex {
         }
     }
     /// A label or a prefix under which a set could be indexed.
-    private struct Place: Hashable {
-        var name: String
-        var text: String
-        var isPrefix = false
+    private struct Place {
+        let text: String
+        let isPrefix: Bool
+        /// Of name, text and kind. A collision could only lead to a worse anchor.
+        let hash: UInt64
+
+        init(name: String, text: String, isPrefix: Bool = false) {
+            var digest = ContentDigest()
+            digest.add(name)
+            digest.add(text)
+            digest.add(isPrefix ? 1 : 0)
+            (self.text, self.isPrefix, hash) = (text, isPrefix, digest.value)
+        }
     }
     /// The matcher by which a set is indexed.
     private enum Anchor {
         case elements([UInt64])
-        case pattern(name: UInt32, prefix: [UInt8], Matcher)
+        case pattern(name: UInt32, prefix: [UInt8])
         case none
     }
 
     private var byLabel: [LabelID: [Anchored]] = [:]
     private var byName: [UInt32: Patterns] = [:]
     private var anywhere: [Anchored] = []
-    private var anchors: [Anchored: (anchor: Anchor, places: [Place])] = [:]
+    private var anchors: [Anchored: (anchor: Anchor, places: [UInt64])] = [:]
     /// How many sets could be indexed under each place.
-    private var crowds: [Place: Int] = [:]
+    private var crowds: [UInt64: Int] = [:]
+    /// By name: whether an anchor has ever had its number. Most labels of an alert then need no lookup.
+    private var anchorNames: [Bool] = []
 
     /// Limit: cached labels of one name.
     private static let cacheLimit = 200_000
@@ -77,29 +99,36 @@ struct SilenceIndex {
         guard !silence.isBroken else { return }
         for (i, set) in silence.matcherSets.enumerated() {
             let anchored = Anchored(number: number, set: Int32(i))
-            guard let matchers = set.allUsable else { continue }
-            let choices = matchers.compactMap { matcher in Self.places(of: matcher).map { (matcher, $0) } }
-            let places = choices.flatMap(\.1)
-            for place in places { crowds[place, default: 0] += 1 }
-            let anchor = anchor(among: choices, &table)
-            anchors[anchored] = (anchor, places)
-            switch anchor {
-            case .elements(let elements):
-                for element in elements {
-                    byLabel[LabelID(truncatingIfNeeded: element), default: []].append(anchored)
-                }
-            case .pattern(let name, let prefix, let matcher):
-                var patterns = byName.removeValue(forKey: name) ?? Patterns()
-                patterns.byPrefix.add((anchored, matcher), under: prefix)
-                // any order, each of them gets the same
-                let accepted = patterns.cached.keys.filter { label in
-                    table.texts.value(of: label, hasPrefix: prefix) && matcher.matches(label, in: table.texts)
-                }
-                for label in accepted { patterns.cached[label, default: []].append(anchored) }
-                byName[name] = patterns
-            case .none: anywhere.append(anchored)
-            }
+            var places: [UInt64] = []
+            places.reserveCapacity(set.count)
+            let choice = leastCrowded(of: set, counted: &places)
+            if choice == nil { anywhere.append(anchored) }
+            anchors[anchored] = (
+                choice.map { add(anchored, by: $0.matcher, at: $0.places, &table) } ?? .none, places
+            )
         }
+    }
+
+    private mutating func add(
+        _ anchored: Anchored, by matcher: Matcher, at places: [Place], _ table: inout LabelTable
+    ) -> Anchor {
+        guard let place = places.first, place.isPrefix else {
+            let elements = places.map { table.retain(name: matcher.name, value: $0.text) }
+            for element in elements {
+                noteAnchor(name: UInt32(element >> 32))
+                byLabel[LabelID(truncatingIfNeeded: element), default: []].append(anchored)
+            }
+            return .elements(elements)
+        }
+        let (name, prefix) = (table.pin(matcher.name), Array(place.text.utf8))
+        noteAnchor(name: name)
+        byName[name, default: Patterns()].add(anchored, matcher, under: prefix, table.texts)
+        return .pattern(name: name, prefix: prefix)
+    }
+
+    private mutating func noteAnchor(name: UInt32) {
+        anchorNames += repeatElement(false, count: max(0, Int(name) + 1 - anchorNames.count))
+        anchorNames[Int(name)] = true
     }
 
     /// Removes a silence.
@@ -116,7 +145,7 @@ struct SilenceIndex {
                     if byLabel[label]?.isEmpty == true { byLabel[label] = nil }
                     table.release(element)
                 }
-            case .pattern(let name, let prefix, _):
+            case .pattern(let name, let prefix):
                 byName[name]?.byPrefix.remove(under: prefix) { $0.anchored == anchored }
                 if byName[name]?.byPrefix.isEmpty == true { byName[name] = nil }
                 byName[name]?.cached = [:]
@@ -129,7 +158,7 @@ struct SilenceIndex {
     /// The sets that can match an alert. Shape: sorted, each once.
     mutating func candidates(_ run: LabelRun, _ table: borrowing LabelTable) -> [Anchored] {
         var found = anywhere
-        for element in run {
+        for element in run where element >> 32 < anchorNames.count && anchorNames[Int(element >> 32)] {
             let label = LabelID(truncatingIfNeeded: element)
             if !byLabel.isEmpty, let some = byLabel[label] { found.append(contentsOf: some) }
             if let at = byName.index(forKey: UInt32(element >> 32)) {
@@ -147,22 +176,26 @@ struct SilenceIndex {
             ?? [Place(name: matcher.name, text: matcher.regexpPrefix, isPrefix: true)]
     }
 
-    /// The least crowded choice. Often many silences share one label, which many alerts have too, and differ
-    /// in another.
-    private func anchor(among choices: [(matcher: Matcher, places: [Place])], _ table: inout LabelTable)
-        -> Anchor
+    /// The best anchor of a set; nil: it has none. Often many silences share one label, which many alerts
+    /// have too, and differ in another. The set is counted at all places where it could be indexed.
+    private mutating func leastCrowded(of set: [SilenceMatcher], counted: inout [UInt64])
+        -> (matcher: Matcher, places: [Place])?
     {
-        func cost(_ places: [Place]) -> Int {
-            // A pattern costs more than a lookup by label.
-            places.map { crowds[$0, default: 0] * ($0.isPrefix ? 2 : 1) }.max() ?? 0
+        var best: (matcher: Matcher, places: [Place])?
+        var leastCost = Int.max
+        for case .matcher(let matcher) in set {
+            guard let places = Self.places(of: matcher) else { continue }
+            var cost = 0
+            for place in places {
+                let crowd = crowds[place.hash, default: 0] + 1
+                crowds[place.hash] = crowd
+                counted.append(place.hash)
+                // A pattern costs more than a lookup by label.
+                cost = max(cost, place.isPrefix ? 2 * crowd : crowd)
+            }
+            if cost < leastCost { (best, leastCost) = ((matcher, places), cost) }
         }
-        guard let (matcher, places) = choices.min(by: { cost($0.places) < cost($1.places) }) else {
-            return .none
-        }
-        if let place = places.first, place.isPrefix {
-            return .pattern(name: table.pin(place.name), prefix: Array(place.text.utf8), matcher)
-        }
-        return .elements(places.map { table.retain(name: $0.name, value: $0.text) })
+        return best
     }
 }
 

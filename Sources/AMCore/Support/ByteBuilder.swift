@@ -22,7 +22,7 @@ package struct ByteBuilder: ~Copyable {
     package var array: [UInt8] { read { $0.withMemoryRebound(to: UInt8.self) { Array($0) } } }
 
     /// Calls `body` with the bytes, which it must not keep.
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     package func read<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         body(UnsafeRawBufferPointer(start: base, count: used))
     }
@@ -31,16 +31,16 @@ package struct ByteBuilder: ~Copyable {
     package mutating func removeAll() { used = 0 }
 
     /// Appends a value as it is in memory, or only its first bytes.
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     package mutating func append<Value: BitwiseCopyable>(bytesOf value: Value, first count: UInt = .max) {
         reserve(MemoryLayout<Value>.size).storeBytes(of: value, as: Value.self)
         used &+= Int(min(count, UInt(MemoryLayout<Value>.size)))
     }
 
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     package mutating func append(_ byte: UInt8) { append(bytesOf: byte) }
 
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     package mutating func append(_ bytes: UnsafeRawBufferPointer) {
         guard let source = bytes.baseAddress else { return }
         let (target, count) = (reserve(bytes.count), bytes.count)
@@ -54,7 +54,7 @@ package struct ByteBuilder: ~Copyable {
     }
 
     /// Copies bytes as their first and their last word, which may overlap.
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     static func copyEnds<Word: BitwiseCopyable>(
         _ word: Word.Type, of source: UnsafeRawPointer, count: Int, to target: UnsafeMutableRawPointer
     ) {
@@ -63,22 +63,17 @@ package struct ByteBuilder: ~Copyable {
         (target + last).storeBytes(of: (source + last).loadUnaligned(as: word), as: word)
     }
 
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     package mutating func append(_ bytes: [UInt8]) { bytes.withUnsafeBytes { append($0) } }
 
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     package mutating func append(_ text: StaticString) {
-        append(UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
-    }
-
-    /// Lets `write` fill up to `count` bytes, and keeps as many of them as it returns.
-    @inlinable @inline(__always)
-    package mutating func append(atMost count: Int, _ write: (UnsafeMutableRawBufferPointer) -> Int) {
-        used &+= min(count, write(UnsafeMutableRawBufferPointer(start: reserve(count), count: count)))
+        reserve(text.utf8CodeUnitCount).copyMemory(from: text.utf8Start, byteCount: text.utf8CodeUnitCount)
+        used &+= text.utf8CodeUnitCount
     }
 
     /// Appends a number as `BodyCursor.varint` reads it.
-    @inline(__always)
+    @inline(always)
     mutating func append(varint value: Int) {
         var rest = value
         while rest >= 0x80 {
@@ -89,29 +84,25 @@ package struct ByteBuilder: ~Copyable {
     }
 
     /// Appends a text as `BodyCursor.text` reads it.
-    @inline(__always)
+    @inline(always)
     mutating func append(text: UnsafeRawBufferPointer) {
         append(varint: text.count)
         append(text)
     }
 
     /// The place for the next `count` bytes. Every write goes through it.
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     mutating func reserve(_ count: Int) -> UnsafeMutableRawPointer {
-        if count > capacity &- used {
-            capacity = max(2 * capacity, used + count)
-            base = Self.move(base, count: used, toCapacity: capacity)
-        }
+        if _slowPath(count > capacity &- used) { grow(by: count) }
         return base + used
     }
 
     @usableFromInline @inline(never)
-    static func move(_ old: UnsafeMutableRawPointer, count: Int, toCapacity capacity: Int)
-        -> UnsafeMutableRawPointer
-    {
+    mutating func grow(by count: Int) {
+        capacity = max(2 * capacity, used + count)
         let new = UnsafeMutableRawPointer.allocate(byteCount: capacity, alignment: 1)
-        new.copyMemory(from: old, byteCount: count)
-        old.deallocate()
-        return new
+        new.copyMemory(from: base, byteCount: used)
+        base.deallocate()
+        base = new
     }
 }

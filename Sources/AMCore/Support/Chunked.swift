@@ -30,7 +30,7 @@ package struct Chunked<Element: Sendable>: Sendable {
     }
 
     /// Adds a slot at the end.
-    package mutating func append(_ element: Element) {
+    package mutating func append(_ element: consuming Element) {
         if count & 63 == 0 {
             var fresh = ContiguousArray<Element>()
             fresh.reserveCapacity(Self.chunk)
@@ -54,9 +54,11 @@ package struct Chunked<Element: Sendable>: Sendable {
 extension Chunked {
     /// The element of a slot. Fault: if the slot is free.
     package subscript<Wrapped>(taken index: Int) -> Wrapped where Element == Wrapped? {
-        @inline(__always) get {
-            guard let element = self[index] else { preconditionFailure("the slot \(index) is free") }
-            return element
+        // In place, too. An optional begins with its value.
+        @inline(__always) unsafeAddress {
+            let element = address(of: index)
+            precondition(element.pointee != nil, "a slot is free")
+            return UnsafeRawPointer(element).assumingMemoryBound(to: Wrapped.self)
         }
         _modify {
             // An optional can be changed in place only by a forced unwrap.

@@ -54,6 +54,7 @@ struct AlertSelector {
 
     /// Whether an alert matches. Alerts that ended before `now` never do.
     mutating func accepts(_ slot: UInt32) -> Bool {
+        view.pause(atStep: Int(slot))
         // Fields are read one by one, because copying the whole alert would cost more than everything else.
         guard let endsAt = view.alerts[Int(slot)]?.times.endsAt else { return false }
         if !endsAt.isZero && endsAt < now { return false }
@@ -63,8 +64,12 @@ struct AlertSelector {
         return !query.asksStatus || query.accepts(reader.status(of: slot))
     }
 
-    /// Slots that may match; nil: all.
-    mutating func candidates() -> [UInt32]? { filter.candidates() }
+    /// Slots that may match; nil: all. Shape: ascending, each once.
+    mutating func candidates() -> [UInt32]? {
+        guard let slots = filter.candidates()?.sorted() else { return nil }
+        // A posting list may contain a slot twice if it was freed and used again.
+        return slots.indices.compactMap { $0 > 0 && slots[$0] == slots[$0 - 1] ? nil : slots[$0] }
+    }
 }
 
 extension AlertmanagerView {
@@ -73,38 +78,15 @@ extension AlertmanagerView {
     package func select(_ query: AlertQuery, at now: Timestamp) -> [UInt32] {
         var selector = AlertSelector(query, self, at: now)
         var receivers = ReceiverFilter(query.receiver, self)
-        var found: [(fingerprint: UInt64, slot: UInt32)] = []
-        if let candidates = selector.candidates() {
-            found.reserveCapacity(candidates.count)
-            for slot in candidates where selector.accepts(slot) {
-                if let print = identity(slot, &receivers) { found.append((print, slot)) }
-            }
-        } else {
-            found.reserveCapacity(alertCount)
-            for slot in 0..<UInt32(alerts.count) where selector.accepts(slot) {
-                if let print = identity(slot, &receivers) { found.append((print, slot)) }
+        let candidates = selector.candidates()
+        var found = FingerprintOrder(capacity: candidates?.count ?? alertCount)
+        for i in 0..<(candidates?.count ?? alerts.count) {
+            let slot = candidates?[i] ?? UInt32(i)
+            if selector.accepts(slot), let print = identity(slot, &receivers) {
+                found.add(slot, fingerprint: print)
             }
         }
-        Self.sort(&found)
-        var slots: [UInt32] = []
-        slots.reserveCapacity(found.count)
-        // A posting list may contain a slot twice if it was freed and used again.
-        for one in found where slots.last != one.slot { slots.append(one.slot) }
-        return slots
-    }
-
-    /// Fingerprints are hashes, so a counting sort by their first bits leaves little for the full sort to do.
-    private static func sort(_ found: inout [(fingerprint: UInt64, slot: UInt32)]) {
-        let shift = found.count.leadingZeroBitCount
-        var starts = [UInt32](repeating: 0, count: 1 << (64 - shift) + 1)
-        for one in found { starts[Int(one.fingerprint >> shift) + 1] += 1 }
-        for i in starts.indices.dropFirst() { starts[i] += starts[i - 1] }
-        for one in found {
-            let bucket = Int(one.fingerprint >> shift)
-            found[Int(starts[bucket])] = one
-            starts[bucket] += 1
-        }
-        found.sort { $0.fingerprint < $1.fingerprint }
+        return found.slots(of: self)
     }
 
     /// The fingerprint of an alert if its receivers match; nil: they do not.

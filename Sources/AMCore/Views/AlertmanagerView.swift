@@ -27,22 +27,29 @@ package struct AlertmanagerView: Sendable {
     package var logEntryCount: Int
     /// The cluster; nil: the node runs alone.
     package var cluster: ClusterView?
+    /// Long reads call it between their steps, so that the server can let other threads run.
+    package var pause: @Sendable () -> Void = {}
+
+    /// Calls `pause` at some of many small steps.
+    @inline(always)
+    func pause(atStep step: Int) { if step & 511 == 511 { pause() } }
 }
 
 /// The distinct lists of routes that alerts match.
 package struct RouteSets: Sendable {
     /// Positions in the route table, in match order.
     package private(set) var lists: [[Int]] = []
-    private var numbers: [[Int]: UInt32] = [:]
+    private var index = TextIndex()
 
     package init() {}
 
     /// The number of a list, which is added if it is new.
     package mutating func number(_ list: [Int]) -> UInt32 {
-        if let known = numbers[list] { return known }
+        let hash = list.reduce(into: ContentDigest()) { $0.add($1) }.value
+        if let known = index.find(hash: hash, { lists[Int($0)] == list }) { return known }
         let number = UInt32(lists.count)
         lists.append(list)
-        numbers[list] = number
+        index.insert(number, hash: hash)
         return number
     }
 }

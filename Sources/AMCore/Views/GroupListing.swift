@@ -20,44 +20,26 @@ extension AlertmanagerView {
     package func groups(_ query: AlertQuery, muted: Bool, at now: Timestamp) -> [ListedGroup] {
         var selector = AlertSelector(query, self, at: now)
         let receivers = ReceiverFilter(query.receiver, self)
-        var listed: [ListedGroup] = []
         let order = AlertOrder(
             texts: labels, job: labels.find(name: "job"), instance: labels.find(name: "instance"))
-        func inOrder(_ slots: [UInt32]) -> [UInt32] {
-            slots.count > 1 ? order.sorted(slots) { alerts[taken: Int($0)].labels } : slots
+        // Alerts are read in the order of the memory, which is several times faster than group by group.
+        var members = GroupMembers(groupCount: groups.count)
+        let candidates = selector.candidates()
+        for i in 0..<(candidates?.count ?? alerts.count) {
+            let slot = candidates?[i] ?? UInt32(i)
+            guard selector.accepts(slot) else { continue }
+            let key = order.key(of: alerts[taken: Int(slot)].labels, at: slot)
+            for group in groups(of: slot) { members.add(key, to: group, of: groups) }
         }
-        if let candidates = selector.candidates() {
-            for (index, slots) in members(of: candidates, &selector) {
-                guard let group = groups[Int(index)], receivers.passes(route: group.route) else { continue }
-                guard muted || group.mutedBy.isEmpty else { continue }
-                listed.append(group.listed(index, inOrder(slots)))
-            }
-        } else {
-            for at in 0..<groups.count {
-                guard let group = groups[at], receivers.passes(route: group.route) else { continue }
-                guard muted || group.mutedBy.isEmpty else { continue }
-                var slots: [UInt32] = []
-                slots.reserveCapacity(group.alerts.count)
-                prefetch(group.alerts.prefix(1024))
-                for slot in group.alerts where selector.accepts(slot) { slots.append(slot) }
-                if !slots.isEmpty { listed.append(group.listed(UInt32(at), inOrder(slots))) }
-            }
+        var listed: [ListedGroup] = []
+        members.forEachGroup { index, keys in
+            guard let group = groups[Int(index)], receivers.passes(route: group.route) else { return }
+            guard muted || group.mutedBy.isEmpty else { return }
+            pause()
+            order.sort(&keys) { alerts[taken: Int($0)].labels }
+            listed.append(group.listed(index, keys.map(\.position)))
         }
         return sorted(listed)
-    }
-
-    /// The groups of those candidates that the selector accepts, with these alerts.
-    private func members(
-        of candidates: [UInt32], _ selector: inout AlertSelector
-    ) -> [(index: UInt32, slots: [UInt32])] {
-        var byGroup: [UInt32: [UInt32]] = [:]
-        var last: UInt32?
-        for slot in candidates.sorted() where slot != last {
-            last = slot
-            guard selector.accepts(slot) else { continue }
-            for group in groups(of: slot) { byGroup[group, default: []].append(slot) }
-        }
-        return byGroup.sorted { $0.key < $1.key }.map { (index: $0.key, slots: $0.value) }
     }
 
     /// The names of the receivers of an alert's groups that pass a filter.
@@ -73,13 +55,36 @@ extension AlertmanagerView {
     }
 
     private func sorted(_ listed: [ListedGroup]) -> [ListedGroup] {
-        listed.sorted { a, b in
-            let order = labels.compare(a.labels, b.labels)
+        let order = listed.indices.sorted { a, b in
+            let order = labels.compare(listed[a].labels, listed[b].labels)
             if order != 0 { return order < 0 }
             let names = compareTexts(
-                routes.entries[a.route].receiver.name, routes.entries[b.route].receiver.name)
-            return names == 0 ? a.index < b.index : names < 0
+                routes.entries[listed[a].route].receiver.name, routes.entries[listed[b].route].receiver.name)
+            return names == 0 ? listed[a].index < listed[b].index : names < 0
         }
+        return order.map { listed[$0] }
+    }
+}
+
+/// Collects alerts for their groups.
+private struct GroupMembers {
+    /// By index of a group: its position in `lists`, counted from 1; 0: it has no alerts.
+    private var positions: [UInt32]
+    private var lists: [(group: UInt32, keys: [AlertOrder.Key])] = []
+
+    init(groupCount: Int) { positions = Array(repeating: 0, count: groupCount) }
+
+    mutating func add(_ key: AlertOrder.Key, to group: UInt32, of groups: Chunked<Group?>) {
+        if positions[Int(group)] == 0 {
+            lists.append((group, []))
+            lists[lists.count - 1].keys.reserveCapacity(min(groups[Int(group)]?.alerts.count ?? 0, 64))
+            positions[Int(group)] = UInt32(lists.count)
+        }
+        lists[Int(positions[Int(group)]) - 1].keys.append(key)
+    }
+
+    mutating func forEachGroup(_ body: (UInt32, inout [AlertOrder.Key]) -> Void) {
+        while var list = lists.popLast() { body(list.group, &list.keys) }
     }
 }
 

@@ -9,11 +9,6 @@ package struct ShownAlert: Sendable {
     package var mayBeSuppressed: Bool
 
     package var labels: LabelRun { content.labels }
-
-    /// Appends the alert in the format of `AlertBody`. Returns: where in `out` its details begin.
-    package func appendBody(_ texts: borrowing LabelTexts, to out: inout ByteBuilder) -> Int {
-        content.appendBody(texts, to: &out)
-    }
 }
 
 extension AlertmanagerView {

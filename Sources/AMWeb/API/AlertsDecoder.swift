@@ -71,8 +71,7 @@ struct AlertsDecoder: ~Copyable {
     /// The first thing that the schema rejects.
     private(set) var schemaFault: SchemaFault?
 
-    private static let ones: UInt64 = 0x0101_0101_0101_0101
-    private static let tops: UInt64 = 0x8080_8080_8080_8080
+    private typealias Block = SIMD16<UInt8>
 
     /// The alert that is being read.
     private struct Current {
@@ -321,19 +320,17 @@ extension AlertsDecoder {
     private mutating func string() throws(BodyFault) -> UnsafeRawBufferPointer {
         let start = at + 1
         var i = start
-        while i + 8 <= count {
-            let word = base.loadUnaligned(fromByteOffset: i, as: UInt64.self).littleEndian
-            let quote = word ^ (Self.ones &* 0x22)
-            let slash = word ^ (Self.ones &* 0x5C)
-            // Top bits mark a quote, backslash, control or byte beyond ASCII; the lowest mark is right.
-            let found =
-                (((quote &- Self.ones) & ~quote) | ((slash &- Self.ones) & ~slash)
-                    | ((word &- Self.ones &* 0x20) & ~word) | word) & Self.tops
+        while i &+ Block.scalarCount <= count {
+            let block = base.loadUnaligned(fromByteOffset: i, as: Block.self)
+            let controlsAndUnicode = (block &- Block(repeating: 0x20)) .>= Block(repeating: 0x60)
+            let special =
+                controlsAndUnicode .| (block .== Block(repeating: 0x22)) .| (block .== Block(repeating: 0x5C))
+            let found = unsafeBitCast(special, to: UInt128.self).littleEndian
             if found != 0 {
-                i += found.trailingZeroBitCount >> 3
+                i &+= found.trailingZeroBitCount / 8
                 break
             }
-            i += 8
+            i &+= Block.scalarCount
         }
         while i < count {
             let byte = base.load(fromByteOffset: i, as: UInt8.self)

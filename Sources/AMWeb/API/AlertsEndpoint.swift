@@ -18,20 +18,20 @@ struct AlertsEndpoint {
     }
 }
 
-/// Writes the list of alerts, one at a time.
+/// Writes the list of alerts, a few at a time.
 private struct AlertList: ResponseWriter {
     private let view: AlertmanagerView
     private let slots: [UInt32]
     private var next = 0
     private var writer: AlertWriter
-    /// By number of the route set: its receivers as JSON; empty: not built yet.
-    private var receivers: [[UInt8]]
+    /// By number of the route set; nil: not built yet.
+    private var routings: [AlertRouting?]
 
     init(_ view: AlertmanagerView, _ slots: [UInt32], zone: Zone, at now: Timestamp) {
         self.view = view
         self.slots = slots
-        writer = AlertWriter(view, zone: zone, at: now)
-        receivers = Array(repeating: [], count: view.routeSets.lists.count)
+        writer = AlertWriter(view, count: slots.count, zone: zone, at: now)
+        routings = Array(repeating: nil, count: view.routeSets.lists.count)
     }
 
     mutating func append(to out: inout [UInt8]) -> Bool {
@@ -39,15 +39,13 @@ private struct AlertList: ResponseWriter {
             out.append(contentsOf: (slots.isEmpty ? "[]\n" : "]\n").utf8)
             return false
         }
-        view.prefetch(slots, at: next)
-        let slot = slots[next]
         out.append(UInt8(ascii: next == 0 ? "[" : ","))
-        next += 1
-        guard let set = view.routeSet(of: slot).map({ Int($0) }) else { return true }
-        if receivers[set].isEmpty {
-            receivers[set] = JSONText.receivers(view.receivers(routeSet: UInt32(set)))
+        next += writer.append(someOf: slots[next...], to: &out) { alert in
+            if let known = routings[Int(alert.routeSet)] { return known }
+            let routing = AlertRouting(receivers: view.receivers(routeSet: alert.routeSet))
+            routings[Int(alert.routeSet)] = routing
+            return routing
         }
-        writer.append(slot: slot, receivers: receivers[set], mutedBy: [], to: &out)
         return true
     }
 }

@@ -29,7 +29,7 @@ private struct ExplanationList: ResponseWriter {
         now = context.now.wall
         self.slots = slots
         statuses = StatusReader(view, at: now)
-        writer = AlertWriter(view, zone: zone, at: now)
+        writer = AlertWriter(view, count: slots.count, zone: zone, at: now)
     }
 
     mutating func append(to out: inout [UInt8]) -> Bool {
@@ -40,8 +40,9 @@ private struct ExplanationList: ResponseWriter {
         let slot = slots[next]
         out.append(contentsOf: (next == 0 ? "[{\"alert\":" : ",{\"alert\":").utf8)
         next += 1
-        let names = view.routeSet(of: slot).map { view.receivers(routeSet: $0) } ?? []
-        writer.append(slot: slot, receivers: JSONText.receivers(names), mutedBy: [], to: &out)
+        _ = writer.append(someOf: [slot], to: &out) {
+            AlertRouting(receivers: view.receivers(routeSet: $0.routeSet))
+        }
         if let name = statuses.status(of: slot).acknowledgedBy {
             JSONText.append("acknowledgedBy", name, to: &out)
         }

@@ -18,7 +18,7 @@ struct GroupsEndpoint {
     }
 }
 
-/// Writes the list of groups, one alert at a time.
+/// Writes the list of groups, a few alerts at a time.
 private struct GroupList: ResponseWriter {
     private let context: ResponseContext
     private let groups: [ListedGroup]
@@ -26,15 +26,13 @@ private struct GroupList: ResponseWriter {
     private var group = 0
     private var alert = 0
     private var writer: AlertWriter
-    /// By position of the route: its receiver as a list of one.
-    private var receivers: [[UInt8]]
 
     init(_ context: ResponseContext, _ groups: [ListedGroup], _ receiver: ReceiverQuery, zone: Zone) {
         self.context = context
         self.groups = groups
         filter = ReceiverFilter(receiver, context.view)
-        writer = AlertWriter(context.view, zone: zone, at: context.now.wall)
-        receivers = context.view.routes.entries.map { JSONText.receivers([$0.receiver.name]) }
+        let count = groups.reduce(0) { $0 + $1.alerts.count }
+        writer = AlertWriter(context.view, count: count, zone: zone, at: context.now.wall)
     }
 
     mutating func append(to out: inout [UInt8]) -> Bool {
@@ -46,15 +44,11 @@ private struct GroupList: ResponseWriter {
         if alert == 0 { out.append(contentsOf: (group == 0 ? "[{\"alerts\":[" : ",{\"alerts\":[").utf8) }
         if alert < current.alerts.count {
             if alert > 0 { out.append(UInt8(ascii: ",")) }
-            context.view.prefetch(current.alerts, at: alert)
-            let slot = current.alerts[alert]
-            writer.append(
-                slot: slot, receivers: receivers(of: slot, in: current), mutedBy: current.mutedBy, to: &out)
-            alert += 1
+            appendAlerts(of: current, to: &out)
             return true
         }
         out.append(contentsOf: "],\"labels\":".utf8)
-        writer.appendLabels(current.labels, to: &out)
+        JSONText.append(context.view.labels.set(current.labels), to: &out)
         let entry = context.view.routes.entries[current.route]
         out.append(contentsOf: ",\"receiver\":{\"name\":".utf8)
         JSONWriter.string(entry.receiver.name, to: &out)
@@ -66,10 +60,14 @@ private struct GroupList: ResponseWriter {
         return true
     }
 
-    private func receivers(of slot: UInt32, in group: ListedGroup) -> [UInt8] {
-        let held = context.view.groups(of: slot)
-        if held.count == 1 { return receivers[group.route] }
-        return JSONText.receivers(context.view.receivers(groups: held, filter))
+    private mutating func appendAlerts(of group: ListedGroup, to out: inout [UInt8]) {
+        let receiver = context.view.routes.entries[group.route].receiver.name
+        let own = AlertRouting(receivers: [receiver], mutedBy: group.mutedBy)
+        alert += writer.append(someOf: group.alerts[alert...], to: &out) { alert in
+            if alert.groupCount == 1 { return own }
+            let names = context.view.receivers(groups: context.view.groups(of: alert.slot), filter)
+            return AlertRouting(receivers: names, mutedBy: group.mutedBy)
+        }
     }
 
     private func routeLabels(_ entry: RouteTable.Entry, _ group: ListedGroup) -> LabelSet {

@@ -32,15 +32,15 @@ struct RoutedAlertList: ResponseWriter {
     private var next = 0
     private var writer: AlertWriter
     private var muting: MutingReader
-    /// By number of the route set: its receivers as JSON, and the end of an alert's object.
-    private var routeTexts: [UInt32: (receivers: [UInt8], end: [UInt8])] = [:]
+    /// By number of the route set.
+    private var routings: [UInt32: AlertRouting] = [:]
 
     /// - Parameter head: The other members of the object; at least one.
     init(_ slots: [UInt32], after head: JSONObject, _ context: ResponseContext, _ options: WebOptions) {
         view = context.view
         self.head = head
         self.slots = slots
-        writer = AlertWriter(view, zone: options.localZone, at: context.now.wall)
+        writer = AlertWriter(view, count: slots.count, zone: options.localZone, at: context.now.wall)
         muting = MutingReader(view, at: context.now.wall)
     }
 
@@ -72,26 +72,21 @@ struct RoutedAlertList: ResponseWriter {
             out.removeLast()
             out += ",\"alerts\":[".utf8
         }
-        guard next < slots.count, let set = view.routeSet(of: slots[next]) else {
+        guard next < slots.count else {
             out += "]}\n".utf8
             return false
         }
         if next > 0 { out.append(UInt8(ascii: ",")) }
-        let texts = texts(routeSet: set)
-        writer.append(
-            slot: slots[next], receivers: texts.receivers, mutedBy: muting.intervals(routeSet: set), to: &out)
-        // The closing brace makes way for one more member.
-        out.removeLast()
-        out += texts.end
-        next += 1
+        next += writer.append(someOf: slots[next...], to: &out) { alert in
+            let set = alert.routeSet
+            if let known = routings[set] { return known }
+            let ids = view.routeSets.lists[Int(set)].map { String($0) }.joined(separator: ",")
+            let routing = AlertRouting(
+                receivers: view.receivers(routeSet: set), mutedBy: muting.intervals(routeSet: set),
+                extraMembers: ",\"routes\":[\(ids)]")
+            routings[set] = routing
+            return routing
+        }
         return true
-    }
-
-    private mutating func texts(routeSet set: UInt32) -> (receivers: [UInt8], end: [UInt8]) {
-        if let known = routeTexts[set] { return known }
-        let ids = view.routeSets.lists[Int(set)].map { String($0) }.joined(separator: ",")
-        let texts = (JSONText.receivers(view.receivers(routeSet: set)), Array(",\"routes\":[\(ids)]}".utf8))
-        routeTexts[set] = texts
-        return texts
     }
 }

@@ -41,12 +41,16 @@ enum Compression {
     }
 }
 
-/// A stream that is compressed piece by piece.
+/// A stream that is compressed piece by piece. Some pieces are empty.
 private final class PackedStream: Sendable {
     private struct State: ~Copyable {
         var gzip = GzipStream()
+        /// What is left of the source's last piece.
+        var rest: ArraySlice<UInt8> = []
         var isOver = false
     }
+    /// Limit: what one call compresses, so that it takes no longer than making a piece. Unit: bytes.
+    private static let slice = 32_768
     private let source: @Sendable () -> [UInt8]?
     private let state = Mutex(State())
 
@@ -54,15 +58,13 @@ private final class PackedStream: Sendable {
 
     func next() -> [UInt8]? {
         state.withLock { state in
-            while !state.isOver {
-                guard let piece = source() else {
-                    state.isOver = true
-                    return state.gzip.finish()
-                }
-                let packed = state.gzip.add(piece)
-                if !packed.isEmpty { return packed }
+            if state.isOver { return nil }
+            guard let piece = state.rest.isEmpty ? source()?[...] : state.rest else {
+                state.isOver = true
+                return state.gzip.finish()
             }
-            return nil
+            state.rest = piece.dropFirst(Self.slice)
+            return state.gzip.add(Array(piece.prefix(Self.slice)))
         }
     }
 }

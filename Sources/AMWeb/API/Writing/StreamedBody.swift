@@ -11,6 +11,8 @@ protocol ResponseWriter: Sendable {
 enum StreamedBody {
     /// The least size of a piece, except for the last one. Unit: bytes.
     static let size = 262_144
+    /// Leaves room for the part that completes a piece.
+    fileprivate static let capacity = size + 65_536
 
     /// A JSON response; a small one is produced at once, so that its length is known.
     static func answer(_ maker: some ResponseWriter) -> HTTPResponse {
@@ -27,6 +29,8 @@ enum StreamedBody {
     /// Appends parts until the piece is large enough. False: there are no more.
     fileprivate static func fill(_ piece: inout [UInt8], _ maker: inout some ResponseWriter) -> Bool {
         while piece.count < size {
+            // A response that is not small grows once, not in many steps.
+            if piece.count > 16_384 { piece.reserveCapacity(capacity) }
             if !maker.append(to: &piece) { return false }
         }
         return true
@@ -52,7 +56,7 @@ private final class PieceStream<Maker: ResponseWriter>: Sendable {
             }
             if state.isOver { return nil }
             var piece: [UInt8] = []
-            piece.reserveCapacity(StreamedBody.size + 16_384)
+            piece.reserveCapacity(StreamedBody.capacity)
             state.isOver = !StreamedBody.fill(&piece, &state.maker)
             return piece
         }

@@ -1,0 +1,41 @@
+/// Sorts alerts by fingerprint. Fingerprints are hashes, so a counting sort by their first bits leaves only a
+/// few alerts in each bucket to compare.
+struct FingerprintOrder {
+    /// Shape: the upper half of a fingerprint, then the slot.
+    private var keys: [UInt64] = []
+
+    init(capacity: Int) { keys.reserveCapacity(capacity) }
+
+    mutating func add(_ slot: UInt32, fingerprint: UInt64) {
+        keys.append(fingerprint & ~0xFFFF_FFFF | UInt64(slot))
+    }
+
+    /// The slots in order.
+    func slots(of view: AlertmanagerView) -> [UInt32] {
+        let shift = keys.count.leadingZeroBitCount + 1
+        var ends = [UInt32](repeating: 0, count: 1 << max(0, 64 - shift) + 1)
+        for key in keys { ends[Int(key >> shift) + 1] += 1 }
+        for i in ends.indices.dropFirst() { ends[i] += ends[i - 1] }
+        var sorted = keys
+        for (step, key) in keys.enumerated() {
+            view.pause(atStep: step)
+            sorted[Int(ends[Int(key >> shift)])] = key
+            ends[Int(key >> shift)] += 1
+        }
+        func fingerprint(_ key: UInt64) -> Fingerprint {
+            view.alerts[taken: Int(key & 0xFFFF_FFFF)].fingerprint
+        }
+        sorted.withUnsafeMutableBufferPointer { all in
+            var start = 0
+            for (step, end) in ends.enumerated() {
+                view.pause(atStep: step)
+                var bucket = all.extracting(start..<Int(end))
+                if bucket.count > 1 {
+                    bucket.sort { ($0 ^ $1) >> 32 != 0 ? $0 < $1 : fingerprint($0) < fingerprint($1) }
+                }
+                start = Int(end)
+            }
+        }
+        return sorted.map { UInt32(truncatingIfNeeded: $0) }
+    }
+}

@@ -1,0 +1,105 @@
+/// The next few alerts of a response, copied from all over the tables into one place.
+///
+/// Responses visit alerts in another order than that of the memory. Unpacking several together lets their
+/// cache misses overlap, and what is unpacked can be read without counting references.
+package struct UnpackedAlerts: ~Copyable {
+    /// All of an alert but its texts.
+    package struct Head {
+        package var slot: UInt32
+        /// The routes that it matches, as a number of `RouteSets`.
+        package var routeSet: UInt32
+        package var fingerprint: Fingerprint
+        package var times: AlertTimes
+        package var groupCount: Int
+        package var labelCount: Int
+        /// Whether silences match it or rules may inhibit it. If not, it is active.
+        package var mayBeSuppressed: Bool
+    }
+
+    package struct Label: BitwiseCopyable {
+        package var id: LabelID
+        /// Whether the reader has its text already.
+        package var isKnown: Bool
+        /// Whether it is likely to come again. Set only if it is not known.
+        package var isCommon = false
+    }
+
+    /// Shape: the first of the slots, at least one.
+    package let heads: [Head]
+    /// Shape: those of each alert, in turn.
+    package let labels: [Label]
+    /// Shape: for each alert the details of `AlertBody`, then name and value of each label that is not known.
+    package let texts: ByteBuilder
+
+    /// Limit: the alerts, and the bytes of texts after which no further alert is taken.
+    private static var most: (alerts: Int, bytes: Int) { (32, 64 << 10) }
+
+    /// - Parameter slots: Not empty, and none is free.
+    /// - Parameter known: Labels whose texts are left out. Shape: a power of two of them, each at the
+    /// position   of its number's low bits.
+    package init(_ slots: ArraySlice<UInt32>, of view: borrowing AlertmanagerView, known: [LabelID]) {
+        let taken = slots.prefix(Self.most.alerts)
+        let (alerts, table) = (view.alerts, view.labels)
+        for slot in taken { alerts.prefetch(Int(slot)) }
+        var heads = taken.map { Head(alerts[taken: Int($0)], slot: $0) }
+        let contents = taken.map { alerts[taken: Int($0)].content.unretained }
+        for content in contents { content.prefetch() }
+        var labels = Self.labels(of: contents, known: known, table)
+        for label in labels where !label.isKnown { table.entries[Int(label.id)].packed.unretained.prefetch() }
+        for slot in slots[taken.endIndex...].prefix(Self.most.alerts) { alerts.prefetch(Int(slot)) }
+        var texts = ByteBuilder(capacity: 512 * taken.count)
+        let count = labels.withUnsafeMutableBufferPointer { Self.append(contents, $0, table, to: &texts) }
+        extendLifetime(alerts)
+        if count < heads.count { heads.removeSubrange(count...) }
+        (self.heads, self.labels) = (heads, labels)
+        self.texts = texts
+    }
+
+    @inline(never)
+    private static func labels(
+        of contents: [AlertContent.Bytes], known: [LabelID], _ table: borrowing LabelTexts
+    ) -> [Label] {
+        Array(unsafeUninitializedCapacity: contents.reduce(0) { $0 + $1.labels.count }) { labels, count in
+            for content in contents {
+                for element in content.labels {
+                    let id = LabelID(truncatingIfNeeded: element)
+                    let isKnown = known[Int(id) & (known.count &- 1)] == id
+                    if !isKnown { table.entries.prefetch(Int(id)) }
+                    labels.initializeElement(at: count, to: Label(id: id, isKnown: isKnown))
+                    count &+= 1
+                }
+            }
+        }
+    }
+
+    /// Returns: the number of alerts whose texts were appended.
+    @inline(never)
+    private static func append(
+        _ contents: [AlertContent.Bytes], _ labels: UnsafeMutableBufferPointer<Label>,
+        _ table: borrowing LabelTexts, to texts: inout ByteBuilder
+    ) -> Int {
+        var first = 0
+        for (count, content) in contents.enumerated() {
+            if texts.count >= most.bytes { return count }
+            content.forEachPiece { texts.append($0) }
+            for i in first..<first + content.labels.count where !labels[i].isKnown {
+                let entry = table.entries.address(of: Int(labels[i].id))
+                labels[i].isCommon = entry.pointee.users > 2
+                texts.append(text: table.names[Int(entry.pointee.nameID)].bytes.unretained)
+                texts.append(text: entry.pointee.packed.unretained)
+            }
+            first += content.labels.count
+        }
+        return contents.count
+    }
+}
+
+extension UnpackedAlerts.Head {
+    @inline(always)
+    fileprivate init(_ alert: borrowing Alert, slot: UInt32) {
+        self.init(
+            slot: slot, routeSet: alert.routeSet, fingerprint: alert.fingerprint, times: alert.times,
+            groupCount: alert.groups.count, labelCount: alert.labels.count,
+            mayBeSuppressed: !alert.silences.isEmpty || alert.inhibitedAs != 0)
+    }
+}
