@@ -16,7 +16,7 @@ extension TransferLoop {
         countDial(of: transfer)
         let doubtful = transfer.result == nil ? sockets(of: transfer) : []
         curl_multi_remove_handle(multi, transfer.easy)
-        queue.transfers.removeAll { $0 === transfer }
+        if let at = queue.transfers.firstIndex(where: { $0 === transfer }) { queue.transfers.remove(at: at) }
         // libcurl may have closed some of them already.
         for socket in doubtful where sockets.isOpen(socket) {
             sockets.distrust(socket)

@@ -13,7 +13,7 @@ enum TransferCommand: Sendable {
         var completion: @Sendable (Result<IncomingResponse, TransportFailure>) -> Void
     }
 
-    case send(Sending)
+    indirect case send(Sending)
     case cancel(SendID)
     /// Finish the requests in progress until this time of the steady clock, then cancel the rest and end.
     /// Unit: nanoseconds.

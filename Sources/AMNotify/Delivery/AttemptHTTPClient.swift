@@ -5,19 +5,18 @@ internal import AMText
 /// Sends the HTTP requests of one attempt, with the client settings of the integration and within the time
 /// that is left. Words the failure when no response comes.
 struct AttemptHTTPClient {
-    private let notification: Notification
-    private let context: IntegrationContext
+    private let http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
+    private let millisecondsLeft: @Sendable () -> Int
     private let client: HTTPClientOptions
     /// The time limit of one request; zero: the time that is left for the attempt.
     private var limit = GoDuration.zero
     /// The integration whose limit it is, for the error text.
     private var integration = ""
-    /// Nil: the server's own.
-    private var userAgent: String?
+    private var userAgent: String
 
     init(_ notification: Notification, over context: IntegrationContext, by client: HTTPClientOptions) {
-        self.notification = notification
-        self.context = context
+        (http, userAgent) = (context.http, context.userAgent)
+        millisecondsLeft = { [left = context.millisecondsLeft] in left(notification) }
         self.client = client
     }
 
@@ -55,7 +54,7 @@ struct AttemptHTTPClient {
     /// Read it before the request is sent.
     var timeoutText: String? {
         let own = Int(min(limit.nanoseconds / 1_000_000, Int64(Int32.max)))
-        guard own > 0 && own < context.millisecondsLeft(notification) else { return nil }
+        guard own > 0 && own < millisecondsLeft() else { return nil }
         return "configured \(integration) timeout reached (\(limit))"
     }
 
@@ -65,16 +64,16 @@ struct AttemptHTTPClient {
         _ method: String, _ url: String, _ body: [UInt8] = [], _ extra: [HTTPFields.Field] = [],
         as type: String? = "application/json"
     ) async -> Result<IncomingResponse, TransportFailure> {
-        var fields = [HTTPFields.Field("User-Agent", userAgent ?? context.userAgent)]
+        var fields = [HTTPFields.Field("User-Agent", userAgent)]
         if let type { fields.append(HTTPFields.Field("Content-Type", type)) }
-        return await context.http(
+        return await http(
             OutgoingRequest(
                 method: method, url: url, headers: HTTPFields(fields + extra), body: body, options: client,
                 timeoutMilliseconds: milliseconds, keptBodyLimit: 1 << 20))
     }
 
     private var milliseconds: Int {
-        let left = context.millisecondsLeft(notification)
+        let left = millisecondsLeft()
         let own = Int(min(limit.nanoseconds / 1_000_000, Int64(Int32.max)))
         return own > 0 ? min(own, left) : left
     }

@@ -5,7 +5,7 @@ internal import AMText
 
 /// A configuration with everything that its notifications need: the integrations, the labels of the routes
 /// and the secrets to hide. It never changes: a reload makes another one.
-package struct LoadedConfiguration: Sendable {
+package final class LoadedConfiguration: Sendable {
     /// What the engine needs.
     package let settings: Settings
     package let eventRecorder: EventRecorderSettings

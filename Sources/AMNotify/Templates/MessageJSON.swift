@@ -23,14 +23,13 @@ struct MessageJSON {
 
     /// - Parameter limit: The most alerts in the list. Everything else covers all alerts.
     func bytes(showing limit: Int = .max) -> [UInt8] {
-        var out: [UInt8] = []
-        out.reserveCapacity(1280 + alerts.count * 768)
+        var out = ByteBuilder(capacity: 1280 + alerts.count * 768)
         field("{\"receiver\":", Regexp.quoteMeta(notification.receiver), &out)
         let isFiring = alerts.contains { !$0.isResolved }
         field(",\"status\":", isFiring ? "firing" : "resolved", &out)
-        raw(",\"alerts\":[", &out)
+        out.append(",\"alerts\":[")
         for (i, alert) in alerts.prefix(limit).enumerated() {
-            if i > 0 { raw(",", &out) }
+            if i > 0 { out.append(",") }
             append(alert, &out)
         }
         field("],\"notification_reason\":", notification.reason.rawValue, &out)
@@ -42,41 +41,45 @@ struct MessageJSON {
         if !notification.ackURL.isEmpty { field(",\"ackURL\":", notification.ackURL, &out) }
         field(",\"version\":", version, &out)
         field(",\"groupKey\":", notification.groupKey, &out)
-        out += ",\"truncatedAlerts\":\(truncated)}\n".utf8
-        return out
+        out.append(",\"truncatedAlerts\":")
+        out.append(Array("\(truncated)}\n".utf8))
+        return out.array
     }
 
-    private func append(_ alert: NotifiedAlert, _ out: inout [UInt8]) {
+    private func append(_ alert: NotifiedAlert, _ out: inout ByteBuilder) {
         field("{\"status\":", alert.isResolved ? "resolved" : "firing", &out)
         map(",\"labels\":", alert.labels, &out)
         map(",\"annotations\":", alert.annotations, &out)
-        raw(",\"startsAt\":\"", &out)
-        alert.startsAt.appendRFC3339Nano(to: &out, offsetSeconds: Int(alert.startOffset) * 60)
-        raw("\",\"endsAt\":\"", &out)
-        let endOffset = alert.endsAt.isZero ? 0 : Int(alert.endOffset) * 60
-        alert.endsAt.appendRFC3339Nano(to: &out, offsetSeconds: endOffset)
+        time(",\"startsAt\":\"", alert.startsAt, offset: alert.startOffset, &out)
+        time("\",\"endsAt\":\"", alert.endsAt, offset: alert.endsAt.isZero ? 0 : alert.endOffset, &out)
         field("\",\"generatorURL\":", alert.generatorURL, &out)
         field(",\"fingerprint\":", alert.fingerprint.description, &out)
         if !alert.acknowledgedBy.isEmpty { field(",\"acknowledgedBy\":", alert.acknowledgedBy, &out) }
-        raw("}", &out)
+        out.append("}")
     }
 
-    private func raw(_ text: StaticString, _ out: inout [UInt8]) { text.withUTF8Buffer { out += $0 } }
-
-    private func field(_ key: StaticString, _ text: String, _ out: inout [UInt8]) {
-        raw(key, &out)
-        JSONWriter.string(text, to: &out)
+    private func time(_ key: StaticString, _ moment: Timestamp, offset: Int16, _ out: inout ByteBuilder) {
+        var text: [UInt8] = []
+        text.reserveCapacity(40)
+        moment.appendRFC3339Nano(to: &text, offsetSeconds: Int(offset) * 60)
+        out.append(key)
+        out.append(text)
     }
 
-    private func map(_ key: StaticString, _ labels: LabelSet, _ out: inout [UInt8]) {
-        raw(key, &out)
-        raw("{", &out)
+    private func field(_ key: StaticString, _ text: String, _ out: inout ByteBuilder) {
+        out.append(key)
+        out.append(json: text)
+    }
+
+    private func map(_ key: StaticString, _ labels: LabelSet, _ out: inout ByteBuilder) {
+        out.append(key)
+        out.append("{")
         for (i, label) in labels.labels.enumerated() {
-            if i > 0 { raw(",", &out) }
-            JSONWriter.string(label.name, to: &out)
-            raw(":", &out)
-            JSONWriter.string(label.value, to: &out)
+            if i > 0 { out.append(",") }
+            out.append(json: label.name)
+            out.append(":")
+            out.append(json: label.value)
         }
-        raw("}", &out)
+        out.append("}")
     }
 }
