@@ -40,7 +40,15 @@ package struct SystemThread: Sendable {
     package static func lowerPriority() {
         // On Linux a priority belongs to a thread, and 0 is the calling one.
         _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 5)
+        // SCHED_BATCH, which Glibc lacks: waking up does not displace another thread. An operator's policy
+        // stays.
+        let batch: CInt = 3
+        var parameters = sched_param()
+        if sched_getscheduler(0) == SCHED_OTHER { _ = sched_setscheduler(0, batch, &parameters) }
     }
+
+    /// Lets a thread that waits for the caller's core run first.
+    package static func offerCore() { sched_yield() }
 
     /// SwiftNIO looks up names and shuts down on threads of Dispatch. Each tries to raise its priority, and
     /// without root's rights writes the refusal to the system's log. Call this before any thread is started.

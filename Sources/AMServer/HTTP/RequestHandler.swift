@@ -132,7 +132,13 @@ final class RequestHandler: @unchecked Sendable {
     }
 
     private func read(_ use: @escaping @Sendable (ResponseContext) -> Void) {
-        parts.views.read { [self] (view: AlertmanagerView) in readers.run { [self] in use(context(view)) } }
+        parts.views.read { [self] (view: AlertmanagerView) in
+            readers.run { [self] in
+                var view = view
+                view.pause = ReaderYield().pause
+                use(context(view))
+            }
+        }
     }
 
     /// The context of a response now. The configuration is the one that the view was made with.
