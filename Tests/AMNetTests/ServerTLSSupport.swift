@@ -101,26 +101,38 @@ enum Command {
 }
 
 extension TestAuthority {
-    /// Sends the client's certificate, some bytes and the end of the connection in one segment of TCP.
+    /// Sends the client's certificate, some bytes and the end of the connection in one segment of TCP. With
+    /// `resets`, the end is a reset that follows at once.
     /// Returns: whether that succeeded.
-    func sendWithHandshake(_ bytes: [UInt8], to port: UInt16) -> Bool {
+    func sendWithHandshake(
+        _ bytes: [UInt8], to port: UInt16, speaking name: String = "http/1.1", resets: Bool = false,
+        times: Int = 1
+    ) -> Bool {
         let script = """
-            import contextlib, socket, ssl, sys
+            import contextlib, socket, ssl, struct, sys
             context = ssl._create_unverified_context(certfile='\(path("client.pem"))',
                 keyfile='\(path("client.key"))')
-            line = socket.create_connection(('127.0.0.1', \(port)))
-            incoming, outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
-            tls = context.wrap_bio(incoming, outgoing)
-            while True:
-                with contextlib.suppress(ssl.SSLWantReadError):
-                    tls.do_handshake()
-                    break
-                line.sendall(outgoing.read())
-                incoming.write(line.recv(65536))
-            tls.write(sys.stdin.buffer.read())
-            with contextlib.suppress(ssl.SSLWantReadError): tls.unwrap()
-            line.sendall(outgoing.read(), socket.MSG_MORE)
-            line.close()
+            context.set_alpn_protocols(['\(name)'])
+            message, resets = sys.stdin.buffer.read(), \(resets ? 1 : 0)
+            prepared = []
+            for _ in range(\(times)):
+                line = socket.create_connection(('127.0.0.1', \(port)))
+                line.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', resets, 0))
+                incoming, outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+                tls = context.wrap_bio(incoming, outgoing)
+                while True:
+                    with contextlib.suppress(ssl.SSLWantReadError):
+                        tls.do_handshake()
+                        break
+                    line.sendall(outgoing.read())
+                    incoming.write(line.recv(65536))
+                tls.write(message)
+                with contextlib.suppress(ssl.SSLWantReadError): tls.unwrap()
+                prepared.append((line, outgoing))
+            # All at once, so that the server finds most resets when it comes to the bytes before them.
+            for line, outgoing in prepared:
+                line.sendall(outgoing.read(), 0 if resets else socket.MSG_MORE)
+                line.close()
             """
         return Command.run(["timeout", "60", "python3", "-c", script], bytes: bytes).status == 0
     }

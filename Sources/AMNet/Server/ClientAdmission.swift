@@ -12,6 +12,7 @@ final class ClientCertificateCheck: ChannelInboundHandler {
     private let layer: NIOSSLServerHandler
     private let settings: ServerTLSContext
     private let refuse: (String) -> Void
+    private var isAccepted = false
 
     /// `layer` has the client's certificate; `refuse` closes the connection.
     init(layer: NIOSSLServerHandler, _ settings: ServerTLSContext, refuse: @escaping (String) -> Void) {
@@ -26,7 +27,13 @@ final class ClientCertificateCheck: ChannelInboundHandler {
             return
         }
         if let problem = settings.problem(atHandshakeOf: layer.peerCertificate) { return refuse(problem) }
+        isAccepted = true
         context.fireUserInboundEventTriggered(event)
+    }
+
+    /// The TLS layer goes on decrypting while it closes the connection of a refused client.
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        if isAccepted { context.fireChannelRead(data) }
     }
 }
 

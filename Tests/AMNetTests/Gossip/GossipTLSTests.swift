@@ -325,5 +325,10 @@ import Testing
         let first = a.next()
         a.transport.perform(Sample.dial(2, Sample.ping(2), to: bad.endpoint))
         #expect(first == "out ack 1" && a.next()?.hasPrefix("out failed: ") == true)
+        // Nor is anything taken that comes together with the certificate. The next refusal comes after it.
+        try #require(authority.sendWithHandshake(Self.packet(1) + GossipFrame.stream.encoded, to: bad.port))
+        a.transport.perform(Sample.dial(3, Sample.ping(3), to: bad.endpoint))
+        #expect(a.next()?.hasPrefix("out failed: ") == true)
+        #expect(bad.transport.counts.packetBytesReceived == 0 && bad.transport.counts.streamsReceived == 0)
     }
 }
