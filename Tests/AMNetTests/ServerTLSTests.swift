@@ -1,5 +1,6 @@
 import AMBytes
 import AMNet
+import AMSystem
 import Glibc
 import Synchronization
 import Testing
@@ -127,6 +128,27 @@ import Testing
         try #require(
             authority.sendWithHandshake(Array("GET /x HTTP/1.1\r\nHost: h\r\n\r\n".utf8), to: server.port))
         #expect(targets.take() == "/x" && server.server.counts.acceptedConnections == 1)
+    }
+
+    @Test(arguments: ["http/1.1", "h2"], [false, true])
+    func `connections that end with their handshake do not keep the server from stopping`(
+        name: String, resets: Bool
+    ) throws {
+        let authority = try TestAuthority()
+        var settings = ServerTLS(
+            certificate: authority.bytes("server.pem"), key: authority.bytes("server.key"))
+        settings.clientAuth = .requireAndVerifyClientCert
+        settings.clientCA = authority.bytes("ca.pem")
+        let server = try Self.start(settings)
+        try #require(
+            authority.sendWithHandshake([0x50], to: server.port, speaking: name, resets: resets, times: 30))
+        #expect(Self.get(server.port, authority, Self.identity("client", authority)) == "GET / ")
+        let stopped = BlockingQueue<Bool>()
+        SystemThread.detached {
+            server.server.stop(deadlineMilliseconds: 0)
+            stopped.put(true)
+        }
+        #expect(stopped.take() == true)
     }
 
     @Test func `a client certificate must have an allowed name`() throws {

@@ -92,8 +92,14 @@ final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2Fram
         drop(after: limits.headMilliseconds)
     }
 
-    func channelInactive(context: ChannelHandlerContext) {
-        self.context = nil
+    func channelInactive(context: ChannelHandlerContext) { forget() }
+
+    /// The library does not pass on the end of a connection that was closed before it began.
+    func handlerRemoved(context: ChannelHandlerContext) { forget() }
+
+    private func forget() {
+        guard context != nil else { return }
+        context = nil
         timer?.cancel()
         timer = nil
         loop.remove(self)

@@ -154,6 +154,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
 
     private func switchToHTTP2(_ context: ChannelHandlerContext) {
         guard !connection.isClosing else { return }
+        guard context.channel.isActive else { return close() }
         do {
             let successor = HTTP2Connection(loop: loop, remote: connection.remote, admission: admission)
             try successor.install(on: context.channel)
