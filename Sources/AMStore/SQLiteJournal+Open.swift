@@ -1,6 +1,7 @@
 package import AMCore
 import AMSystem
 package import AMText
+import CBufferedLog
 import CSQLite
 import Glibc
 
@@ -85,7 +86,8 @@ extension SQLiteJournal {
         var isOld = false
         do throws(SQLiteFailure) {
             let hasLog = folder.has(name + "-wal")
-            database = try Database(path: path, vfs: options.fileLayer, creates: creates)
+            let buffered = am_buffered_log_layer(options.fileLayer).map { String(cString: $0) }
+            database = try Database(path: path, vfs: buffered ?? options.fileLayer, creates: creates)
             // Until the file is known to be a journal of AMServer, nothing in it is changed.
             database.setKeepsLogOnClose(hasLog)
             isNew = try database.integer("SELECT count(*) FROM sqlite_schema") == 0

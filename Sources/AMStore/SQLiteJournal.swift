@@ -191,9 +191,7 @@ package final class SQLiteJournal {
         } catch {
             state = before
             pending.removeAll(keepingCapacity: true)
-            // Some errors have ended the transaction already. A rollback writes nothing, so it fails only if
-            // it is not needed.
-            if !database.isIdle { try? database.run("ROLLBACK") }
+            database.rollBack()
             isHealthy = false
             if error.meansDamage { damage = error.text }
             throw error.asJournalFailure(path)

@@ -22,13 +22,19 @@ import Testing
         let folder = TestFolder()
         var options = JournalOptions()
         options.fileLayer = layer.name
+        // The commits are larger than the cache and the log's buffer, so they take many writes.
+        options.cacheKiB = 128
         var random = RandomChanges(seed: 3)
         var wrong: [String] = []
         var budget = 0
         while budget < 500 {
             let journal = try folder.open(options)
             let before = try journal.load()
-            let batch = (0..<25).map { _ in random.change() }
+            var large = random.row()
+            large.body = AlertBody(
+                labels: ["a": "b"], annotations: [:],
+                generatorURL: String(repeating: "\(budget % 10)", count: 700_000))
+            let batch = [.alert(slot: 1 << 20, large)] + (0..<25).map { _ in random.change() }
             var after = before
             for change in batch { after.apply(change) }
             layer.failWrites(after: budget, with: code)
@@ -58,6 +64,38 @@ import Testing
         let layer = FaultLayer("every-write-\(code)")
         let (wrong, failed) = try Self.rounds(layer, code)
         #expect(wrong == [] && failed > 5)
+    }
+
+    @Test func `a small commit takes one write and one synchronization`() throws {
+        let (layer, folder, copy) = (FaultLayer("one-write"), TestFolder(), TestFolder())
+        var options = JournalOptions()
+        options.fileLayer = layer.name
+        let journal = try folder.open(options)
+        var random = RandomChanges(seed: 3)
+        let batch = (0..<25).map { _ in random.change() }
+        for budget in 0...2 {
+            layer.failWrites(after: budget)
+            let failure = Self.failure { () throws(JournalFailure) in try journal.commit(batch) }
+            #expect((failure == nil) == (budget == 2))
+        }
+        layer.allowWrites()
+        folder.copy(to: copy)
+        #expect(try copy.recovered() == JournalContents(batch) && journal.isHealthy)
+    }
+
+    @Test func `a commit that is rolled back leaves nothing to be written later`() throws {
+        let (layer, folder) = (FaultLayer("rolled-back"), TestFolder())
+        var options = JournalOptions()
+        (options.fileLayer, options.cacheKiB, options.pageLimit) = (layer.name, 64, 200)
+        let journal = try folder.open(options)
+        var random = RandomChanges(seed: 4)
+        let row = random.row()
+        let tooMany = (0..<50_000).map { Change.alert(slot: $0, row) }
+        #expect(Self.failure { () throws(JournalFailure) in try journal.commit(tooMany) } != nil)
+        layer.failWrites(after: 2)
+        try journal.commit([tooMany[0]])
+        #expect(try journal.load() == JournalContents([tooMany[0]]))
+        layer.allowWrites()
     }
 
     @Test func `a full disk is reported, and a smaller state can replace the old one`() throws {

@@ -1,5 +1,6 @@
 import AMCore
 import AMSystem
+import CBufferedLog
 import CSQLite
 
 /// A connection to the journal's file. It is used by one thread at a time.
@@ -117,6 +118,13 @@ final class Database {
 
     /// Whether no transaction is open.
     var isIdle: Bool { sqlite3_get_autocommit(handle) != 0 }
+
+    /// Ends a transaction that failed.
+    func rollBack() {
+        // Some errors have ended it already. A rollback writes nothing, so it fails only if it is not needed.
+        if !isIdle { try? run("ROLLBACK") }
+        if let handle { am_discard_buffered_log(handle) }
+    }
 
     /// Whether the file may only be read.
     var isReadOnly: Bool { sqlite3_db_readonly(handle, "main") == 1 }
