@@ -41,7 +41,7 @@ package struct AlertBody: Sendable, Hashable {
     }
 
     /// Appends a list of names and values in the format of a body.
-    package static func append(_ set: LabelSet, to bytes: inout [UInt8]) {
+    private static func append(_ set: LabelSet, to bytes: inout [UInt8]) {
         appendVarint(UInt64(set.labels.count), to: &bytes)
         for label in set.labels {
             append(label.name, to: &bytes)
@@ -50,14 +50,13 @@ package struct AlertBody: Sendable, Hashable {
     }
 
     /// Appends a text in the format of a body.
-    package static func append(_ text: String, to bytes: inout [UInt8]) {
+    private static func append(_ text: String, to bytes: inout [UInt8]) {
         appendVarint(UInt64(text.utf8.count), to: &bytes)
         text.withBytes { $0.append(to: &bytes) }
     }
 
     /// Appends a LEB128 number.
-    @inlinable
-    package static func appendVarint(_ value: UInt64, to bytes: inout [UInt8]) {
+    private static func appendVarint(_ value: UInt64, to bytes: inout [UInt8]) {
         var rest = value
         while rest >= 0x80 {
             bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)

@@ -24,22 +24,37 @@ extension AlertmanagerView {
             texts: labels, job: labels.find(name: "job"), instance: labels.find(name: "instance"))
         // Alerts are read in the order of the memory, which is several times faster than group by group.
         var members = GroupMembers(groupCount: groups.count)
-        let candidates = selector.candidates()
+        func isListed(_ index: UInt32) -> Bool {
+            guard let route = groups[Int(index)]?.route, receivers.passes(route: route) else { return false }
+            return muted || groups[taken: Int(index)].mutedBy.isEmpty
+        }
+        let listsAll = muted && query.receiver.name == nil && query.receiver.matchers.isEmpty
+        let candidates = selector.candidates() ?? (listsAll ? nil : slots(inGroups: isListed))
         for i in 0..<(candidates?.count ?? alerts.count) {
             let slot = candidates?[i] ?? UInt32(i)
             guard selector.accepts(slot) else { continue }
             let key = order.key(of: alerts[taken: Int(slot)].labels, at: slot)
-            for group in groups(of: slot) { members.add(key, to: group, of: groups) }
+            for group in groups(of: slot) where listsAll || isListed(group) {
+                members.add(key, to: group, of: groups)
+            }
         }
         var listed: [ListedGroup] = []
         members.forEachGroup { index, keys in
-            guard let group = groups[Int(index)], receivers.passes(route: group.route) else { return }
-            guard muted || group.mutedBy.isEmpty else { return }
+            guard let group = groups[Int(index)] else { return }
             pause()
             order.sort(&keys) { alerts[taken: Int($0)].labels }
             listed.append(group.listed(index, keys.map(\.position)))
         }
         return sorted(listed)
+    }
+
+    /// The slots of the alerts of some groups. Shape: ascending, each once.
+    private func slots(inGroups isWanted: (UInt32) -> Bool) -> [UInt32] {
+        var isMember = [Bool](repeating: false, count: alerts.count)
+        for index in 0..<groups.count where isWanted(UInt32(index)) {
+            for slot in groups[taken: index].alerts { isMember[Int(slot)] = true }
+        }
+        return (0..<UInt32(alerts.count)).filter { isMember[Int($0)] }
     }
 
     /// The names of the receivers of an alert's groups that pass a filter.

@@ -1,4 +1,4 @@
-/// The parts of an alert that every response shows. Its status is computed separately.
+/// The parts of an alert by which readers notice its changes. Its status is computed separately.
 package struct ShownAlert: Sendable {
     package var fingerprint: Fingerprint
     var content: AlertContent

@@ -36,7 +36,7 @@ package struct UnpackedAlerts: ~Copyable {
 
     /// - Parameter slots: Not empty, and none is free.
     /// - Parameter known: Labels whose texts are left out. Shape: a power of two of them, each at the
-    /// position   of its number's low bits.
+    ///   position of its number's low bits.
     package init(_ slots: ArraySlice<UInt32>, of view: borrowing AlertmanagerView, known: [LabelID]) {
         let taken = slots.prefix(Self.most.alerts)
         let (alerts, table) = (view.alerts, view.labels)
