@@ -48,7 +48,7 @@ struct Row {
     }
 
     /// All lines of the table, in order.
-    static let all = common + history
+    static let all = common + history + floors
 
     private static let common: [Row] = [
         Row(

@@ -28,6 +28,7 @@ struct Scenario: Sendable {
         Scenario(name: "silencing", repetitions: 3, run: silencing),
         Scenario(name: "cluster", repetitions: 3, run: cluster),
         Scenario(name: "restart", run: restart),
+        Scenario(name: "floors", run: floors),
         Scenario(name: "use", run: use),
         Scenario(name: "checking", run: checking),
         Scenario(name: "million", isLong: true, run: million),
