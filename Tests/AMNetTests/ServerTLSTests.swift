@@ -139,6 +139,7 @@ import Testing
             certificate: authority.bytes("server.pem"), key: authority.bytes("server.key"))
         settings.clientAuth = .requireAndVerifyClientCert
         settings.clientCA = authority.bytes("ca.pem")
+        settings.allowsHTTP2 = true
         let server = try Self.start(settings)
         try #require(
             authority.sendWithHandshake([0x50], to: server.port, speaking: name, resets: resets, times: 30))

@@ -8,7 +8,8 @@ private struct RandomView {
     let view: AlertmanagerView
     let now: Timestamp
 
-    init(seed: UInt64, count: Int) {
+    /// - Parameter keptBits: Those of the fingerprints.
+    init(seed: UInt64, count: Int, keptBits: UInt64 = .max) {
         var random = TestRandom(seed: seed)
         let start = Now(wall: Timestamp(seconds: 1_700_000_000), steady: SteadyTime(nanoseconds: 0))
         var root = Route(receiver: "all")
@@ -28,8 +29,12 @@ private struct RandomView {
             return PlainAlert(
                 labels: LabelSet(labels), startsAt: start.wall - .seconds(100), endsAt: ends)
         }
-        _ = value.turn(
-            [.alerts(AlertBatch(alerts: alerts, now: start.wall), RequestID(number: 1))], at: start)
+        var batch = AlertBatch(alerts: alerts, now: start.wall)
+        for i in batch.alerts.indices {
+            batch.alerts[i].fingerprint = Fingerprint(
+                rawValue: batch.alerts[i].fingerprint.rawValue & keptBits)
+        }
+        _ = value.turn([.alerts(batch, RequestID(number: 1))], at: start)
         view = value.view()
         now = start.wall
     }
@@ -115,5 +120,12 @@ private func randomMatchers(_ random: inout TestRandom) throws -> [Matcher] {
             }
             return a < b
         }
+    }
+
+    @Test(arguments: [0, 1, 2, 3, 900], [.max, 0x8000_0001_FFFF_FFFF] as [UInt64])
+    func `alerts are in order even if their fingerprints begin alike`(count: Int, keptBits: UInt64) {
+        let random = RandomView(seed: 5, count: count, keptBits: keptBits)
+        let slots = random.view.select(AlertQuery(), at: random.now)
+        #expect(slots.map { random.view.shown($0)?.fingerprint.rawValue } == random.expected([]))
     }
 }
