@@ -22,9 +22,9 @@ struct FingerprintOrder {
             sorted[Int(ends[Int(key >> shift)])] = key
             ends[Int(key >> shift)] += 1
         }
-        func fingerprint(_ key: UInt64) -> Fingerprint {
-            view.alerts[taken: Int(key & 0xFFFF_FFFF)].fingerprint
-        }
+        // A closure that captured the view would copy all of it for each bucket.
+        let alerts = view.alerts
+        func fingerprint(_ key: UInt64) -> Fingerprint { alerts[taken: Int(key & 0xFFFF_FFFF)].fingerprint }
         sorted.withUnsafeMutableBufferPointer { all in
             var start = 0
             for (step, end) in ends.enumerated() {

@@ -28,7 +28,7 @@ extension AlertmanagerView {
             guard let route = groups[Int(index)]?.route, receivers.passes(route: route) else { return false }
             return muted || groups[taken: Int(index)].mutedBy.isEmpty
         }
-        let listsAll = muted && query.receiver.name == nil && query.receiver.matchers.isEmpty
+        let listsAll = muted && query.receiver.isOpen
         let candidates = selector.candidates() ?? (listsAll ? nil : slots(inGroups: isListed))
         for i in 0..<(candidates?.count ?? alerts.count) {
             let slot = candidates?[i] ?? UInt32(i)
