@@ -80,7 +80,7 @@ package struct OutgoingRequest: Sendable {
     package var url: String
     package var headers: HTTPFields
     package var body: [UInt8]
-    package var options: HTTPClientOptions
+    @Indirect package var options: HTTPClientOptions
     /// The time limit for the request and its response. Unit: milliseconds; 0: no limit of its own.
     package var timeoutMilliseconds: Int
     /// How many bytes of the response's body are kept. The rest is read and dropped, up to a bound.

@@ -6,8 +6,7 @@ final class QueuedRequest {
     let id: SendID
     var request: OutgoingRequest
     let completion: @Sendable (Result<IncomingResponse, TransportFailure>) -> Void
-    /// The URL that the caller requested.
-    let first: TargetURL
+    private let firstPlace: Place
     /// The request that is sent now; redirects replace it.
     var hop: Hop { didSet { place = Place(hop.url) } }
     /// The URL of `hop` with the texts derived from it.
@@ -25,10 +24,10 @@ final class QueuedRequest {
     unowned(unsafe) var previous: QueuedRequest?
 
     /// A URL with the texts derived from it, which are the same for every request to it.
-    struct Place {
-        var url: TargetURL
-        var origin: String
-        var requested: String
+    final class Place {
+        let url: TargetURL
+        let origin: String
+        let requested: String
 
         init(_ url: TargetURL) {
             self.url = url
@@ -42,12 +41,15 @@ final class QueuedRequest {
         request = command.request
         completion = command.completion
         self.place = place
-        first = place.url
+        firstPlace = place
         hop = Hop(
             method: request.method.isEmpty ? "GET" : request.method, url: place.url, headers: request.headers)
         let limit = request.timeoutMilliseconds
         deadline = limit > 0 ? command.accepted &+ UInt64(limit) &* 1_000_000 : 0
     }
+
+    /// The URL that the caller requested.
+    var first: TargetURL { firstPlace.url }
 
     /// The method as Go writes it in error texts: `Post`. Source: Go net/http urlErrorOp.
     var operation: String { Self.operation(of: request) }

@@ -7,7 +7,7 @@ internal import AMText
 struct AttemptHTTPClient {
     private let http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
     private let millisecondsLeft: @Sendable () -> Int
-    private let client: HTTPClientOptions
+    @Indirect private var client: HTTPClientOptions
     /// The time limit of one request; zero: the time that is left for the attempt.
     private var limit = GoDuration.zero
     /// The integration whose limit it is, for the error text.

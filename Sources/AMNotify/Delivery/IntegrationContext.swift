@@ -16,14 +16,14 @@ package struct IntegrationContext: Sendable {
     package var millisecondsLeft: @Sendable (Notification) -> Int
     package var log: @Sendable (LogLine) -> Void
     /// The server's time zone, for templates.
-    package var localZone = Zone.utc
+    @Indirect package var localZone = Zone.utc
     /// Reports a field whose template failed, although its message is sent.
     package var noteTemplateFailure: @Sendable (Notification, TemplateFailure) -> Void = { _, _ in }
     /// Reports a recipient that a mail server refused, with its reply, while others got the mail.
     package var noteRefusedRecipient: @Sendable (Notification, String, String) -> Void = { _, _, _ in }
     /// Reports a secret that came up during the attempt, so that logs and dry runs hide it.
     package var noteSecret: @Sendable (String) -> Void = { _ in }
-    package var machine: Machine
+    @Indirect package var machine: Machine
 
     /// What a few integrations need from the machine that the server runs on.
     package struct Machine: Sendable {
@@ -51,7 +51,7 @@ package struct IntegrationContext: Sendable {
             now: { .zero }, variable: { _ in nil }, randomSource: { 0 }, pause: { _ in })
     }
 
-    package var mail = MailConnector.closed
+    @Indirect package var mail = MailConnector.closed
     package init(
         http: @escaping @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>,
         readFile: @escaping @Sendable (String) -> Result<[UInt8], TextFailure>,

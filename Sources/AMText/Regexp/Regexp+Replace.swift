@@ -72,9 +72,16 @@ extension Regexp {
     /// A pattern that matches exactly this text.
     /// Source: Go regexp.QuoteMeta.
     package static func quoteMeta(_ text: String) -> String {
+        func isSpecial(_ byte: UInt8) -> Bool {
+            switch Unicode.Scalar(byte) {
+            case "\\", ".", "+", "*", "?", "(", ")", "|", "[", "]", "{", "}", "^", "$": true
+            default: false
+            }
+        }
+        guard text.utf8.contains(where: isSpecial) else { return text }
         var out: [UInt8] = []
         for byte in text.utf8 {
-            if "\\.+*?()|[]{}^$".utf8.contains(byte) { out.append(UInt8(ascii: "\\")) }
+            if isSpecial(byte) { out.append(UInt8(ascii: "\\")) }
             out.append(byte)
         }
         return String(decoding: out, as: UTF8.self)

@@ -15,19 +15,22 @@ package struct Webhook: Integration {
         case file(String, TemplateSet)
     }
     private let address: Address
+    /// The URL, if it has neither to be read from a file nor to be rendered.
+    private let plainURL: String?
     /// The most alerts in one message; 0: all.
     private let maxAlerts: Int
     /// The time limit of one attempt; zero: only the flush's deadline.
     private let timeout: GoDuration
     /// Replaces the usual body.
     private let payload: TemplatedYAML?
-    private let client: HTTPClientOptions
+    @Indirect private var client: HTTPClientOptions
 
     package init(
         address: Address, maxAlerts: Int, timeout: GoDuration, payload: TemplatedYAML? = nil,
         client: HTTPClientOptions
     ) {
         self.address = address
+        plainURL = Self.plainURL(of: address)
         self.maxAlerts = maxAlerts
         self.timeout = timeout
         self.payload = payload
@@ -58,8 +61,7 @@ package struct Webhook: Integration {
         return Receipt()
     }
 
-    /// The URL, if it has neither to be read from a file nor to be rendered.
-    private var plainURL: String? {
+    private static func plainURL(of address: Address) -> String? {
         guard case .url(let template) = address, template.compiled == nil else { return nil }
         let url = template.source.trimmingWhiteSpace()
         return url.isEmpty ? nil : url
