@@ -158,6 +158,38 @@ import Testing
         #expect(all == ended.map { "\($0): delivered, keeps 0" }.sorted())
     }
 
+    @Test func `a burst goes on waiting while many attempts end, and no longer when they stop`() async throws
+    {
+        let limit = UInt64(NotificationSender.mostAttempts)
+        let quick = limit..<limit + UInt64(NotificationSender.steadyProgress)
+        let last = quick.upperBound + 1
+        let (quickResponses, slowResponses) = (Self.endlessTask(), Self.endlessTask())
+        let waits = [Self.endlessTask(), Self.endlessTask()]
+        defer { for task in waits + [quickResponses, slowResponses] { task.cancel() } }
+        let (steps, step) = AsyncStream.makeStream(of: String.self)
+        let waitCount = Atomic(0)
+        var context = Self.context
+        context.machine.pause = { _ in
+            let number = waitCount.add(1, ordering: .relaxed).oldValue
+            step.yield("wait")
+            await waits[number].value
+        }
+        let (sender, reports) = try Self.sender(context: context) { notification, _ throws(DeliveryFailure) in
+            let number = notification.id.number
+            if number == last { step.yield("last attempt") }
+            await (quick.contains(number) ? quickResponses : slowResponses).value
+            return Receipt()
+        }
+        for number in 1...last { sender.deliver(Self.notification(number)) }
+        quickResponses.cancel()
+        _ = await Self.first(quick.count, of: reports)
+
+        waits[0].cancel()
+        #expect(await Self.first(2, of: steps) == ["wait", "wait"])
+        waits[1].cancel()
+        #expect(await Self.first(1, of: steps) == ["last attempt"])
+    }
+
     @Test func `a configuration is found by its generation until it is old`() throws {
         let configuration = try Self.configuration(Probe { _, _ throws(DeliveryFailure) in Receipt() })
         let store = ConfigurationStore(configuration)

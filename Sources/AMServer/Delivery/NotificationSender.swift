@@ -1,3 +1,4 @@
+import AMBytes
 import AMCore
 import AMNotify
 import AMSystem
@@ -11,15 +12,19 @@ import Synchronization
 final class NotificationSender: Sendable {
     /// Limit: the attempts of one integration before notifications wait; twice the requests to one host.
     static let mostAttempts = 128
-    /// Limit: how long they wait. One integration may send to several hosts, of which only one hangs.
-    /// Unit: milliseconds.
+    /// Limit: how long they wait for slow attempts. One integration may send to several hosts, of which only
+    /// one hangs. Unit: milliseconds.
     static let longestWait = 1000
+    /// If this many attempts end in that time, they are not slow, and the notifications go on waiting.
+    static let steadyProgress = 1024
 
     /// The notifications of one integration.
     private struct Queue {
         var attempts = 0
-        var waiting = FIFOQueue<Notification>()
+        var waiting = FIFOQueue<Indirect<Notification>>()
         var hasTimer = false
+        /// The attempts that have ended since the timer was set.
+        var ended = 0
     }
 
     private struct State {
@@ -51,13 +56,16 @@ final class NotificationSender: Sendable {
 
     /// Starts to send a notification.
     func deliver(_ notification: Notification) {
+        let (id, integration) = (notification.id, IntegrationID(notification))
+        let queued = Indirect(wrappedValue: notification)
         state.withLock { state in
-            state.newest = max(state.newest ?? notification.id, notification.id)
-            if state.cancelled.remove(notification.id) != nil { return }
-            let integration = IntegrationID(notification)
-            state.waiting.insert(notification.id)
-            state.queues[integration, default: Queue()].waiting.append(notification)
-            startAttempts(of: integration, upTo: Self.mostAttempts, &state)
+            state.newest = max(state.newest ?? id, id)
+            if state.cancelled.remove(id) != nil { return }
+            state.waiting.insert(id)
+            change(integration, &state) { queue in
+                queue.waiting.append(queued)
+                return Self.mostAttempts
+            }
         }
     }
 
@@ -77,15 +85,17 @@ final class NotificationSender: Sendable {
     /// The number of notifications that are being sent.
     var count: Int { state.withLock { $0.tasks.count + $0.waiting.count } }
 
-    private func startAttempts(of integration: IntegrationID, upTo limit: Int, _ state: inout State) {
-        guard var queue = state.queues.removeValue(forKey: integration) else { return }
-        while queue.attempts < limit, let notification = queue.waiting.popFirst() {
-            guard state.waiting.remove(notification.id) != nil else { continue }
+    /// Changes the queue of an integration, and starts attempts up to the number that `body` returns.
+    private func change(_ integration: IntegrationID, _ state: inout State, _ body: (inout Queue) -> Int) {
+        var queue = state.queues.removeValue(forKey: integration) ?? Queue()
+        let limit = body(&queue)
+        while queue.attempts < limit, let next = queue.waiting.popFirst() {
+            guard let id = state.waiting.remove(next.wrappedValue.id) else { continue }
             queue.attempts += 1
-            state.tasks[notification.id] = Tasks.start { await self.send(notification) }
+            state.tasks[id] = Tasks.start { await self.send(next.wrappedValue) }
         }
         if !queue.waiting.isEmpty, !queue.hasTimer {
-            queue.hasTimer = true
+            (queue.hasTimer, queue.ended) = (true, 0)
             Tasks.start { await self.endWait(of: integration) }
         }
         if queue.attempts > 0 || queue.hasTimer { state.queues[integration] = queue }
@@ -94,8 +104,10 @@ final class NotificationSender: Sendable {
     private func endWait(of integration: IntegrationID) async {
         await context.machine.pause(Self.longestWait)
         state.withLock { state in
-            state.queues[integration]?.hasTimer = false
-            startAttempts(of: integration, upTo: .max, &state)
+            change(integration, &state) { queue in
+                queue.hasTimer = false
+                return queue.ended < Self.steadyProgress ? .max : Self.mostAttempts
+            }
         }
     }
 
@@ -114,9 +126,10 @@ final class NotificationSender: Sendable {
                 seconds: (SystemClock.now().steady - begun).inSeconds, retryAfter: ending.retryAfter)
         }
         let isExpected = state.withLock { state in
-            let integration = IntegrationID(notification)
-            state.queues[integration]?.attempts -= 1
-            startAttempts(of: integration, upTo: Self.mostAttempts, &state)
+            change(IntegrationID(notification), &state) { queue in
+                (queue.attempts, queue.ended) = (queue.attempts - 1, queue.ended + 1)
+                return Self.mostAttempts
+            }
             return state.tasks.removeValue(forKey: notification.id) != nil
         }
         if let outcome, isExpected { report(outcome) }
