@@ -102,11 +102,8 @@ extension Alertmanager {
         // If a resolved alert is in no group, its end was already reported.
         let needsNotification = !row.groups.isEmpty || !times.isResolved(at: now.wall)
         for route in matched {
-            let run = router.groupLabels(of: route, probe)
-            if let known = groups.find(route: route, labels: run), row.groups.contains(groups[known].number) {
-                groups[known].alerts.append(slot)
-                groups[known].states.append(.unprocessed)
-                alerts[slot].groups.append(known)
+            if let known = probedGroup(of: route), row.groups.contains(groups[known].number) {
+                insert(slot, known)
             } else if needsNotification {
                 join(slot, route)
             }

@@ -10,7 +10,7 @@ package struct AlertTable: Sendable {
     package init() {}
 
     package func find(_ fingerprint: Fingerprint) -> UInt32? {
-        index.find(hash: fingerprint.rawValue) { slots[Int($0)]?.fingerprint == fingerprint }
+        index.find(hash: fingerprint.rawValue) { slots[taken: Int($0)].fingerprint == fingerprint }
     }
 
     func prefetch(_ fingerprint: Fingerprint) { index.prefetch(hash: fingerprint.rawValue) }

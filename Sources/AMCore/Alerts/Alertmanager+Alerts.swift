@@ -157,10 +157,7 @@ extension Alertmanager {
         probe.load(alerts[slot].labels)
         var joined = false
         for route in routeSets.lists[Int(alerts[slot].routeSet)] {
-            let run = router.groupLabels(of: route, probe)
-            if let known = groups.find(route: route, labels: run), alerts[slot].groups.contains(known) {
-                continue
-            }
+            if let known = probedGroup(of: route), alerts[slot].groups.contains(known) { continue }
             join(slot, route)
             joined = true
         }

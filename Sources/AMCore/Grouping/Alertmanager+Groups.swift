@@ -5,11 +5,8 @@ extension Alertmanager {
     /// Adds an alert to its group of a route, and creates the group if there is none. `probe` must hold the
     /// alert's labels.
     mutating func join(_ slot: UInt32, _ route: Int) {
-        let run = router.groupLabels(of: route, probe)
-        if let known = groups.find(route: route, labels: run) {
-            insert(slot, known)
-            return
-        }
+        if let known = probedGroup(of: route) { return insert(slot, known) }
+        let run = router.withGroupLabels(of: route, probe) { LabelRun($0) }
         let options = routes.entries[route].route
         labels.retain(run: run)
         let at = groups.insert(
@@ -26,7 +23,14 @@ extension Alertmanager {
         writeGroup(at)
     }
 
-    private mutating func insert(_ slot: UInt32, _ at: UInt32) {
+    /// The group of a route that the probed alert belongs in, if it exists.
+    @inline(always)
+    func probedGroup(of route: Int) -> UInt32? {
+        router.withGroupLabels(of: route, probe) { [groups] in groups.find(route: route, labels: $0) }
+    }
+
+    /// Adds an alert to a group.
+    mutating func insert(_ slot: UInt32, _ at: UInt32) {
         groups[at].alerts.append(slot)
         groups[at].states.append(.unprocessed)
         alerts[slot].groups.append(at)
@@ -58,16 +62,18 @@ extension Alertmanager {
     }
 
     /// Writes a group's row.
-    mutating func writeGroup(_ at: UInt32) { out.changes.append(.group(row(of: at))) }
+    /// - Parameter texts: Its labels, if the caller has them.
+    mutating func writeGroup(_ at: UInt32, labels texts: LabelSet? = nil) {
+        out.changes.append(.group(row(of: at, labels: texts)))
+    }
 
-    func row(of at: UInt32) -> GroupRow {
+    func row(of at: UInt32, labels texts: LabelSet? = nil) -> GroupRow {
         let group = groups[at]
-        let flush = group.flush.flatMap { flushes[$0] }
+        let flush = group.flush.flatMap { flushes[$0]?.row }
         return GroupRow(
             number: group.number, route: routes.entries[group.route].identity,
-            labels: labels.texts.set(group.labels), dueAt: group.dueWall, wasFlushed: group.wasFlushed,
-            flush: flush.map { FlushRow(startedAt: $0.startedAt.wall, done: $0.done) }, missed: group.missed,
-            watch: watches[at])
+            labels: texts ?? labels.texts.set(group.labels), dueAt: group.dueWall,
+            wasFlushed: group.wasFlushed, flush: flush, missed: group.missed, watch: watches[at])
     }
 
     /// The key of a group in the notification log and in messages.

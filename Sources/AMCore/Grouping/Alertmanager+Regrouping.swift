@@ -66,8 +66,7 @@ extension Alertmanager {
     /// Adds an alert to its group of a route, unless it was received again meanwhile and is already there.
     /// `probe` must hold the alert's labels.
     private mutating func joinUnlessHeld(_ slot: UInt32, _ route: Int) {
-        let run = router.groupLabels(of: route, probe)
-        if let known = groups.find(route: route, labels: run), alerts[slot].groups.contains(known) { return }
+        if let known = probedGroup(of: route), alerts[slot].groups.contains(known) { return }
         join(slot, route)
     }
 }

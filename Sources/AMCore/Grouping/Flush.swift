@@ -119,6 +119,7 @@ package struct Flush: Sendable {
 
     /// Positions of the integrations that are done.
     package var done: [Int] { cursors.indices.filter { cursors[$0].state == .done } }
+    var row: FlushRow { FlushRow(startedAt: startedAt.wall, done: done) }
     /// Whether an integration waits for this attempt, counted from 0. After the deadline there are no more
     /// attempts.
     func awaits(_ attempt: Int, of cursor: Int, at now: SteadyTime) -> Bool {

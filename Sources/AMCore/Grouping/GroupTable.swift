@@ -1,5 +1,3 @@
-internal import CXXHash
-
 /// All groups by index, found by route and labels.
 package struct GroupTable: Sendable {
     /// Views copy it. nil: a free index.
@@ -12,16 +10,18 @@ package struct GroupTable: Sendable {
 
     package init() {}
 
-    private static func hash(route: Int, labels: LabelRun) -> UInt64 {
-        labels.read {
-            XXH3_64bits_withSeed($0.baseAddress, $0.count, XXH64_hash_t(UInt64(route)))
-        }
+    private static func hash(route: Int, labels: some Sequence<UInt64>) -> UInt64 {
+        var digest = ContentDigest()
+        digest.add(route)
+        for label in labels { digest.add(label) }
+        return digest.value
     }
 
     /// The index of a route's group with these labels.
-    package func find(route: Int, labels: LabelRun) -> UInt32? {
+    package func find(route: Int, labels: some Collection<UInt64>) -> UInt32? {
         index.find(hash: Self.hash(route: route, labels: labels)) { at in
-            slots[Int(at)]?.route == route && slots[Int(at)]?.labels == labels
+            slots[taken: Int(at)].route == route
+                && slots[taken: Int(at)].labels.unretained.elementsEqual(labels)
         }
     }
 

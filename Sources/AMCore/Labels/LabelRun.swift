@@ -16,16 +16,17 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
         shape = UInt32(2 * elements.count + (width == 8 ? 1 : 0))
         // Each label is stored as a whole word, of which the next one may overwrite three bytes.
         let capacity = width * elements.count + Swift.max(rest.count, 3)
-        bytes = PackedBytes(
-            Array(unsafeUninitializedCapacity: capacity) { buffer, count in
-                let raw = UnsafeMutableRawBufferPointer(buffer)
-                for element in elements {
-                    raw.storeBytes(of: element.littleEndian, toByteOffset: count, as: UInt64.self)
-                    count += width
-                }
-                UnsafeMutableRawBufferPointer(rebasing: raw[count...]).copyMemory(from: rest)
-                count += rest.count
-            })
+        // Filling an uninitialised array would look up its type at run time, which costs more than a copy.
+        bytes = withUnsafeTemporaryAllocation(of: UInt8.self, capacity: capacity) { buffer in
+            let raw = UnsafeMutableRawBufferPointer(buffer)
+            var count = 0
+            for element in elements {
+                raw.storeBytes(of: element.littleEndian, toByteOffset: count, as: UInt64.self)
+                count += width
+            }
+            UnsafeMutableRawBufferPointer(rebasing: raw[count...]).copyMemory(from: rest)
+            return PackedBytes(Array(buffer.extracting(..<(count + rest.count))))
+        }
     }
 
     package var startIndex: Int { 0 }

@@ -56,7 +56,9 @@ package struct LabelTable: Sendable {
     private mutating func internName(_ name: UnsafeRawBufferPointer, at position: Int) -> UInt32 {
         let recent = recentNames[position]
         // A name that was removed is empty.
-        if recent != .max, !name.isEmpty, texts.withName(recent, { $0.sameBytes(as: name) }) { return recent }
+        if recent != .max, !name.isEmpty, texts.names[Int(recent)].bytes.unretained.sameBytes(as: name) {
+            return recent
+        }
         let id = internName(name)
         recentNames[position] = id
         return id
@@ -219,7 +221,8 @@ package struct LabelTable: Sendable {
 
     private func lookUp(_ name: UInt32, _ value: UnsafeRawBufferPointer, hash: UInt64) -> LabelID? {
         index.find(hash: hash) { id in
-            texts.entries[Int(id)].nameID == name && texts.withValue(id) { $0.sameBytes(as: value) }
+            texts.entries[Int(id)].nameID == name
+                && texts.entries[Int(id)].packed.unretained.sameBytes(as: value)
         }
     }
 

@@ -100,8 +100,11 @@ package struct LabelTexts: Sendable {
     /// The label with a name within a run, if there is one.
     func label(named name: String, in run: some Sequence<UInt64>) -> LabelID? {
         name.withBytes { wanted in
-            run.first { withName(UInt32($0 >> 32)) { $0.sameBytes(as: wanted) } }
-                .map { LabelID(truncatingIfNeeded: $0) }
+            for element in run where names[Int(element >> 32)].bytes.count == wanted.count {
+                guard names[Int(element >> 32)].bytes.unretained.sameBytes(as: wanted) else { continue }
+                return LabelID(truncatingIfNeeded: element)
+            }
+            return nil
         }
     }
 

@@ -76,7 +76,7 @@ extension Alertmanager {
         } else {
             timers.add(.deadline(flush: flush.number), at: flush.deadline)
             flushes[flush.number] = flush
-            writeGroup(at)
+            writeGroup(at, labels: flush.groupLabels)
         }
     }
 
@@ -310,7 +310,7 @@ extension Alertmanager {
             endFlush(flush)
         } else {
             flushes[flush.number] = flush
-            writeGroup(flush.group)
+            writeGroup(flush.group, labels: flush.groupLabels)
         }
     }
 
@@ -343,21 +343,21 @@ extension Alertmanager {
             dropGroup(at)
             return
         }
-        writeGroup(at)
+        writeGroup(at, labels: flush.groupLabels)
         if groups[at].isOverdue { beginFlush(at) }
     }
 
     /// The alerts that every integration saw as resolved and that have not changed since.
     private func reportedAsResolved(_ flush: Flush) -> Set<UInt32> {
         var gone = Set<UInt32>()
-        for (i, one) in flush.snapshot.enumerated() {
+        for i in flush.snapshot.indices where flush.everyView({ $0[i].isResolved }) {
+            let one = flush.snapshot[i]
             // A reload may have moved the alert to another group meanwhile, and its slot may hold another
             // alert by now.
             guard let held = alerts.slots[Int(one.slot)], held.fingerprint == one.alert.fingerprint,
                 held.groups.contains(flush.group)
             else { continue }
-            let isGone = flush.everyView { $0[i].isResolved && $0[i].alert.times == held.times }
-            if isGone { gone.insert(one.slot) }
+            if flush.everyView({ $0[i].alert.times == held.times }) { gone.insert(one.slot) }
         }
         return gone
     }

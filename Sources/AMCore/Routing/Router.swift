@@ -74,10 +74,12 @@ struct Router {
         return true
     }
 
-    /// The labels by which a route groups the probed alert.
-    func groupLabels(of route: Int, _ probe: borrowing LabelProbe) -> LabelRun {
-        // A copy, because the run of an alert would keep its whole arena in memory.
-        guard let names = nodes[route].groupBy else { return LabelRun(probe.run) }
+    /// Calls `body` with the labels by which a route groups the probed alert, which it must not keep.
+    @inline(always)
+    func withGroupLabels<Result>(
+        of route: Int, _ probe: borrowing LabelProbe, _ body: (UnsafeBufferPointer<UInt64>) -> Result
+    ) -> Result {
+        guard let names = nodes[route].groupBy else { return Array(probe.run).withUnsafeBufferPointer(body) }
         return withUnsafeTemporaryAllocation(of: UInt64.self, capacity: names.count) { labels in
             var count = 0
             for name in names {
@@ -85,7 +87,7 @@ struct Router {
                 labels.initializeElement(at: count, to: UInt64(name) << 32 | UInt64(label))
                 count += 1
             }
-            return LabelRun(labels[..<count])
+            return body(UnsafeBufferPointer(rebasing: labels[..<count]))
         }
     }
 }

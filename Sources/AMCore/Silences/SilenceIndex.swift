@@ -212,11 +212,13 @@ extension [SilenceMatcher] {
 
     /// Whether a run satisfies the whole set. Regular expressions come last, because they cost most.
     func matches(_ run: LabelRun, _ texts: LabelTexts) -> Bool {
+        defer { extendLifetime(run) }
+        let labels = run.unretained
         func allMatch(regexps: Bool) -> Bool {
             allSatisfy { one in
                 guard case .matcher(let matcher) = one else { return false }
                 return (matcher.regexp != nil) != regexps
-                    || matcher.matches(texts.label(named: matcher.name, in: run), in: texts)
+                    || matcher.matches(texts.label(named: matcher.name, in: labels), in: texts)
             }
         }
         return allMatch(regexps: false) && allMatch(regexps: true)

@@ -39,12 +39,24 @@ struct PackedBytes: Sendable {
 /// An element of a table that has bytes to pack.
 protocol Packable: Sendable {
     var packed: PackedBytes { get set }
+    /// The bytes of `packed`. It is mutating only so that the element is not copied.
+    mutating func unretainedBytes() -> UnsafeRawBufferPointer
+}
+
+extension Packable {
+    @inline(always)
+    mutating func unretainedBytes() -> UnsafeRawBufferPointer { packed.unretained }
 }
 
 extension Optional: Packable where Wrapped: Packable {
     var packed: PackedBytes {
         @inline(__always) get { self?.packed ?? PackedBytes() }
         @inline(__always) set { self?.packed = newValue }
+    }
+
+    @inline(always)
+    mutating func unretainedBytes() -> UnsafeRawBufferPointer {
+        self?.unretainedBytes() ?? UnsafeRawBufferPointer(start: nil, count: 0)
     }
 }
 
@@ -74,7 +86,7 @@ struct Packer<Element: Packable>: Sendable {
         var places: [(index: Int, start: UInt16, length: UInt16)] = []
         places.reserveCapacity(elements.count)
         for index in elements.indices {
-            let bytes = elements[index].packed.unretained
+            let bytes = elements[index].unretainedBytes()
             guard (1...longest).contains(bytes.count) else { continue }
             places.append((index, UInt16(all.count), UInt16(bytes.count)))
             all.append(bytes)
