@@ -1,7 +1,6 @@
 package import AMCore
 import AMSystem
 package import AMText
-import CBufferedLog
 import CSQLite
 import Glibc
 
@@ -86,8 +85,8 @@ extension SQLiteJournal {
         var isOld = false
         do throws(SQLiteFailure) {
             let hasLog = folder.has(name + "-wal")
-            let buffered = am_buffered_log_layer(options.fileLayer).map { String(cString: $0) }
-            database = try Database(path: path, vfs: buffered ?? options.fileLayer, creates: creates)
+            let layer = Database.bufferedLayer(above: options.fileLayer)
+            database = try Database(path: path, vfs: layer, creates: creates)
             // Until the file is known to be a journal of AMServer, nothing in it is changed.
             database.setKeepsLogOnClose(hasLog)
             isNew = try database.integer("SELECT count(*) FROM sqlite_schema") == 0

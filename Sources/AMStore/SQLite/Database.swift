@@ -16,6 +16,16 @@ final class Database {
     }
     private let log = UnsafeMutablePointer<Log>.allocate(capacity: 1)
 
+    /// Runs once, before SQLite is used. Its statistics of memory would take a lock of the whole process for
+    /// each allocation, of which a row needs several.
+    private static let configuration: Void = am_sqlite_skip_memory_statistics()
+
+    /// The name of a file layer that joins the writes of a commit before it passes them to another one.
+    static func bufferedLayer(above layer: String?) -> String? {
+        configuration
+        return am_buffered_log_layer(layer).map { String(cString: $0) } ?? layer
+    }
+
     /// Opens a file for writing.
     convenience init(path: String, vfs: String? = nil, creates: Bool = true) throws(SQLiteFailure) {
         let flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX
@@ -52,6 +62,7 @@ final class Database {
     private init(path: String, name: String, flags: CInt, vfs: String?) throws(SQLiteFailure) {
         self.path = path
         log.initialize(to: Log())
+        Self.configuration
         let code = sqlite3_open_v2(name, &handle, flags, vfs)
         guard code == SQLITE_OK else {
             // SQLite returns a connection that holds the error; `deinit` closes it.
@@ -121,7 +132,8 @@ final class Database {
 
     /// Ends a transaction that failed.
     func rollBack() {
-        // Some errors have ended it already. A rollback writes nothing, so it fails only if it is not needed.
+        // Some errors have ended it already. A rollback writes nothing (see `log_read` in CBufferedLog), so it
+        // fails only if it is not needed.
         if !isIdle { try? run("ROLLBACK") }
         if let handle { am_discard_buffered_log(handle) }
     }
