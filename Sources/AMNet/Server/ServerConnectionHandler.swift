@@ -220,6 +220,8 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
             }
         case .closeOutput: closeOutput()
         case .close:
+            // It holds its request, and TLS may take a while to close.
+            producer = nil
             flush()
             context?.close(promise: nil)
         }
