@@ -38,14 +38,16 @@ package struct HTTPFields: Sendable, Equatable {
 extension String {
     /// Whether both texts are equal, without regard to the case of ASCII letters.
     package func equalsIgnoringASCIICase(_ other: String) -> Bool {
-        let a = utf8
-        let b = other.utf8
-        guard a.count == b.count else { return false }
-        for (x, y) in zip(a, b) where x != y {
-            let lower = x | 0x20
-            guard lower == y | 0x20, lower >= 0x61, lower <= 0x7A else { return false }
+        guard utf8.count == other.utf8.count else { return false }
+        var (a, b) = (self, other)
+        return a.withUTF8 { x in
+            b.withUTF8 { y in
+                x.indices.allSatisfy { i in
+                    let lower = x[i] | 0x20
+                    return x[i] == y[i] || lower == y[i] | 0x20 && lower >= 0x61 && lower <= 0x7A
+                }
+            }
         }
-        return true
     }
 }
 

@@ -146,7 +146,7 @@ final class RequestHandler: @unchecked Sendable {
         let now = SystemClock.now()
         return ResponseContext(
             view: view, now: now, configuration: parts.configurations.status(of: view.generation)
-        ) { [parts] question in
+        ) { [self] question in
             let group = RouteLabels.Group(
                 receiver: question.route.receiver.name, groupLabels: question.groupLabels,
                 alerts: question.alerts, moment: now.wall)

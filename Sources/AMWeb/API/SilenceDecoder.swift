@@ -138,13 +138,14 @@ extension SilenceDecoder {
 
     /// Rejects a value of another kind.
     private static func expect(
-        _ kind: JSONReader.Kind, _ reader: inout JSONReader, _ place: String?, wanted: String
+        _ kind: JSONReader.Kind, _ reader: inout JSONReader, _ place: @autoclosure () -> String?,
+        wanted: String
     ) throws(BodyFault) {
         let found = try json { () throws(JSONError) in try reader.kind() }
         if found == kind { return }
         // Invalid JSON has another error text.
         try json { () throws(JSONError) in try reader.skip() }
-        throw BodyFault(found: found, at: place, wanted: wanted)
+        throw BodyFault(found: found, at: place(), wanted: wanted)
     }
 
     /// Reads a null, if there is one.
@@ -170,15 +171,19 @@ extension SilenceDecoder {
         }
     }
 
-    private static func string(_ reader: inout JSONReader, _ place: String?) throws(BodyFault) -> String? {
+    private static func string(
+        _ reader: inout JSONReader, _ place: @autoclosure () -> String?
+    ) throws(BodyFault) -> String? {
         if try isNull(&reader) { return nil }
-        try expect(.string, &reader, place, wanted: "string")
+        try expect(.string, &reader, place(), wanted: "string")
         return reader.text(try json { () throws(JSONError) in try reader.string() })
     }
 
-    private static func bool(_ reader: inout JSONReader, _ place: String?) throws(BodyFault) -> Bool? {
+    private static func bool(
+        _ reader: inout JSONReader, _ place: @autoclosure () -> String?
+    ) throws(BodyFault) -> Bool? {
         if try isNull(&reader) { return nil }
-        try expect(.bool, &reader, place, wanted: "bool")
+        try expect(.bool, &reader, place(), wanted: "bool")
         return try json { () throws(JSONError) in try reader.bool() }
     }
 
