@@ -9,6 +9,9 @@ final class HistoryFile {
     private static let version: Int64 = 1
     /// The file does not grow into the last part of the disk, which the journal needs. Unit: bytes.
     private static let reserve = 64 << 20
+    /// The write-ahead log is synchronized and copied at this size. It is small, because the commits of the
+    /// journal wait for the same disk meanwhile. Unit: pages.
+    private static let logPages = 128
 
     /// `id` and `last` are the sequences of a block's first and last record; times are in milliseconds.
     private static let schema = """
@@ -48,7 +51,7 @@ final class HistoryFile {
             """
             PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA secure_delete = OFF;
             PRAGMA cache_size = -256; PRAGMA temp_store = MEMORY;
-            PRAGMA journal_size_limit = \(4 << 20)
+            PRAGMA wal_autocheckpoint = \(Self.logPages); PRAGMA journal_size_limit = \(4 << 20)
             """)
         if version == 0 { try database.run(Self.schema) }
         mark = FileMark(database.path)

@@ -132,8 +132,8 @@ final class Database {
 
     /// Ends a transaction that failed.
     func rollBack() {
-        // Some errors have ended it already. A rollback writes nothing (see `log_read` in CBufferedLog), so it
-        // fails only if it is not needed.
+        // Some errors have ended it already. A rollback writes nothing (see `log_read` in CBufferedLog), so
+        // it fails only if it is not needed.
         if !isIdle { try? run("ROLLBACK") }
         if let handle { am_discard_buffered_log(handle) }
     }
