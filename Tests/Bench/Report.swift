@@ -25,7 +25,7 @@ struct Report {
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// The page for docs/benchmarks.md, which also says how the figures are measured.
+    /// The figures for docs/benchmarks.md, with the machine.
     func page(machine: String) -> String { machine + "\n" + table }
 
     private func figure(_ row: Row, of server: Int) -> Double? {

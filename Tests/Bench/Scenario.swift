@@ -9,7 +9,7 @@ struct Scenario: Sendable {
     let run: @Sendable (Settings, _ command: String) throws(BenchError) -> Figures
 
     /// After this time a scenario is not repeated, unless `--repeat` says so. Unit: nanoseconds.
-    static let repetitionTime: UInt64 = 5_000_000_000
+    static let repetitionTime: UInt64 = 30_000_000_000
 
     /// Shape: in the order of execution.
     static let all: [Scenario] = [

@@ -35,7 +35,7 @@ struct Settings {
           --list             list the scenarios
           --long             also run the long scenarios, for the first server
           --long-all         also run the long scenarios, for all servers
-          --repeat N         the number of runs of each scenario (default: a few, within 5 s)
+          --repeat N         the number of runs of each scenario (default: a few, within 30 s)
           --folder DIR       the folder for the servers' data (default /var/tmp)
           --table FILE       write the comparison as Markdown
 
