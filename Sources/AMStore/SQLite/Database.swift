@@ -199,6 +199,16 @@ final class Database {
         return try statement.step() ? statement.text(0) : nil
     }
 
+    /// Waits until what checkpoints have copied into the file is on disk.
+    func synchronizeFile() throws(SQLiteFailure) {
+        var file: UnsafeMutablePointer<sqlite3_file>?
+        var code = sqlite3_file_control(handle, "main", SQLITE_FCNTL_FILE_POINTER, &file)
+        if code == SQLITE_OK {
+            code = file?.pointee.pMethods?.pointee.xSync(file, SQLITE_SYNC_NORMAL) ?? code
+        }
+        guard code == SQLITE_OK else { throw failure(code) }
+    }
+
     /// Copies the write-ahead log into the file without waiting for other connections.
     /// Returns: the number of its pages, and how many of them are in the file now.
     func checkpoint() throws(SQLiteFailure) -> (held: Int, done: Int) {

@@ -52,6 +52,8 @@ final class Checkpointer: Sendable {
                 // A connection finds the log when it first reads.
                 _ = try database.integer("PRAGMA schema_version")
                 _ = try database.checkpoint()
+                // SQLite leaves this to the pass that copies the last page, which is the writer's.
+                try database.synchronizeFile()
                 isCopied = true
             } catch {
                 // The log only stays longer: the failure is counted, and the copy is tried again when the log
