@@ -129,6 +129,7 @@ extension Alertmanager {
         let state = flush.cursors[cursor]
         var attempt = NotificationAttempt(
             number: state.attempts + 1, reason: state.reason.rawValue, seconds: outcome.seconds)
+        attempt.unreached = outcome.unreached
         if case .failed(let text, _, _) = outcome.result {
             attempt.failure = text.isEmpty ? Self.deadlineExceeded : text
         }

@@ -79,6 +79,8 @@ package struct NotificationAttempt: Sendable, Equatable {
     package var seconds: Double
     /// Why it failed; nil: the notification was delivered.
     package var failure: String?
+    /// Whom a delivered notification did not reach, and why; nil: it reached everybody.
+    package var unreached: String?
 
     package init(number: Int, reason: String, seconds: Double, failure: String? = nil) {
         self.number = number

@@ -130,6 +130,8 @@ package struct DeliveryOutcome: Sendable {
     package var retryAfter: GoDuration
     /// Whether no attempt was made, because it was too late.
     package var wasTooLate = false
+    /// Whom a delivered notification did not reach, and why; nil: it reached everybody.
+    package var unreached: String?
 
     package init(id: DeliveryID, result: Result, seconds: Double, retryAfter: GoDuration = .zero) {
         self.retryAfter = retryAfter
