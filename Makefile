@@ -47,7 +47,9 @@ sim: setup
 	@scripts/swift.sh engine build --product amsim
 	@.build-sim/release/amsim $(SEED) $(HOURS) $(COUNT)
 
-run: $(SERVER)
+run:
+	@[ -x $(SERVER) ] || echo "The first build takes about 11 minutes on two cores."
+	@$(MAKE) --no-print-directory $(SERVER)
 	@mkdir -p data
 	$(SERVER) --config.file=examples/alertmanager.yml --storage.path=data/ \
 	    --web.listen-address=$(LISTEN) $(ARGS)
@@ -64,13 +66,13 @@ fuzz: setup
 	@scripts/fuzz.sh "$(TARGET)" "$(SECONDS_)"
 
 bench: setup
-	@scripts/bench.sh $(ARGS)
+	@Tests/Bench/run.sh $(ARGS)
 
 bench-mesh: $(SERVER)
 	@scripts/bench-mesh.sh $(SERVER) $(ARGS)
 
 conform: $(SERVER)
-	@scripts/conform.sh $(SERVER) $(ARGS)
+	@AMSERVER=$(SERVER) Tests/Conformance/run.sh $(ARGS)
 
 soak: $(SERVER)
 	@Tests/Conformance/soak.py $(SERVER) --minutes $(MINUTES) $(ARGS)
@@ -80,6 +82,7 @@ format:
 
 lint:
 	swift format lint --strict -p -r Sources Tests Package.swift
+	scripts/lint-python.sh
 
 docs: setup
 	@scripts/docs.sh

@@ -9,7 +9,7 @@ packages=(
 )
 
 if ! command -v swift >/dev/null; then
-    echo "setup: swift is not on the PATH. Swift 6.2 or newer is needed: https://www.swift.org/install" >&2
+    echo "setup: swift is not on the PATH. Swift 6.3 or newer is needed: https://www.swift.org/install" >&2
     exit 1
 fi
 

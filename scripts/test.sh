@@ -94,6 +94,7 @@ check_modules() {
         echo "lint: make format corrects most of it" >&2
         failed=$((failed + 1))
     fi
+    must "lint of Python" scripts/lint-python.sh && passed=$((passed + 1))
     must "build" scripts/swift.sh debug build --build-tests || return
     say "tests"
     run_tests debug --skip '^(AMCoreTests|AMGossipTests|SimulationTests)\.'

@@ -68,8 +68,9 @@ class Files(Case):
         scripts = [f"scripts/{name}.sh" for name in ("link-options", "release", "setup", "swift")]
         run("shellcheck", *scripts, *ROOT.glob("Tests/Release/*.sh"), *ROOT.glob("packaging/debian/p*"))
         folders = ["packaging/release", "Tests/Release"]
+        options = ["--isolated", "--no-cache", "--line-length=110"]
         for command in (["check"], ["format", "--check"]):
-            run(sys.executable, "-m", "ruff", *command, "--no-cache", "--line-length=110", *folders)
+            run(sys.executable, "-m", "ruff", *command, *options, *folders)
         types = ["--strict", "--no-site-packages", "--ignore-missing-imports", f"--cache-dir={CACHE}/mypy"]
         run(sys.executable, "-m", "mypy", *types, *folders)
 

@@ -71,5 +71,6 @@ class Contents:
 
     def notices(self, components: list[Component]) -> Tree:
         """The licences and the bill of materials."""
-        own: Tree = {"LICENSE": read("LICENSE"), "sbom.cdx.json": self.bill_of_materials(components)}
+        own: Tree = {name: read(name) for name in ("LICENSE", "NOTICE")}
+        own["sbom.cdx.json"] = self.bill_of_materials(components)
         return own | below("licenses", licence_texts(components))

@@ -1,0 +1,50 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  checks:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container:
+      image: swift:6.3-bookworm
+      # The tests of the release and of a full disk mount file systems and enter namespaces.
+      options: --privileged
+    steps:
+      - name: Install what the scripts need to start
+        run: apt-get update && apt-get install --yes --no-install-recommends curl make python3 zstd
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Let git read the checkout
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # The checks of the web interface take Node.js, TypeScript and Biome from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - uses: actions/cache@v4
+        with:
+          path: |
+            .build
+            .build-release
+            .build-sim
+          key: build-${{ hashFiles('Package.swift', 'scripts/swift.sh') }}-${{ github.sha }}
+          restore-keys: build-${{ hashFiles('Package.swift', 'scripts/swift.sh') }}-
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs
+          path: .build/logs
+          include-hidden-files: true

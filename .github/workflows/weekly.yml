@@ -1,0 +1,70 @@
+# The checks that take too long for each change.
+name: Weekly
+
+on:
+  schedule:
+    - cron: "17 3 * * 6"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  long:
+    name: ${{ matrix.check }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    container: swift:6.3-bookworm
+    strategy:
+      fail-fast: false
+      matrix:
+        check: [simulation, fuzzers, sanitizer]
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends make zstd
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: make setup
+
+      - name: Simulate 3,000 new seeds of each kind
+        if: matrix.check == 'simulation'
+        run: |
+          first=$((GITHUB_RUN_NUMBER * 3000))
+          make sim SEED=$first HOURS=2 COUNT=3000
+          make sim SEED=$first HOURS=on-call COUNT=3000
+
+      - name: Restore the inputs that earlier runs found useful
+        if: matrix.check == 'fuzzers'
+        uses: actions/cache@v4
+        with:
+          path: .build-fuzz/corpus
+          key: corpus-${{ github.run_id }}
+          restore-keys: corpus-
+      - name: Run each fuzzer for three minutes
+        if: matrix.check == 'fuzzers'
+        run: |
+          make fuzz
+          targets=$(.build-fuzz/debug/amfuzz | cut -d: -f1)
+          status=0
+          for target in $targets; do
+            make fuzz TARGET="$target" SECONDS=180 || status=1
+          done
+          exit $status
+      - name: Keep the inputs that failed
+        if: failure() && matrix.check == 'fuzzers'
+        uses: actions/upload-artifact@v4
+        with:
+          name: failed-inputs
+          path: .build-fuzz/found
+          include-hidden-files: true
+
+      - name: Run the tests of the engine under the address sanitizer
+        if: matrix.check == 'sanitizer'
+        env:
+          # The leak detector does not recognise objects behind tagged pointers.
+          ASAN_OPTIONS: detect_leaks=0
+        run: scripts/swift.sh engine test --sanitize=address --no-parallel

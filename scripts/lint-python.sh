@@ -1,0 +1,19 @@
+#!/bin/bash
+# Checks the Python files that ruff.toml does not exclude: all with Ruff, those outside Tests with mypy too.
+# Installs both into .build-lint first.
+set -eu -o pipefail
+cd "$(dirname "$0")/.."
+# shellcheck source=/dev/null
+source Tests/Conformance/setup.sh
+use_python_packages "$PWD/.build-lint" scripts/requirements.txt
+
+listed=$(ruff check --config ruff.toml --quiet --show-files)
+status=0
+ruff check --config ruff.toml --quiet || status=1
+while read -r file; do
+    case ${file#"$(pwd -P)"/} in
+    Tests/*) ;;
+    *.py) mypy --strict --follow-imports=silent --cache-dir=.build-lint/mypy "$file" || status=1 ;;
+    esac
+done <<<"$listed"
+exit $status
