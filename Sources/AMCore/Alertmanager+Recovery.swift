@@ -39,6 +39,7 @@ extension Alertmanager {
 
     /// Call after all alerts are restored: drops the groups that hold none.
     mutating func endRestoring(aliveAt: Timestamp?) {
+        watches.handover = WatchHandover()
         if let aliveAt, now.wall - aliveAt > options.limits.senderGrace { downtime = (aliveAt, now.steady) }
         for at in 0..<groups.slots.count where groups.slots[at]?.alerts.isEmpty == true {
             dropGroup(UInt32(at))
@@ -52,6 +53,7 @@ extension Alertmanager {
         guard row.number >= groups.nextNumber else { return }
         groups.nextNumber = row.number + 1
         guard let route = positions[ByteKey(row.route)] else {
+            if let watch = row.watch { watches.handover.add(watch, route: row.route, labels: row.labels) }
             return out.changes.append(.dropGroup(number: row.number))
         }
         let options = routes.entries[route].route

@@ -22,7 +22,12 @@ extension Alertmanager {
         let wasHeld = (0..<alerts.slots.count).map { alerts.slots[$0]?.groups.isEmpty == false }
         for at in 0..<groups.slots.count {
             guard let group = groups.slots[at] else { continue }
-            if moved[group.route] == nil { abandon(UInt32(at)) }
+            guard moved[group.route] == nil else { continue }
+            if let watch = watches[UInt32(at)] {
+                watches.handover.add(
+                    watch, route: old.entries[group.route].identity, labels: labels.texts.set(group.labels))
+            }
+            abandon(UInt32(at))
         }
         groups.renumberRoutes { moved[$0] ?? 0 }
         for at in 0..<groups.slots.count { refreshFlush(UInt32(at)) }

@@ -94,6 +94,13 @@ package struct Limits: Sendable {
     package var longestReviewPause: GoDuration = .minutes(1)
     /// How often inhibited alerts of routes with `notify_when_unmuted` are looked at.
     package var inhibitionReview: GoDuration = .seconds(5)
+    /// An attempt that has not ended after this time counts as failed for the steps with `if: failed`. It goes
+    /// on nevertheless.
+    package var unansweredAttempt: GoDuration = .seconds(20)
+    /// The shortest time between two notices of acknowledgements to one integration about one group.
+    package var noticePause: GoDuration = .seconds(10)
+    /// For how long a node that joins keeps a log entry whose end is still owed, until it knows the alerts.
+    package var owedEntryLife: GoDuration = .minutes(15)
     /// Limits of sharing alerts between AMServer nodes.
     package var sharing = SharingLimits()
 

@@ -86,7 +86,7 @@ struct RandomChanges {
         }
         (watch.escalation.hasEnded, watch.wasInMuteTime) = (number(0...1) == 1, number(0...1) == 1)
         (watch.reviewedAt, watch.handledUpTo, watch.unmutedAt) = (moment(), moment(), moment())
-        watch.escalation.continuedAt = moment()
+        watch.escalation.interruptedAt = moment()
         (watch.inhibitedAlerts, watch.keptAlerts) = (groups(), groups())
         return watch
     }

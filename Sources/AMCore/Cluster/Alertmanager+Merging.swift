@@ -5,7 +5,7 @@ internal import AMText
 extension Alertmanager {
     /// The silences and the notification log as they are now.
     func snapshot() -> ClusterSnapshot {
-        ClusterSnapshot(silences: silences.kept, entries: notificationLog.stored)
+        ClusterSnapshot(silences: silences.kept, entries: entriesForPeers())
     }
 
     /// Merges a message of another node. Its key says what it contains.

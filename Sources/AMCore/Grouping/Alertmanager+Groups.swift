@@ -16,6 +16,7 @@ extension Alertmanager {
                 dueWall: now.wall, wasFlushed: false, flush: nil, isOverdue: false, mutedBy: [], timer: 0))
         groups.nextNumber += 1
         indexNewGroup(at)
+        takeOverWatch(at)
         insert(slot, at)
         // An alert that is older than `group_wait` has already waited, at its client.
         let isOld = alerts[slot].times.startsAt + options.groupWait < now.wall

@@ -43,6 +43,7 @@ extension Alertmanager {
             return
         }
         regrouping = nil
+        watches.handover = WatchHandover()
         for at in 0..<groups.slots.count {
             guard let group = groups.slots[at], group.alerts.isEmpty, group.flush == nil else { continue }
             dropGroup(UInt32(at))

@@ -62,6 +62,8 @@ package struct Flush: Sendable {
         var selected: [Int]?
         /// Whether the attempt under way has the alerts of a flush that this one replaced.
         var isOutdated = false
+        /// Whether it waits only because its last notice of an acknowledgement was just sent.
+        var isBetweenNotices = false
 
         /// From now on it has the alerts of the flush.
         mutating func forgetAlerts() { (seen, selected, isOutdated) = (nil, nil, false) }

@@ -8,6 +8,8 @@ package struct NotificationLog: Sendable {
     private var free: [Int] = []
     /// Where the entry of a key is.
     private var index = TextIndex()
+    /// The names of the receivers that have entries.
+    private(set) var receivers: Set<ByteKey> = []
 
     package init() {}
 
@@ -40,6 +42,7 @@ package struct NotificationLog: Sendable {
             slots[place] = entry
             return true
         }
+        receivers.insert(ByteKey(entry.key.receiver))
         let place = free.popLast() ?? slots.count
         if place == slots.count { slots.append(entry) } else { slots[place] = entry }
         index.insert(UInt32(place), hash: hash)
@@ -61,6 +64,7 @@ package struct NotificationLog: Sendable {
             slots[place] = nil
             free.append(place)
         }
+        if !gone.isEmpty { receivers = Set(stored.map { ByteKey($0.key.receiver) }) }
         return gone
     }
 }

@@ -16,7 +16,7 @@ extension Alertmanager {
         let own = recipient(route.receiver.name, of: route, at: now.wall)
         watch(at)
         watches.urgentGroups.remove(at)
-        if review(at).hasFreeAlerts, own.integrations.isEmpty { beginEscalation(at) }
+        if review(at, flush).hasFreeAlerts, own.integrations.isEmpty { beginEscalation(at) }
         let ended = Set(watches[at]?.keptAlerts ?? [])
         flush.alertMarks = flush.snapshot.map { one in
             var marks = marks(of: one.slot, notifiesUnmuted: route.route.notifyWhenUnmuted)
@@ -24,6 +24,7 @@ extension Alertmanager {
             if one.isResolved, ended.contains(one.hash) { marks.endsQuietly = true }
             return marks
         }
+        inheritOwedEnds(own, flush)
         let steps = watches[at]?.escalation.running(route.route.escalation) ?? []
         var wanted: [(Receiver, Flush.Role)] = [(own, .own)]
         for due in steps where due.dueAt <= now.wall {
@@ -42,6 +43,48 @@ extension Alertmanager {
         }
     }
 
+    /// What an integration that has no log entry may have under a former name of its receiver: the entries of
+    /// the same kind and index of receivers that the configuration lacks. Shape: the newest last.
+    func entriesUnderFormerNames(_ key: LogKey) -> [LogEntry] {
+        guard notificationLog[key] == nil else { return [] }
+        return notificationLog.receivers.subtracting(routes.receiverNames).compactMap { name in
+            var former = key
+            former.receiver = name.text
+            return notificationLog[former]
+        }.sorted {
+            $0.timestamp == $1.timestamp
+                ? $0.key.receiver.precedesByBytes($1.key.receiver) : $0.timestamp < $1.timestamp
+        }
+    }
+
+    /// A receiver that was renamed is notified anew of free alerts. Of acknowledged ones it is not, so it takes
+    /// them over as open, and gets their end.
+    private mutating func inheritOwedEnds(_ own: Receiver, _ flush: Flush) {
+        let held = Set(
+            zip(flush.snapshot, flush.alertMarks).filter { $1.endsQuietly || $1.acknowledgedBy != nil }.map(
+                \.0.hash))
+        guard !held.isEmpty else { return }
+        for integration in own.integrations {
+            let key = LogKey(flush.groupKey, own, integration)
+            guard let former = entriesUnderFormerNames(key).last else { continue }
+            let open = former.openAlerts.filter(held.contains)
+            let entry = LogEntry(
+                key: key, timestamp: former.timestamp, firing: open, resolved: [], expiresAt: former.expiresAt
+            )
+            if !open.isEmpty, notificationLog.put(entry) { out.changes.append(.logEntry(entry)) }
+        }
+    }
+
+    /// Until when a notice of an acknowledgement waits because the last notification was one too, so that many
+    /// acknowledgements in a row make few notices; nil: it does not wait.
+    func endOfNoticePause(after previous: LogEntry?, _ flush: Flush, _ cursor: Int) -> SteadyTime? {
+        guard let previous, previous.reason == .acknowledged, flush.cursors[cursor].attempts == 0 else {
+            return nil
+        }
+        let end = now.steady + (previous.timestamp + options.limits.noticePause - now.wall) + turnWait
+        return now.steady < end && end < flush.deadline ? end : nil
+    }
+
     private func waitsForEnd(_ receiver: Receiver, _ groupKey: String) -> Bool {
         receiver.integrations.contains {
             notificationLog[LogKey(groupKey, receiver, $0)]?.openAlerts.isEmpty == false
@@ -50,13 +93,16 @@ extension Alertmanager {
 
     /// Whether another group notifies a step's or a former receiver of the same alerts. The groups of routes
     /// with equal matchers have one key, and so they share their log entries.
-    func isLeftToOtherGroup(_ cursor: Flush.Cursor, of at: UInt32) -> Bool {
+    func isLeftToOtherGroup(_ cursor: Flush.Cursor, of at: UInt32, _ reason: NotifyReason) -> Bool {
         guard cursor.role != .own else { return false }
         let groupKey = key(of: groups[at])
         return Set(groups[at].alerts.flatMap { alerts[$0].groups }).contains { other in
             guard other != at, key(of: groups[other]).sameBytes(as: groupKey) else { return false }
             let running = groups[other].flush.flatMap { flushes[$0] }?.cursors ?? []
-            if case .delivering = running.first(where: cursor.hasSameIntegration)?.state { return true }
+            if let same = running.first(where: cursor.hasSameIntegration), case .delivering = same.state {
+                // Only a step takes the place of a step.
+                return reason.escalation == nil || same.reason.escalation != nil
+            }
             let route = routes.entries[groups[other].route]
             let own = recipient(route.receiver.name, of: route, at: now.wall)
             guard cursor.role == .former, own.name.sameBytes(as: cursor.receiver.name) else { return false }
@@ -128,7 +174,8 @@ extension Flush {
             return known
         case .waiting, .delivering:
             cursors[known].role = cursor.role
-            return nil
+            // The pause between notices holds up nothing else.
+            return cursors[known].isBetweenNotices ? known : nil
         }
     }
 }

@@ -10,6 +10,15 @@ extension Alertmanager {
         watches.insert(stored, at: at, keyHash: groups[at].keyHash)
     }
 
+    /// Gives a new group the watch of the group that it replaces, if there is one.
+    mutating func takeOverWatch(_ at: UInt32) {
+        guard !watches.handover.isEmpty,
+            let former = watches.handover.take(
+                for: routes.entries[groups[at].route], labels: labels.texts.set(groups[at].labels))
+        else { return }
+        watch(at, from: former)
+    }
+
     /// Whether the flush of a group must follow the on-call rules.
     func needsWatch(_ at: UInt32) -> Bool {
         if watches[at] != nil || routes.entries[groups[at].route].usesOnCall { return true }
@@ -46,7 +55,7 @@ extension Alertmanager {
         guard var before = watches[at], let due = watches.reviewTimes[at], due <= now.steady else { return }
         watches.reviewTimes[at] = nil
         guard regrouping == nil else { return scheduleReview(at, in: options.limits.slicePause) }
-        if review(at).hasEvent, groups[at].wasFlushed {
+        if review(at, groups[at].flush.flatMap { flushes[$0] }).hasEvent, groups[at].wasFlushed {
             watches.urgentGroups.insert(at)
             schedule(at, in: .zero)
         }
@@ -55,12 +64,20 @@ extension Alertmanager {
     }
 
     /// Brings the watch of a group up to date, and schedules its next review.
-    mutating func review(_ at: UInt32) -> (hasEvent: Bool, hasFreeAlerts: Bool) {
+    /// - Parameter flush: The one that runs or begins, if any.
+    mutating func review(_ at: UInt32, _ flush: Flush?) -> (hasEvent: Bool, hasFreeAlerts: Bool) {
         guard var watch = watches[at] else { preconditionFailure("only watched groups are reviewed") }
         let entry = routes.entries[groups[at].route]
         let survey = survey(at, entry.route)
         let isUnmuted = noteMutes(&watch, survey, entry.route)
-        watch.escalation = escalation(of: at, watch, survey)
+        var nextFailure: [Timestamp] = []
+        if entry.route.escalation.isEmpty {
+            watch.escalation = Escalation()
+        } else {
+            let review = escalationReview(at, watch, survey, flush)
+            review.update(&watch.escalation)
+            if let next = review.nextFailure { nextFailure = [next] }
+        }
         let steps = watch.escalation.running(entry.route.escalation).map(\.dueAt)
         let latest = (steps.filter { $0 <= now.wall } + survey.freeAlerts.map(\.marks.freedAt)).max() ?? .zero
         // An acknowledgement also stops the attempts of a running flush.
@@ -71,7 +88,7 @@ extension Alertmanager {
         watch.handledUpTo = min(max(watch.handledUpTo, latest, survey.acknowledgedAt), now.wall)
         watch.reviewedAt = now.wall
         watches[at] = watch
-        if let next = (steps + survey.changeTimes).filter({ $0 > now.wall }).min() {
+        if let next = (steps + nextFailure + survey.changeTimes).filter({ $0 > now.wall }).min() {
             scheduleReview(at, in: next - now.wall)
         }
         if !watch.inhibitedAlerts.isEmpty { scheduleReview(at, in: options.limits.inhibitionReview) }
@@ -100,5 +117,17 @@ extension Alertmanager {
         let unnamed = Set(previous.openAlerts).subtracting(entry.firing).subtracting(entry.resolved)
         guard !unnamed.isEmpty else { return }
         entry.stillOpen = unnamed.intersection(watched.flatMap { groups[$0].alerts.map(hash) }).sorted()
+    }
+
+    /// The notification log for other nodes. They take no expired entry, but a group may be acknowledged for
+    /// longer than its entries live, and then its end is still owed.
+    func entriesForPeers() -> [LogEntry] {
+        var entries = notificationLog.stored
+        guard !watches.isEmpty else { return entries }
+        let soonest = now.wall + options.limits.owedEntryLife
+        for i in entries.indices where entries[i].expiresAt < soonest && !entries[i].firing.isEmpty {
+            if !watches.groups(withKey: entries[i].key.groupKey).isEmpty { entries[i].expiresAt = soonest }
+        }
+        return entries
     }
 }

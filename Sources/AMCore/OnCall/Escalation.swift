@@ -34,6 +34,10 @@ package struct Escalation: Sendable, Hashable {
             self.integration = integration
             self.since = since
         }
+
+        func isOfSameIntegration(as other: Failure) -> Bool {
+            receiver.sameBytes(as: other.receiver) && integration == other.integration
+        }
     }
 
     /// A step whose time is being counted, or has come.
@@ -50,17 +54,28 @@ package struct Escalation: Sendable, Hashable {
     package var failures: [Failure] = []
     /// Whether an earlier escalation of the group has ended.
     package var hasEnded = false
-    /// The latest end of an acknowledgement or a mute at which the count went on, because other alerts were
-    /// free; zero: none.
-    package var continuedAt = Timestamp.zero
+    /// Ends of acknowledgements and log entries up to this time no longer change the count; zero: none. It is
+    /// the latest such end at which the count went on because other alerts were free, or the last entry before
+    /// an inhibition or a time interval stopped it.
+    package var interruptedAt = Timestamp.zero
 
     package init() {}
 
     mutating func end() {
         hasEnded = hasEnded || unacknowledgedSince != nil
         unacknowledgedSince = nil
-        continuedAt = .zero
+        interruptedAt = .zero
         failures = []
+    }
+
+    /// Adds a failure, or keeps the earlier of two of one integration.
+    mutating func add(_ failure: Failure) {
+        let known = failures.firstIndex(where: failure.isOfSameIntegration)
+        if let known {
+            guard failure.since < failures[known].since else { return }
+            failures.remove(at: known)
+        }
+        failures.insert(failure, at: failures.firstIndex { failure.since < $0.since } ?? failures.endIndex)
     }
 
     /// Shape: in the order in which they are due.
@@ -102,11 +117,13 @@ extension AlertmanagerView {
 
 /// Escalations begin and end.
 extension Alertmanager {
-    /// Begins to count, because the route's receiver is being notified of free alerts.
+    /// Call when an attempt begins to notify the route's receiver of free alerts. The first one begins the count.
     mutating func beginEscalation(_ at: UInt32) {
-        guard !routes.entries[groups[at].route].route.escalation.isEmpty,
-            watches[at]?.escalation.unacknowledgedSince == nil
-        else { return }
+        let steps = routes.entries[groups[at].route].route.escalation
+        if steps.contains(where: { $0.condition == .failed }) {
+            scheduleReview(at, in: options.limits.unansweredAttempt)
+        }
+        guard !steps.isEmpty, watches[at]?.escalation.unacknowledgedSince == nil else { return }
         watches[at]?.escalation.unacknowledgedSince = now.wall
         scheduleReview(at, in: .zero)
     }
@@ -118,68 +135,93 @@ extension Alertmanager {
         let failure = Escalation.Failure(
             receiver: state.receiver.name, integration: MissedNotification(state.integration), since: now.wall
         )
-        let known = escalation.failures.firstIndex {
-            $0.receiver.sameBytes(as: failure.receiver) && $0.integration == failure.integration
-        }
+        let known = escalation.failures.firstIndex(where: failure.isOfSameIntegration)
         if !hasFailed {
             if let condition = state.reason.escalation { counters.escalations[condition, default: 0] += 1 }
             if let known { escalation.failures.remove(at: known) }
         } else if known == nil, state.role == .own, escalation.unacknowledgedSince != nil {
-            escalation.failures.append(failure)
+            // Another node may have delivered during the attempt.
+            let sentAt = notificationLog[LogKey(flush.groupKey, state.receiver, state.integration)]?.timestamp
+            guard sentAt ?? .zero == state.comparedWith else { return }
+            escalation.add(failure)
             scheduleReview(flush.group, in: .zero)
         }
         watches[flush.group]?.escalation = escalation
     }
 
-    /// The escalation of a group after a look at its alerts and at the notification log.
-    func escalation(of at: UInt32, _ watch: GroupWatch, _ survey: GroupSurvey) -> Escalation {
+    /// Collects what decides about the escalation of a group.
+    /// - Parameter flush: The one that runs or begins, if any.
+    func escalationReview(_ at: UInt32, _ watch: GroupWatch, _ survey: GroupSurvey, _ flush: Flush?)
+        -> EscalationReview
+    {
         let route = routes.entries[groups[at].route]
-        guard !route.route.escalation.isEmpty else { return Escalation() }
-        var escalation = watch.escalation
-        let freedTimes = survey.freeAlerts.map(\.marks.freedAt)
-        guard let firstFreed = freedTimes.min(), let lastFreed = freedTimes.max() else {
-            escalation.end()
-            return escalation
-        }
-        // A node that was away learns of an acknowledgement only after its end.
-        if let since = escalation.unacknowledgedSince, max(since, escalation.continuedAt) < firstFreed {
-            escalation.end()
-        }
         let receiver = recipient(route.receiver.name, of: route, at: now.wall)
-        let groupKey = key(of: groups[at])
-        escalation.failures.removeAll { failure in
-            guard failure.receiver.sameBytes(as: receiver.name),
-                let integration = receiver.integrations.first(where: { failure.integration == .init($0) })
-            else { return true }
-            let sentAt = notificationLog[LogKey(groupKey, receiver, integration)]?.timestamp ?? .zero
-            return failure.since < sentAt && sentAt <= now.wall
+        let free = Set(survey.freeAlerts.map(\.slot))
+        let others = groups[at].alerts.filter { !free.contains($0) && !isResolved($0, at: now.wall) }
+        let freeAlerts = survey.freeAlerts.map { slot, known in
+            let startsAt = alerts[slot].times.startsAt
+            let unsilencedAt = marks(of: slot, notifiesUnmuted: true).freedAt
+            return EscalationReview.FreeAlert(
+                hash: hash(of: slot), freedAt: known.freedAt,
+                isNewsSince: max(known.freedAt, known.returnedAt, watch.unmutedAt),
+                freeSince: max(unsilencedAt, startsAt <= now.wall ? startsAt : .zero))
         }
-        let beganAt =
-            escalation.unacknowledgedSince
-            ?? receiver.integrations.compactMap { notificationLog[LogKey(groupKey, receiver, $0)] }
-            .filter { escalation.hasEnded || $0.timestamp >= watches.configuredAt }
-            .compactMap { beginning(after: $0, watch, survey) }.min()
-        // A clock that was set back must not postpone the steps.
-        escalation.unacknowledgedSince = beganAt.map { min($0, now.wall) }
-        if let beganAt, beganAt < lastFreed {
-            escalation.continuedAt = min(max(escalation.continuedAt, lastFreed), now.wall)
-        }
-        for i in escalation.failures.indices {
-            escalation.failures[i].since = min(escalation.failures[i].since, now.wall)
-        }
-        return escalation
+        return EscalationReview(
+            freeAlerts: freeAlerts, otherAlerts: others.map(hash),
+            hasUnrecordedMute: survey.isInMuteTime || !survey.inhibitedAlerts.isEmpty, receiver: receiver,
+            rotation: settings.rotation(named: route.receiver.name),
+            sent: sent(about: at, to: receiver, searchesRemoved: watch.escalation.unacknowledgedSince == nil),
+            attempts: flush.map { attempts(of: $0, to: receiver) } ?? [], configuredAt: watches.configuredAt,
+            isFirst: watch.reviewedAt.isZero, now: now.wall)
     }
 
-    /// When an escalation begins that follows from a log entry; nil: the receiver has yet to be notified.
-    private func beginning(after entry: LogEntry, _ watch: GroupWatch, _ survey: GroupSurvey) -> Timestamp? {
-        let reported = Set(entry.firing)
-        let starts = survey.freeAlerts.filter {
-            max($0.marks.freedAt, $0.marks.returnedAt, watch.unmutedAt) <= entry.timestamp
-                && reported.contains(hash(of: $0.slot))
-        }.map { alerts[$0.slot].times.startsAt }
-        guard let first = starts.min() else { return nil }
-        // A new entry is a peer's. An old one means that the alerts are back after a short end or mute, which
-        // causes no notification; they must not escape the steps by that.
-        return entry.timestamp >= max(first, watch.reviewedAt) ? entry.timestamp : now.wall
+    /// The log entries of a group.
+    /// - Parameter searchesRemoved: Whether to add those that the receiver may have under a former name.
+    private func sent(about at: UInt32, to own: Receiver, searchesRemoved: Bool) -> [EscalationReview.Sent] {
+        let (route, groupKey) = (routes.entries[groups[at].route], key(of: groups[at]))
+        var entries = route.recipients.flatMap { receiver in
+            receiver.integrations.compactMap { notificationLog[LogKey(groupKey, receiver, $0)] }
+        }
+        for integration in own.integrations where searchesRemoved {
+            entries += entriesUnderFormerNames(LogKey(groupKey, own, integration))
+        }
+        return entries.map { entry in
+            let logged = entry.escalation
+            return .init(entry: entry, escalation: logged?.route == route.escalationNumber ? logged : nil)
+        }
+    }
+
+    private func attempts(of flush: Flush, to own: Receiver) -> [EscalationReview.Attempt] {
+        flush.cursors.indices.compactMap { i in
+            let cursor = flush.cursors[i]
+            guard cursor.receiver.name.sameBytes(as: own.name) else { return nil }
+            var unanswered: (since: Timestamp, failsAt: Timestamp)?
+            switch cursor.state {
+            case .delivering:
+                let since = now.wall + (cursor.startedAt - now.steady)
+                unanswered = (since, since + options.limits.unansweredAttempt)
+            case .waiting, .failed: guard cursor.attempts > 0 else { return nil }
+            case .done: return nil
+            }
+            return EscalationReview.Attempt(
+                integration: MissedNotification(cursor.integration),
+                hashes: flush.hashes(i, resolved: false), unanswered: unanswered)
+        }
+    }
+
+    /// Adds to a new log entry of a watched group what the other nodes need to follow its escalation.
+    func noteEscalation(in entry: inout LogEntry, of at: UInt32) {
+        guard let escalation = watches[at]?.escalation, let since = escalation.unacknowledgedSince else {
+            entry.escalation = nil
+            return
+        }
+        let key = entry.key
+        let failure = escalation.failures.first {
+            !$0.receiver.sameBytes(as: key.receiver)
+                || $0.integration != .init(kind: key.integration, index: key.index)
+        }
+        entry.escalation = LoggedEscalation(
+            route: routes.entries[groups[at].route].escalationNumber, deliveredAt: now.wall, since: since,
+            failure: failure)
     }
 }

@@ -33,6 +33,8 @@ package struct WatchTable: Sendable {
     var urgentGroups: Set<UInt32> = []
     /// When the configuration was loaded. Older notifications begin no escalation.
     var configuredAt = Timestamp.zero
+    /// Empty but during a reload or a start.
+    var handover = WatchHandover()
 
     var isEmpty: Bool { byKeyHash.isEmpty }
 

@@ -19,6 +19,8 @@ struct OnCallDedup {
     private let cursor: Flush.Cursor
     private let previous: LogEntry?
     private let now: Timestamp
+    /// The last notification that counts as that of a step.
+    private let reachedAt: Timestamp
     private var freeHashes: [UInt64] = []
     /// Without those of muted alerts.
     private var resolvedHashes: [UInt64] = []
@@ -28,7 +30,12 @@ struct OnCallDedup {
     /// The latest events of the alerts.
     private var events = AlertMarks()
 
-    init(_ alerts: [Flush.FlushAlert], of flush: Flush, _ cursor: Flush.Cursor, previous: LogEntry?) {
+    /// - Parameter isShared: Whether another route notifies the integration too, and writes the same log entry.
+    init(
+        _ alerts: [Flush.FlushAlert], of flush: Flush, _ cursor: Flush.Cursor, previous: LogEntry?,
+        isShared: Bool
+    ) {
+        reachedAt = (isShared ? previous?.stepSentAt : previous?.timestamp) ?? .zero
         self.cursor = cursor
         self.previous = previous
         now = flush.startedAt.wall
@@ -76,7 +83,7 @@ struct OnCallDedup {
 
     private func firingReason(_ dedup: Dedup, _ rotation: Rotation?) -> NotifyReason? {
         if case .step(_, let since, let reason) = cursor.role,
-            notifiedAt < since || !hasOpenFiring && !hasOpenResolved
+            reachedAt < since || !hasOpenFiring && !hasOpenResolved
         {
             return reason
         }

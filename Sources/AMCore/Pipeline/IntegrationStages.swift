@@ -15,6 +15,7 @@ extension Alertmanager {
 
     private mutating func compareWithLog(_ flush: inout Flush, _ cursor: Int) -> StageResult {
         let previous = notificationLog[logKey(flush, cursor)]
+        flush.cursors[cursor].isBetweenNotices = false
         counters.logQueries += 1
         if previous == nil { counters.logQueryMisses += 1 }
         let dedup = Dedup(
@@ -27,13 +28,17 @@ extension Alertmanager {
             if cluster != nil, let previous { noteLogged(previous, flush, cursor) }
             return .drop
         }
-        if isLeftToOtherGroup(flush.cursors[cursor], of: flush.group) { return .drop }
+        if isLeftToOtherGroup(flush.cursors[cursor], of: flush.group, reason) { return .drop }
         // A change during the wait is no reason by itself, because the members before this one had no time to
         // report it. The next flush reports it.
         if flush.cursors[cursor].seen != nil,
             decide(flush.snapshot, flush, cursor, dedup, previous).reason == nil
         {
             return .drop
+        }
+        if reason == .acknowledged, let end = endOfNoticePause(after: previous, flush, cursor) {
+            flush.cursors[cursor].isBetweenNotices = true
+            return .hold(until: end)
         }
         flush.cursors[cursor].selected = current.selected
         if current.beginsEscalation { beginEscalation(flush.group) }
@@ -54,7 +59,9 @@ extension Alertmanager {
     ) -> (reason: NotifyReason?, selected: [Int]?, beginsEscalation: Bool) {
         guard flush.alertMarks.isEmpty else {
             let state = flush.cursors[cursor]
-            let onCall = OnCallDedup(alerts, of: flush, state, previous: previous)
+            let isShared = routes.entries[groups[flush.group].route].sharedReceivers
+                .contains(ByteKey(state.receiver.name))
+            let onCall = OnCallDedup(alerts, of: flush, state, previous: previous, isShared: isShared)
             let reason = onCall.reason(dedup, rotation: rotation(of: state, in: flush.group))
             return (reason, onCall.selected, onCall.hasFreeAlerts && state.role == .own)
         }
@@ -113,10 +120,16 @@ extension Alertmanager {
             firing: flush.hashes(cursor, resolved: false),
             resolved: flush.hashes(cursor, resolved: true),
             receiverValues: keep ?? flush.cursors[cursor].receiverValues, expiresAt: expiresAt)
-        if !flush.alertMarks.isEmpty { entry.reason = flush.cursors[cursor].reason }
+        if !flush.alertMarks.isEmpty {
+            entry.reason = flush.cursors[cursor].reason
+            noteEscalation(in: &entry, of: flush.group)
+        }
         carryOpenAlerts(into: &entry)
-        traceLogEntry(entry, flush, cursor)
         let replaced = notificationLog[key]
+        if routes.entries[groups[flush.group].route].sharedReceivers.contains(ByteKey(key.receiver)) {
+            entry.stepSentAt = replaced?.stepSentAt
+        }
+        traceLogEntry(entry, flush, cursor)
         if notificationLog.put(entry) {
             out.changes.append(.logEntry(entry))
             publishWhenWritten(.entry(entry))

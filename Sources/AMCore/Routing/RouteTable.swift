@@ -20,6 +20,14 @@ package struct RouteTable: Sendable {
         package var recipients: [Receiver] = []
         /// Whether the route or one of its receivers has an on-call key.
         var usesOnCall = false
+        /// Its number among the routes with steps that have its key.
+        var escalationNumber = 0
+        /// The receivers that one route with its key notifies as its own and another one in a step. The log
+        /// has one entry for both.
+        var sharedReceivers: Set<ByteKey> = []
+
+        /// Whether a route with this identity, of any configuration, has the same key.
+        func hasKey(ofIdentity identity: String) -> Bool { identity.utf8.starts(with: "\(key)|\"".utf8) }
 
         /// One of `recipients`; without integrations if a reload has removed it.
         func recipient(named name: String) -> Receiver {
@@ -29,6 +37,8 @@ package struct RouteTable: Sendable {
 
     /// Shape: pre-order, so each route stands before its children; the root is 0.
     package private(set) var entries: [Entry] = []
+    /// The names of all receivers of the configuration.
+    private(set) var receiverNames: Set<ByteKey> = []
 
     /// The table of a configuration's routing tree. Fault: if the receiver of a route does not exist.
     package init(_ settings: Settings) {
@@ -36,6 +46,26 @@ package struct RouteTable: Sendable {
         var seen: [ByteKey: Int] = [:]
         add(settings.route, parent: nil, position: 0, receivers: receivers, seen: &seen)
         addRecipients(settings, receivers)
+        compareRoutesWithEqualKeys(settings)
+        receiverNames = Set(receivers.keys)
+    }
+
+    private mutating func compareRoutesWithEqualKeys(_ settings: Settings) {
+        func members(_ name: String) -> [ByteKey] {
+            (settings.rotation(named: name)?.members ?? [name]).map(ByteKey.init)
+        }
+        let byKey = Dictionary(grouping: entries.indices) { ByteKey(entries[$0].key) }
+        // any order, each route is in one list
+        for alike in byKey.values where alike.count > 1 {
+            var shared = Set<ByteKey>()
+            for (number, i) in alike.filter({ !entries[$0].route.escalation.isEmpty }).enumerated() {
+                entries[i].escalationNumber = number
+                let steps = Set(entries[i].route.escalation.flatMap { members($0.receiver) })
+                let others = alike.filter { $0 != i }.flatMap { members(entries[$0].receiver.name) }
+                shared.formUnion(steps.intersection(others))
+            }
+            for i in alike { entries[i].sharedReceivers = shared }
+        }
     }
 
     private mutating func addRecipients(_ settings: Settings, _ receivers: [ByteKey: Receiver]) {

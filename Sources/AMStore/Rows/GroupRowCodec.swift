@@ -71,7 +71,7 @@ enum GroupRowCodec {
         for moment in [watch.reviewedAt, watch.handledUpTo, watch.unmutedAt] { row.moment(moment) }
         row.hashes(watch.inhibitedAlerts)
         row.hashes(watch.keptAlerts)
-        row.moment(watch.escalation.continuedAt)
+        row.moment(watch.escalation.interruptedAt)
     }
 
     private static func watch(_ row: inout RowReader) -> GroupWatch {
@@ -88,7 +88,7 @@ enum GroupRowCodec {
         }
         (watch.reviewedAt, watch.handledUpTo, watch.unmutedAt) = (row.moment(), row.moment(), row.moment())
         (watch.inhibitedAlerts, watch.keptAlerts) = (row.hashes(), row.hashes())
-        watch.escalation.continuedAt = row.moment()
+        watch.escalation.interruptedAt = row.moment()
         return watch
     }
 }

@@ -51,7 +51,8 @@ struct ClusterScene {
     private var streams: [UInt64: Stream] = [:]
     private var nextStream: UInt64 = 1
     private var nextRequest: UInt64 = 1
-    private let settings: Settings
+    /// What a process starts with.
+    var settings: Settings
     /// The result of sending a node's notification; nil: there is none.
     var answer: (Int, Notification, Double) -> DeliveryOutcome.Result? = { _, _, _ in .delivered(keep: nil) }
     /// How long an attempt takes. Unit: seconds.
@@ -140,6 +141,12 @@ struct ClusterScene {
         nodes[number].options.dispatchAt = moment(number).steady
         nodes[number].value = fresh(nodes[number].options, nodes[number].disk, number)
         turn(number, [.wake])
+    }
+
+    /// Starts a new process with an empty disk.
+    mutating func replace(_ number: Int) {
+        nodes[number].disk = JournalContents()
+        restart(number)
     }
 
     /// Sets the wall clock of a node.

@@ -62,7 +62,7 @@ struct EscalationTests {
             scene.set(SilenceDraft("A", 120...150), at: 120)
         } else {
             scene.resolve("A", at: 120)
-            scene.fire("A", at: 149)
+            scene.fire("A", at: 150)
         }
         #expect(scene.pages(until: 600) == ["400 backup +A not acknowledged"])
     }

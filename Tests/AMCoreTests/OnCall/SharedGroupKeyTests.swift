@@ -43,6 +43,40 @@ struct SharedGroupKeyTests {
         #expect(pages == ["one+", "one-", "team+", "team-", "two+", "two-"])
     }
 
+    @Test(arguments: [false, true], [1, 2])
+    func `a step is sent once although the other route notifies its receiver`(isReversed: Bool, nodes: Int) {
+        let pages = Self.pages(.onCall(), isReversed, nodes: nodes) {
+            $0.escalation = [.to("all", after: 150)]
+            $1.receiver = "all"
+        }
+        #expect(pages == ["all+", "all+", "all-", "team+", "team-"])
+    }
+
+    @Test(arguments: [false, true])
+    func `repeats of the other route neither replace a step nor cause another`(isReversed: Bool) {
+        var settings = Settings.onCall()
+        var (copy, paging) = (settings.route, settings.route)
+        (copy.continues, paging.continues) = (true, true)
+        (copy.receiver, copy.repeatInterval) = ("all", .seconds(50))
+        paging.escalation = [.to("all", after: 200)]
+        settings.route.children = isReversed ? [paging, copy] : [copy, paging]
+        var scene = EngineScene(settings, firing: "A")
+        let steps = scene.pages(until: 900).filter { !$0.hasSuffix("repeat interval elapsed") }
+        #expect(steps == ["210 all +A not acknowledged"])
+    }
+
+    @Test func `each route counts from its own first notification`() {
+        var settings = Settings.onCall(steps: [.to("all", after: 50)])
+        var (early, late) = (settings.route, settings.route)
+        early.continues = true
+        (late.receiver, late.groupWait) = ("one", .seconds(300))
+        late.escalation.append(.to("backup", after: 100))
+        settings.route.children = [early, late]
+        var scene = EngineScene(settings, firing: "A")
+        #expect(
+            scene.pages(until: 900).filter { $0.contains("backup") } == ["400 backup +A not acknowledged"])
+    }
+
     @Test(arguments: [1, 2]) func `a step of both routes is notified once`(nodes: Int) {
         let pages = Self.pages(.onCall(steps: [.to("all", after: 150)]), false, nodes: nodes) {
             $1.receiver = "backup"

@@ -1,0 +1,158 @@
+internal import AMText
+
+/// Brings the escalation of a group up to date with its alerts, the notification log and its running flush.
+/// It goes by the times of events wherever they are recorded, so that all nodes reach the same result.
+struct EscalationReview {
+    /// An alert that fires and is neither muted nor held.
+    struct FreeAlert {
+        var hash: UInt64
+        /// The latest end of an acknowledgement or a mute that causes a notification; zero: none.
+        var freedAt: Timestamp
+        /// The latest of all events that cause one although the receiver knows the alert; zero: none.
+        var isNewsSince: Timestamp
+        /// Since when it is free, as far as its start and its silences say; zero: it is not known.
+        var freeSince: Timestamp
+    }
+
+    /// An attempt to notify the receiver that has begun and has delivered nothing.
+    struct Attempt {
+        var integration: MissedNotification
+        var hashes: [UInt64]
+        /// When it began, and when it counts as failed; nil: it has ended.
+        var unanswered: (since: Timestamp, failsAt: Timestamp)?
+    }
+
+    /// An entry of the notification log about the group.
+    struct Sent {
+        var entry: LogEntry
+        /// nil: it carries none, or that of another route.
+        var escalation: LoggedEscalation?
+    }
+
+    var freeAlerts: [FreeAlert]
+    /// Hashes of the alerts that fire and are muted or held.
+    var otherAlerts: [UInt64]
+    /// Whether an inhibition or a time interval mutes alerts. Their ends leave no record.
+    var hasUnrecordedMute: Bool
+    /// The route's receiver, or the member who is on call for it.
+    var receiver: Receiver
+    var rotation: Rotation?
+    var sent: [Sent]
+    var attempts: [Attempt]
+    /// Older notifications that carry no escalation begin none: the route may have had no steps then.
+    var configuredAt: Timestamp
+    /// Whether this node reviews the group for the first time.
+    var isFirst: Bool
+    var now: Timestamp
+
+    /// When an attempt will count as failed next.
+    var nextFailure: Timestamp? { attempts.compactMap { $0.unanswered?.failsAt }.filter { $0 > now }.min() }
+
+    func update(_ escalation: inout Escalation) {
+        guard let firstFreed = freeAlerts.map(\.freedAt).min(),
+            let lastFreed = freeAlerts.map(\.freedAt).max()
+        else { return stop(&escalation) }
+        // A node that was away learns of an acknowledgement only after its end.
+        if let since = escalation.unacknowledgedSince, max(since, escalation.interruptedAt) < firstFreed {
+            escalation.end()
+        }
+        if let since = escalation.unacknowledgedSince, isAnswered(since: since) { return stop(&escalation) }
+        follow(&escalation)
+        guard let since = escalation.unacknowledgedSince ?? beginning(after: escalation) else { return }
+        // A clock that was set back must not postpone the steps.
+        escalation.unacknowledgedSince = min(since, now)
+        if since < lastFreed { escalation.interruptedAt = min(max(escalation.interruptedAt, lastFreed), now) }
+        updateFailures(&escalation)
+    }
+
+    /// Ends the escalation. After a mute that leaves no record, what was sent so far must not bring it back.
+    private func stop(_ escalation: inout Escalation) {
+        if escalation.unacknowledgedSince != nil { escalation.end() }
+        guard hasUnrecordedMute, escalation.hasEnded, let latest = sent.map(\.entry.timestamp).max() else {
+            return
+        }
+        escalation.interruptedAt = latest
+    }
+
+    /// Whether all firing alerts that were notified in this escalation are acknowledged or muted by now.
+    private func isAnswered(since: Timestamp) -> Bool {
+        guard !otherAlerts.isEmpty else { return false }
+        let entries = sent.filter { $0.entry.timestamp >= since && ($0.escalation != nil || isOwn($0)) }
+        let notified = Set(entries.flatMap(\.entry.openAlerts))
+        guard otherAlerts.contains(where: notified.contains) else { return false }
+        let attempted = Set(attempts.flatMap(\.hashes))
+        return !freeAlerts.contains { notified.contains($0.hash) || attempted.contains($0.hash) }
+    }
+
+    /// Takes the earliest times from the entries with an alert that has been free ever since.
+    private func follow(_ escalation: inout Escalation) {
+        let interruptedAt = escalation.interruptedAt
+        let logged = sent.filter { one in
+            one.escalation != nil && one.entry.timestamp > interruptedAt
+                && alerts(of: one.entry).contains { $0.freeSince <= one.entry.timestamp }
+        }.compactMap(\.escalation)
+        guard let earliest = logged.map(\.since).min() else { return }
+        // This node has missed the end of the escalation that it knows.
+        if let own = escalation.unacknowledgedSince, own < earliest,
+            freeAlerts.allSatisfy({ own < $0.freeSince })
+        {
+            escalation.end()
+        }
+        escalation.unacknowledgedSince = min(escalation.unacknowledgedSince ?? earliest, earliest)
+        for failure in logged.compactMap(\.failure) where stands(failure) {
+            let lookBack = max(failure.since, now - Rotation.horizon)
+            if rotation?.handover(after: lookBack, until: now) == nil { escalation.add(failure) }
+        }
+    }
+
+    /// When an escalation begins of which no entry says; nil: the receiver has yet to be notified. Alerts that
+    /// are back after a short end or mute cause no notification, and must not escape the steps by that.
+    private func beginning(after escalation: Escalation) -> Timestamp? {
+        sent.filter(isOwn).compactMap { one -> Timestamp? in
+            let sentAt = one.entry.timestamp
+            guard
+                one.escalation != nil || escalation.hasEnded || sentAt >= configuredAt
+                    || isFirst && one.entry.reason != nil,
+                let freeSince = alerts(of: one.entry).map(\.freeSince).min()
+            else { return nil }
+            return sentAt <= escalation.interruptedAt ? now : max(sentAt, freeSince)
+        }.min()
+    }
+
+    private func updateFailures(_ escalation: inout Escalation) {
+        for attempt in attempts {
+            guard let (begunAt, failsAt) = attempt.unanswered, failsAt <= now else { continue }
+            var failure = Escalation.Failure(
+                receiver: receiver.name, integration: attempt.integration, since: begunAt)
+            // Another node may have delivered it meanwhile.
+            guard stands(failure) else { continue }
+            failure.since = max(failsAt, escalation.unacknowledgedSince ?? failsAt)
+            escalation.add(failure)
+        }
+        escalation.failures.removeAll { !stands($0) }
+        for i in escalation.failures.indices {
+            escalation.failures[i].since = min(escalation.failures[i].since, now)
+        }
+    }
+
+    /// Whether a failure is of an integration of the receiver that has delivered nothing since.
+    private func stands(_ failure: Escalation.Failure) -> Bool {
+        guard failure.receiver.sameBytes(as: receiver.name),
+            receiver.integrations.contains(where: { failure.integration == .init($0) })
+        else { return false }
+        return !sent.contains { one in
+            let key = one.entry.key
+            let deliveredAt = one.escalation?.deliveredAt ?? one.entry.timestamp
+            return isOwn(one) && failure.integration == .init(kind: key.integration, index: key.index)
+                && failure.since < deliveredAt && deliveredAt <= now
+        }
+    }
+
+    private func isOwn(_ one: Sent) -> Bool { one.entry.key.receiver.sameBytes(as: receiver.name) }
+
+    /// The free alerts that an entry reports and that are not about to be notified again.
+    private func alerts(of entry: LogEntry) -> [FreeAlert] {
+        let reported = Set(entry.firing)
+        return freeAlerts.filter { $0.isNewsSince <= entry.timestamp && reported.contains($0.hash) }
+    }
+}

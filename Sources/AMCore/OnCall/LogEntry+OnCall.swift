@@ -1,0 +1,97 @@
+internal import AMText
+
+/// The state of an escalation when a notification was logged. From it every node, a new one too, counts the
+/// steps from the same time.
+struct LoggedEscalation: Sendable, Equatable {
+    /// Tells routes with equal matchers apart: `RouteTable.Entry.escalationNumber`.
+    var route: Int
+    /// When the notification had arrived. The entry's timestamp may be the beginning of a slow attempt.
+    var deliveredAt: Timestamp
+    var since: Timestamp
+    /// The one from which the steps with `if: failed` are counted.
+    var failure: Escalation.Failure?
+}
+
+extension LoggedEscalation {
+    /// Shape: `ROUTE DELIVERED SINCE`, and with a failure `SINCE KIND INDEX RECEIVER`.
+    fileprivate var text: String {
+        let count = "\(route) \(deliveredAt.rfc3339Nano()) \(since.rfc3339Nano())"
+        guard let failure else { return count }
+        let (kind, index) = (failure.integration.kind, failure.integration.index)
+        return "\(count) \(failure.since.rfc3339Nano()) \(kind) \(index) \(failure.receiver)"
+    }
+
+    fileprivate init?(_ text: String) {
+        let words = text.utf8.split(
+            separator: UInt8(ascii: " "), maxSplits: 6, omittingEmptySubsequences: false
+        )
+        .map { String(decoding: $0, as: UTF8.self) }
+        guard words.count >= 3, let route = Int(words[0]), let deliveredAt = Timestamp(rfc3339: words[1]),
+            let since = Timestamp(rfc3339: words[2])
+        else { return nil }
+        self.init(route: route, deliveredAt: deliveredAt, since: since)
+        guard words.count == 7, let failedAt = Timestamp(rfc3339: words[3]), let index = Int(words[5])
+        else { return }
+        failure = Escalation.Failure(
+            receiver: words[6], integration: MissedNotification(kind: words[4], index: index), since: failedAt
+        )
+    }
+}
+
+/// What the entries of watched groups carry among the values of their integration.
+extension LogEntry {
+    private static let reasonKey = "amserver_reason"
+    private static let escalationKey = "amserver_escalation"
+    private static let stepKey = "amserver_step"
+
+    /// Why the notification was sent, so that every node can show it; nil: it is not known.
+    package var reason: NotifyReason? {
+        get { self[bound: Self.reasonKey].flatMap(NotifyReason.init) }
+        set { self[bound: Self.reasonKey] = newValue?.rawValue }
+    }
+
+    /// nil: no escalation was running, or the node that wrote the entry does not say.
+    var escalation: LoggedEscalation? {
+        get { self[bound: Self.escalationKey].flatMap { LoggedEscalation($0) } }
+        set { self[bound: Self.escalationKey] = newValue?.text }
+    }
+
+    /// When the integration was last notified because a step was due. Later entries keep it only if another
+    /// route notifies the integration too.
+    var stepSentAt: Timestamp? {
+        get {
+            reason?.escalation != nil ? timestamp : self[text: Self.stepKey].flatMap(Timestamp.init(rfc3339:))
+        }
+        set { self[text: Self.stepKey] = newValue?.rfc3339Nano() }
+    }
+
+    /// A value that holds for this entry alone. Shape: it follows the entry's timestamp, because an
+    /// Alertmanager copies the values of an entry into its next one.
+    private subscript(bound key: String) -> String? {
+        get {
+            guard let text = self[text: key], let space = text.firstIndex(of: " "),
+                Timestamp(rfc3339: String(text[..<space])) == timestamp
+            else { return nil }
+            return String(text[space...].dropFirst())
+        }
+        set {
+            let stamp = timestamp
+            self[text: key] = newValue.map { "\(stamp.rfc3339Nano()) \($0)" }
+        }
+    }
+
+    private subscript(text key: String) -> String? {
+        get {
+            guard case .text(let text) = receiverValues.first(where: { $0.key == key })?.value else {
+                return nil
+            }
+            return text
+        }
+        set {
+            receiverValues.removeAll { $0.key == key }
+            guard let newValue else { return }
+            receiverValues.append(ReceiverPair(key: key, value: .text(newValue)))
+            receiverValues.sort { $0.key.precedesByBytes($1.key) }
+        }
+    }
+}

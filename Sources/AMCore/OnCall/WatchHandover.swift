@@ -1,0 +1,31 @@
+internal import AMText
+
+/// The watches of groups whose route is gone, until the alerts have found their new groups. A route counts as
+/// gone when only the name of its receiver has changed, but its escalations must go on.
+struct WatchHandover: Sendable {
+    /// By the labels of the group, with the identity of its route.
+    private var watches: [ByteKey: [(route: String, watch: GroupWatch)]] = [:]
+
+    var isEmpty: Bool { watches.isEmpty }
+
+    mutating func add(_ watch: GroupWatch, route identity: String, labels: LabelSet) {
+        watches[Self.key(labels), default: []].append((identity, watch))
+    }
+
+    /// Removes and returns the watch of a former group with the same key. Among routes with equal matchers, a
+    /// running escalation goes to one with steps.
+    mutating func take(for route: RouteTable.Entry, labels: LabelSet) -> GroupWatch? {
+        let key = Self.key(labels)
+        guard let former = watches[key] else { return nil }
+        let alike = former.indices.filter { route.hasKey(ofIdentity: former[$0].route) }
+        let running = alike.filter { former[$0].watch.escalation.unacknowledgedSince != nil }
+        let preferred = route.route.escalation.isEmpty ? nil : running.first
+        guard let chosen = preferred ?? alike.first(where: { !running.contains($0) }) else { return nil }
+        watches[key]?.remove(at: chosen)
+        return former[chosen].watch
+    }
+
+    private static func key(_ labels: LabelSet) -> ByteKey {
+        ByteKey(GroupKey.text(routeKey: "", labels: labels))
+    }
+}

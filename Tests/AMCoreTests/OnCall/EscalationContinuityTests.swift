@@ -1,0 +1,193 @@
+import AMCore
+import AMText
+import Testing
+
+/// An escalation runs once, whatever happens to nodes, configuration and senders meanwhile.
+struct EscalationContinuityTests {
+    private static let steps: [EscalationStep] = [.to("backup", after: 250), .to("all", after: 520)]
+    private static let failure = DeliveryOutcome.Result.failed(
+        text: "down", retry: true, reason: .serverError)
+
+    /// `team`, its new name `pager`, and on-call receivers for it.
+    private static func settings(_ receiver: String, steps: [EscalationStep] = steps) -> Settings {
+        var settings = Settings.onCall(repeatAfter: 600, steps: steps, route: { $0.receiver = receiver })
+        if receiver == "pager" { settings.receivers[0].name = receiver }
+        for name in ["wrapper", "renamed wrapper"] where name == receiver {
+            settings.receivers.append(Receiver(name: name))
+            settings.rotations.append(Rotation(name: name, shifts: [Rotation.Shift(members: ["team"])]))
+        }
+        return settings
+    }
+
+    private static let renames = [("team", "pager"), ("team", "wrapper"), ("wrapper", "renamed wrapper")]
+
+    /// Settled nodes that share alerts; the first notifies of A at second 30.
+    private static func cluster(_ settings: Settings, nodes: Int) -> ClusterScene {
+        var scene = ClusterScene(settings, count: nodes) { $1.cluster?.sharesAlerts = true }
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 90_000, to: Array(0..<nodes))
+        return scene
+    }
+
+    private static func rollOut(_ scene: inout ClusterScene, from start: Double) {
+        for (i, node) in scene.nodes.indices.reversed().enumerated() {
+            scene.run(to: start + 20 * Double(i))
+            scene.replace(node)
+        }
+    }
+
+    private static func steps(_ scene: inout ClusterScene, until end: Double) -> [String] {
+        scene.run(to: end)
+        return scene.notifications.filter { $0.notification.reason.escalation != nil }
+            .map { "\(Int($0.at)) \($0.notification.page)" } + scene.faults
+    }
+
+    @Test(arguments: [2, 3], [60.0, 300])
+    func `it survives a rollout of nodes without volumes`(nodes: Int, start: Double) {
+        var scene = Self.cluster(Self.settings("team"), nodes: nodes)
+        Self.rollOut(&scene, from: start)
+        let expected = ["280 backup +A not acknowledged", "550 all +A not acknowledged"]
+        #expect(Self.steps(&scene, until: 1_500) == expected)
+    }
+
+    @Test(arguments: renames) func `it survives a rollout that renames its receiver`(old: String, new: String)
+    {
+        var scene = Self.cluster(Self.settings(old), nodes: 2)
+        scene.settings = Self.settings(new)
+        Self.rollOut(&scene, from: 60)
+        let expected = ["280 backup +A not acknowledged", "550 all +A not acknowledged"]
+        #expect(Self.steps(&scene, until: 700) == expected)
+    }
+
+    @Test func `a new node does not count from before a silence`() {
+        var scene = Self.cluster(Self.settings("team"), nodes: 2)
+        scene.run(to: 60)
+        scene.silence("A", until: 100, at: 0)
+        Self.rollOut(&scene, from: 120)
+        #expect(Self.steps(&scene, until: 500) == ["350 backup +A not acknowledged"])
+    }
+
+    @Test(arguments: renames, [false, true])
+    func `it survives a new name of its receiver`(names: (String, String), isRestart: Bool) {
+        for isFailing in [false, true] {
+            var scene = EngineScene(Self.settings(names.0), firing: "A")
+            scene.answer = {
+                isFailing && ["team", "pager"].contains($0.receiver) ? Self.failure : .delivered(keep: nil)
+            }
+            scene.advance(to: 100)
+            let disk = scene.disk
+            scene.turn([.reload(Self.settings(names.1), generation: 1)])
+            if isRestart {
+                scene.disk = disk
+                scene.restart()
+            }
+            let steps = scene.pages(until: 1_500).filter { $0.hasSuffix("not acknowledged") }
+            #expect(steps == ["260 backup +A not acknowledged", "530 all +A not acknowledged"])
+        }
+    }
+
+    @Test(arguments: renames)
+    func `the end of a long acknowledgement survives a new name`(old: String, new: String) {
+        var scene = EngineScene(Self.settings(old), firing: "A")
+        scene.acknowledge("A", 20...9_000)
+        scene.advance(to: 3_000)
+        scene.turn([.reload(Self.settings(new), generation: 1)])
+        scene.resolve("A", at: 3_050)
+        let receiver = new == "pager" ? "pager" : "team"
+        #expect(scene.pages(until: 4_000) == ["3100 \(receiver) -A all alerts resolved"])
+    }
+
+    @Test(arguments: [[], steps])
+    func `the end of a long acknowledgement survives a rollout`(steps: [EscalationStep]) {
+        var scene = Self.cluster(Self.settings("team", steps: steps), nodes: 2)
+        scene.run(to: 60)
+        scene.turn(
+            0, [.setSilence(SilenceDraft("A", 60...9_000, SilenceDraft.acknowledging), scene.request())])
+        Self.rollOut(&scene, from: 1_400)
+        scene.run(to: 1_500)
+        scene.post(["alertname": "A"], until: 1_500, to: [0, 1])
+        scene.run(to: 1_700)
+        let expected = ["team +A first notification", "team -A all alerts resolved"]
+        #expect(scene.notifications.map(\.notification.page) == expected)
+    }
+
+    @Test(arguments: [EscalationStep.Condition.failed, .unacknowledged], [Int64(1), 5, 20, 40])
+    func `a short step is sent once while every node fails`(condition: EscalationStep.Condition, after: Int64)
+    {
+        var scene = Self.cluster(
+            Self.settings("team", steps: [.to("backup", after: after, if: condition)]), nodes: 3)
+        scene.answer = { _, sent, _ in sent.receiver == "team" ? Self.failure : .delivered(keep: nil) }
+        #expect(Self.steps(&scene, until: 300).map { $0.prefix { $0 != " " } } == ["\(30 + after)"])
+    }
+
+    @Test(arguments: [1, 3]) func `an attempt without an answer has failed after 20 seconds`(nodes: Int) {
+        var scene = Self.cluster(
+            Self.settings("team", steps: [.to("backup", after: 2, if: .failed)]), nodes: nodes)
+        scene.answer = { _, sent, _ in sent.receiver == "team" ? nil : .delivered(keep: nil) }
+        #expect(Self.steps(&scene, until: 400) == ["52 backup +A notification failed: team/webhook[0]"])
+    }
+
+    @Test func `an attempt without an answer has not failed if a peer delivers`() {
+        var scene = Self.cluster(
+            Self.settings("team", steps: [.to("backup", after: 2, if: .failed)]), nodes: 2)
+        scene.answer = { node, sent, _ in sent.receiver == "team" && node == 0 ? nil : .delivered(keep: nil) }
+        #expect(Self.steps(&scene, until: 400) == [])
+    }
+
+    @Test(arguments: [25.0, 60]) func `a late answer ends the failure`(answeredAt: Double) {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 2, if: .failed)]), firing: "A")
+        scene.answer = { $0.reason == .firstNotification ? nil : .delivered(keep: nil) }
+        scene.advance(to: answeredAt)
+        let id = scene.notifications[0].notification.id
+        scene.turn([.delivered(DeliveryOutcome(id: id, result: .delivered(keep: nil), seconds: 15))])
+        scene.fire("B", at: 70)
+        let toBackup = scene.pages(until: 400).filter { $0.contains("backup") }
+        #expect(toBackup == (answeredAt < 30 ? [] : ["32 backup +A notification failed: team/webhook[0]"]))
+    }
+
+    @Test(arguments: [100.0, 300]) func `seconds of resolved from one of two senders do not move it`(
+        at: Double
+    ) {
+        var scene = EngineScene(Self.settings("team"), firing: "A")
+        scene.resolve("A", at: at)
+        scene.advance(to: at + 5)
+        scene.post(["alertname": "A"], from: 0, until: 1_000_000)
+        #expect(scene.pages(until: 600) == ["260 backup +A not acknowledged", "530 all +A not acknowledged"])
+    }
+
+    @Test(arguments: [SilenceDraft.acknowledging, [:]])
+    func `an alert that nobody was notified of gets a count of its own`(annotations: LabelSet) {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 80)]), firing: "A")
+        scene.fire("B", at: 20)
+        scene.set(SilenceDraft("A", 30...9_000, annotations), at: 30)
+        let times = scene.pages(until: 900).map { $0.split(separator: " ").prefix(2).joined(separator: " ") }
+        #expect(times == ["110 team", "190 backup"])
+    }
+
+    @Test func `the count goes on when notified alerts give way to new ones`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 150)]), firing: "A")
+        scene.fire("B", at: 20)
+        scene.resolve("A", at: 30)
+        #expect(scene.pages(until: 900).last == "160 backup +B not acknowledged")
+    }
+
+    @Test func `an acknowledgement does not stop the count of an alert whose page hangs`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 150)]), firing: "A")
+        scene.fire("B", at: 20)
+        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.acknowledge("A", 120...9_000)
+        #expect(scene.pages(until: 200).last == "160 backup ~A+B not acknowledged")
+    }
+
+    @Test func `after a time interval it begins anew`() {
+        var settings = Settings.onCall(steps: [.to("backup", after: 250)]) { _ in
+        } route: {
+            $0.muteTimeIntervals = ["break"]
+        }
+        var minutes = TimeInterval()
+        minutes.times = [.init(begin: 481, end: 485)]
+        settings.timeIntervals = [NamedTimeInterval(name: "break", elements: [minutes])]
+        var scene = EngineScene(settings, firing: "A")
+        #expect(scene.pages(until: 900) == ["550 backup +A not acknowledged"])
+    }
+}
