@@ -31,12 +31,26 @@ package struct ConfigError: Error, Sendable, Equatable {
         let long = secrets.filter(\.canBeHidden).map(\.revealed).filter(text.contains)
         if long.isEmpty { return self }
         let redactor = SecretRedactor(hiding: long)
-        var hidden = ConfigError(redactor.hide(text))
-        (hidden.place, hidden.stop, hidden.path) = (place, stop, path)
+        var hidden = with(text: redactor.hide(text))
         hidden.parts = parts.map { part in
             Part(place: part.place, text: redactor.hide(part.text), advice: redactor.hide(part.advice))
         }
         return hidden
+    }
+
+    /// An error at the same place, without parts.
+    func with(text: String) -> ConfigError {
+        var error = ConfigError(text)
+        (error.place, error.stop, error.path) = (place, stop, path)
+        return error
+    }
+
+    /// One error that lists type errors.
+    static func listing(_ parts: [Part]) -> ConfigError {
+        let lines = parts.map { "line \($0.place.line): \($0.text)" }
+        var error = yaml("unmarshal errors:\n  " + lines.joined(separator: "\n  "))
+        error.parts = parts
+        return error
     }
 
     /// An error about the value at a path, relative to the section that reports it.

@@ -45,7 +45,7 @@ extension Tool {
         }
         let own = [
             (SilenceAnnotation.untilResolved, options.untilResolved),
-            (SilenceAnnotation.repetition, options.repetition),
+            (SilenceAnnotation.repetition, Repetition.withSingleDays(options.repetition)),
         ].filter { !$0.1.isEmpty }
         let silence = PostableSilence(
             matchers: matchers.map(APIMatcher.init), startsAt: start, endsAt: end, createdBy: author,

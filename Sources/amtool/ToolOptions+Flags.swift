@@ -238,7 +238,9 @@ extension ToolOptions {
                     help: "End early when its alerts have been over for this long: 10m."),
                 .string(
                     "repeat", \.repetition,
-                    help: "Return on these days at the same local times: 'tue,thu Europe/Berlin'."),
+                    help:
+                        "Return on these days at the same local times: daily, mon-fri, 'tue,thu Europe/Berlin'."
+                ),
             ],
             arguments: [matchers])
     }

@@ -50,19 +50,43 @@ struct OnCallKeysTests {
         ("on_call: [{receivers: [a]}]", "on-call receiver \"a\""),
         ("on_call: [{receivers: [b, b]}]", "missing start"),
         ("on_call: [{receivers: [b], start: 2026-02-30 09:00}]", "YYYY-MM-DD HH:MM"),
-        ("on_call: [{receivers: [b], every: 12h}]", "whole days"),
-        ("on_call: [{receivers: [b], every: 0}]", "whole days"),
+        ("on_call: [{receivers: [b], start: 2026-01-05}]", "YYYY-MM-DD HH:MM"),
+        ("on_call: [{receivers: [b], start: '2026-01-05T09:00:00Z'}]", "goes into location"),
+        ("on_call: [{receivers: [b], every: 59m}]", "at least 1h"),
+        ("on_call: [{receivers: [b], every: 1h30s}]", "whole minutes"),
+        ("on_call: [{receivers: [b], every: 0}]", "at least 1h"),
+        ("on_call: [{receivers: [b], every: weekly}]", "not a valid duration"),
+        ("on_call: [{receivers: [b], evry: 1d}]", "field evry not found"),
+        ("on_call: [{receivers: b}]", "cannot unmarshal"), ("on_call: {receivers: [b]}", "cannot unmarshal"),
         ("on_call: [{receivers: [b], location: Mars}]", "unknown time zone"),
         ("on_call: [{receivers: [b], active_time_intervals: [day]}]", "the last shift"),
         ("on_call: [{receivers: [b], active_time_intervals: [x]}]", "undefined time interval"),
         ("on_call: [{receivers: [b]}], webhook_configs: [{url: 'http://x/'}]", "both on_call and"),
-        (
-            "webhook_configs: [{url: 'http://x/', send_resolved: no, notify_resolved_when_muted: yes}]",
-            "needs send_resolved"
-        ),
     ])
-    func `a wrong receiver is refused`(keys: String, cause: String) throws {
-        #expect(try #require(Loading.refusal(Self.file(receiver: keys))).text.contains(cause))
+    func `a wrong shift is refused with its receiver and its line`(keys: String, cause: String) throws {
+        let text = try #require(Loading.refusal(Self.file(receiver: keys))).text
+        #expect(text.contains(cause))
+        #expect(text.contains("on_call of receiver \"a\""))
+        #expect(text.contains("line 2"))
+    }
+
+    @Test func `an error beside a shift names no shift`() throws {
+        let keys = "webhook_configs: [{url: 'http://x/', send_resolved: no, notify_resolved_when_muted: yes}]"
+        #expect(
+            Loading.refusal(Self.file(receiver: keys))?.text
+                == "notify_resolved_when_muted needs send_resolved: true")
+        let twice =
+            "route: {receiver: b}\nreceivers: [{name: b}, {name: &b b}, {name: a, on_call: [{receivers: [*b]}]}]"
+        #expect(Loading.refusal(twice)?.text == "notification config name \"b\" is not unique")
+    }
+
+    @Test(arguments: ["2026-01-05 09:00", "2026-01-05T09:00", "2026-01-05T09:00:00", "'2026-01-05 09:00:00'"])
+    func `turns of twelve hours begin at a start in any of its forms`(start: String) throws {
+        let loaded = try Loading.load(
+            Self.file(receiver: "on_call: [{receivers: [b, b], start: \(start), every: 12h}]"))
+        let shift = try #require(loaded.settings.rotations.first?.shifts.first)
+        #expect(shift.start.text == "2026-01-05 09:00")
+        #expect(shift.usualLength == 12 * 3600)
     }
 
     @Test(arguments: [

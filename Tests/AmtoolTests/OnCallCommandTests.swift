@@ -15,6 +15,32 @@ struct OnCallCommandTests {
         #expect(outcome.code == 0 && outcome.out.contains(": 6 tests, "), "\(outcome.out)\(outcome.errors)")
     }
 
+    @Test(arguments: [
+        ["oncall", "--config.file=a.yml"], ["check-config", "a.yml"], ["config", "diff", "a.yml", "a.yml"],
+        ["config", "test", "suite.yml"], ["config", "routes", "--config.file=a.yml"],
+        ["alert", "explain", "--config.file=a.yml", "A"],
+    ])
+    func `each command names the receiver and the line of a wrong shift`(arguments: [String]) async {
+        let files = [
+            "a.yml":
+                "route: {receiver: a}\nreceivers:\n- on_call:\n  - {receivers: [b], start: soon}\n  name: a",
+            "suite.yml": "config: a.yml\nroutes: [{labels: {a: b}, receivers: [a]}]",
+        ]
+        let outcome = await FakeMachine(files: files).run(arguments)
+        #expect((outcome.out + outcome.errors).contains("HH:MM (on_call of receiver \"a\", line 4)"))
+    }
+
+    @Test func `a suite takes dates with a T`() async {
+        let suite = """
+            config: {route: {receiver: a}, receivers: [{name: a, webhook_configs: [{url: 'http://h/'}]}]}
+            start: 2026-01-05T09:00
+            tests:
+            - {name: t, alerts: [{labels: {a: b}, fires: from 2026-01-05T09:10}], expect: [{at: 10m30s, receiver: a}]}
+            """
+        let outcome = await FakeMachine(files: ["suite.yml": suite]).run("config", "test", "suite.yml")
+        #expect(outcome.code == 0, "\(outcome.out)\(outcome.errors)")
+    }
+
     @Test(arguments: ["2026-01-05T12:00:00Z", "2026-01-05 12:00"])
     func `a file and a server give the same shifts`(start: String) async throws {
         let arguments = ["oncall", "--config.file=on-call.yml", "--start=" + start]
@@ -27,6 +53,7 @@ struct OnCallCommandTests {
     @Test(arguments: [
         (["ack", "A"], #""amserver_ack":"true""#),
         (["silence", "add", "A", "-c", "c", "--repeat=tue"], #""amserver_repeat":"tue""#),
+        (["silence", "add", "A", "-c", "c", "--repeat=mon-wed"], #""amserver_repeat":"mon,tue,wed""#),
         (["silence", "add", "A", "-c", "c", "--until-resolved=10m"], #""amserver_until_resolved":"10m""#),
     ])
     func `annotations are posted, but not to a server that would ignore them`(

@@ -124,13 +124,7 @@ package final class Decoding {
 // Type errors.
 extension Decoding {
     /// One error that lists all type errors; nil: there are none.
-    var typeErrorList: ConfigError? {
-        guard !typeErrors.isEmpty else { return nil }
-        let lines = typeErrors.map { "line \($0.place.line): \($0.text)" }
-        var error = ConfigError.yaml("unmarshal errors:\n  " + lines.joined(separator: "\n  "))
-        error.parts = typeErrors
-        return error
-    }
+    var typeErrorList: ConfigError? { typeErrors.isEmpty ? nil : .listing(typeErrors) }
 
     private func addTypeError(_ node: YAMLNode, _ text: String, advice: String = "") {
         typeErrors.append(ConfigError.Part(place: SourceLocation(node), text: text, advice: advice))

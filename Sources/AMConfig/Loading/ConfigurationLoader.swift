@@ -26,7 +26,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         do throws(ConfigError) {
             return try load(decoding, bytes, folder)
         } catch {
-            throw ErrorLocation.found(of: error, in: decoding).hiding(decoding.secrets)
+            let placed = ErrorLocation.found(of: error, in: decoding)
+            throw ShiftOwners(decoding.document).named(in: placed).hiding(decoding.secrets)
         }
     }
 

@@ -62,7 +62,8 @@ package struct ErrorReview {
             else { return }
             names.append(node.value)
         }
-        let quoted = error.text.dropFirst(start.count).dropLast(" used in route".count)
+        let rest = error.text.dropFirst(start.count)
+        let quoted = rest[..<(rest.firstRange(of: " used in ")?.lowerBound ?? rest.endIndex)]
         let advice = Quote.unquote(String(quoted)).map { KeyAdvice([names]).words(for: $0) } ?? ""
         return advice.isEmpty ? "" : ": \(advice)"
     }

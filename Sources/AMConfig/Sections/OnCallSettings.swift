@@ -10,7 +10,8 @@ struct ShiftSettings: Sendable {
     var place: TimeInterval?
     var activeTimeIntervals: [String] = []
 
-    private static let day = GoDuration.hours(24).nanoseconds
+    /// A change of the clocks skips an hour, and must not change the order of the turns.
+    private static let shortestTurn = GoDuration.hours(1)
 
     static let section = Section(
         "config.Shift", zero: ShiftSettings(),
@@ -36,8 +37,11 @@ struct ShiftSettings: Sendable {
         if receivers.count > 1, start == nil {
             throw ConfigError("missing start in shift with several receivers")
         }
-        if let every, every <= .zero || every.nanoseconds % Self.day != 0 {
-            throw ConfigError("every must be whole days, such as 1d or 2w", at: ConfigPath().key("every"))
+        if let every, every < Self.shortestTurn || every.nanoseconds % GoDuration.minutes(1).nanoseconds != 0
+        {
+            throw ConfigError(
+                "every must be whole minutes and at least 1h, such as 12h, 1d or 2w",
+                at: ConfigPath().key("every"))
         }
         let path = ConfigPath().key("active_time_intervals")
         for (index, name) in activeTimeIntervals.enumerated() where !intervals.contains(name) {
@@ -54,7 +58,11 @@ struct ShiftSettings: Sendable {
     fileprivate func shift(_ intervals: [NamedTimeInterval]) -> Rotation.Shift {
         var shift = Rotation.Shift(members: receivers)
         if let start { shift.start = start }
-        if let every { shift.days = Int(every.nanoseconds / Self.day) }
+        if let every {
+            let (days, seconds) = Int(every.inSeconds.rounded())
+                .quotientAndRemainder(dividingBy: LocalTime.secondsPerDay)
+            (shift.days, shift.seconds) = (days, seconds)
+        }
         if let zone = place?.zone { shift.zone = zone }
         if !activeTimeIntervals.isEmpty {
             shift.intervals = intervals.filter { activeTimeIntervals.contains($0.name) }.flatMap(\.elements)
@@ -64,16 +72,15 @@ struct ShiftSettings: Sendable {
 }
 
 extension FieldType where Value == LocalTime? {
-    private static let layout = GoTimeLayout("2006-01-02 15:04")
-
     fileprivate static let localTime = FieldType.text(
-        zero: nil, isEmpty: { $0 == nil },
-        print: { .text($0.map { layout.format($0.moment(in: .utc)) } ?? "") }
+        zero: nil, isEmpty: { $0 == nil }, print: { .text($0?.text ?? "") }
     ) { (text, value, _) throws(ConfigError) in
-        guard let parsed = try? layout.parse(text) else {
-            throw ConfigError("start \(Quote.quote(text)) is not a time of the form YYYY-MM-DD HH:MM")
+        guard let time = LocalTime(text, layouts: LocalTime.layouts) else {
+            let advice = Timestamp(rfc3339: text) == nil ? "" : ": the time zone goes into location"
+            throw ConfigError(
+                "start \(Quote.quote(text)) is not a time of the form YYYY-MM-DD HH:MM\(advice)")
         }
-        value = LocalTime(parsed.moment, in: .utc)
+        value = time
     }
 }
 
@@ -118,8 +125,7 @@ extension DocumentSettings {
             guard let shifts = receiver.shifts else { continue }
             let path = ConfigPath().key("receivers").index(place).key("on_call")
             if receiver.entries.contains(where: { !$0.isEmpty }) {
-                throw ConfigError(
-                    "receiver \(Quote.quote(receiver.name)) has both on_call and integrations", at: path)
+                throw ConfigError("a receiver cannot have both on_call and integrations", at: path)
             }
             if shifts.isEmpty { throw ConfigError("on_call needs at least one shift", at: path) }
             for (index, shift) in shifts.enumerated() {

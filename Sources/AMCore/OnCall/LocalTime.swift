@@ -19,6 +19,23 @@ package struct LocalTime: Sendable, Hashable {
         self.init(day: civil.date.daysSinceEpoch, second: civil.minuteOfDay * 60 + civil.second)
     }
 
+    /// The ways to write a date with a time of day.
+    package static let layouts = [
+        "2006-01-02 15:04", "2006-01-02T15:04", "2006-01-02 15:04:05", "2006-01-02T15:04:05",
+    ]
+
+    /// Reads a date, by default with or without a time of day.
+    package init?(_ text: String, layouts: [String] = LocalTime.layouts + ["2006-01-02"]) {
+        guard let parsed = layouts.compactMap({ try? GoTimeLayout($0).parse(text) }).first else { return nil }
+        self.init(parsed.moment, in: .utc)
+    }
+
+    /// `2026-01-05 09:00`, with seconds if it has any.
+    package var text: String {
+        GoTimeLayout(second % 60 == 0 ? "2006-01-02 15:04" : "2006-01-02 15:04:05")
+            .format(moment(in: .utc), in: .utc)
+    }
+
     /// When the clocks of a zone show this time. Of a time that they show twice it is the first; one that
     /// they skip is late by the length of the gap. Source: RFC 5545 §3.3.5.
     package func moment(in zone: Zone) -> Timestamp {

@@ -1,24 +1,24 @@
 internal import AMText
 
-/// The days on which a silence returns: `tue,thu Europe/Berlin`.
-struct Repetition {
+/// The days on which a silence returns: `tue,thu Europe/Berlin`, `mon-fri`, `daily`.
+package struct Repetition {
     /// Sunday is 0. Shape: at least one.
     private var weekdays: [Int] = []
     private let zone: Zone
+    private let storedText: String
 
     init(_ text: String, zones: ZoneDatabase) throws(SilenceError) {
-        let words = text.split(separator: ",", omittingEmptySubsequences: false)
-            .map { String($0).trimmingWhiteSpace() }.joined(separator: ",").split(separator: " ")
+        storedText = Self.withSingleDays(text)
+        let words = Self.words(of: storedText)
         guard (1...2).contains(words.count) else {
             throw Self.error(
                 "\(Quote.quote(text)) is not days and a time zone such as \"tue,thu Europe/Berlin\"")
         }
         for word in words[0].lowercased().split(separator: ",", omittingEmptySubsequences: false) {
-            let found = CivilDate.weekdayNames.firstIndex {
-                word.count >= 3 && $0.lowercased().hasPrefix(word)
-            }
-            guard let found else {
-                throw Self.error("\(Quote.quote(String(word))) is not one of mon,tue,wed,thu,fri,sat,sun")
+            guard let found = Self.weekday(word) else {
+                throw Self.error(
+                    "\(Quote.quote(String(word))) is not one of mon,tue,wed,thu,fri,sat,sun, "
+                        + "a range such as mon-fri, or daily")
             }
             if !weekdays.contains(found) { weekdays.append(found) }
         }
@@ -29,6 +29,40 @@ struct Repetition {
         } catch {
             throw Self.error(error.text)
         }
+    }
+
+    /// The text with `daily` and ranges written as lists of days, the only form that version 0.1 reads. A
+    /// text without them is returned as it is.
+    package static func withSingleDays(_ text: String) -> String {
+        let words = Self.words(of: text)
+        let entries = words.first?.split(separator: ",", omittingEmptySubsequences: false) ?? []
+        guard entries.contains(where: { days(inRange: $0) != nil }) else { return text }
+        let names = entries.flatMap { entry -> [String] in
+            guard let range = days(inRange: entry) else { return [String(entry)] }
+            return range.map { CivilDate.weekdayNames[$0].prefix(3).lowercased() }
+        }
+        var listed = Set<String>()
+        let list = names.filter { listed.insert($0).inserted }.joined(separator: ",")
+        return ([list] + words.dropFirst().map { String($0) }).joined(separator: " ")
+    }
+
+    /// Splits at spaces, except those around commas.
+    private static func words(of text: String) -> [Substring] {
+        text.split(separator: ",", omittingEmptySubsequences: false)
+            .map { String($0).trimmingWhiteSpace() }.joined(separator: ",").split(separator: " ")
+    }
+
+    private static func weekday(_ word: Substring) -> Int? {
+        CivilDate.weekdayNames.firstIndex { word.count >= 3 && $0.lowercased().hasPrefix(word) }
+    }
+
+    /// The days of `daily`, or of a range, which may pass the weekend: `fri-mon`.
+    private static func days(inRange entry: Substring) -> [Int]? {
+        let text = entry.lowercased()
+        let ends = (text == "daily" ? "mon-sun" : text).split(
+            separator: "-", omittingEmptySubsequences: false)
+        guard ends.count == 2, let first = weekday(ends[0]), let last = weekday(ends[1]) else { return nil }
+        return (0...(last - first + 7) % 7).map { (first + $0) % 7 }
     }
 
     private static func error(_ problem: String) -> SilenceError {
@@ -46,6 +80,7 @@ struct Repetition {
         guard start < end else {
             throw Self.error("the local time of the end must be after that of the start")
         }
+        silence.annotations.set(SilenceAnnotation.repetition, to: storedText)
         if silence.startsAt.seconds < now.seconds {
             silence.annotations.set(SilenceAnnotation.usualTimes, to: Self.text(day, start, end))
         }

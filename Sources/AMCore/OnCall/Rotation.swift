@@ -8,21 +8,41 @@ package struct Rotation: Sendable {
         package var members: [String]
         /// A handover to the first member. Turns are counted from it in both directions.
         package var start = LocalTime(day: 0, second: 0)
-        /// The length of a turn. Unit: calendar days.
+        /// The length of a turn: so many calendar days, and `seconds` more on the clock.
         package var days = 7
+        package var seconds = 0
         package var zone = Zone.utc
         /// When the shift counts; nil: always.
         package var intervals: [TimeInterval]?
 
         package init(members: [String]) { self.members = members }
 
-        fileprivate func handover(_ turn: Int) -> Timestamp {
-            LocalTime(day: start.day + turn * days, second: start.second).moment(in: zone)
+        /// The length of a turn in which the clocks do not change. Unit: seconds.
+        package var usualLength: Int { days * LocalTime.secondsPerDay + seconds }
+
+        package func counts(at moment: Timestamp) -> Bool {
+            intervals?.contains { $0.contains(moment) } ?? true
         }
 
-        fileprivate func turn(at moment: Timestamp) -> Int {
-            var turn = (LocalTime(moment, in: zone).day - start.day) / days + 1
-            while handover(turn) > moment { turn -= 1 }
+        /// Whose turn it is, whether the shift counts or not.
+        package func member(at moment: Timestamp) -> String {
+            members[(turn(at: moment) % members.count + members.count) % members.count]
+        }
+
+        package func endOfTurn(at moment: Timestamp) -> Timestamp { beginning(of: turn(at: moment) + 1) }
+
+        private func beginning(of turn: Int) -> Timestamp {
+            LocalTime(day: start.day, second: start.second + turn * usualLength).moment(in: zone)
+        }
+
+        /// The last turn that has begun. The time on the clock gives only a guess, since clocks repeat and
+        /// skip times.
+        private func turn(at moment: Timestamp) -> Int {
+            let shown = LocalTime(moment, in: zone)
+            let passed = (shown.day - start.day) * LocalTime.secondsPerDay + shown.second - start.second
+            var turn = passed / usualLength
+            while beginning(of: turn + 1) <= moment { turn += 1 }
+            while beginning(of: turn) > moment { turn -= 1 }
             return turn
         }
     }
@@ -53,31 +73,53 @@ package struct Rotation: Sendable {
         return shifts.flatMap(\.members).filter { listed.insert(ByteKey($0)).inserted }
     }
 
-    package func member(at moment: Timestamp) -> String {
-        for shift in shifts where shift.intervals?.contains(where: { $0.contains(moment) }) ?? true {
-            let count = shift.members.count
-            return shift.members[(shift.turn(at: moment) % count + count) % count]
+    /// The position of the shift that decides.
+    package func shift(at moment: Timestamp) -> Int {
+        guard let index = shifts.firstIndex(where: { $0.counts(at: moment) }) else {
+            preconditionFailure("the last shift of an on-call receiver always counts")
         }
-        preconditionFailure("the last shift of an on-call receiver always counts")
+        return index
     }
+
+    package func member(at moment: Timestamp) -> String { shifts[shift(at: moment)].member(at: moment) }
 
     /// The first time after `moment`, and not after `limit`, at which another member takes over.
     package func handover(after moment: Timestamp, until limit: Timestamp) -> Timestamp? {
         let current = member(at: moment)
-        var at = moment
-        while let next = boundary(after: at), next <= limit {
+        var next = boundary(after: moment)
+        while next <= limit {
             if !member(at: next).sameBytes(as: current) { return next }
-            at = next
+            next = boundary(after: next)
         }
         return nil
     }
 
     /// The next time at which a turn or an interval may begin or end.
-    private func boundary(after moment: Timestamp) -> Timestamp? {
-        shifts.flatMap { shift in
-            (shift.intervals ?? []).map { $0.boundary(after: moment) }
-                + [shift.handover(shift.turn(at: moment) + 1)]
-        }.min()
+    package func boundary(after moment: Timestamp) -> Timestamp {
+        var earliest = Timestamp(seconds: .max)
+        for shift in shifts {
+            earliest = min(earliest, shift.endOfTurn(at: moment))
+            for interval in shift.intervals ?? [] {
+                earliest = min(earliest, interval.boundary(after: moment))
+            }
+        }
+        return earliest
+    }
+
+    /// Cuts a range wherever a turn or an interval of the rotations, or one of `intervals`, may begin or end.
+    /// Shape: in order, without gaps.
+    package static func divide(
+        _ range: Range<Timestamp>, by rotations: [Rotation], and intervals: [TimeInterval] = []
+    ) -> [Range<Timestamp>] {
+        var parts: [Range<Timestamp>] = []
+        var at = range.lowerBound
+        while at < range.upperBound {
+            let ends = rotations.map { $0.boundary(after: at) } + intervals.map { $0.boundary(after: at) }
+            let end = ends.reduce(range.upperBound, min)
+            parts.append(at..<end)
+            at = end
+        }
+        return parts
     }
 
     /// Why periods are not listed for a range; nil: they are.
@@ -116,4 +158,9 @@ extension Route {
 
 extension Settings {
     package func rotation(named name: String) -> Rotation? { rotations.first { $0.name.sameBytes(as: name) } }
+
+    /// Any receiver as a rotation: an ordinary one is its own only member.
+    package func asRotation(_ name: String) -> Rotation {
+        rotation(named: name) ?? Rotation(name: name, shifts: [Rotation.Shift(members: [name])])
+    }
 }

@@ -1,3 +1,4 @@
+import AMCore
 import AMText
 
 /// Parses the times of a suite: durations from a test's start, times of day in its time zone, or dates.
@@ -47,7 +48,7 @@ struct SuiteClock {
     /// Parses a date, with an offset or in the zone.
     static func date(_ text: String, in zone: Zone) -> Timestamp? {
         if let whole = try? GoTimeLayout.rfc3339Nano.parse(text) { return whole.moment }
-        for layout in ["2006-01-02 15:04:05", "2006-01-02 15:04", "2006-01-02T15:04:05", "2006-01-02"] {
+        for layout in LocalTime.layouts + ["2006-01-02"] {
             if let local = try? GoTimeLayout(layout).parse(text) { return moment(local.moment, in: zone) }
         }
         return nil

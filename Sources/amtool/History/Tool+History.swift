@@ -130,11 +130,3 @@ extension Tool {
         return APITime(time.moment(in: zone))
     }
 }
-
-extension LocalTime {
-    /// Reads a date, with or without a time of day.
-    init?(_ text: String, layouts: [String] = ["2006-01-02", "2006-01-02 15:04", "2006-01-02T15:04"]) {
-        guard let parsed = layouts.compactMap({ try? GoTimeLayout($0).parse(text) }).first else { return nil }
-        self.init(parsed.moment, in: .utc)
-    }
-}

@@ -39,6 +39,33 @@ struct RotationTests {
         #expect(wrong == [] && periods.dropLast().map(\.endsAt) == periods.dropFirst().map(\.startsAt))
     }
 
+    @Test(arguments: [
+        (12, "2026-03-28T19:00", ["c 2026-03-28T08", "a 2026-03-28T20", "b 2026-03-29T07"]),
+        (12, "2026-10-24T19:00", ["a 2026-10-24T19", "b 2026-10-25T08"]),
+        (36, "2026-03-28T19:00", ["a 2026-03-27T08", "b 2026-03-28T20"]),
+    ])
+    func `turns that are not whole days keep their local times`(hours: Int, from: String, turns: [String])
+        throws
+    {
+        var shift = try Self.shift(start: "2026-03-27T09:00", days: 0, zone: "Europe/Berlin")
+        shift.seconds = hours * 3600
+        let start = try Self.time(from)
+        let periods = Rotation(name: "r", shifts: [shift]).periods(from: start, to: start + .hours(13))
+        #expect(periods.map { "\($0.member) \($0.startsAt ?? .zero)" } == turns.map { $0 + ":00:00Z" })
+    }
+
+    @Test(arguments: [
+        ("2026-03-28T23:00", "aabbaabb"), ("2026-10-24T23:00", "bbccccaa"),
+    ])
+    func `an hourly turn is left out when the clocks skip it, and doubled when they repeat it`(
+        first: String, members: String
+    ) throws {
+        var shift = try Self.shift(start: "2026-01-01T00:00", days: 0, zone: "Europe/Berlin")
+        shift.seconds = 3600
+        let (rotation, start) = (Rotation(name: "r", shifts: [shift]), try Self.time(first))
+        #expect((0..<8).map { rotation.member(at: start + .minutes(30 * $0)) }.joined() == members)
+    }
+
     @Test func `a single member has no handover`() {
         let periods = Rotation(name: "r", shifts: [.init(members: ["a"])]).periods(from: .epoch, to: .epoch)
         #expect(periods.map { [$0.startsAt, $0.endsAt] } == [[nil, nil]])

@@ -53,6 +53,25 @@ struct SilenceAnnotationTests {
         #expect(Self.times(scene) == ["2027-01-19T08:00:00Z 2027-01-19T08:10:00Z"])
     }
 
+    @Test(arguments: [
+        ("mon-fri", "mon,tue,wed,thu,fri"),
+        ("Daily Europe/Berlin", "mon,tue,wed,thu,fri,sat,sun Europe/Berlin"),
+        ("friday-mon, wed, sun America/Port-au-Prince", "fri,sat,sun,mon,wed America/Port-au-Prince"),
+        ("Tuesday, thu", "Tuesday, thu"),
+    ])
+    func `ranges of days are stored as the lists that older nodes read`(posted: String, stored: String) {
+        var scene = Self.scene()
+        scene.set(SilenceDraft("A", 100...600, ["amserver_repeat": posted]), at: 0)
+        #expect(Self.upcoming(scene).map { $0.annotations["amserver_repeat"] } == [stored])
+    }
+
+    @Test func `a silence for working days skips the weekend`() {
+        var scene = Self.scene()
+        scene.set(SilenceDraft("A", 0...600, ["amserver_repeat": "mon-fri"]), at: 0)
+        scene.advance(to: 10)
+        #expect(Self.times(scene) == ["2027-01-18T08:00:00Z 2027-01-18T08:10:00Z"])
+    }
+
     @Test func `local times survive the night in which the clocks skip them`() {
         var scene = Self.scene()
         // Saturday 2027-03-27, 02:30 in Berlin.
@@ -78,7 +97,7 @@ struct SilenceAnnotationTests {
         ("amserver_ack", "yes", "neither \"true\" nor"), ("amserver_until_resolved", "-1m", "not a duration"),
         ("amserver_repeat", "", "not days"), ("amserver_repeat", "tue,,thu", "not one of"),
         ("amserver_repeat", "tue Mars/Olympus", "unknown time zone"),
-        ("amserver_repeat", "tue Local", "name the"),
+        ("amserver_repeat", "tue Local", "name the"), ("amserver_repeat", "mon-", "such as mon-fri"),
         ("amserver_repeat", "tue,wed", "lasts beyond"), ("amserver_repeat", "sat", "lasts beyond"),
     ])
     func `a wrong value is refused`(name: String, value: String, cause: String) {
