@@ -1,8 +1,9 @@
 # On-call for five people in two time zones (docs/on-call.md). on-call_test.yml tests it.
 #
 # Berlin is on call from 07:00 to 19:00 and New York for the rest, in weekly turns. Text messages repeat until
-# somebody acknowledges; the backup follows after 15 minutes, everyone after 30. Warnings at night are sent in
-# the morning. The link in the text messages needs --web.ack-key-file.
+# somebody acknowledges; the backup follows after 15 minutes, everyone after 30. If text messages fail,
+# everyone is paged through another service. Warnings at night are sent in the morning. The link in the messages
+# needs --web.ack-key-file.
 
 global: {slack_api_url_file: slack-url}
 
@@ -19,7 +20,7 @@ route:
     escalate:
     - {after: 15m, receiver: backup}
     - {after: 30m, receiver: everyone}
-    - {after: 2m, if: failed, receiver: everyone}
+    - {after: 2m, if: failed, receiver: everyone-by-push}
   - matchers: [severity="warning"]
     receiver: chat
     mute_time_intervals: [night]
@@ -53,6 +54,8 @@ receivers:
 - {name: us-1, sns_configs: [&us-1 {phone_number: '+12125550104', sigv4: *region, message: *sms}]}
 - {name: us-2, sns_configs: [&us-2 {phone_number: '+12125550105', sigv4: *region, message: *sms}]}
 - {name: everyone, sns_configs: [*eu-1, *eu-2, *eu-3, *us-1, *us-2]}
+- name: everyone-by-push
+  pushover_configs: [{user_key_file: pushover-group, token_file: pushover-token, url: '{{ .AckURL }}'}]
 
 time_intervals:
 - name: berlin

@@ -49,16 +49,16 @@ tests:
       - {at: 1h10m, receiver: us-1, resolved: 1}
       - {at: 1h10m, receiver: eu-1, resolved: 1}
 
-  - name: Thursday, text messages to eu-1 fail, so everyone is paged after two minutes
+  - name: Thursday, text messages fail, so everyone gets a push message after two minutes
     start: 2026-01-08 11:00
     ignore: [chat]
     alerts:
       - {labels: *page, fires: 0s to 10m}
     outages:
-      - {receivers: [eu-1], active: 0s to 1h}
+      - {receivers: [eu-1, eu-2, eu-3, us-1, us-2, everyone], active: 0s to 1h}
     expect:
-      - {at: 2m30s, receiver: everyone, reason: 'notification failed: eu-1/sns[0]'}
-      - {at: 10m30s, receiver: everyone, resolved: 1}
+      - {at: 2m30s, receiver: everyone-by-push, reason: 'notification failed: eu-1/sns[0]'}
+      - {at: 10m30s, receiver: everyone-by-push, resolved: 1}
 
   - name: Friday, the night is quiet, and the warning that lasts is sent at seven
     start: 2026-01-09 02:00

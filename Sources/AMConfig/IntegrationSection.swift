@@ -19,6 +19,8 @@ package protocol IntegrationSection: Sendable {
     static var opensIncidents: Bool { get }
     /// Whether notifications about resolved alerts are sent.
     var sendResolved: Bool { get }
+    /// Equal for the entries of a kind that fail together. It may be secret, and is only compared.
+    var server: String { get }
 
     /// Checks the kind's keys of `global` together.
     static func check(_ global: GlobalSettings) throws(ConfigError)
@@ -36,6 +38,7 @@ extension IntegrationSection {
     package static var nullError: String? { "missing \(kind) config" }
     package static var globalFields: [Field<GlobalSettings>] { [] }
     package static var opensIncidents: Bool { false }
+    package var server: String { "" }
     package static func check(_ global: GlobalSettings) throws(ConfigError) {}
     package mutating func completeForUse() {}
     package func review() -> [ReviewFinding] { [] }

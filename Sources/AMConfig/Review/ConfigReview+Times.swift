@@ -50,12 +50,12 @@ extension ConfigReview {
             add(
                 .warning, "repeat-below-group-interval", at: key,
                 "repeat_interval \(again.prometheusText) is shorter than group_interval "
-                    + "\(group.prometheusText): groups are looked at only that often (\(timetable.description))",
+                    + "\(group.prometheusText): groups are flushed only that often (\(timetable.description))",
                 suggestion: "Make group_interval the shorter of the two.")
         } else if again == group {
             add(
                 .note, "repeat-doubles", at: key,
-                "repeat_interval is as long as group_interval, \(group.prometheusText): the first look comes "
+                "repeat_interval is as long as group_interval, \(group.prometheusText): the first flush comes "
                     + "too early, and messages are repeated at every second one (\(timetable.description))",
                 suggestion: "For a message every \(again.prometheusText) write half of it as group_interval "
                     + "and a little less than \(again.prometheusText) as repeat_interval.")
@@ -64,7 +64,7 @@ extension ConfigReview {
                 .note, "repeat-not-a-multiple", at: key,
                 "repeat_interval \(again.prometheusText) is no multiple of group_interval "
                     + "\(group.prometheusText): \(timetable.description)",
-                suggestion: "A message is repeated only when a group is looked at, every group_interval.")
+                suggestion: "A message is repeated only when a group is flushed, every group_interval.")
         }
         if again > options.retention {
             add(

@@ -26,6 +26,8 @@ extension Configuration {
         review.reviewTimes()
         review.reviewUse()
         review.reviewOnCall()
+        review.reviewShifts()
+        review.reviewBackups()
         review.reviewInhibition()
         review.reviewIntervals()
         review.reviewSecrets()

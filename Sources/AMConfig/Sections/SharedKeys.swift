@@ -15,6 +15,7 @@ extension SharedKeys: IntegrationSection {
     static var kind: String { Base.kind }
     static var typeName: String { Base.typeName }
     static var opensIncidents: Bool { Base.opensIncidents }
+    var server: String { base.server }
 
     /// The keys of the kind, then the shared ones.
     static var section: Section<SharedKeys> {

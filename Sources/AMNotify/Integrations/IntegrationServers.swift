@@ -1,0 +1,55 @@
+import AMBytes
+import AMConfig
+import AMText
+
+// The server of each kind of integration that has more than one. A file with a URL stands for its server.
+
+extension WebhookSection {
+    /// The URL may be a template, so it is not parsed.
+    package var server: String {
+        guard urlFile.isEmpty else { return urlFile }
+        let parts = url.revealed.split { $0 == "/" || $0 == "?" }
+        guard !url.revealed.hasPrefix("{{"), parts.count > 1 else { return url.revealed }
+        return parts[1].split(separator: "@").last?.lowercased() ?? ""
+    }
+}
+
+extension EmailSection {
+    package var server: String { smarthost?.host.lowercased() ?? "" }
+}
+
+extension SNSSection {
+    package var server: String { apiURL.isEmpty ? signing.region : apiURL }
+}
+
+extension SlackSection {
+    /// Other chat servers take Slack's messages too.
+    package var server: String {
+        apiURL.host == "slack.com" || apiURL.host.hasSuffix(".slack.com") ? "" : apiURL.host
+    }
+}
+
+extension MattermostSection {
+    package var server: String { webhookURLFile.isEmpty ? webhookURL.host : webhookURLFile }
+}
+
+extension RocketchatSection {
+    package var server: String { apiURL.host }
+}
+
+extension JiraSection {
+    package var server: String { apiURL.host }
+}
+
+extension PagerDutySection {
+    package var server: String { url.host }
+}
+
+extension OpsGenieSection {
+    package var server: String { apiURL.host }
+}
+
+extension WebURL? {
+    /// With its port; empty: there is no URL.
+    fileprivate var host: String { self?.url.host.lowercased() ?? "" }
+}

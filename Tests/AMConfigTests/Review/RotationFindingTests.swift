@@ -1,0 +1,209 @@
+import AMConfig
+import AMCore
+import AMNotify
+import AMTesting
+import AMText
+import Testing
+
+/// Findings about shifts and escalation steps.
+struct RotationFindingTests {
+    private static let intervals = """
+        time_intervals:
+        - {name: weekdays, time_intervals: [{weekdays: ['monday:friday']}]}
+        - {name: weekend, time_intervals: [{weekdays: [saturday, sunday]}]}
+        - {name: office, time_intervals: [{times: [{start_time: '09:00', end_time: '17:00'}], location: UTC}]}
+        - {name: swap, time_intervals: [{years: ['2026'], months: [january], days_of_month: ['6'], location: UTC}]}
+        - {name: far, time_intervals: [{years: ['2031'], months: [january], location: UTC}]}
+        - {name: past, time_intervals: [{years: ['2020'], location: UTC}]}
+        - {name: holiday, time_intervals: [{months: [december], days_of_month: ['24:26'], location: UTC}]}
+        - {name: august, time_intervals: [{months: [august], location: UTC}]}
+        - {name: summer, time_intervals: [{months: ['june:august'], location: UTC}]}
+        - name: fourth-thursday
+          time_intervals: [{months: [november], days_of_month: ['22:28'], weekdays: [thursday], location: UTC}]
+        """
+    private static let monday = "start: 2026-01-05 00:00"
+
+    private static func review(_ text: String) throws -> [ReviewFinding] {
+        let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
+        let others = ["receiver-unused", "interval-unused", "interval-never", "secret-in-configuration"]
+        return try Loading.load(text).review(ReviewOptions(year: 2026, looksForFiles: false), files: files)
+            .filter { !others.contains($0.code) }
+    }
+
+    /// The shifts of `first` are in line 3 and those of `second` in line 4. Each member has its own server.
+    private static func file(_ first: String, _ second: String = "{receivers: [g]}", route: String = "")
+        -> String
+    {
+        let members = "abcdefg".map { "- {name: \($0), webhook_configs: [{url: 'http://\($0)/'}]}\n" }
+        return """
+            route: {receiver: first, \(route)}
+            receivers:
+            - {name: first, on_call: [\(first)]}
+            - {name: second, on_call: [\(second)]}
+            \(members.joined())\(intervals)
+            """
+    }
+
+    private static func codes(_ text: String) throws -> [String] {
+        try review(text).map { "\($0.severity.word) \($0.code)" }
+    }
+
+    private static func shift(_ members: String, _ keys: String = "", in intervals: String = "") -> String {
+        "{receivers: [\(members)], \(monday), active_time_intervals: [\(intervals)], \(keys)}"
+    }
+
+    private static let week = "a, b, c, d, e, f, g"
+
+    private static let idleMembers: [([String], String)] = [
+        ([shift(week, "every: 1d", in: "weekdays"), shift("a")], #""f", "g" are never"#),
+        ([shift(week, "every: 1d", in: "weekdays"), shift(week)], #""f", "g" are never"#),
+        (
+            [shift("a", in: "weekdays"), shift("b, c, d, e, f, g, g", "every: 1d")],
+            #""b", "c", "d", "e", "f" are"#
+        ),
+        ([shift("a, b, c", "every: 8h", in: "office"), shift("d")], #""a" is never"#),
+        ([shift("a, b", in: "swap"), shift("c")], #""b" is never"#),
+        ([shift("a", in: "weekdays"), shift("b", in: "weekend"), shift("c, d")], #""c", "d" are never"#),
+    ]
+
+    @Test(arguments: idleMembers)
+    func `members who are never on call are named`(shifts: [String], words: String) throws {
+        let text = Self.file(shifts.joined(separator: ", "))
+        #expect(try Self.codes(text) == ["warning member-never-on-call"])
+        #expect(try Self.review(text).first?.message.contains(words) == true)
+        #expect(try Self.review(text).first?.place?.line == 3)
+    }
+
+    private static let rotations: [([String], [String])] = [
+        ([shift("a, b, c", "every: 1d", in: "weekdays"), shift("d, e")], []),
+        ([shift("a, b, c, d, e, f", "every: 1d", in: "weekdays"), shift("g")], []),
+        ([shift(week, "every: 52w")], []), ([shift("a, b", "every: 12h")], []),
+        ([shift("a, b, c", in: "swap"), shift("a, b, c")], []),
+        ([shift("a", in: "past"), shift("b")], []), ([shift("a", in: "far"), shift("b")], []),
+        ([shift("a", in: "weekdays"), shift("b", in: "weekend"), shift("b")], []),
+        ([shift("a", in: "weekdays"), shift("b", in: "weekend"), shift("c")], ["note member-never-on-call"]),
+        ([shift("a", in: "weekdays"), shift("b", in: "swap"), shift("c")], ["warning shift-unreachable"]),
+        (
+            [shift("a", "location: Asia/Shanghai", in: "weekdays"), shift("b")],
+            ["warning shift-interval-in-utc"]
+        ),
+        (
+            [shift("a", in: "weekdays"), shift("b, c", "location: Europe/London")],
+            ["warning shift-interval-in-utc"]
+        ),
+        ([shift("a", "location: Asia/Shanghai", in: "office"), shift("b")], []),
+        ([shift("a", "location: Etc/UTC", in: "weekdays"), shift("b")], []),
+        ([shift("a, b", in: "weekdays"), shift("c", "location: Asia/Shanghai")], []),
+        ([shift("a", in: "holiday"), shift("b")], ["warning shift-interval-without-year"]),
+        ([shift("a", in: "august"), shift("b")], ["warning shift-interval-without-year"]),
+        ([shift("a, b, c", "every: 52w", in: "holiday"), shift("d")], ["note shift-interval-without-year"]),
+        ([shift("a", in: "summer"), shift("b")], []), ([shift("a", in: "fourth-thursday"), shift("b")], []),
+    ]
+
+    @Test(arguments: rotations)
+    func `shifts have the findings that they deserve and no others`(shifts: [String], codes: [String]) throws
+    {
+        #expect(try Self.codes(Self.file(shifts.joined(separator: ", "))) == codes)
+    }
+
+    private static let backups: [([String], [String], [String])] = [
+        ([shift("a, b, c")], [shift("b, c, a")], []),
+        ([shift("b", in: "swap"), shift("a, b, c")], [shift("b, c, a")], ["warning own-backup 3"]),
+        ([shift("a, b, c")], [shift("a", in: "swap"), shift("b, c, a")], ["warning own-backup 4"]),
+        ([shift("b", in: "far"), shift("a, b, c")], [shift("b, c, a")], ["warning own-backup 3"]),
+        ([shift("c", in: "swap"), shift("a, b, c")], [shift("b, c, a")], []),
+        ([shift("b", in: "swap"), shift("a, b, c")], [shift("c", in: "swap"), shift("b, c, a")], []),
+        ([shift("b", in: "past"), shift("a, b, c")], [shift("b, c, a")], []),
+        ([shift("a, b, c, d")], [shift("b, c, a")], ["warning own-backup 4"]),
+    ]
+
+    @Test(arguments: backups)
+    func `a member who is their own backup is found at the shift that causes it`(
+        first: [String], second: [String], found: [String]
+    ) throws {
+        let text = Self.file(
+            first.joined(separator: ", "), second.joined(separator: ", "),
+            route: "escalate: [{after: 15m, receiver: second}]")
+        #expect(
+            try Self.review(text).map { "\($0.severity.word) \($0.code) \($0.place?.line ?? 0)" } == found)
+    }
+
+    @Test(
+        arguments: [
+            ("escalate: [{after: 1m, receiver: b}]", ["note own-backup"]),
+            ("escalate: [{after: 1m, receiver: c}, {after: 2m, receiver: c}]", []),
+            ("escalate: [{after: 1m, receiver: c}, {after: 2m, receiver: second}]", ["note own-backup"]),
+            ("escalate: [{after: 1m, receiver: c}, {after: 2m, if: failed, receiver: second}]", []),
+            (
+                "routes: [{matchers: [x=y], mute_time_intervals: [weekend], escalate: [{after: 1m, receiver: b}]}]",
+                []
+            ),
+        ] as [(String, [String])])
+    func `steps are compared with the receiver and with each other while the route notifies`(
+        route: String, codes: [String]
+    ) throws {
+        let shifts = Self.shift("a", in: "weekdays") + ", " + Self.shift("b")
+        #expect(try Self.codes(Self.file(shifts, Self.shift("c"), route: route)) == codes)
+    }
+
+    private static func sns(_ region: String) -> String {
+        "sns_configs: [{phone_number: '+1', sigv4: {region: \(region)}}]"
+    }
+
+    private static func webhook(_ url: String) -> String { "webhook_configs: [{url: '\(url)'}]" }
+
+    private static func mail(_ host: String) -> String {
+        "email_configs: [{to: a@b, from: a@b, smarthost: '\(host):25'}]"
+    }
+
+    private static let push = "pushover_configs: [{user_key_file: u, token_file: t}]"
+
+    private static let fallbacks: [(String, [String], String?)] = [
+        (sns("eu"), [sns("eu")], "warning"), (sns("eu"), [sns("us")], nil), (sns("eu"), [push], nil),
+        (push, [push], "warning"), (push, [push + ", " + sns("eu")], nil), (push, [push, sns("eu")], nil),
+        (push + ", " + sns("eu"), [push], "note"), (mail("x"), [mail("X")], "warning"),
+        (mail("x"), [mail("y")], nil),
+        (webhook("http://h/1"), [webhook("http://u:p@h/{{ .Status }}")], "warning"),
+        (webhook("http://h:1/"), [webhook("http://h:2/")], nil),
+        (
+            "slack_configs: [{api_url_file: f}]", ["slack_configs: [{api_url: 'https://hooks.slack.com/1'}]"],
+            "warning"
+        ),
+    ]
+
+    @Test(arguments: fallbacks)
+    func `a fallback that fails with the service that it replaces is found`(
+        own: String, fallbacks: [String], severity: String?
+    ) throws {
+        let steps = fallbacks.indices.map { "{after: 1m, if: failed, receiver: r\($0)}" }
+        let text = """
+            route: {receiver: on-call, escalate: [\(steps.joined(separator: ", "))]}
+            receivers:
+            - {name: on-call, on_call: [{receivers: [other, own], \(Self.monday)}]}
+            - {name: other, \(Self.webhook("http://other/"))}
+            - {name: own, \(own)}
+            \(fallbacks.enumerated().map { "- {name: r\($0), \($1)}" }.joined(separator: "\n"))
+            """
+        #expect(try Self.review(text).first { $0.code == "fallback-same-service" }?.severity.word == severity)
+    }
+
+    @Test func `the swap in the manual has no findings and moves exactly one turn of both receivers`() throws
+    {
+        let page = try VectorFile.text("../../docs/on-call.md")
+        let section = page[try #require(page.firstRange(of: "### Swap a turn")).upperBound...]
+        let start = try #require(section.firstRange(of: "```yaml\n")).upperBound
+        let block = section[start..<(try #require(section[start...].firstRange(of: "```")).lowerBound)]
+        let members = (1...3).map { "- {name: phone-\($0), \(Self.webhook("http://h/"))}\n" }
+        let text =
+            "route: {receiver: on-call, escalate: [{after: 15m, receiver: backup}]}\n"
+            + block.replacing("receivers:\n", with: "receivers:\n" + members.joined())
+        #expect(try Self.codes(text) == [])
+        let rotations = try Loading.load(text).settings.rotations
+        let times = ["05-03T06:59", "05-03T07:00", "05-06T12:00", "05-10T06:59", "05-10T07:00"]
+        let onCall = try times.map { time in
+            let moment = try #require(Timestamp(rfc3339: "2027-\(time):00Z"))
+            return rotations.map { $0.member(at: moment).suffix(1) }.joined()
+        }
+        #expect(onCall == ["32", "32", "32", "32", "21"])
+    }
+}
