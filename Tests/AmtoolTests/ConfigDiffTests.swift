@@ -132,7 +132,7 @@ import Testing
                 "details":["receiver: dba"]},\
                 {"change":"added","what":"route","name":"{severity=~\\"critical|page\\"}","details":["receiver: pager"]},\
                 {"change":"added","what":"route","name":"{severity=~\\"critical|page\\"} \\u003e {team=~\\"db|cache.*\\"}",\
-                "details":["receiver: dba"]}],"changes":[{"differences":["receivers: team -\\u003e pager"],\
+                "details":["receiver: dba"]}],"turns":[],"changes":[{"differences":["receivers: team -\\u003e pager"],\
                 "labels":[{"labels":{"alertname":"A","severity":"page"}}]}]}
 
                 """)

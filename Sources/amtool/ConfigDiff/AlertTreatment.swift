@@ -57,6 +57,11 @@ struct AlertTreatment {
         }
     }
 
+    /// Whether one of its routes names a receiver, as its own or in an escalation step.
+    func notifies(_ receiver: String) -> Bool {
+        matchedRoutes.contains { $0.route.receiverNames([]).contains { $0.sameBytes(as: receiver) } }
+    }
+
     /// The differences from another configuration. Shape: one a line.
     func differences(from old: AlertTreatment) -> [String] {
         var lines: [String] = []

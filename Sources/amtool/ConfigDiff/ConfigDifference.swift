@@ -17,22 +17,32 @@ struct ConfigDifference {
     let old: String
     let new: String
     let structure: [StructureDiff.Entry]
+    /// Shape: only receivers with a changed turn, in the order of the new file.
+    let turns: [ChangedTurns]
+    /// Whether one of the files has an on-call receiver.
+    let hasOnCall: Bool
     let changes: [Change]
     /// The number of compared label sets.
     let count: Int
     let origin: Origin
 
-    init(_ old: LoadedSide, _ new: LoadedSide, _ labels: [LabelSet], from origin: Origin) {
+    init(_ old: LoadedSide, _ new: LoadedSide, _ labels: [LabelSet], from origin: Origin, at now: Timestamp) {
         self.old = old.path
         self.new = new.path
         self.origin = origin
         structure = StructureDiff(old, new).entries
+        let turns = ChangedTurns.all(from: old.settings, to: new.settings, at: now)
+        self.turns = turns
+        hasOnCall = !old.settings.rotations.isEmpty || !new.settings.rotations.isEmpty
         count = labels.count
         var changes: [Change] = []
         var places: [[String]: Int] = [:]
         let (before, after) = (ConfigBehaviour(old.settings), ConfigBehaviour(new.settings))
         for set in labels {
-            let lines = AlertTreatment(after, set).differences(from: AlertTreatment(before, set))
+            let treatment = AlertTreatment(after, set)
+            let lines =
+                treatment.differences(from: AlertTreatment(before, set))
+                + turns.filter { treatment.notifies($0.receiver) }.map(\.summary)
             if lines.isEmpty { continue }
             if let place = places[lines] {
                 changes[place].labels.append(set)
@@ -44,7 +54,7 @@ struct ConfigDifference {
         self.changes = changes
     }
 
-    var isSame: Bool { structure.isEmpty && changes.isEmpty }
+    var isSame: Bool { structure.isEmpty && turns.isEmpty && changes.isEmpty }
 
     private var noun: String { origin == .samples ? "made-up alert" : "alert" }
 }
@@ -53,8 +63,12 @@ extension ConfigDifference {
     /// Limit: label sets that the short text shows for one change.
     private static let mostShown = 3
 
-    /// - Parameter isLong: Whether to show all label sets.
-    func text(isLong: Bool, _ paint: TerminalStyle) -> String {
+    /// Limit: turns that the short text shows for one receiver.
+    private static let mostTurnsShown = 10
+
+    /// The extended output shows all turns and label sets.
+    func text(_ formats: OutputFormats) -> String {
+        let (paint, isLong) = (formats.paint, formats.output == .extended)
         if isSame {
             return "\(paint("same", .green)): "
                 + paint("\(old) and \(new) do the same with \(count) \(plural(count))\n", nil)
@@ -72,6 +86,7 @@ extension ConfigDifference {
             }
             out += "\n"
         }
+        if hasOnCall { out += turnsText(formats) + "\n" }
         let affected = changes.reduce(0) { $0 + $1.labels.count }
         out += paint("What that means for alerts: \(affected) of \(count) \(plural(count)) differ", .bold)
         out += changes.isEmpty ? ".\n" : ":\n"
@@ -82,6 +97,22 @@ extension ConfigDifference {
             out += change.labels.prefix(shown).map { "    \(paint("\($0)", .faint))\n" }.joined()
             if shown < change.labels.count {
                 out += "    \(paint("and \(change.labels.count - shown) more", .faint))\n"
+            }
+        }
+        return out
+    }
+
+    private func turnsText(_ formats: OutputFormats) -> String {
+        let paint = formats.paint
+        let count = turns.reduce(0) { $0 + $1.turns.count }
+        var out = paint("What that means for on-call: \(ChangedTurns.words(count: count))", .bold)
+        out += turns.isEmpty ? ".\n" : ":\n"
+        for changed in turns {
+            out += "  \(paint(changed.receiver, nil)):\n"
+            let shown = changed.turns.prefix(formats.output == .extended ? .max : Self.mostTurnsShown)
+            out += shown.map { "      \(paint($0.text(formats), nil))\n" }.joined()
+            if shown.count < changed.turns.count {
+                out += "    \(paint("and \(changed.turns.count - shown.count) more", .faint))\n"
             }
         }
         return out
@@ -107,6 +138,7 @@ extension ConfigDifference {
                 one.texts("details", entry.details)
                 return one
             })
+        out.objects("turns", turns.flatMap(\.json))
         out.objects(
             "changes",
             changes.map { change in

@@ -20,11 +20,9 @@ extension Tool {
             labels = SampleAlerts([old.settings, new.settings]).all
             origin = .samples
         }
-        let difference = ConfigDifference(old, new, labels, from: origin)
+        let difference = ConfigDifference(old, new, labels, from: origin, at: system.now())
         write(
-            options.output == .json
-                ? VisibleText.json(difference.json)
-                : difference.text(isLong: options.output == .extended, paint),
+            options.output == .json ? VisibleText.json(difference.json) : difference.text(formats),
             isPainted: true)
         if !difference.isSame { throw ToolError("", hasBlankLine: false, code: 1) }
     }
