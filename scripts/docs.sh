@@ -1,6 +1,6 @@
 #!/bin/bash
 # Writes the reference pages that follow from declarations: docs/flags.md from the server's help, docs/integrations.md
-# from the integrations' keys, the end of docs/amtool.md and the manual page from amtool's help.
+# from the integrations' keys, and the manual page from amtool's help.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
 scripts/swift.sh debug build --product amserver >/dev/null
@@ -11,13 +11,6 @@ kept() { sed '/^<!-- generated/q' "docs/$1.md"; }
 
 mkdir -p docs/man
 .build/debug/amtool --help-man >docs/man/amtool.1
-{
-    kept amtool
-    echo
-    echo '```'
-    COLUMNS=80 .build/debug/amtool --help-long
-    echo '```'
-} >docs/amtool.new
 {
     kept flags
     for command in "" check-config test-receiver export-state; do
@@ -34,5 +27,5 @@ mkdir -p docs/man
     kept integrations
     python3 scripts/integration_tables.py
 } >docs/integrations.new
-for page in amtool flags integrations; do mv "docs/$page.new" "docs/$page.md"; done
-echo "docs: docs/amtool.md, docs/flags.md, docs/integrations.md and docs/man/amtool.1 are written"
+for page in flags integrations; do mv "docs/$page.new" "docs/$page.md"; done
+echo "docs: docs/flags.md, docs/integrations.md and docs/man/amtool.1 are written"

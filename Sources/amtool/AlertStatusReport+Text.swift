@@ -16,7 +16,7 @@ extension OutputFormats {
             out +=
                 paint(report.labels.description, .bold) + ": "
                 + paint(state, TerminalStyle.style(ofState: state))
-            out += " since \(date(alert.startsAt))\n"
+            out += "\(state == "active" ? "" : ", firing") since \(date(alert.startsAt))\n"
         } else {
             out += paint(report.labels.description, .bold) + ": no such alert now; if it fired:\n"
         }
@@ -63,7 +63,7 @@ extension OutputFormats {
     private func details(of status: AlertStatusReport.GroupStatus) -> [String] {
         var out: [String] = []
         if !status.mutedBy.isEmpty {
-            out.append(paint("quiet now by \(status.mutedBy.joined(separator: ", "))", .yellow))
+            out.append(paint("muted by \(status.mutedBy.joined(separator: ", "))", .yellow))
         }
         guard let group = status.group else { return out }
         if !group.onCall.isEmpty { out.append("on call now: \(Self.plain(group.onCall))") }
@@ -86,7 +86,7 @@ extension OutputFormats {
             let unless = step.condition == "failed" ? "delivered" : "acknowledged"
             out.append("escalates to \(name) \(date(step.at)) unless \(unless)")
         }
-        out.append(group.dueAt.map { "looked at next \(date($0))" } ?? "being looked at now")
+        out.append(group.dueAt.map { "next flush \(date($0))" } ?? "a flush is running")
         return out
     }
 
@@ -118,13 +118,15 @@ extension OutputFormats {
 extension Route {
     /// When the route notifies.
     var timing: String {
-        var parts = ["first after \(groupWait.prometheusText)", "news every \(groupInterval.prometheusText)"]
-        parts.append("again after \(repeatInterval.prometheusText)")
+        var parts = [
+            "group_wait \(groupWait.prometheusText), group_interval \(groupInterval.prometheusText), "
+                + "repeat_interval \(repeatInterval.prometheusText)"
+        ]
         if !activeTimeIntervals.isEmpty {
-            parts.append("only within \(activeTimeIntervals.joined(separator: ", "))")
+            parts.append("active_time_intervals \(activeTimeIntervals.joined(separator: ", "))")
         }
         if !muteTimeIntervals.isEmpty {
-            parts.append("not within \(muteTimeIntervals.joined(separator: ", "))")
+            parts.append("mute_time_intervals \(muteTimeIntervals.joined(separator: ", "))")
         }
         parts += escalation.map(\.words)
         return parts.joined(separator: "; ")

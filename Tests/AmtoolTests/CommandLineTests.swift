@@ -102,11 +102,6 @@ import Testing
         #expect(nothing.out.hasPrefix("usage: amtool [<flags>] <command>") && nothing.code == 0)
     }
 
-    @Test func `the manual has the current help text`() async throws {
-        let help = await FakeMachine().run("--help-long")
-        #expect(try VectorFile.text("../../docs/amtool.md").hasSuffix("```\n" + help.out + "```\n"))
-    }
-
     @Test func `columns are as wide as their widest cell, line by line`() {
         let table = [
             ("a\tb\n", "a  b\n"), ("a\t\nbcd\t\n", "a    \nbcd  \n"), ("ü\tx\t\n", "ü  x  \n"),

@@ -67,7 +67,8 @@ import Testing
          - inhibited by {alertname="Down", node="1"}
 
         """
-    private static let timing = "first after 30s; news every 5m; again after 4h; not within always"
+    private static let timing =
+        "group_wait 30s, group_interval 5m, repeat_interval 4h; mute_time_intervals always"
 
     @Test func `groups, notifications and the next flush come from an AMServer node`() async {
         let machine = Self.machine(isAMServer: true)
@@ -75,12 +76,12 @@ import Testing
         let json = await machine.run("alert", "explain", "Slow", "-o", "json")
         #expect(
             run.out == """
-                {alertname="Slow", node="1", team="db"}: suppressed since 2001-01-02 00:00:00 UTC
+                {alertname="Slow", node="1", team="db"}: suppressed, firing since 2001-01-02 00:00:00 UTC
                 \(Self.suppressors) - db: in the group {alertname="Slow"} of 2 alerts; \(Self.timing)
-                   quiet now by always
+                   muted by always
                    webhook[0]: notified 2026-01-01 11:00:00 UTC (new alerts added, 2 firing, 0 resolved)
                    slack[1]: failed 2026-01-01 11:00:01 UTC: refused
-                   looked at next 2026-01-01 12:05:00 UTC
+                   next flush 2026-01-01 12:05:00 UTC
 
                 """)
         let labels = "\"labels\":{\"alertname\":\"Slow\",\"node\":\"1\",\"team\":\"db\"}"
@@ -94,9 +95,9 @@ import Testing
         let run = await Self.machine(isAMServer: false).run("alert", "explain", "Slow")
         #expect(
             run.out == """
-                {alertname="Slow", node="1", team="db"}: suppressed since 2001-01-02 00:00:00 UTC
+                {alertname="Slow", node="1", team="db"}: suppressed, firing since 2001-01-02 00:00:00 UTC
                 \(Self.suppressors) - db: in the group {alertname="Slow"}; \(Self.timing)
-                   quiet now by always
+                   muted by always
 
                 """)
     }
@@ -110,7 +111,8 @@ import Testing
                 {alertname="Slow", node="1"}: no such alert now; if it fired:
                  - silenced by s of ana until 2026-01-01 14:00:00 UTC: a\\x1b[2Jb
                  - inhibited by {alertname="Down", node="1"}
-                 - all: in the group {alertname="Slow"}; first after 30s; news every 5m; again after 4h
+                 - all: in the group {alertname="Slow"}; group_wait 30s, group_interval 5m, \
+                repeat_interval 4h
 
                 """)
         #expect(none == .init(out: "", errors: "Warning: no alert matches now.\n"))

@@ -116,8 +116,8 @@ import Testing
                     └── {team="db"}  receiver: dbs
 
                 Notifications:
-                 - dbs: in the group {alertname="Slow"}; first after 10s; news every 5m; again after 4h; \
-                not within nights
+                 - dbs: in the group {alertname="Slow"}; group_wait 10s, group_interval 5m, \
+                repeat_interval 4h; mute_time_intervals nights
 
                 Inhibition:
                  - rule 1: while it fires, holds back alerts that match {severity="warning"} and \
