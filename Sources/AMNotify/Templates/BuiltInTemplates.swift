@@ -17,8 +17,10 @@ enum BuiltInTemplates {
         {{ .ExternalURL }}/#/alerts?receiver={{ .Receiver | urlquery }}
         {{- end }}
         {{ define "__subject" -}}
-        {{ serviceEscape "[" }}{{ .Status | toUpper }}
-        {{- if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}{{ serviceEscape "]" }} {{ "" -}}
+        {{ serviceEscape "[" }}
+        {{- if eq (print .NotificationReason) "acknowledged" }}{{ template "__acknowledged_status" . }}
+        {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
+        {{- end }}{{ serviceEscape "]" }} {{ "" -}}
         {{ join " " .GroupLabels.Values | serviceEscape }} {{ "" -}}
         {{ if gt (len .CommonLabels) (len .GroupLabels) -}}
         {{ serviceEscape "(" }}{{ join " " (.CommonLabels.Remove .GroupLabels.Names).Values | serviceEscape }}
@@ -26,6 +28,24 @@ enum BuiltInTemplates {
         {{- end }}
         {{- end }}
         {{ define "__description" }}{{ end }}
+
+        {{ define "__acknowledged_by" -}}
+        {{ $names := list -}}
+        {{ range .Alerts }}{{ with $name := .AcknowledgedBy }}{{ $isNew := true -}}
+        {{ range $names }}{{ if eq . $name }}{{ $isNew = false }}{{ end }}{{ end -}}
+        {{ if $isNew }}{{ if $names }}, {{ else }} by {{ end }}{{ serviceEscape $name -}}
+        {{ $names = append $names $name }}{{ end -}}
+        {{ end }}{{ end -}}
+        {{ end }}
+        {{ define "__acknowledged_status" -}}
+        {{ $free := false -}}
+        {{ range .Alerts.Firing }}{{ if not .AcknowledgedBy }}{{ $free = true }}{{ end }}{{ end -}}
+        {{ if $free }}PARTLY {{ end }}ACKNOWLEDGED{{ template "__acknowledged_by" . -}}
+        {{ end }}
+        {{ define "__firing_heading" -}}
+        {{ if eq (print .NotificationReason) "acknowledged" }}{{ template "__acknowledged_status" . }}
+        {{- else }}Alerts Firing{{ end }}:
+        {{- end }}
 
         {{ define "__annotation_values" }}{{ join " " .CommonAnnotations.Values | serviceEscape }}{{ end }}
 
@@ -36,6 +56,8 @@ enum BuiltInTemplates {
         {{ end }}Annotations:
         {{ range .Annotations.SortedPairs }}{{ $item }}{{ .Name | serviceEscape }}{{ $is }}{{ .Value | serviceEscape }}
         {{ end }}Source: {{ .GeneratorURL | serviceEscape }}
+        {{- with .AcknowledgedBy }}
+        Acknowledged by {{ serviceEscape . }}{{ end }}
         {{ end }}
         {{- end }}
 
@@ -48,11 +70,14 @@ enum BuiltInTemplates {
         {{ range .Annotations.SortedPairs }}  - {{ .Name | serviceEscape }} = {{ .Value | serviceEscape }}
         {{ end }}
         Source: {{ .GeneratorURL | serviceEscape }}
+        {{- with .AcknowledgedBy }}
+
+        Acknowledged by {{ serviceEscape . }}{{ end }}
         {{ end }}
         {{ end }}
 
         {{ define "__alerts_dense" -}}
-        {{ with .Alerts.Firing }}Alerts Firing:
+        {{ with .Alerts.Firing }}{{ template "__firing_heading" $ }}
         {{ template "__text_alert_list" . }}{{ end }}
         {{ with .Alerts.Resolved }}Alerts Resolved:
         {{ template "__text_alert_list" . }}{{ end }}
@@ -60,7 +85,7 @@ enum BuiltInTemplates {
 
         {{ define "__alerts_airy" }}
         {{ with .Alerts.Firing }}
-        Alerts Firing:
+        {{ template "__firing_heading" $ }}
         {{ template "__text_alert_list" . }}
         {{ end }}
         {{ with .Alerts.Resolved }}
@@ -71,7 +96,7 @@ enum BuiltInTemplates {
 
         {{ define "__alerts_markdown" }}
         {{ with .Alerts.Firing }}
-        # Alerts Firing:
+        # {{ template "__firing_heading" $ }}
         {{ template "__text_alert_list_markdown" . }}
         {{ end }}
         {{ with .Alerts.Resolved }}
@@ -80,7 +105,10 @@ enum BuiltInTemplates {
         {{ end }}
         {{ end }}
 
-        {{ define "__color" }}{{ if eq .Status "firing" }}danger{{ else }}good{{ end }}{{ end }}
+        {{ define "__color" -}}
+        {{ if eq (print .NotificationReason) "acknowledged" }}warning
+        {{- else if eq .Status "firing" }}danger{{ else }}good{{ end }}
+        {{- end }}
 
         """##
 

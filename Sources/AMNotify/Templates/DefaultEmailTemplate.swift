@@ -33,6 +33,7 @@ enum DefaultEmailTemplate {
         {{ template "__email_heading" "Annotations" }}
         {{- template "__email_pairs" .Annotations }}
         {{- end -}}
+        {{ with .AcknowledgedBy }}<div style="margin:8px 0 0;font-weight:600;">Acknowledged by {{ . }}</div>{{ end -}}
         <div style="margin:8px 0 0;"><a class="am-link" href="{{ .GeneratorURL }}" style="color:#0b57d0;text-decoration:underline;">Source</a></div>
         </td>
         </tr>
@@ -79,9 +80,11 @@ enum DefaultEmailTemplate {
         {{- end }}
 
         {{ define "__email_banner" -}}
+        {{ $isNotice := eq (print .NotificationReason) "acknowledged" -}}
         <tr>
-        <td class="am-pad" align="center" bgcolor="{{ if eq .Status "firing" }}#c8371c{{ else }}#2f7d32{{ end }}" style="padding:18px 24px;background-color:{{ if eq .Status "firing" }}#c8371c{{ else }}#2f7d32{{ end }};border-radius:8px 8px 0 0;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;color:#ffffff;">
+        <td class="am-pad" align="center" bgcolor="{{ if $isNotice }}#8a6100{{ else if eq .Status "firing" }}#c8371c{{ else }}#2f7d32{{ end }}" style="padding:18px 24px;background-color:{{ if $isNotice }}#8a6100{{ else if eq .Status "firing" }}#c8371c{{ else }}#2f7d32{{ end }};border-radius:8px 8px 0 0;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;color:#ffffff;">
         <div style="font-size:18px;line-height:26px;font-weight:700;color:#ffffff;">
+        {{- if $isNotice }}{{ template "__acknowledged_status" . }}: {{ end }}
         {{- len .Alerts }} alert{{ if gt (len .Alerts) 1 }}s{{ end }} for</div>
         {{- range .GroupLabels.SortedPairs }}
         <div style="font-size:14px;line-height:20px;color:#ffffff;word-break:break-word;">

@@ -18,7 +18,8 @@ struct PlainMessage {
     /// The status and the labels of the group on one line; without such labels, those that all alerts share.
     var title: String {
         let firing = notification.alerts.count { !$0.isResolved }
-        let status = firing == 0 ? "RESOLVED" : "FIRING:\(firing)"
+        let usual = firing == 0 ? "RESOLVED" : "FIRING:\(firing)"
+        let status = notification.reason == .acknowledged ? "ACKNOWLEDGED" : usual
         let labels =
             notification.groupLabels.isEmpty
             ? LabelSet(commonTo: notification.alerts.map(\.labels)) : notification.groupLabels
@@ -65,6 +66,7 @@ struct PlainMessage {
                 lines += alert.annotations.labels.map { " - \($0.name) = \($0.value)" }
             }
             if !alert.generatorURL.isEmpty { lines.append("Source: " + alert.generatorURL) }
+            if !alert.acknowledgedBy.isEmpty { lines.append("Acknowledged by " + alert.acknowledgedBy) }
             lines.append("")
         }
     }

@@ -21,7 +21,8 @@ import Testing
         "/address": "https://far/HUSH-file\n", "/key": " HUSH-key ", "/template": "HUSH-{{ .Status }}",
     ]
 
-    private static func run(_ kind: String, _ entry: String) async throws -> Shown {
+    /// - Parameter holders: Who has acknowledged each alert, for the notice of that; empty: the page.
+    private static func run(_ kind: String, _ entry: String, holders: [String] = []) async throws -> Shown {
         let loader = ConfigurationLoader(
             catalogue: .known,
             environment: DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil }))
@@ -40,9 +41,14 @@ import Testing
         let alert = TestAlert(
             labels: [Label("severity", "page"), Label("empty", "")], annotations: [Label("summary", "mine")],
             isResolved: false, source: "http://am", at: Timestamp(seconds: 1_800_000_000))
-        let notification = alert.notification(
+        var notification = alert.notification(
             to: configuration.settings.receivers[0], ready.reference, number: 1,
             until: SteadyTime(nanoseconds: 9))
+        if !holders.isEmpty {
+            notification.reason = .acknowledged
+            notification.alerts = Array(repeating: notification.alerts[0], count: holders.count)
+            for (i, holder) in holders.enumerated() { notification.alerts[i].acknowledgedBy = holder }
+        }
         let dryRun = DryRun(hiding: configuration.secrets)
         let ending = await DeliveryAttempt.make(
             notification, by: ready.integration, over: dryRun.recordingContext(in: context))
@@ -145,6 +151,37 @@ import Testing
         #expect(
             kinds.count == IntegrationCatalogue.known.kinds.count && faults == [],
             "\(faults.joined(separator: "\n"))")
+    }
+
+    @Test func `every integration's notice of an acknowledgement says who has the alerts`() async throws {
+        // These send the alerts as data.
+        for (kind, entry, _, _) in Self.table where kind != "webhook" && kind != "incidentio" {
+            let shown = try await Self.run(kind, entry, holders: ["db", "web", "db"])
+            let text = shown.script + shown.texts.joined()
+            #expect(text.contains("ACKNOWLEDGED by db, web"), "\(kind): \(text)")
+            #expect(!text.contains("FIRING"), "\(kind)")
+            #expect(!text.contains("Alerts Firing"), "\(kind)")
+        }
+    }
+
+    @Test(arguments: [
+        ("pushover", "{user_key: uu, token: tt}", "priority=0"),
+        ("pushover", "{user_key: uu, token: tt, priority: '1'}", "priority=1"),
+        ("pushover", "{user_key: uu, token: tt}", "[PARTLY ACKNOWLEDGED by db] "),
+        ("telegram", "{bot_token: 'HUSH:1', chat_id: 5}", #""disable_notification":"true""#),
+        ("telegram", "{bot_token: 'HUSH:1', chat_id: 5}", #"\nAcknowledged by db\n"#),
+        ("slack", "{api_url: 'https://far/HUSH', channel: c}", #""color":"warning""#),
+        ("rocketchat", "{api_url: 'https://far', token: HUSH, token_id: HUSH}", #""color":"orange""#),
+        ("msteams", "{webhook_url: 'https://far/HUSH'}", #""themeColor":"DAA038""#),
+        ("msteamsv2", "{webhook_url: 'https://far/HUSH'}", #""color":"Warning""#),
+        ("discord", "{webhook_url: 'https://far/HUSH'}", #""color":14327864"#),
+        ("email", "{to: 'to@far', from: 'from@here', smarthost: 'mail:25'}", "#8a6100"),
+    ])
+    func `the notice has another colour and sound than the page`(kind: String, entry: String, seen: String)
+        async throws
+    {
+        let shown = try await Self.run(kind, entry, holders: ["db", ""])
+        #expect((shown.script + shown.texts.joined()).contains(seen), "\(shown)")
     }
 
     @Test func `a secret is hidden in each form, and within another`() {

@@ -56,7 +56,9 @@ package struct Discord: Integration {
         var embed = JSONObject()
         embed.text("title", title)
         embed.text("description", text)
-        embed.integer("color", rendering.notification.isFiring ? 0x99_2D22 : 0x2E_CC71)
+        embed.integer(
+            "color",
+            rendering.notification.color(firing: 0x99_2D22, acknowledged: 0xDA_A038, resolved: 0x2E_CC71))
         var body = JSONObject()
         body.text("content", content)
         body.objects("embeds", [embed])

@@ -40,7 +40,9 @@ package struct MSTeams: Integration {
             card.text("title", title)
             card.text("summary", Truncate.runes(summary, Self.longestSummary).text)
             card.text("text", text)
-            card.text("themeColor", notification.isFiring ? "8C1A1A" : "2DC72D")
+            card.text(
+                "themeColor", notification.color(firing: "8C1A1A", acknowledged: "DAA038", resolved: "2DC72D")
+            )
             return card.body()
         }
         let answer = try await AttemptHTTPClient(notification, over: context, by: client).post(body, to: url)

@@ -25,8 +25,9 @@ package struct MSTeamsV2: Integration {
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context, markup: .markdown)
         let url = try address.current(context)
+        let color = notification.color(firing: "Attention", acknowledged: "Warning", resolved: "Good")
         let body = TeamsCard.fitting(rendering, title: rendering.title(title, "title"), text: text) {
-            Self.body(title: $0, text: $1, isFiring: notification.isFiring)
+            Self.body(title: $0, text: $1, color: color)
         }
         let answer = try await AttemptHTTPClient(notification, over: context, by: client).post(body, to: url)
         try TeamsCard.check(answer)
@@ -34,7 +35,7 @@ package struct MSTeamsV2: Integration {
     }
 
     /// Source: notify/msteamsv2/msteamsv2.go.
-    private static func body(title: String, text: String, isFiring: Bool) -> [UInt8] {
+    private static func body(title: String, text: String, color: String) -> [UInt8] {
         var heading = JSONObject()
         heading.text("type", "TextBlock")
         heading.text("text", title)
@@ -42,7 +43,7 @@ package struct MSTeamsV2: Integration {
         heading.text("size", "Medium")
         heading.bool("wrap", true)
         heading.text("style", "heading")
-        heading.text("color", isFiring ? "Attention" : "Good")
+        heading.text("color", color)
         var paragraph = JSONObject()
         paragraph.text("type", "TextBlock")
         paragraph.text("text", text)

@@ -14,6 +14,7 @@ package struct Pushover: Integration {
     private let retry, expire, ttl: GoDuration
     private let isHTML: Bool
     private let isMonospace: Bool
+    private let hasDefaultPriority: Bool
 
     private static let apiURL = "https://api.pushover.net/1/messages.json"
     /// The longest texts that Pushover accepts. Unit: Unicode scalars.
@@ -38,6 +39,7 @@ package struct Pushover: Integration {
         ttl = section.ttl
         isHTML = section.isHTML
         isMonospace = section.isMonospace
+        hasDefaultPriority = section.priority == PushoverSection.defaultPriority
     }
 
     package func deliver(
@@ -86,7 +88,9 @@ package struct Pushover: Integration {
     /// A priority that Pushover supports, since it refuses messages with others. The default replaces those:
     /// while alerts fire, that sounds until somebody acknowledges the message.
     private func priorityText(_ rendering: Rendering) -> String {
-        let standard = rendering.notification.isFiring ? "2" : "0"
+        let isNotice = rendering.notification.reason == .acknowledged
+        let standard = rendering.notification.isFiring && !isNotice ? "2" : "0"
+        if hasDefaultPriority { return standard }
         let text = rendering.optional(priority, "priority", orElse: standard).trimmingWhiteSpace()
         return ["", "-2", "-1", "0", "1", "2"].contains(text) ? text : standard
     }

@@ -27,7 +27,7 @@ package struct PushoverSection: Sendable {
     package var device = ""
     /// The name of the sound. Default: that of the user.
     package var sound = ""
-    /// The priority, -2 to 2.
+    /// The priority, -2 to 2. With the default, the notice of an acknowledgement has 0.
     package var priority = ""
     /// How often a message of priority 2 repeats until it is acknowledged. At least `30s`.
     package var retry = GoDuration.zero
@@ -47,13 +47,15 @@ extension PushoverSection: IntegrationSection {
     package static let kind = "pushover"
     package static let typeName = "config.PushoverConfig"
 
+    static let defaultPriority = "{{ if eq .Status \"firing\" }}2{{ else }}0{{ end }}"
+
     private static var standard: PushoverSection {
         var section = PushoverSection()
         section.sendResolved = true
         section.title = BuiltIn.call("pushover.default.title")
         section.message = BuiltIn.call("pushover.default.message")
         section.url = BuiltIn.call("pushover.default.url")
-        section.priority = "{{ if eq .Status \"firing\" }}2{{ else }}0{{ end }}"
+        section.priority = defaultPriority
         section.retry = .minutes(1)
         section.expire = .hours(1)
         return section

@@ -26,6 +26,7 @@ package struct Rocketchat: Integration {
     private let token: String
     private let tokenID: String
     private let templates: [String: MessageTemplate]
+    private let hasDefaultColor: Bool
     private let fields: [FieldTemplates]
     private let actions: [ActionTemplates]
 
@@ -46,6 +47,7 @@ package struct Rocketchat: Integration {
             "avatar": resources.text(section.iconURL), "image_url": resources.text(section.imageURL),
             "thumb_url": resources.text(section.thumbURL),
         ]
+        hasDefaultColor = section.color == RocketchatSection.defaultColor
         fields = section.fields.compactMap { $0 }.map { field in
             FieldTemplates(
                 isShort: field.isShort ?? section.shortFields, title: resources.text(field.title),
@@ -102,7 +104,9 @@ package struct Rocketchat: Integration {
             "title", rendering.cut(title, toRunes: 1024, warning: "Truncated title"))
         attachment.textIfAny("title_link", optional("title_link", "title_link"))
         attachment.textIfAny("text", templates["text"].map { rendering.message($0, "text") } ?? "")
-        for key in ["image_url", "thumb_url", "color"] { attachment.textIfAny(key, optional(key, key)) }
+        for key in ["image_url", "thumb_url"] { attachment.textIfAny(key, optional(key, key)) }
+        let color = rendering.notification.color(firing: "red", acknowledged: "orange", resolved: "green")
+        attachment.textIfAny("color", hasDefaultColor ? color : optional("color", "color"))
         if !fields.isEmpty { attachment.objects("fields", fieldObjects(rendering)) }
         if !actions.isEmpty { attachment.objects("actions", actionObjects(rendering)) }
         var body = JSONObject()

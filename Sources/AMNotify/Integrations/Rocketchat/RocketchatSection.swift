@@ -54,9 +54,11 @@ extension RocketchatSection: IntegrationSection {
     package static let nullError: String? = nil
     package static var globalFields: [Field<GlobalSettings>] { Global.fields }
 
+    static let defaultColor = #"{{ if eq .Status "firing" }}red{{ else }}green{{ end }}"#
+
     private static var standard: RocketchatSection {
         var section = RocketchatSection()
-        section.color = #"{{ if eq .Status "firing" }}red{{ else }}green{{ end }}"#
+        section.color = defaultColor
         section.title = #"{{ template "rocketchat.default.title" . }}"#
         section.titleLink = #"{{ template "rocketchat.default.titlelink" . }}"#
         section.text = #"{{ template "rocketchat.default.text" . }}"#

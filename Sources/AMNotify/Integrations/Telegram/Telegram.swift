@@ -52,7 +52,8 @@ package struct Telegram: Integration {
         let url = "\(apiURL)/bot\(token)/sendMessage"
         let sender = AttemptHTTPClient(notification, over: context, by: client).withUserAgent(
             AttemptHTTPClient.libraryAgent)
-        var answer = try await Self.send(body(message.text, chat: message.chat), to: url, sender)
+        var answer = try await Self.send(
+            body(message.text, chat: message.chat, for: notification), to: url, sender)
         var remedies: [TelegramResponse.Remedy] = []
         while let remedy = TelegramResponse.remedy(answer), !remedies.contains(remedy), remedies.count < 3 {
             remedies.append(remedy)
@@ -68,7 +69,8 @@ package struct Telegram: Integration {
                     fields)
                 message.chat = chat
             }
-            answer = try await Self.send(body(message.text, chat: message.chat), to: url, sender)
+            answer = try await Self.send(
+                body(message.text, chat: message.chat, for: notification), to: url, sender)
         }
         try TelegramResponse.check(answer)
         return Receipt()
@@ -108,10 +110,10 @@ package struct Telegram: Integration {
         return marked.isWhole && marked.fits ? marked : marked.plain.cut
     }
 
-    private func body(_ text: TelegramText, chat: Int64) -> [UInt8] {
+    private func body(_ text: TelegramText, chat: Int64, for notification: Notification) -> [UInt8] {
         var body = JSONObject()
         body.text("chat_id", String(chat))
-        if isSilent { body.text("disable_notification", "true") }
+        if isSilent || notification.reason == .acknowledged { body.text("disable_notification", "true") }
         body.text("disable_web_page_preview", "true")
         if threadID != 0 { body.text("message_thread_id", String(threadID)) }
         body.textIfAny("parse_mode", text.parseMode)
