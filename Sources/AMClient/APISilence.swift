@@ -130,6 +130,8 @@ extension PostableSilence {
     var json: JSONObject {
         var out = JSONObject()
         out.textIfAny("id", id)
+        // Without the member, AMServer would keep annotations that the caller has removed.
+        if annotations.isEmpty { out.map("annotations", annotations.members) }
         add(to: &out)
         return out
     }

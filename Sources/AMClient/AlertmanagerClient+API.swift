@@ -1,3 +1,4 @@
+import AMBytes
 import AMText
 
 // The operations of the API.
@@ -94,15 +95,34 @@ extension AlertmanagerClient {
     /// Creates a silence, or changes the one whose ID is given.
     /// Returns: the ID of the active silence. It is a new one if the existing silence could not be changed.
     public func post(_ silence: PostableSilence) async throws(ClientError) -> String {
+        try await postWithWarning(silence).id
+    }
+
+    /// As `post`, with the text of the server's `Warning` header; nil: it has sent none.
+    package func postWithWarning(_ silence: PostableSilence) async throws(ClientError)
+        -> (id: String, warning: String?)
+    {
         var body: [UInt8] = []
         silence.json.append(to: &body)
-        let response = try await sendJSON(.postSilence, body: body)
-        return try ResponseMembers(response, place: "").text("silenceID")
+        let response = try await exchange(.postSilence, body: body)
+        let id = try ResponseMembers(try parse(response.body), place: "").text("silenceID")
+        return (id, Self.warning(in: response))
     }
 
     /// Expires a silence now.
     public func expire(_ id: String) async throws(ClientError) {
-        _ = try await send(.expire, path: Self.path(id))
+        _ = try await expireWithWarning(id)
+    }
+
+    /// As `expire`. Returns: the text of the server's `Warning` header; nil: it has sent none.
+    package func expireWithWarning(_ id: String) async throws(ClientError) -> String? {
+        Self.warning(in: try await exchange(.expire, path: Self.path(id)))
+    }
+
+    private static func warning(in response: IncomingResponse) -> String? {
+        let prefix = "299 - "
+        return response.headers.values("Warning").first { $0.hasPrefix(prefix) }
+            .flatMap { Quote.unquote(String($0.dropFirst(prefix.count))) }
     }
 
     private static func path(_ id: String) -> String { "/silence/" + URLEscape.pathSegment(id) }

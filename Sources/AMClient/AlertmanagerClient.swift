@@ -74,6 +74,14 @@ public struct AlertmanagerClient: Sendable {
         _ operation: Operation, path: String? = nil, parameters: [(String, String)] = [],
         body: [UInt8]? = nil
     ) async throws(ClientError) -> [UInt8] {
+        try await exchange(operation, path: path, parameters: parameters, body: body).body
+    }
+
+    /// Sends the request of an operation and returns the response, which is a success.
+    func exchange(
+        _ operation: Operation, path: String? = nil, parameters: [(String, String)] = [],
+        body: [UInt8]? = nil
+    ) async throws(ClientError) -> IncomingResponse {
         var url = (operation.isOwn ? root : base) + (path ?? operation.path)
         if !parameters.isEmpty { url += "?" + URLQuery.encode(parameters) }
         var headers = HTTPFields()
@@ -93,7 +101,7 @@ public struct AlertmanagerClient: Sendable {
             throw operation.refusal(status: answer.status, body: answer.body)
         }
         if let failure = answer.bodyFailure { throw ClientError(.unreachable, failure.text) }
-        return answer.body
+        return answer
     }
 
     /// Sends the request of an operation and parses its JSON response.
@@ -101,7 +109,10 @@ public struct AlertmanagerClient: Sendable {
         _ operation: Operation, path: String? = nil, parameters: [(String, String)] = [],
         body: [UInt8]? = nil
     ) async throws(ClientError) -> JSONValue {
-        let bytes = try await send(operation, path: path, parameters: parameters, body: body)
+        try parse(try await send(operation, path: path, parameters: parameters, body: body))
+    }
+
+    func parse(_ bytes: [UInt8]) throws(ClientError) -> JSONValue {
         do throws(JSONError) {
             return try JSONValue(parsing: bytes)
         } catch {

@@ -23,7 +23,9 @@ extension Tool {
         let client = try await client()
         try await requireOnCall(client)
         do throws(ClientError) {
-            write(try await client.post(silence) + "\n")
+            let (id, warning) = try await client.postWithWarning(silence)
+            if let warning { warn("Warning: " + warning) }
+            write(id + "\n")
         } catch {
             throw ToolError(error.kind == .refused(status: 400) ? error.message : error.description)
         }

@@ -78,7 +78,10 @@ extension Tool {
         if options.arguments.isEmpty { throw ToolError("no silence IDs specified") }
         let client = try await client()
         try await forEach(options.arguments, "expire") { (id) throws(ToolError) in
-            try await ask { () async throws(ClientError) in try await client.expire(id) }
+            let warning = try await ask { () async throws(ClientError) in
+                try await client.expireWithWarning(id)
+            }
+            if let warning { warn("Warning: silence id='\(id)': \(warning)") }
         }
     }
 
@@ -102,8 +105,13 @@ extension Tool {
                 var silence = try await ask { () async throws(ClientError) in try await client.silence(id) }
                 try change(&silence.content)
                 let content = silence.content
-                silence.id = try await ask { () async throws(ClientError) in try await client.post(content) }
-                if let text = content.contradiction { warn("Warning: silence id='\(silence.id)': \(text)") }
+                let posted = try await ask { () async throws(ClientError) in
+                    try await client.postWithWarning(content)
+                }
+                silence.id = posted.id
+                if let text = content.contradiction ?? posted.warning {
+                    warn("Warning: silence id='\(silence.id)': \(text)")
+                }
                 changed.append(silence)
             }
         } catch {

@@ -24,6 +24,8 @@ final class FakeMachine: Sendable {
     private let files: [String: [UInt8]]
     private let environment: [String: String]
     private let server: Server
+    /// Of every response.
+    private let headers: HTTPFields
     private let terminals: Set<Int32>
     private let width: Int
     private let zones: ZoneDatabase
@@ -34,11 +36,12 @@ final class FakeMachine: Sendable {
     init(
         files: [String: String] = [:], environment: [String: String] = ["HOME": "/home"],
         terminals: Set<Int32> = [], width: Int = 80, zones: ZoneDatabase = ZoneDatabase { _ in nil },
-        server: @escaping Server = { _, _, _ in (200, "[]") }
+        headers: HTTPFields = HTTPFields(), server: @escaping Server = { _, _, _ in (200, "[]") }
     ) {
         self.files = files.mapValues { Array($0.utf8) }
         self.environment = environment
         self.server = server
+        self.headers = headers
         self.terminals = terminals
         self.width = width
         self.zones = zones
@@ -49,6 +52,7 @@ final class FakeMachine: Sendable {
         self.files = files
         environment = ["HOME": "/home"]
         server = { _, _, _ in (200, "[]") }
+        headers = HTTPFields()
         terminals = []
         width = 80
         zones = ZoneDatabase { _ in nil }
@@ -115,7 +119,8 @@ final class FakeMachine: Sendable {
                         let record = [request.method, target, body].joined(separator: " ")
                         received.withLock { $0.append(record) }
                     }
-                    return .success(IncomingResponse(status: status, body: Array(text.utf8)))
+                    return .success(
+                        IncomingResponse(status: status, headers: headers, body: Array(text.utf8)))
                 }
             })
     }

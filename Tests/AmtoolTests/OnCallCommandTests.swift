@@ -1,3 +1,4 @@
+import AMBytes
 import AMTesting
 import AMText
 import Testing
@@ -65,6 +66,16 @@ struct OnCallCommandTests {
         let other = FakeMachine { _, _, _ in (404, "") }
         #expect(await other.run(arguments).errors.contains("on-call API"))
         #expect(!other.requests.contains { $0.hasPrefix("POST") })
+    }
+
+    @Test(arguments: [["ack", "A"], ["silence", "expire", "7"]])
+    func `the server's warning is shown`(arguments: [String]) async {
+        let machine = FakeMachine(headers: HTTPFields([.init("Warning", #"299 - "only in \"memory\"""#)])) {
+            method, _, _ in (200, method == "POST" ? #"{"silenceID":"7"}"# : "[]")
+        }
+        let outcome = await machine.run(arguments)
+        #expect(outcome.code == 0)
+        #expect(outcome.errors.contains(#": only in "memory""#))
     }
 
     @Test func `without matchers the running acknowledgements are listed`() async {

@@ -96,7 +96,8 @@ import Testing
                 "value":"n.*"}],"startsAt":"2026-01-01T12:00:00.000Z"}
                 """,
                 """
-                POST /silences {"comment":"","createdBy":"ana","endsAt":"2026-01-02T00:00:00.000Z",\
+                POST /silences {"annotations":{},"comment":"","createdBy":"ana",\
+                "endsAt":"2026-01-02T00:00:00.000Z",\
                 "matchers":[{"isEqual":true,"isRegex":false,"name":"a","value":"b"},{"isEqual":false,\
                 "isRegex":true,"name":"c","value":"d"}],"startsAt":"2026-01-01T00:00:00.000+01:00"}
                 """,

@@ -15,6 +15,16 @@ import { isoTime } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
 import { DAY, WEEK } from "../../../Sources/CWebUI/ui/js/text/duration.js";
 import { makeAlert, makeSilence, NOON } from "./samples.js";
 
+test("an acknowledgement with a list leaves out the other alerts", () => {
+  const [listed, other] = ["00000000000000a1", "00000000000000b2"];
+  /** @param {Labels} annotations */
+  const leftOut = (annotations) =>
+    [listed, other].filter((id) => makeSilence("a=b", { annotations }).leavesOut(id));
+  deepEqual(leftOut({ amserver_ack: "true", amserver_ack_alerts: listed }), [other]);
+  deepEqual(leftOut({ amserver_ack: "true" }), []);
+  deepEqual(leftOut({ amserver_ack_alerts: listed }), []);
+});
+
 /** @param {string} query */
 const draftOf = (query) =>
   SilenceDraft.fromLink(parseAddress(`#/?${query}&comment=c&createdBy=me`).query, DEFAULT_SETTINGS);

@@ -20,7 +20,8 @@ export async function postSilence({ id, matchers, startsAt, endsAt, createdBy, c
     endsAt,
     createdBy,
     comment,
-    annotations,
+    // Without the member, the server would keep its own annotations.
+    annotations: annotations ?? {},
   });
   return answer.silenceID;
 }

@@ -46,7 +46,10 @@ async function fetchHistory(fingerprint, filter) {
       : [],
     alert ? fetchRecords({ kind: "silence", filter, start: alert.raw.startsAt }, 50) : [],
   ]);
-  const own = silences.filter((record) => alert && recordedSilences([record])[0].matches(alert.labels));
+  const own = silences.filter((record) => {
+    const [silence] = recordedSilences([record]);
+    return alert && silence.matches(alert.labels) && !silence.leavesOut(alert.id);
+  });
   return { records: [...records, ...own] };
 }
 

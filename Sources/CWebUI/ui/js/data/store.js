@@ -119,7 +119,7 @@ class Store extends EventTarget {
    */
   alertsOf(silence) {
     if (silence.state === "active") return this.alertsBySilence.get(silence.id) ?? [];
-    return this.alerts.filter((alert) => silence.matches(alert.labels));
+    return this.alerts.filter((alert) => silence.matches(alert.labels) && !silence.leavesOut(alert.id));
   }
 }
 

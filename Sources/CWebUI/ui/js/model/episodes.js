@@ -57,10 +57,12 @@ export function recordedSilences(records) {
  * @param {number} now
  * @returns {Segment[]}
  */
-export function episodeSegments({ from, to, severity, alert }, silences, now) {
+export function episodeSegments({ id, from, to, severity, alert }, silences, now) {
   const unsilenced = alert?.state === "inhibited" || alert?.state === "muted" ? alert.state : "firing";
   if (silences.length === 0) return [{ from, to: Math.min(to, now), severity, state: unsilenced }];
-  const holding = silences.filter((silence) => !silence.isAcknowledgement || from <= silence.startsAt);
+  const holding = silences.filter(
+    (silence) => !silence.isAcknowledgement || (from <= silence.startsAt && !silence.leavesOut(id)),
+  );
   const end = alert ? Math.max(now, ...alert.silences.map((silence) => silence.endsAt)) : to;
   const changes = holding
     .flatMap(({ startsAt, endsAt }) => [startsAt, endsAt])

@@ -65,7 +65,7 @@ export class SilenceDraft {
     draft.rows = silence.matchers.map((matcher) => ({ ...matcher, enabled: true }));
     draft.comment = silence.raw.comment;
     draft.annotations = Object.entries(silence.raw.annotations ?? {}).filter(
-      ([name]) => !isOver || !/^amserver_(ack|matched)$/.test(name),
+      ([name]) => !isOver || !/^amserver_(ack|ack_alerts|matched)$/.test(name),
     );
     if (isOver) return draft;
     draft.id = silence.id;

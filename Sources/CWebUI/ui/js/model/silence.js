@@ -101,6 +101,15 @@ export class Silence {
     this.#test ??= labelsTest(this.matchers);
     return this.#test(labels);
   }
+
+  /**
+   * Whether it is an acknowledgement with a list of alerts that lacks this one.
+   * @param {string} fingerprint
+   */
+  leavesOut(fingerprint) {
+    const listed = this.raw.annotations?.amserver_ack_alerts;
+    return this.isAcknowledgement && listed?.includes(fingerprint) === false;
+  }
 }
 
 /** Reads "tue,thursday Europe/Berlin". */

@@ -99,7 +99,9 @@ function facts({ id, raw, matchers, startsAt, endsAt }) {
 function matchingAlerts(silence) {
   const alerts = store.alertsOf(silence);
   const filter = writeSelector(silence.matchers);
-  const resolved = recentHistory()?.episodes.filter(({ labels }) => silence.matches(labels)).length ?? 0;
+  const resolved =
+    recentHistory()?.episodes.filter(({ id, labels }) => silence.matches(labels) && !silence.leavesOut(id))
+      .length ?? 0;
   return h(
     "section.panel.result",
     { "aria-label": "Matching alerts" },
