@@ -35,6 +35,7 @@ extension Alertmanager {
             _ = silences.insert(silence, &labels)
             silenceChanged(silence)
         }
+        silences.noteEnds(before: now.wall)
     }
 
     /// Call after all alerts are restored: drops the groups that hold none.

@@ -39,6 +39,7 @@ extension Alertmanager {
         let before = router
         router = Router(routes, labels: &labels)
         before.release(&labels)
+        routedAt = now.wall
     }
 
     private mutating func replaceInhibition(_ new: Settings) {

@@ -13,13 +13,10 @@ extension Alertmanager {
         timers.add(.maintain, at: now.steady + options.maintenanceInterval)
         counters.silenceMaintenance += 1
         counters.logMaintenance += 1
-        for id in silences.collect(now: now.wall, retention: options.retention, &labels) {
-            out.changes.append(.dropSilence(id: id))
-        }
+        collectSilences()
         for key in notificationLog.collect(now: now.wall, except: keysInUse()) {
             out.changes.append(.dropLogEntry(key: key))
         }
-        forgetGoneSilences()
         if options.exportsFiles { pending.add(.effect(.export(snapshot()))) }
     }
 
@@ -31,31 +28,22 @@ extension Alertmanager {
         return keys
     }
 
-    /// Removes forgotten silences from the lists that alerts keep.
-    private mutating func forgetGoneSilences() {
-        for at in 0..<alerts.slots.count {
-            guard let list = alerts.slots[at]?.silences, !list.isEmpty,
-                list.contains(where: { silences.slots[Int($0)] == nil })
-            else { continue }
-            alerts.slots[at]?.silences.removeAll { silences.slots[Int($0)] == nil }
-        }
-    }
-
     /// Notes that the journal fails, or works again. When it works again, the whole state is written anew
     /// from memory. When it fails, nothing waits for it any more, and silences that are not on disk are
-    /// reported as refused.
+    /// reported as refused, unless they are acknowledgements.
     mutating func journalChanged(_ failure: String?) {
         journalFailure = failure
-        guard failure != nil else {
+        guard let failure else {
             regroup(isWhole: true)
             out.changes = [.startOver] + wholeState()
             return
         }
         for effect in pending.releaseAll() {
             switch effect {
-            case .effect(.reply(_, .alerts)): perform(effect)
-            case .effect(.reply(let request, _)):
-                out.effects.append(.reply(request, .unavailable(Self.notWritable)))
+            case .effect(.reply(_, .alerts)), .effect(.reply(_, .inMemory)): perform(effect)
+            case .effect(.reply(let request, .silence(let id))) where silences[id]?.acknowledgesUpTo != nil:
+                out.effects.append(.reply(request, .inMemory(id: id, failure: failure)))
+            case .effect(.reply(let request, _)): out.effects.append(.reply(request, .notWritable(failure)))
             default: perform(effect)
             }
         }

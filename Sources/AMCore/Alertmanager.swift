@@ -33,6 +33,8 @@ package struct Alertmanager: Sendable {
     /// Whether any silence since the start was an acknowledgement.
     var hasAcknowledgements = false
     var router: Router
+    /// When the node started, or when a reload last moved alerts to other routes.
+    var routedAt: Timestamp
     var routeSets = RouteSets()
     var inhibition: InhibitionRules
     var timers = TimerQueue()
@@ -90,6 +92,7 @@ package struct Alertmanager: Sendable {
         self.randomSource = randomSource
         self.now = now
         generation = 0
+        routedAt = now.wall
         routes = RouteTable(settings)
         labels = LabelTable(deadBeforeReuse: options.limits.labelsBeforeReuse)
         router = Router(routes, labels: &labels)
@@ -117,6 +120,7 @@ package struct Alertmanager: Sendable {
         if out.number == 1 { pass(.start) }
         checkStandstill(moment)
         _ = release(durableUpTo: durableUpTo)
+        followEndsOfSilences()
         for input in inputs {
             counters.inputs += 1
             take(input)
@@ -248,9 +252,9 @@ package struct Alertmanager: Sendable {
             watches: watches.slots,
             silences: silences.slots, inhibition: inhibition.table, routeSets: routeSets,
             settings: settings, generation: generation,
-            routes: routes, counters: counters, journalFailure: journalFailure,
+            routes: routes, routedAt: routedAt, counters: counters, journalFailure: journalFailure,
             isDispatching: now.steady >= options.dispatchAt, takenAt: now,
-            logEntryCount: notificationLog.count,
+            logEntryCount: notificationLog.count, logEntries: notificationLog.slots,
             cluster: cluster?.view(at: now, warnings: sharing?.health.warnings ?? []))
     }
 
@@ -263,6 +267,7 @@ package struct Alertmanager: Sendable {
         view.groups = Chunked()
         view.watches = Chunked()
         view.silences = Chunked()
+        view.logEntries = Chunked()
         view.inhibition = InhibitionTable(InhibitionPlan([]) { _ in 0 })
         return view
     }

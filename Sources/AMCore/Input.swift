@@ -21,7 +21,7 @@ package enum Input: Sendable {
     /// Use this configuration from now on. Notifications carry its generation.
     case reload(Settings, generation: Int)
     /// The journal cannot write, and `failure` says why; nil: it works again, and gets the whole state anew.
-    /// While it cannot write, silences are refused.
+    /// While it cannot write, silences other than acknowledgements are refused.
     case journal(failure: String?)
     /// A packet arrived, a stream delivered its message or ended, or the requested encoded state is ready.
     /// Only `datagram`, `received`, `ended` and `localState` come from outside the engine.
@@ -46,6 +46,9 @@ package enum Reply: Sendable, Equatable {
     case alerts(refusals: [String])
     /// The id of the silence that was created or changed.
     case silence(id: String)
+    /// The id of an acknowledgement that was created, changed or expired while the journal cannot write, and
+    /// the journal's failure. A restart before the journal works again loses the change.
+    case inMemory(id: String, failure: String)
     case notFound
     /// Refused, with the error text for the client.
     case refused(String)

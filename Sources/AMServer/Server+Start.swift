@@ -218,7 +218,8 @@ extension Server {
         ConfigurationFile(
             ConfigurationFile.Options(
                 path: options.configFile, retention: options.retention,
-                isStrictWithTemplates: options.isStrictWithTemplates, ackKeyFile: options.ackKeyFile),
+                isStrictWithTemplates: options.isStrictWithTemplates, ackKeyFile: options.ackKeyFile,
+                isReadOnly: options.interface.isReadOnly),
             environment: DecodingEnvironment(dialect: features.dialect, zones: zones), log: log)
     }
 

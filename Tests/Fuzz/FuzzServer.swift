@@ -11,6 +11,8 @@ struct FuzzServer: Sendable {
 
     private let app: WebApp
     private let value: Alertmanager
+    /// That of a notification about an alert that fires.
+    private let link: AckLink
     private let now = Now(
         wall: Timestamp(seconds: 1_795_248_000), steady: SteadyTime(nanoseconds: 1_000_000_000))
 
@@ -18,11 +20,13 @@ struct FuzzServer: Sendable {
         let version = VersionInfo(
             version: "0.34.0", revision: "r", branch: "b", buildUser: "u", buildDate: "d", goVersion: "g",
             os: "linux", architecture: "amd64")
-        app = WebApp(WebOptions(version: version, startedAt: now.wall))
+        var options = WebOptions(version: version, startedAt: now.wall)
+        options.hasAckLinks = true
+        app = WebApp(options)
         var value = Alertmanager(
             options: EngineOptions(dispatchAt: now.steady), settings: Self.settings,
             randomSource: SeededRandom(seed: 7), now: now)
-        Self.fill(&value, app, now)
+        link = Self.fill(&value, app, now)
         self.value = value
     }
 
@@ -37,17 +41,31 @@ struct FuzzServer: Sendable {
         guard let loaded = try? loader.load(Array(text.utf8), folder: "/nowhere") else {
             preconditionFailure("the configuration in this file is valid")
         }
-        return loaded.settings
+        var settings = loaded.settings
+        settings.ackKeys = keys
+        return settings
     }
 
-    private static func fill(_ value: inout Alertmanager, _ app: WebApp, _ now: Now) {
+    private static var keys: AckKeys {
+        guard let keys = try? AckKeys(file: [UInt8](repeating: 0x6B, count: 32)) else {
+            preconditionFailure("32 letters are a key")
+        }
+        return keys
+    }
+
+    /// Posts alerts and a silence. Returns: the link of the notification that follows.
+    private static func fill(_ value: inout Alertmanager, _ app: WebApp, _ now: Now) -> AckLink {
         let alerts = #"[{"labels":{"alertname":"A","a":"b"}},{"labels":{"alertname":"B","c":"de","e":""}}]"#
         let silence =
             #"{"matchers":[{"name":"a","value":"b","isRegex":false}],"comment":"c","createdBy":"d","#
             + #""startsAt":"2026-11-21T08:00:00Z","endsAt":"2027-11-21T08:00:00Z"}"#
-        for (path, body) in [("/api/v2/alerts", alerts), ("/api/v2/silences", silence)] {
+        let effects = [("/api/v2/alerts", alerts), ("/api/v2/silences", silence)].flatMap { path, body in
             perform(app.route(request("POST", path, Array(body.utf8))).action, &value, now)
         }
+        for case .deliver(let sent) in effects where sent.groupLabels["alertname"] == "B" {
+            if let link = AckLink(sent, sentAt: now.wall) { return link }
+        }
+        preconditionFailure("without a group_wait, alerts are notified in the turn that takes them")
     }
 
     private static func request(_ method: String, _ target: String, _ body: [UInt8]) -> HTTPRequest {
@@ -56,8 +74,9 @@ struct FuzzServer: Sendable {
             body: body)
     }
 
-    /// Performs an action and reads the whole response.
-    private static func perform(_ action: WebAction, _ value: inout Alertmanager, _ now: Now) {
+    /// Performs an action and reads the whole response. Returns: the effects of the engine.
+    @discardableResult
+    private static func perform(_ action: WebAction, _ value: inout Alertmanager, _ now: Now) -> [Effect] {
         let shown = ConfigurationStatus(original: "", hash: 0, isCurrent: true, loadedAt: now.wall)
         let context = ResponseContext(view: value.view(), now: now, configuration: shown) {
             $0.route.route.labels
@@ -65,7 +84,7 @@ struct FuzzServer: Sendable {
         switch action {
         case .answer(let answer): drain(answer)
         case .read(let make): drain(make(context))
-        case .decode(let next), .inspect(let next): perform(next(context), &value, now)
+        case .decode(let next), .inspect(let next): return perform(next(context), &value, now)
         case .input(let make, let answer):
             let id = RequestID(number: 9)
             let turn = value.turn([make(id)], at: now)
@@ -75,6 +94,7 @@ struct FuzzServer: Sendable {
                 answers += 1
             }
             must(answers == 1, "each request gets one response")
+            return turn.effects
         case .scrape(let make):
             let facts = ScrapeFacts(
                 process: ProcessSnapshot(), server: ServerSnapshot(), http: HTTPMetrics(),
@@ -82,6 +102,7 @@ struct FuzzServer: Sendable {
             drain(make(context, facts))
         case .reload: break
         }
+        return []
     }
 
     private static func drain(_ answer: HTTPResponse) {
@@ -109,6 +130,32 @@ struct FuzzServer: Sendable {
         var value = value
         let request = Self.request(methods[Int(first) % methods.count], target, [])
         Self.perform(app.route(request).action, &value, now)
+    }
+
+    /// Presses the button of a link twice. The token is signed, so that the fuzzer gets past the signature.
+    /// - Parameter input: A line whose bytes, less the digit 0, are added to the times of the token; then the
+    ///   form.
+    func press(_ input: [UInt8]) {
+        let line = input.prefix { $0 != 0x0A }
+        func shift(_ bytes: ArraySlice<UInt8>) -> GoDuration {
+            .seconds(bytes.reduce(0) { $0 * 256 + Int64($1) - 0x30 })
+        }
+        var link = link
+        link.latestStart = link.latestStart + shift(line.prefix(3))
+        link.sentAt = link.sentAt + shift(line.dropFirst(3).prefix(3))
+        let token = Self.keys.token(for: link)
+        must(Self.keys.link(from: token) == link, "a token is read back as it was written")
+        let form = Array(input.dropFirst(line.count + 1))
+        var value = value
+        let before = value.tableSizes.silences
+        for (method, count) in [("GET", 0), ("POST", 1), ("POST", 1)] {
+            let request = HTTPRequest(method: method, target: AckLink.path + token, body: form)
+            Self.perform(app.route(request).action, &value, now)
+            must(value.tableSizes.silences <= before + count, "a link makes one silence, and only by a post")
+        }
+        let made = value.view().silences(SilenceQuery(), at: now.wall).filter { $0.acknowledgesUpTo != nil }
+        must(made.allSatisfy { $0.endsAt <= now.wall + AckLink.lifetime }, "a link holds for a day at most")
+        must(made.allSatisfy { $0.annotations[SilenceAnnotation.alerts] != nil }, "a link lists its alerts")
     }
 
     /// - Parameter input: One header a line.

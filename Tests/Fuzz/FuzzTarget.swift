@@ -40,6 +40,9 @@ struct FuzzTarget: Sendable {
             FuzzServer.shared.post("/api/v2/silences", $0)
         },
         FuzzTarget(name: "ack-link", summary: "key files and tokens of links", body: AckLinks.read),
+        FuzzTarget(name: "ack-form", summary: "the fields of a signed token, and the form behind its link") {
+            FuzzServer.shared.press($0)
+        },
         FuzzTarget(name: "preview", summary: "the preview of a silence, and the test of the routes") {
             FuzzServer.shared.post("/api/amserver/v1/silences/preview", $0)
             FuzzServer.shared.post("/api/amserver/v1/routes/test", $0)

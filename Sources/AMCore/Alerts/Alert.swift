@@ -12,8 +12,8 @@ package struct Alert: Sendable, Packable {
     package var groups: SlotList = []
     /// The inhibition rules whose target side it matches: a number of `InhibitionTable`; 0: none.
     package var inhibitedAs: UInt32 = 0
-    /// Numbers of the silences that match it, whatever their state. Shape: ascending, so in order of
-    /// creation; deleted silences may still be listed.
+    /// Numbers of the silences that match it: all that have not ended, and those that `EndedSilences`
+    /// chooses. Shape: ascending, so in order of creation.
     package var silences: ContiguousArray<UInt32> = []
     /// Its positions among the sources of inhibition rules.
     package var inhibits: ContiguousArray<InhibitionPlace> = []

@@ -78,7 +78,7 @@ extension Alertmanager {
         let slot = alerts.insert(
             Alert(
                 fingerprint: fingerprint, content: content, times: times, routeSet: routeSets.number(matched),
-                silences: silences.matching(probe.run, labels)), at: former)
+                silences: silences.matching(probe.run, fingerprint, times, labels)), at: former)
         inhibition.add(&alerts[slot], slot: slot, probe, labels)
         labels.addSlot(slot: slot, run: probe.run)
         return (slot, matched)
@@ -91,6 +91,11 @@ extension Alertmanager {
         // disagree.
         var received = posted.times
         received.updatedAt = max(received.updatedAt, old.updatedAt)
+        if hasAcknowledgements, posted.times.hasMadeUpStart,
+            silences.hasAcknowledgement(among: alerts[slot].silences)
+        {
+            received.settleStart(after: old, now: now.wall)
+        }
         var (times, keepsNewDetails) = AlertMerge.received(received, over: old, now: now.wall)
         let details = batch.bytes[(posted.bodyStart + posted.detailsOffset)..<posted.bodyEnd]
         let hasOthers = keepsNewDetails && !details.withUnsafeBytes { alerts[slot].content.has(details: $0) }

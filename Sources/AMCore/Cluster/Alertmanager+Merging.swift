@@ -73,15 +73,6 @@ extension Alertmanager {
         }
     }
 
-    /// Replaces a silence that another node changed. AMServer nodes never change its matchers; others might.
-    private mutating func replace(_ silence: Silence) {
-        guard let number = silences.replace(silence, &labels) else { return }
-        for slot in 0..<alerts.slots.count where alerts.slots[slot]?.silences.contains(number) == true {
-            alerts.slots[slot]?.silences.removeAll { $0 == number }
-        }
-        for slot in SilencedSlots.find(silence, labels, alerts) { alerts[slot].note(silence: number) }
-    }
-
     /// Merges the log entries that are new or newer, and forwards the received bytes if there were any.
     mutating func merge(entries: [LogEntry], _ data: [UInt8]) {
         var isChanged = false
@@ -99,13 +90,5 @@ extension Alertmanager {
         if isChanged {
             pass(.forward(data, kind: .entries, subject: entries.count == 1 ? entries[0].key.text : nil))
         }
-    }
-}
-
-extension Alert {
-    /// Adds a silence that matches the alert.
-    /// Shape: numbers stay in order.
-    mutating func note(silence number: UInt32) {
-        silences.insert(number, at: silences.firstIndex { $0 > number } ?? silences.endIndex)
     }
 }

@@ -18,24 +18,24 @@ struct AlertMarks: Sendable {
 
     /// Takes a silence that matches the alert into account.
     mutating func add(_ silence: Silence, _ times: AlertTimes, notifiesUnmuted: Bool, at now: Timestamp) {
-        let limit = silence.acknowledgesUpTo
-        if let limit, times.startsAt > limit {
-            if times.startsAt <= now { returnedAt = max(returnedAt, min(times.startsAt, silence.endsAt)) }
+        let (limit, start, end) = (silence.acknowledgesUpTo, silence.startsAt, silence.endsAt)
+        if let limit, times.beganAt > limit {
+            if times.startsAt <= now { returnedAt = max(returnedAt, min(times.startsAt, end)) }
             return
         }
-        if limit != nil, times.endsAt <= silence.endsAt { endsQuietly = true }
+        if limit != nil, times.endsAt <= end { endsQuietly = true }
         switch silence.shownState(at: now) {
-        case .pending: changesAt = min(changesAt ?? silence.startsAt, silence.startsAt)
+        case .pending: changesAt = min(changesAt ?? start, start)
         case .active:
-            changesAt = min(changesAt ?? silence.endsAt, silence.endsAt)
+            changesAt = min(changesAt ?? end, end)
             if limit == nil {
                 isSilenced = true
-            } else if silence.startsAt >= acknowledgedAt {
-                (acknowledgedBy, acknowledgedAt) = (silence.createdBy, silence.startsAt)
+            } else if start >= acknowledgedAt {
+                (acknowledgedBy, acknowledgedAt) = (silence.createdBy, start)
             }
         case .expired:
-            let hasMuted = notifiesUnmuted && max(silence.startsAt, times.startsAt) < silence.endsAt
-            if limit != nil || hasMuted { freedAt = max(freedAt, silence.endsAt) }
+            let hasMuted = notifiesUnmuted && max(start, times.startsAt) < end
+            if limit != nil || hasMuted { freedAt = max(freedAt, end) }
         }
     }
 }
@@ -52,14 +52,46 @@ struct GroupSurvey {
     var changeTimes: [Timestamp] = []
 }
 
+/// An alert that is silenced or acknowledged. The next ones of its group often have the same silences, which
+/// a survey then need not read again.
+private struct HeldAlert {
+    var marks: AlertMarks
+    var silences: ContiguousArray<UInt32>
+    /// The starts that are on the same side of each acknowledgement's limit as its own.
+    var starts: ClosedRange<Timestamp>
+}
+
 extension Alertmanager {
     func marks(of slot: UInt32, notifiesUnmuted: Bool) -> AlertMarks {
         var marks = AlertMarks()
+        let times = alerts[slot].times
         for number in alerts[slot].silences {
-            guard let silence = silences.slots[Int(number)] else { continue }
-            marks.add(silence, alerts[slot].times, notifiesUnmuted: notifiesUnmuted, at: now.wall)
+            marks.add(
+                silences.slots[taken: Int(number)], times, notifiesUnmuted: notifiesUnmuted, at: now.wall)
         }
         return marks
+    }
+
+    /// Whether the silences that mute or hold one alert do the same for another.
+    private func isAlike(_ slot: UInt32, _ held: HeldAlert) -> Bool {
+        guard held.starts.contains(alerts[slot].times.beganAt) else { return false }
+        return alerts[slot].silences.withUnsafeBytes { own in
+            held.silences.withUnsafeBytes { compareBytes(own, $0) == 0 }
+        }
+    }
+
+    private func heldAlert(_ slot: UInt32, _ marks: AlertMarks) -> HeldAlert {
+        let began = alerts[slot].times.beganAt
+        var (first, last) = (min(Timestamp.zero, began), max(now.wall, began))
+        for number in alerts[slot].silences {
+            guard let limit = silences.slots[taken: Int(number)].acknowledgesUpTo else { continue }
+            if limit < began {
+                first = max(first, limit + GoDuration(nanoseconds: 1))
+            } else {
+                last = min(last, limit)
+            }
+        }
+        return HeldAlert(marks: marks, silences: alerts[slot].silences, starts: first...last)
     }
 
     func survey(_ at: UInt32, _ route: Route) -> GroupSurvey {
@@ -68,9 +100,16 @@ extension Alertmanager {
         survey.changeTimes = (route.muteTimeIntervals + route.activeTimeIntervals).flatMap(elements)
             .map { $0.boundary(after: now.wall) }
         guard !survey.isInMuteTime else { return survey }
+        var held: HeldAlert?
         for slot in groups[at].alerts where !isResolved(slot, at: now.wall) {
-            let marks = marks(of: slot, notifiesUnmuted: route.notifyWhenUnmuted)
-            if let next = marks.changesAt { survey.changeTimes.append(next) }
+            let marks: AlertMarks
+            if let held, isAlike(slot, held) {
+                marks = held.marks
+            } else {
+                marks = self.marks(of: slot, notifiesUnmuted: route.notifyWhenUnmuted)
+                if let next = marks.changesAt { survey.changeTimes.append(next) }
+                if marks.isSilenced || marks.acknowledgedBy != nil { held = heldAlert(slot, marks) }
+            }
             if marks.isSilenced { continue }
             if inhibition.table.source(of: alerts[slot], at: now.wall) != nil {
                 survey.inhibitedAlerts.append(alerts[slot].fingerprint.rawValue)

@@ -5,6 +5,8 @@ struct SilenceWatch: Sendable {
     var reviewAt: SteadyTime?
     /// Whether this node knows that one of its alerts fired.
     var hasSeenAlert = false
+    /// One of its alerts that fired at the last review. While it does, the others need no look.
+    var firingAlert: Fingerprint?
     /// Since when none of its alerts fires, and when this node noticed that.
     var quiet: (since: Timestamp, noticedAt: SteadyTime)?
 }
@@ -23,10 +25,10 @@ extension Alertmanager {
                 }
             }
         }
-        guard silence.quietPeriod != nil || silence.annotations[SilenceAnnotation.repetition] != nil,
+        guard silence.terms.quietPeriod != nil || silence.annotations[SilenceAnnotation.repetition] != nil,
             let number = silences.number(silence.id)
         else { return }
-        if silenceWatches[number] == nil { silenceWatches[number] = SilenceWatch() }
+        silenceWatches[number, default: SilenceWatch()].firingAlert = nil
         scheduleReview(silence: number, in: .zero)
     }
 
@@ -36,6 +38,17 @@ extension Alertmanager {
         guard let watch = silenceWatches[number], watch.reviewAt.map({ due < $0 }) ?? true else { return }
         silenceWatches[number]?.reviewAt = due
         timers.add(.reviewSilence(number: number), at: due)
+    }
+
+    /// - Parameter numbers: The new number of each silence; nil: it is gone.
+    mutating func renumberSilenceWatches(_ numbers: [UInt32?]) {
+        let before = silenceWatches.sorted { $0.key < $1.key }
+        silenceWatches = [:]
+        for (old, watch) in before {
+            guard let number = numbers[Int(old)] else { continue }
+            silenceWatches[number] = watch
+            if number != old, let due = watch.reviewAt { timers.add(.reviewSilence(number: number), at: due) }
+        }
     }
 
     mutating func reviewIsDue(silence number: UInt32) {
@@ -57,7 +70,8 @@ extension Alertmanager {
         }
         if now.wall < silence.startsAt { return silence.startsAt - now.wall }
         if let days = silence.annotations[SilenceAnnotation.repetition] { passOn(days, from: &silence) }
-        guard let period = silence.quietPeriod, now.wall < silence.endsAt, var watch = silenceWatches[number]
+        guard let period = silence.terms.quietPeriod, now.wall < silence.endsAt,
+            var watch = silenceWatches[number]
         else { return nil }
         let firesFor = observe(silence, &watch)
         silenceWatches[number] = watch
@@ -75,17 +89,24 @@ extension Alertmanager {
         return nil
     }
 
-    /// Looks at the alerts of a silence. Returns: for how long the last of them fires without a refresh.
+    /// Looks at the alerts of a silence. Returns: for how long one of them fires without a refresh.
     private func observe(_ silence: Silence, _ watch: inout SilenceWatch) -> GoDuration {
         let limit = silence.acknowledgesUpTo
-        let slots = SilencedSlots.find(silence, labels, alerts).filter {
-            let times = alerts[$0].times
-            return times.startsAt <= limit ?? times.startsAt
-                && (times.endsAt > silence.startsAt || !isResolved($0, at: now.wall))
+        func counts(_ slot: UInt32) -> Bool {
+            let times = alerts[slot].times
+            return times.beganAt <= limit ?? times.beganAt
+                && (times.endsAt > silence.startsAt || !isResolved(slot, at: now.wall))
         }
+        if let slot = watch.firingAlert.flatMap({ alerts.find($0) }), counts(slot),
+            !isResolved(slot, at: now.wall)
+        {
+            return alerts[slot].times.endsAt - now.wall
+        }
+        let slots = SilencedSlots.find(silence, labels, alerts).filter(counts)
         let lastEnd = slots.map { alerts[$0].times.endsAt }.max()
         if !slots.isEmpty { watch.hasSeenAlert = true }
-        if slots.contains(where: { !isResolved($0, at: now.wall) }) {
+        watch.firingAlert = slots.first { !isResolved($0, at: now.wall) }.map { alerts[$0].fingerprint }
+        if watch.firingAlert != nil {
             watch.quiet = nil
         } else {
             let since = [watch.quiet?.since, lastEnd].compactMap(\.self).max() ?? now.wall
@@ -99,8 +120,12 @@ extension Alertmanager {
     private func knowsAllAlerts(of silence: Silence, _ watch: SilenceWatch, since: SteadyTime) -> Bool {
         let grace = options.limits.senderGrace
         if let gap = standstill.gap, now.steady - gap.noticedAt < grace { return false }
-        guard let cluster, cluster.peers.count + cluster.failed.count > 1 else { return true }
-        if silence.acknowledgesUpTo != nil, cluster.failed.count > 0 { return false }
+        let isAcknowledgement = silence.acknowledgesUpTo != nil
+        guard let cluster, cluster.peers.count + cluster.failed.count > 1 else {
+            // Of two senders, one may call an alert resolved that the other is about to repeat.
+            return !isAcknowledgement || now.steady - since >= grace
+        }
+        if isAcknowledgement, cluster.failed.count > 0 { return false }
         return now.steady - since >= grace && (watch.hasSeenAlert || sharing != nil)
     }
 
@@ -135,7 +160,7 @@ extension Alertmanager {
     /// Stores a change that every node makes alike, and that loses against any change by a user.
     private mutating func amend(_ silence: inout Silence) {
         silence.updatedAt = silence.updatedAt + GoDuration(nanoseconds: 1)
-        silences.update(silence)
+        replace(silence)
         publish(silence, .updated)
     }
 }

@@ -1,91 +1,177 @@
 package import AMText
 
 /// The alerts of a notification that still fire, as its link finds them.
+///
+/// A token is too short to name them. It names the group and the receiver, and the notification log says
+/// which alerts that receiver was told of.
 package struct LinkedAlerts: Sendable {
-    /// The receiver of the notification; empty: a reload has removed it.
+    /// Why a link finds no alerts.
+    package enum Absence: Sendable {
+        /// This node has seen the end of all of them.
+        case resolved
+        /// Alerts of the group fire, but they are newer or the receiver was not told of them.
+        case othersFire
+        /// This node does not know them, so they may still fire.
+        case unknown
+    }
+
+    /// The receiver of the notification; empty: this node does not know it.
     package var receiver = ""
+    /// If the group is gone, the labels that the alerts have in common.
     package var groupLabels = LabelSet()
     package var labelSets: [LabelSet] = []
     /// When the first of them began.
     package var since: Timestamp?
-    /// Unmuted alerts of the group that began after the notification. The link does not hold them.
+    /// Unmuted alerts of the group that came after the notification. The link does not hold them.
     package var newerCount = 0
-    /// The running acknowledgements that hold all of them. Shape: in the order of creation.
+    /// The running acknowledgements that hold some of them, if each of them is held. Shape: in the order of
+    /// creation.
     package var acknowledgements: [Silence] = []
+    /// nil: it finds some.
+    package var absence: Absence?
 
-    private let link: AckLink
-    private static let comment = "Acknowledged with the link in a notification."
+    /// Shape: one for each of `labelSets`.
+    private(set) var alerts: [Alert] = []
+    /// The running acknowledgements of links that hold some of these alerts and no others, by number.
+    private(set) var extensible: [(number: UInt32, silence: Silence)] = []
+    let link: AckLink
 
     package init(_ link: AckLink, in view: AlertmanagerView, at now: Timestamp) {
         self.link = link
-        guard let group = view.group(of: link) else { return }
+        let (group, logged) = (view.group(of: link), LoggedAlerts(link, in: view))
         receiver =
-            view.settings.receivers.first { AckLink.hash(receiver: $0.name) == link.receiverHash }?.name ?? ""
-        groupLabels = view.labels.set(group.labels)
+            logged.receiver
+            ?? view.settings.receivers.first { AckLink.hash(receiver: $0.name) == link.receiverHash }?.name
+            ?? ""
         var reader = StatusReader(view, at: now)
-        var (unmuted, muted): ([Alert], [Alert]) = ([], [])
-        for slot in group.alerts {
-            guard let alert = view.alerts[Int(slot)], !alert.times.isResolved(at: now) else { continue }
-            let status = reader.status(of: slot)
-            if alert.times.startsAt > link.latestStart {
-                if status.isActive { newerCount += 1 }
-            } else if status.isActive || status.isAcknowledged {
-                unmuted.append(alert)
-            } else {
-                muted.append(alert)
-            }
+        let known = logged.alerts(of: group, in: view).map { slot, hash in
+            Candidate(
+                alert: view.alerts[taken: Int(slot)], hash: hash, status: reader.status(of: slot),
+                isOpen: logged.open.contains(hash))
         }
+        let firing = known.filter { !$0.alert.times.isResolved(at: now) }
+        let chosen = Self.choose(firing.filter { !$0.isNewer(than: link) }, isLogged: logged.isCurrent)
+        alerts = chosen.map(\.alert)
+        labelSets = alerts.map { view.labels.set($0.labels) }
+        groupLabels = group.map { view.labels.set($0.labels) } ?? LabelSet(commonTo: labelSets)
+        since = alerts.map(\.times.beganAt).min()
+        newerCount = firing.count { $0.status.isActive } - chosen.count { $0.status.isActive }
+        if !chosen.isEmpty {
+            findAcknowledgements(in: view, at: now)
+        } else if !firing.isEmpty {
+            absence = .othersFire
+        } else {
+            let hasEnded =
+                logged.isCurrent
+                ? logged.open.isSubset(of: known.map(\.hash))
+                : known.contains { $0.alert.times.startsAt == link.latestStart }
+            absence = hasEnded && !view.mayHaveMovedAlerts(of: link, at: now) ? .resolved : .unknown
+        }
+    }
+
+    /// The alerts that the notification had, of those that are old enough.
+    /// - Parameter isLogged: Whether the notification log has this notification or a later one.
+    private static func choose(_ candidates: [Candidate], isLogged: Bool) -> [Candidate] {
+        let possible = isLogged ? candidates.filter(\.isOpen) : candidates
         // Muted alerts were not in the notification, unless all of its alerts were muted since.
-        let chosen = unmuted.isEmpty ? muted : unmuted
-        labelSets = chosen.map { view.labels.set($0.labels) }
-        since = chosen.map(\.times.startsAt).min()
-        for number in chosen.first?.silences ?? [] {
-            guard let silence = view.silences[Int(number)], silence.shownState(at: now) == .active,
-                let limit = silence.acknowledgesUpTo,
-                chosen.allSatisfy({ $0.times.startsAt <= limit && $0.silences.contains(number) })
-            else { continue }
-            acknowledgements.append(silence)
+        let unmuted = possible.filter { $0.status.isActive || $0.status.isAcknowledged }
+        let counted = unmuted.isEmpty ? possible : unmuted
+        return counted.contains(where: \.isOpen) ? counted.filter(\.isOpen) : counted
+    }
+
+    private mutating func findAcknowledgements(in view: AlertmanagerView, at now: Timestamp) {
+        var holding = Set<UInt32>()
+        var isEachHeld = true
+        for alert in alerts {
+            let numbers = alert.silences.filter { view.silences[taken: Int($0)].holds(alert.times, at: now) }
+            holding.formUnion(numbers)
+            if numbers.isEmpty { isEachHeld = false }
+        }
+        let running = holding.sorted().map { (number: $0, silence: view.silences[taken: Int($0)]) }
+        if isEachHeld { acknowledgements = running.map(\.silence) }
+        let ofLinks = running.filter { $0.silence.comment == Self.comment }
+        guard !ofLinks.isEmpty else { return }
+        var others = Set<Fingerprint>()
+        view.alerts.forEach { _, alert in
+            if let alert, !alert.times.isResolved(at: now) { others.insert(alert.fingerprint) }
+        }
+        others.subtract(alerts.map(\.fingerprint))
+        extensible = ofLinks.filter { $0.silence.terms.listedAlerts?.isDisjoint(with: others) == true }
+    }
+}
+
+/// An alert that the notification of a link may have had.
+private struct Candidate {
+    var alert: Alert
+    var hash: UInt64
+    var status: AlertStatus
+    /// Whether the link's receiver was told that it fires, and not yet of its end.
+    var isOpen: Bool
+
+    func isNewer(than link: AckLink) -> Bool {
+        alert.times.beganAt > link.latestStart && !(isOpen && alert.times.hasMovingStart)
+    }
+}
+
+/// What the notification log has on the group and the receiver of a link. It outlasts a reload that replaces
+/// the group, and a new node gets it from its peers.
+private struct LoggedAlerts {
+    private(set) var receiver: String?
+    /// Hashes of the alerts that were reported as firing and not yet as resolved.
+    private(set) var open = Set<UInt64>()
+    /// Hashes of the alerts that the last notifications reported as resolved.
+    private var resolved = Set<UInt64>()
+    /// Whether it has the link's notification or a later one.
+    private(set) var isCurrent = false
+
+    init(_ link: AckLink, in view: AlertmanagerView) {
+        var entries: [LogEntry] = []
+        view.logEntries.forEach { _, entry in
+            guard let entry, NotificationLog.hash(entry.key.groupKey) == link.groupHash,
+                AckLink.hash(receiver: entry.key.receiver) == link.receiverHash
+            else { return }
+            entries.append(entry)
+        }
+        receiver = entries.first?.key.receiver
+        isCurrent = entries.contains { $0.timestamp >= link.sentAt }
+        for entry in entries where !isCurrent || entry.timestamp >= link.sentAt {
+            open.formUnion(entry.openAlerts)
+            resolved.formUnion(entry.resolved)
         }
     }
 
-    /// The acknowledgement to post: a new one, or the one that a link has made, extended.
-    /// Returns: nil if no matchers describe the alerts.
-    package func draft(by author: String, from now: Timestamp, until end: Timestamp) -> SilenceDraft? {
-        var draft = SilenceDraft(
-            matchers: matchers, startsAt: now, endsAt: end, createdBy: author, comment: Self.comment,
-            annotations: [SilenceAnnotation.acknowledgement: link.latestStart.rfc3339Nano()])
-        let earlier = acknowledgements.last {
-            $0.comment == Self.comment && ($0.acknowledgesUpTo ?? .zero) <= link.latestStart
+    /// The alerts of the group, and the logged ones that a reload has moved to other groups.
+    func alerts(of group: Group?, in view: AlertmanagerView) -> [(slot: UInt32, hash: UInt64)] {
+        func hashed(_ slot: UInt32) -> (slot: UInt32, hash: UInt64) {
+            (slot, AlertHash.hash(of: view.alerts[taken: Int(slot)].labels, view.labels))
         }
-        if let earlier {
-            draft.id = earlier.id
-            draft.matchers = earlier.matcherSets.joined().map {
-                .init(name: $0.name, value: $0.value, op: $0.op)
-            }
-            draft.endsAt = max(end, earlier.endsAt)
-            draft.annotations = earlier.annotations
-        }
-        return draft.matchers.isEmpty ? nil : draft
+        let members = group?.alerts.map(hashed) ?? []
+        let missing = open.union(resolved).subtracting(members.map(\.hash))
+        guard !missing.isEmpty else { return members }
+        let all = (0..<UInt32(view.alerts.count)).filter { view.alerts[Int($0)] != nil }
+        return members + all.map(hashed).filter { missing.contains($0.hash) }
     }
+}
 
-    /// The labels that the alerts have in common, and their names if these differ.
-    private var matchers: [SilenceDraft.DraftMatcher] {
-        var matchers = LabelSet(commonTo: labelSets).labels.map {
-            SilenceDraft.DraftMatcher(name: $0.name, value: $0.value, op: .equal)
-        }
-        var listed = Set<ByteKey>()
-        let alertNames = labelSets.map { $0["alertname"] ?? "" }.filter {
-            listed.insert(ByteKey($0)).inserted
-        }
-        if alertNames.count > 1, !matchers.isEmpty || !alertNames.contains("") {
-            let pattern = alertNames.sorted().map(Regexp.quoteMeta).joined(separator: "|")
-            matchers.append(.init(name: "alertname", value: pattern, op: .regexp))
-        }
-        return matchers
+extension Silence {
+    /// Whether it is a running acknowledgement for which an alert that it matches is old enough.
+    fileprivate func holds(_ times: AlertTimes, at now: Timestamp) -> Bool {
+        guard let limit = acknowledgesUpTo else { return false }
+        return times.beganAt <= limit && shownState(at: now) == .active
     }
 }
 
 extension AlertmanagerView {
+    /// Whether the routes may have changed since a notification, and an alert fires that is old enough to
+    /// have been in it. The log forgets such an alert when the group that it has left notifies again.
+    fileprivate func mayHaveMovedAlerts(of link: AckLink, at now: Timestamp) -> Bool {
+        guard routedAt.seconds > link.sentAt.seconds else { return false }
+        return (0..<alerts.count).contains { slot in
+            guard let times = alerts[slot]?.times else { return false }
+            return times.beganAt <= link.latestStart && !times.isResolved(at: now)
+        }
+    }
+
     /// Of several groups with the link's key, the one that notifies its receiver.
     fileprivate func group(of link: AckLink) -> Group? {
         var found: Group?

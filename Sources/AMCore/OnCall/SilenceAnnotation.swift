@@ -2,8 +2,12 @@ package import AMText
 
 /// The annotations of a silence that have a meaning for the server.
 package enum SilenceAnnotation {
+    /// What all their names begin with.
+    static let prefix = "amserver_"
     /// Makes it an acknowledgement. The value is the latest start of the alerts that it holds.
     package static let acknowledgement = "amserver_ack"
+    /// The fingerprints of the only alerts that an acknowledgement holds.
+    package static let alerts = "amserver_ack_alerts"
     /// It ends when it has matched a firing alert and then none for this long.
     package static let untilResolved = "amserver_until_resolved"
     /// Set by the server: it has matched a firing alert.
@@ -13,21 +17,6 @@ package enum SilenceAnnotation {
     /// Set by the server on an occurrence that began late or that a change of the clocks moved: its usual
     /// times.
     package static let usualTimes = "amserver_repeat_times"
-}
-
-extension Silence {
-    /// The latest start of the alerts that this acknowledgement holds; nil: it is an ordinary silence.
-    package var acknowledgesUpTo: Timestamp? {
-        guard let value = annotations[SilenceAnnotation.acknowledgement] else { return nil }
-        // An Alertmanager in the cluster stores the value as it was posted.
-        return value == "true" ? startsAt : Timestamp(rfc3339: value)
-    }
-
-    /// For how long nothing must have fired before the silence ends itself; nil: it does not.
-    var quietPeriod: GoDuration? {
-        if acknowledgesUpTo != nil { return .zero }
-        return annotations[SilenceAnnotation.untilResolved].flatMap { try? GoDuration.parsePrometheus($0) }
-    }
 }
 
 extension Timestamp {
@@ -61,21 +50,25 @@ extension Alertmanager {
     /// Checks the annotations of a posted silence, and fills in what the server decides.
     func completeAnnotations(_ draft: inout SilenceDraft) throws(SilenceError) {
         guard !draft.annotations.isEmpty else { return }
-        if draft.annotations[SilenceAnnotation.acknowledgement] != nil { draft.startsAt = now.wall }
+        if draft.isAcknowledgement { draft.startsAt = now.wall }
         let matchers = try draft.checked(options.dialect)
         let known = silences[draft.id]
         if known == nil, !draft.id.isEmpty { throw .notFound }
+        if known != nil, draft.annotations[SilenceAnnotation.acknowledgement] == "true" {
+            draft.annotations.set(SilenceAnnotation.alerts, to: nil)
+        }
         var posted = Silence(
             id: draft.id, matcherSets: [matchers], startsAt: draft.startsAt, endsAt: draft.endsAt,
             updatedAt: now.wall, annotations: draft.annotations, expiresAt: .zero)
         if let value = draft.annotations[SilenceAnnotation.acknowledgement] {
             let running = known?.state(at: now.wall) == .active ? known : nil
-            let limit = try latestStart(value, of: posted, before: running?.acknowledgesUpTo)
+            try posted.checkAcknowledgement(value)
+            let limit = try latestStart(Timestamp(rfc3339: value), of: posted, changing: running)
             draft.annotations.set(SilenceAnnotation.acknowledgement, to: limit.rfc3339Nano())
             draft.startsAt = running?.startsAt ?? now.wall
             return
         }
-        if let value = draft.annotations[SilenceAnnotation.untilResolved], posted.quietPeriod == nil {
+        if let value = draft.annotations[SilenceAnnotation.untilResolved], posted.terms.quietPeriod == nil {
             throw .annotation(
                 SilenceAnnotation.untilResolved, "\(Quote.quote(value)) is not a duration such as 10m")
         }
@@ -97,25 +90,62 @@ extension Alertmanager {
     }
 
     /// The latest start of the alerts that a posted acknowledgement holds.
-    /// - Parameter before: that of the acknowledgement that it changes.
-    private func latestStart(_ value: String, of posted: Silence, before: Timestamp?) throws(SilenceError)
-        -> Timestamp
+    /// - Parameter limit: The posted one; nil: it takes in all that fires.
+    private func latestStart(_ limit: Timestamp?, of posted: Silence, changing running: Silence?)
+        throws(SilenceError) -> Timestamp
     {
+        let before = running?.acknowledgesUpTo.map { min($0, limit ?? $0) }
+        let starts = SilencedSlots.find(posted, labels, alerts).compactMap { slot -> Timestamp? in
+            let times = alerts[slot].times
+            if isResolved(slot, at: now.wall) || times.beganAt > limit ?? times.beganAt { return nil }
+            // Other nodes got the same post a moment later.
+            return times.hasMovingStart ? max(times.beganAt, min(now.wall, limit ?? now.wall)) : times.beganAt
+        }
+        if let latest = starts.max() { return max(latest, before ?? latest) }
+        // It can be extended while one of two senders calls its alerts resolved.
+        guard let before, limit != nil, running?.matcherSets == posted.matcherSets else {
+            throw .invalid(Self.nothingToAcknowledge)
+        }
+        return before
+    }
+}
+
+extension SilenceDraft {
+    var isAcknowledgement: Bool { annotations[SilenceAnnotation.acknowledgement] != nil }
+
+    /// The draft with the annotations that it keeps of the silence that it changes.
+    func withKeptAnnotations(of known: Silence?) -> SilenceDraft {
+        guard keepsAnnotations, let known else { return self }
+        var draft = self
+        let kept = known.annotations.labels.filter { $0.name.hasPrefix(SilenceAnnotation.prefix) }
+        draft.annotations = LabelSet(kept + annotations.labels)
+        // A stored `true` would take in what fires now.
+        if let limit = known.acknowledgesUpTo, !isAcknowledgement {
+            draft.annotations.set(SilenceAnnotation.acknowledgement, to: limit.rfc3339Nano())
+        }
+        return draft
+    }
+}
+
+extension Silence {
+    /// - Parameter value: That of `SilenceAnnotation.acknowledgement`.
+    fileprivate func checkAcknowledgement(_ value: String) throws(SilenceError) {
         for other in [SilenceAnnotation.untilResolved, SilenceAnnotation.repetition]
-        where posted.annotations[other] != nil {
+        where annotations[other] != nil {
             throw .annotation(other, "an acknowledgement cannot have it")
         }
-        let limit = Timestamp(rfc3339: value)
-        guard limit != nil || value == "true" else {
+        guard acknowledgesUpTo != nil else {
             throw .annotation(
                 SilenceAnnotation.acknowledgement,
                 "\(Quote.quote(value)) is neither \"true\" nor an RFC 3339 time")
         }
-        let starts = SilencedSlots.find(posted, labels, alerts).filter { !isResolved($0, at: now.wall) }
-            .map { alerts[$0].times.startsAt }
-        guard let latest = starts.filter({ $0 <= limit ?? $0 }).max() else {
-            throw .invalid(Self.nothingToAcknowledge)
+        let entries = annotations[SilenceAnnotation.alerts].map(AlertList.entries) ?? []
+        guard entries.count <= AlertList.longest else {
+            throw .annotation(
+                SilenceAnnotation.alerts, "it lists \(entries.count) alerts (limit: \(AlertList.longest))")
         }
-        return before.map { max(latest, min($0, limit ?? $0)) } ?? latest
+        if let wrong = entries.first(where: { Fingerprint(hex: $0) == nil }) {
+            throw .annotation(SilenceAnnotation.alerts, "\(Quote.quote(wrong)) is not a fingerprint")
+        }
     }
 }

@@ -2,41 +2,38 @@ internal import AMText
 
 /// Silences are created, changed and expired.
 extension Alertmanager {
-    static let notWritable = "the journal cannot be written now, so that a silence would not be kept"
-
-    /// Creates or changes a silence.
-    mutating func setSilence(_ draft: SilenceDraft, _ request: RequestID) {
-        guard journalFailure == nil else {
-            answer(request, .unavailable(Self.notWritable))
-            return
+    /// Creates or changes a silence. Only acknowledgements are taken while the journal cannot write: pages
+    /// and escalation go on meanwhile, and somebody must be able to stop them.
+    mutating func setSilence(_ posted: SilenceDraft, _ request: RequestID) {
+        let known = silences[posted.id]
+        let draft = posted.withKeptAnnotations(of: known)
+        let replacesSilence = known != nil && known?.acknowledgesUpTo == nil
+        if let journalFailure, !draft.isAcknowledgement || replacesSilence {
+            return answer(request, .notWritable(journalFailure))
         }
-        switch decide(draft) {
-        case .refused(.notFound): answer(request, .notFound)
-        case .refused(.invalid(let text)): answer(request, .refused(text))
-        case .update(var silence):
-            // An acknowledgement that takes in more alerts begins anew, so that this is announced.
-            if silence.acknowledgesUpTo ?? .zero > silences[silence.id]?.acknowledgesUpTo ?? .zero {
-                silence.startsAt = now.wall
+        var changes: [SilenceUpdate.Decision] = []
+        var count = silences.count
+        for part in [draft] + draft.furtherParts {
+            let decision = decide(part, count: count)
+            switch decision {
+            // The alerts of this part have ended since the link found them.
+            case .refused(.invalid(Self.nothingToAcknowledge)): continue
+            case .refused(.invalid(let text)): return answer(request, .refused(text))
+            case .refused(.notFound): return answer(request, .notFound)
+            case .create: count += 1
+            case .update: break
             }
-            orderAfterKnown(&silence)
-            silences.update(silence)
-            publish(silence, .updated)
-            logWarning(draft.warning, about: silence)
-            answer(request, .silence(id: silence.id))
-        case .create(let silence, let expired):
-            if var expired {
-                orderAfterKnown(&expired)
-                silences.update(expired)
-                publish(expired, .expired)
-            }
-            add(silence)
-            publish(silence, .created)
-            logWarning(draft.warning, about: silence)
-            answer(request, .silence(id: silence.id))
+            changes.append(decision)
         }
+        guard let first = changes.compactMap({ store($0) }).first else {
+            return answer(request, .refused(Self.nothingToAcknowledge))
+        }
+        logWarning(draft.warning, about: first)
+        answer(request, journalFailure.map { .inMemory(id: first.id, failure: $0) } ?? .silence(id: first.id))
     }
 
-    private mutating func decide(_ posted: SilenceDraft) -> SilenceUpdate.Decision {
+    /// - Parameter count: How many silences there are by then.
+    private mutating func decide(_ posted: SilenceDraft, count: Int) -> SilenceUpdate.Decision {
         var draft = posted
         do throws(SilenceError) {
             try completeAnnotations(&draft)
@@ -45,9 +42,33 @@ extension Alertmanager {
         }
         return SilenceUpdate.decide(
             draft,
-            known: SilenceUpdate.Known(
-                existing: draft.id.isEmpty ? nil : silences[draft.id], count: silences.count),
+            known: SilenceUpdate.Known(existing: draft.id.isEmpty ? nil : silences[draft.id], count: count),
             rules: silenceRules, now: now.wall, newID: UUIDText.make(using: &randomSource))
+    }
+
+    /// Returns: the silence as it is stored; nil: it was refused.
+    private mutating func store(_ decision: SilenceUpdate.Decision) -> Silence? {
+        switch decision {
+        case .refused: return nil
+        case .update(var silence):
+            // An acknowledgement that takes in more alerts begins anew, so that this is announced.
+            if let known = silences[silence.id], silence.acknowledgesMore(than: known) {
+                silence.startsAt = now.wall
+            }
+            orderAfterKnown(&silence)
+            replace(silence)
+            publish(silence, .updated)
+            return silence
+        case .create(let silence, let expired):
+            if var expired {
+                orderAfterKnown(&expired)
+                replace(expired)
+                publish(expired, .expired)
+            }
+            add(silence)
+            publish(silence, .created)
+            return silence
+        }
     }
 
     private mutating func logWarning(_ warning: String?, about silence: Silence) {
@@ -73,31 +94,24 @@ extension Alertmanager {
 
     /// Expires a silence.
     mutating func expireSilence(id: String, _ request: RequestID) {
-        guard journalFailure == nil else {
-            answer(request, .unavailable(Self.notWritable))
-            return
+        if let journalFailure, silences[id]?.acknowledgesUpTo == nil {
+            return answer(request, .notWritable(journalFailure))
         }
         guard let silence = silences[id] else {
             answer(request, .notFound)
             return
         }
         expire(silence)
-        answer(request, .done)
+        answer(request, journalFailure.map { .inMemory(id: id, failure: $0) } ?? .done)
     }
 
     /// Ends a silence now, unless it has ended.
     mutating func expire(_ silence: Silence) {
         if var expired = SilenceUpdate.expire(silence, now: now.wall, silenceRules) {
             orderAfterKnown(&expired)
-            silences.update(expired)
+            replace(expired)
             publish(expired, .expired)
         }
-    }
-
-    /// Adds a silence, and records it in the alerts that it matches.
-    mutating func add(_ silence: Silence) {
-        let number = silences.insert(silence, &labels)
-        for slot in SilencedSlots.find(silence, labels, alerts) { alerts[slot].silences.append(number) }
     }
 
     mutating func publish(_ silence: Silence, _ action: SilenceEvent.Action) {
@@ -118,5 +132,12 @@ extension Alertmanager {
 
     private mutating func answer(_ request: RequestID, _ reply: Reply) {
         pending.add(.effect(.reply(request, reply)))
+    }
+}
+
+extension Reply {
+    /// The refusal of a silence while the journal cannot write.
+    static func notWritable(_ failure: String) -> Reply {
+        .unavailable("the journal cannot be written now, so that a silence would not be kept: \(failure)")
     }
 }

@@ -49,7 +49,10 @@ package struct Silence: Sendable, Hashable {
     package var updatedAt: Timestamp
     package var createdBy: String
     package var comment: String
-    package var annotations: LabelSet
+    package var annotations: LabelSet {
+        didSet { terms = SilenceTerms(annotations) }
+    }
+    private(set) var terms: SilenceTerms
     /// When it is deleted: its end plus the retention.
     package var expiresAt: Timestamp
     /// Fields from a peer or a file that this version does not know.
@@ -68,6 +71,7 @@ package struct Silence: Sendable, Hashable {
         self.createdBy = createdBy
         self.comment = comment
         self.annotations = annotations
+        terms = SilenceTerms(annotations)
         self.expiresAt = expiresAt
     }
 }
@@ -101,6 +105,11 @@ package struct SilenceDraft: Sendable {
     package var createdBy: String
     package var comment: String
     package var annotations: LabelSet
+    /// Whether the client said nothing of annotations. The silence that it changes then keeps those that have
+    /// a meaning for the server.
+    package var keepsAnnotations: Bool = false
+    /// The other silences of an acknowledgement that is too long for one. All are stored, or none.
+    package var furtherParts: [SilenceDraft] = []
     /// A warning for the client and for the log; nil: none.
     package var warning: String?
     package init(

@@ -4,8 +4,8 @@ extension SilenceDraft {
     /// The error of the API's own checks, which come before those of the silence; nil: none.
     /// Source: api/v2/api.go postSilencesHandler.
     package func requestError(now: Timestamp) -> String? {
-        let beginsAtOnce = annotations[SilenceAnnotation.acknowledgement] != nil
-        if startsAt >= endsAt, !beginsAtOnce {
+        // An acknowledgement begins at once.
+        if startsAt >= endsAt, !isAcknowledgement {
             return "Failed to create silence: start time must be before end time"
         }
         if endsAt < now { return "Failed to create silence: end time can't be in the past" }

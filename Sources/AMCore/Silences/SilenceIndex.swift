@@ -155,6 +155,18 @@ struct SilenceIndex {
         }
     }
 
+    /// Removes all silences, in less time than one by one.
+    mutating func removeAll(_ table: inout LabelTable) {
+        for (_, entry) in anchors.sorted(by: { $0.key < $1.key }) {
+            switch entry.anchor {
+            case .elements(let elements): for element in elements { table.release(element) }
+            case .pattern(let name, _): table.unpin(name)
+            case .none: break
+            }
+        }
+        self = SilenceIndex()
+    }
+
     /// The sets that can match an alert. Shape: sorted, each once.
     mutating func candidates(_ run: LabelRun, _ table: borrowing LabelTable) -> [Anchored] {
         var found = anywhere

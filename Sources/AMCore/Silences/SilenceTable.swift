@@ -2,13 +2,18 @@ package import AMText
 
 /// All retained silences, by number in the order of creation, and by id.
 package struct SilenceTable: Sendable {
-    /// Views copy it. nil: a removed silence. Numbers are never reused.
+    /// Views copy it. nil: a removed silence. When those are the majority, the others get new numbers.
     package private(set) var slots: Chunked<Silence?> = Chunked()
     private var numbers: [String: UInt32] = [:]
     private var index = SilenceIndex()
     /// Silences that were expired early and whose retention is over. The API no longer shows them, but they
     /// are kept until every older copy of them has expired.
     private var hidden: [String: Silence] = [:]
+
+    /// Silences that end no later than this count as ended in the lists of alerts.
+    private(set) var endedUpTo = Timestamp.zero
+    /// The earliest end that the lists of alerts do not reflect yet.
+    private var nextEnd: Timestamp?
 
     /// How many silences were matched with alerts so far.
     private(set) var tried = 0
@@ -54,66 +59,147 @@ package struct SilenceTable: Sendable {
         slots.append(silence)
         numbers[silence.id] = number
         index.insert(silence, number: number, &labels)
+        awaitEnd(silence.endsAt)
         return number
     }
 
-    /// Replaces a silence by one with the same id and matchers.
-    package mutating func update(_ silence: Silence) {
-        guard let number = numbers[silence.id] else { preconditionFailure("an unknown silence was changed") }
-        slots[Int(number)] = silence
-    }
-
-    /// Replaces a silence by one with the same id and any matchers.
-    /// Returns: its number, if it now matches other alerts than before.
-    package mutating func replace(_ silence: Silence, _ labels: inout LabelTable) -> UInt32? {
+    /// Replaces a silence by one with the same id.
+    /// Returns: its number and the version before, if other alerts than before may have to list it.
+    package mutating func replace(_ silence: Silence, _ labels: inout LabelTable) -> (UInt32, Silence)? {
         guard let number = numbers[silence.id], let known = slots[Int(number)] else {
             preconditionFailure("an unknown silence was changed")
         }
         slots[Int(number)] = silence
+        awaitEnd(silence.endsAt)
+        // AMServer nodes never change its matchers; others might.
         let isSame = known.matcherSets.elementsEqual(silence.matcherSets) { a, b in
             a.elementsEqual(b) { $0.isSame(as: $1) }
         }
-        if isSame && known.isBroken == silence.isBroken { return nil }
-        index.remove(known, number: number, &labels)
-        index.insert(silence, number: number, &labels)
-        return number
+        guard isSame, known.isBroken == silence.isBroken else {
+            index.remove(known, number: number, &labels)
+            index.insert(silence, number: number, &labels)
+            return (number, known)
+        }
+        let staysListed = known.endsAt > endedUpTo && known.terms.listedAlerts == silence.terms.listedAlerts
+        return staysListed ? nil : (number, known)
     }
 
-    /// Deletes silences past their expiry, and hides those whose retention is over. Returns: the ids of the
-    /// deleted ones. Silences that have only ended stay in the index, because they become active again if the
-    /// clock steps back.
+    /// Deletes silences past their expiry, and hides those whose retention is over. Silences that have only
+    /// ended stay in the index, because they become active again if the clock steps back.
+    /// Returns: the ids of the deleted ones and, if any slot was freed, the new number for each old one.
     package mutating func collect(
         now: Timestamp, retention: GoDuration, _ labels: inout LabelTable
-    ) -> [String] {
-        var gone: [String] = []
+    ) -> (deleted: [String], numbers: [UInt32?]?) {
+        var deleted: [String] = []
+        var removed: [(number: UInt32, silence: Silence)] = []
         for silence in kept {
             let isOver = silence.expiresAt <= now
             guard isOver || Self.isPastRetention(silence, now: now, retention: retention) else { continue }
             if let number = numbers.removeValue(forKey: silence.id) {
-                index.remove(silence, number: number, &labels)
+                removed.append((number, silence))
                 slots[Int(number)] = nil
-                hidden[silence.id] = silence
             }
-            if isOver {
-                gone.append(silence.id)
-                hidden[silence.id] = nil
-            }
+            hidden[silence.id] = isOver ? nil : silence
+            if isOver { deleted.append(silence.id) }
         }
-        return gone
+        guard !removed.isEmpty else { return (deleted, nil) }
+        guard 2 * count >= slots.count else { return (deleted, renumber(&labels)) }
+        for (number, silence) in removed { index.remove(silence, number: number, &labels) }
+        return (deleted, (0..<slots.count).map { slots[$0] == nil ? nil : UInt32($0) })
     }
 
-    /// Numbers of the silences that match an alert. Shape: ascending.
-    package mutating func matching(_ run: LabelRun, _ labels: borrowing LabelTable) -> ContiguousArray<UInt32>
-    {
+    /// Closes the gaps between the silences, which keep their order.
+    /// Returns: the new number for each old one.
+    private mutating func renumber(_ labels: inout LabelTable) -> [UInt32?] {
+        let before = slots
+        var outdated = index
+        (slots, numbers, index) = (Chunked(), [:], SilenceIndex())
+        var renumbered: [UInt32?] = []
+        for number in 0..<before.count {
+            guard let silence = before[number] else {
+                renumbered.append(nil)
+                continue
+            }
+            renumbered.append(insert(silence, &labels))
+        }
+        outdated.removeAll(&labels)
+        return renumbered
+    }
+}
+
+/// The silences that an alert lists: `Alert.silences`.
+extension SilenceTable {
+    /// The list of a new alert.
+    mutating func matching(
+        _ run: LabelRun, _ fingerprint: Fingerprint, _ times: AlertTimes, _ labels: borrowing LabelTable
+    ) -> ContiguousArray<UInt32> {
         var found: ContiguousArray<UInt32> = []
         guard !numbers.isEmpty else { return found }
-        for candidate in index.candidates(run, labels) where found.last != candidate.number {
-            guard let sets = slots[Int(candidate.number)]?.matcherSets else { continue }
+        var ended = EndedSilences(of: times)
+        // The newest come first: once one that has ended matches, the older ones are seldom tried.
+        for candidate in index.candidates(run, labels).reversed() where found.last != candidate.number {
+            let at = Int(candidate.number)
+            let hasEnded = slots[taken: at].endsAt <= endedUpTo
+            if hasEnded && !ended.wants(slots[taken: at]) || slots[taken: at].leavesOut(fingerprint) {
+                continue
+            }
             tried += 1
-            if sets[Int(candidate.set)].matches(run, labels.texts) {
+            guard slots[taken: at].matcherSets[Int(candidate.set)].matches(run, labels.texts) else {
+                continue
+            }
+            if hasEnded {
+                ended.add(slots[taken: at], number: candidate.number)
+            } else {
                 found.append(candidate.number)
             }
         }
+        found += ended.numbers
+        found.sort()
         return found
     }
+
+    /// A list without the ended silences that mean nothing for its alert; nil: it has none.
+    func shortened(_ list: ContiguousArray<UInt32>, _ times: AlertTimes) -> ContiguousArray<UInt32>? {
+        var ended = EndedSilences(of: times)
+        var endedCount = 0
+        for number in list.reversed() where slots[taken: Int(number)].endsAt <= endedUpTo {
+            ended.add(slots[taken: Int(number)], number: number)
+            endedCount += 1
+        }
+        let chosen = ended.numbers
+        guard chosen.count < endedCount else { return nil }
+        return ContiguousArray(
+            list.filter { slots[taken: Int($0)].endsAt > endedUpTo || chosen.contains($0) })
+    }
+
+    func hasAcknowledgement(among list: ContiguousArray<UInt32>) -> Bool {
+        list.contains { slots[taken: Int($0)].acknowledgesUpTo != nil }
+    }
+
+    /// Whether a silence has ended before this time, and lists may have to be shortened for it.
+    func hasUnnotedEnd(before moment: Timestamp) -> Bool { nextEnd.map { $0 < moment } ?? false }
+
+    /// Counts exactly those silences as ended that end before this time.
+    mutating func noteEnds(before moment: Timestamp) {
+        (endedUpTo, nextEnd) = (.zero, nil)
+        for number in 0..<slots.count {
+            guard let end = slots[number]?.endsAt else { continue }
+            if end < moment { endedUpTo = max(endedUpTo, end) } else { awaitEnd(end) }
+        }
+    }
+
+    /// Call when the clock was set back. Returns: the silences that counted as ended and no longer do.
+    mutating func takeBackEnds(from moment: Timestamp) -> [(number: UInt32, silence: Silence)] {
+        var running: [(number: UInt32, silence: Silence)] = []
+        for number in 0..<slots.count {
+            guard let silence = slots[number], moment <= silence.endsAt, silence.endsAt <= endedUpTo else {
+                continue
+            }
+            running.append((UInt32(number), silence))
+        }
+        noteEnds(before: moment)
+        return running
+    }
+
+    private mutating func awaitEnd(_ end: Timestamp) { nextEnd = min(nextEnd ?? end, end) }
 }

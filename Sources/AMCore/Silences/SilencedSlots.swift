@@ -7,6 +7,12 @@ enum SilencedSlots {
         -> [UInt32]
     {
         guard !silence.isBroken, alerts.count > 0 else { return [] }
+        if let listed = silence.terms.listedAlerts {
+            // any order, they are sorted at the end
+            return listed.compactMap { alerts.find($0) }.filter { slot in
+                silence.matcherSets.contains { $0.matches(alerts[slot].labels, labels.texts) }
+            }.sorted()
+        }
         var found = Set<UInt32>()
         for set in silence.matcherSets {
             guard let matchers = set.allUsable else { continue }

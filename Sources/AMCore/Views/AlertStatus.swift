@@ -43,7 +43,7 @@ package struct StatusReader {
         for number in view.alerts[Int(slot)]?.silences ?? [] {
             guard let silence = activeSilence(number) else { continue }
             if let limit = silence.acknowledgesUpTo {
-                guard view.alerts[taken: Int(slot)].times.startsAt <= limit else { continue }
+                guard view.alerts[taken: Int(slot)].times.beganAt <= limit else { continue }
                 status.acknowledgedBy = view.silences[Int(number)]?.createdBy
             } else {
                 status.isSilenced = true

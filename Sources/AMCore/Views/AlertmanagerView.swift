@@ -16,6 +16,8 @@ package struct AlertmanagerView: Sendable {
     /// The generation of the configuration, as `Input.reload` gave it.
     package var generation: Int
     package var routes: RouteTable
+    /// When the node started, or when a reload last moved alerts to other routes.
+    package var routedAt: Timestamp
     package var counters: Counters
     /// Why the journal cannot write; nil: it can.
     package var journalFailure: String?
@@ -25,6 +27,8 @@ package struct AlertmanagerView: Sendable {
     package var takenAt: Now
     /// The number of entries in the notification log.
     package var logEntryCount: Int
+    /// The entries of the notification log; nil: a free place.
+    package var logEntries: Chunked<LogEntry?>
     /// The cluster; nil: the node runs alone.
     package var cluster: ClusterView?
     /// Long reads call it between their steps, so that the server can let other threads run.

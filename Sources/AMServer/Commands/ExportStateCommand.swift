@@ -61,10 +61,22 @@ struct ExportStateCommand {
                 (SnapshotFiles.entriesName, entries.count, try files.write(entries).size),
             ]
             let lines = written.map { "\(options.target)/\($0.0): \($0.1) records, \($0.2) bytes\n" }
-            return CheckConfigCommand.CommandResult(out: Array(lines.joined().utf8))
+            return CheckConfigCommand.CommandResult(
+                out: Array((lines.joined() + warning(about: silences)).utf8))
         } catch {
             return problem(error.text)
         }
+    }
+
+    /// Empty unless an acknowledgement is running.
+    private func warning(about silences: [Silence]) -> String {
+        let count = silences.count { $0.acknowledgesUpTo != nil && $0.shownState(at: now) != .expired }
+        guard count > 0 else { return "" }
+        return """
+            Running acknowledgements: \(count). Alertmanager takes them for silences, which also mute new \
+            alerts. Expire them first.
+
+            """
     }
 
     private func problem(_ text: String) -> CheckConfigCommand.CommandResult {

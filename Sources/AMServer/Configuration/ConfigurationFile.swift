@@ -13,6 +13,8 @@ struct ConfigurationFile: Sendable {
         /// Whether a template that cannot work is refused, instead of only logged.
         var isStrictWithTemplates: Bool
         var ackKeyFile = ""
+        /// Whether the server refuses acknowledgements, so that its messages must offer no link.
+        var isReadOnly = false
     }
 
     private let options: Options
@@ -69,7 +71,7 @@ struct ConfigurationFile: Sendable {
         do throws(LoadedConfiguration.ReceiverError) {
             loaded = try LoadedConfiguration(
                 configuration, IntegrationResources(files: .system, templates: templates),
-                collector: collector, ackKeys: ackKeys)
+                collector: collector, ackKeys: options.isReadOnly ? nil : ackKeys)
         } catch {
             throw LoadFailure(step: .applying, text: error.text)
         }

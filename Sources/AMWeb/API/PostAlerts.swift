@@ -69,7 +69,7 @@ struct PostAlerts {
             Responses.problem(400, refusals.joined(separator: "\n"))
         case .refused(let text): Responses.problem(400, text)
         case .unavailable(let text): Responses.problem(503, text)
-        case .alerts, .done, .silence, .notFound: Responses.empty(200)
+        case .alerts, .done, .silence, .inMemory, .notFound: Responses.empty(200)
         }
     }
 }

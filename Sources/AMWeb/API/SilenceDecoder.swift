@@ -18,7 +18,8 @@ struct SilenceDecoder {
     private var endsAt: Timestamp?
     private var createdBy: String?
     private var comment: String?
-    private var annotations: [Label] = []
+    /// nil: the member is missing or null.
+    private var annotations: [Label]?
 
     enum Outcome {
         case draft(SilenceDraft)
@@ -57,10 +58,11 @@ struct SilenceDecoder {
             drafts.append(SilenceDraft.DraftMatcher(name: name, value: value, op: op))
         }
         guard let startsAt, !startsAt.isZero else { return .refused(.required(path: "startsAt")) }
-        return .draft(
-            SilenceDraft(
-                id: id, matchers: drafts, startsAt: startsAt, endsAt: endsAt, createdBy: createdBy,
-                comment: comment, annotations: LabelSet(annotations)))
+        var draft = SilenceDraft(
+            id: id, matchers: drafts, startsAt: startsAt, endsAt: endsAt, createdBy: createdBy,
+            comment: comment, annotations: LabelSet(annotations ?? []))
+        draft.keepsAnnotations = annotations == nil
+        return .draft(draft)
     }
 }
 
@@ -86,13 +88,15 @@ extension SilenceDecoder {
     private mutating func labels(_ reader: inout JSONReader) throws(BodyFault) {
         let place = "Silence.annotations"
         if try Self.isNull(&reader) {
-            annotations = []
+            annotations = nil
             return
         }
+        var found = annotations ?? []
         try Self.object(&reader, place, wanted: "models.LabelSet", foldsKeys: false) {
             (key, reader) throws(BodyFault) in
-            annotations.append(Label(key, try Self.string(&reader, "\(place).\(key)") ?? ""))
+            found.append(Label(key, try Self.string(&reader, "\(place).\(key)") ?? ""))
         }
+        annotations = found
     }
 
     private static func matchers(_ reader: inout JSONReader) throws(BodyFault) -> [PostedMatcher]? {

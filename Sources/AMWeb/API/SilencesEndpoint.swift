@@ -35,6 +35,7 @@ enum SilencesEndpoint {
             case .notFound: Responses.empty(404)
             case .refused(let text): Responses.problem(500, text)
             case .unavailable(let text): Responses.problem(503, text)
+            case .inMemory(_, let failure): Responses.warning(notKept(failure), beside: Responses.empty(200))
             case .done, .alerts, .silence: Responses.empty(200)
             }
         }
@@ -72,11 +73,16 @@ enum SilencesEndpoint {
             body.append(contentsOf: "}\n".utf8)
             let answer = Responses.json(200, body)
             return warning.map { Responses.warning($0, beside: answer) } ?? answer
+        case .inMemory(let id, let failure): return answer(.silence(id: id), warning: notKept(failure))
         case .notFound: return Responses.problem(404, "silence not found")
         case .refused(let text): return Responses.problem(400, text)
         case .unavailable(let text): return Responses.problem(503, text)
         case .done, .alerts: return Responses.empty(200)
         }
+    }
+
+    private static func notKept(_ failure: String) -> String {
+        "this change would not survive a restart, because the journal cannot be written now: \(failure)"
     }
 
     private static func tooManySets(_ silence: Silence) -> HTTPResponse {

@@ -31,6 +31,10 @@ struct AckEndpoint {
             answer.headers.add("Allow", "GET, HEAD, POST")
             return .answer(answer)
         }
+        if options.interface.isReadOnly {
+            return .answer(
+                AckPage.notice(403, "This server is read-only", "Alerts cannot be acknowledged here."))
+        }
         guard let link = context.view.settings.ackKeys?.link(from: token) else {
             let advice =
                 "It may have been cut off, or the server's key has changed. Try the latest notification."
@@ -40,38 +44,41 @@ struct AckEndpoint {
             let advice = "A link works for one day. Try the latest notification."
             return .answer(AckPage.notice(410, "This link has expired", advice))
         }
-        if options.interface.isReadOnly {
-            return .answer(
-                AckPage.notice(403, "This server is read-only", "Alerts cannot be acknowledged here."))
-        }
         return .inspect { context in
             let now = context.now.wall
-            let page = AckPage(linked: LinkedAlerts(link, in: context.view, at: now), now: now)
-            if page.linked.labelSets.isEmpty { return .answer(page.over) }
-            return request.method == "POST" ? acknowledge(page) : .answer(page.question())
+            let page = AckPage(
+                linked: LinkedAlerts(link, in: context.view, at: now),
+                user: options.interface.user(of: request),
+                now: now)
+            let isPressed = request.method == "POST"
+            if let absence = page.linked.absence {
+                return .answer(page.nothing(absence, isPressed: isPressed))
+            }
+            return isPressed ? acknowledge(page) : .answer(page.question())
         }
     }
 
     private func acknowledge(_ page: AckPage) -> WebAction {
         let draft: SilenceDraft
         do throws(APIError) {
-            draft = try self.draft(for: page.linked, at: page.now)
+            draft = try self.draft(for: page)
         } catch {
             return .answer(page.question(400, problem: error.text))
         }
         return .input({ .setSilence(draft, $0) }) { reply in
             switch reply {
             case .silence: page.confirmation(draft)
-            case .refused(Alertmanager.nothingToAcknowledge): page.over
+            case .inMemory:
+                Responses.warning(AckPage.notKept, beside: page.confirmation(draft, isKept: false))
+            case .refused(Alertmanager.nothingToAcknowledge), .notFound, .done, .alerts:
+                page.question(409, problem: "the alerts have changed meanwhile; open the link again")
             case .refused(let text): page.question(400, problem: text)
             case .unavailable(let text): page.question(503, problem: text)
-            case .notFound, .done, .alerts:
-                page.question(409, problem: "the acknowledgement has changed meanwhile")
             }
         }
     }
 
-    private func draft(for linked: LinkedAlerts, at now: Timestamp) throws(APIError) -> SilenceDraft {
+    private func draft(for page: AckPage) throws(APIError) -> SilenceDraft {
         let type = request.headers["Content-Type"]?.lowercased()
         guard request.body.count <= Self.longestForm,
             request.body.isEmpty || type?.hasPrefix("application/x-www-form-urlencoded") != false
@@ -83,13 +90,16 @@ struct AckEndpoint {
         guard let duration = try? GoDuration.parsePrometheus(form.last("duration") ?? "1h"), duration > .zero,
             duration <= AckLink.lifetime
         else { throw APIError(text: "the duration must be like 30m or 4h, and at most 24h") }
-        let name = form.last("createdBy")?.trimmingWhiteSpace() ?? ""
-        guard name.unicodeScalars.count <= Self.longestName || name == linked.receiver else {
+        let name = page.user == nil ? form.last("createdBy")?.trimmingWhiteSpace() ?? "" : ""
+        guard name.unicodeScalars.count <= Self.longestName || name == page.linked.receiver else {
             throw APIError(text: "the name must have at most \(Self.longestName) characters")
         }
+        let author = page.user ?? (name.isEmpty ? page.linked.receiver : name)
+        if author.isEmpty { throw APIError(text: "the name is missing") }
         guard
-            let draft = linked.draft(
-                by: name.isEmpty ? linked.receiver : name, from: now, until: now + duration)
+            let draft = page.linked.draft(
+                by: author, from: page.now, until: page.now + duration,
+                sizeLimit: options.interface.maxSilenceBytes)
         else { throw APIError(text: "these alerts have neither a common label nor names") }
         return draft
     }

@@ -5,7 +5,12 @@ internal import AMText
 /// The pages behind an acknowledgement link. Each is one response without scripts, because the link gives
 /// access to nothing else. Times are relative, since the reader's time zone is not known.
 struct AckPage {
+    static let notKept =
+        "This acknowledgement would not survive a restart, because the server cannot write to its disk now."
+
     let linked: LinkedAlerts
+    /// The person whom a proxy has named; nil: the form asks for a name.
+    let user: String?
     let now: Timestamp
 
     /// The alerts and the form.
@@ -19,18 +24,44 @@ struct AckPage {
         return Self.response(status, title, body + newer + form(linked.receiver, isHeld: holder != nil))
     }
 
-    func confirmation(_ draft: SilenceDraft) -> HTTPResponse {
-        let body = heading(isHeld: true) + held(by: draft.createdBy, until: draft.endsAt) + newer
-        return Self.response(200, "Acknowledged: " + title, body + form(draft.createdBy, isHeld: true))
+    /// - Parameter isKept: Whether the acknowledgement is on disk.
+    func confirmation(_ draft: SilenceDraft, isKept: Bool = true) -> HTTPResponse {
+        let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
+        var body = heading(isHeld: true) + held(by: draft.createdBy, until: end)
+        if !isKept { body += "<p class=\"box bad\" role=\"alert\">\(Self.notKept)</p>" }
+        return Self.response(
+            200, "Acknowledged: " + title, body + newer + form(draft.createdBy, isHeld: true))
     }
 
-    var over: HTTPResponse {
-        let title = linked.newerCount == 0 ? "Nothing fires any more" : "These alerts are over"
-        let body = """
-            <p class="state"><b class="good">Resolved</b></p><h1>\(title)</h1>
-            <p>The alerts of this notification have ended, so there is nothing to acknowledge.</p>
-            """
-        return Self.response(200, title, body + newer)
+    /// Why the link has nothing to acknowledge. Unless its alerts are resolved, pressing it has failed.
+    func nothing(_ absence: LinkedAlerts.Absence, isPressed: Bool) -> HTTPResponse {
+        let (title, advice) =
+            switch absence {
+            case .resolved:
+                (
+                    "Nothing fires any more",
+                    "The alerts of this notification have ended, so there is nothing to acknowledge."
+                )
+            case .othersFire:
+                (
+                    "This link is out of date",
+                    "Alerts of its group fire, but they began later or were left out of the last "
+                        + "notification. Acknowledge them with a later link or in the web interface."
+                )
+            case .unknown:
+                (
+                    "This server does not know these alerts",
+                    "They may still fire: the server may have been restarted, or its routes changed. "
+                        + "Try again in a minute, use a later link, or look in the web interface."
+                )
+            }
+        let body = "<h1>\(title)</h1><p>\(advice)</p>" + newer
+        if absence == .resolved {
+            return Self.response(200, title, "<p class=\"state\"><b class=\"good\">Resolved</b></p>" + body)
+        }
+        guard isPressed else { return Self.response(200, title, body) }
+        let failure = "<p class=\"state\" role=\"alert\"><b class=\"bad\">Not acknowledged</b></p>"
+        return Self.response(409, title, failure + body)
     }
 
     static func notice(_ status: Int, _ title: String, _ advice: String) -> HTTPResponse {
@@ -73,10 +104,13 @@ struct AckPage {
             \(duration == .hours(1) ? " checked" : "")><span>\(Self.words(duration))</span></label>
             """
         }
-        return """
-            <form method="post">
+        let nameField = """
             <label>Your name<input name="createdBy" value="\(Self.text(author))" \
             maxlength="\(AckEndpoint.longestName)" autocomplete="name"></label>
+            """
+        return """
+            <form method="post">
+            \(user.map { "<p>Signed in as <b>\(Self.text($0))</b></p>" } ?? nameField)
             <fieldset><legend>\(isHeld ? "From now, for" : "For")</legend>\(choices.joined())</fieldset>
             \(isHeld ? "<button>Extend</button>" : "<button class=\"main\">Acknowledge</button>")
             <p>Stops repeats and escalation. New alerts are still notified.</p>

@@ -8,7 +8,7 @@ struct AcknowledgementTests {
         let id = scene.acknowledge("A", 50...5_000)
         scene.resolve("A", at: 950)
         #expect(scene.pages(until: 6_000) == ["1010 team -A all alerts resolved"])
-        #expect(scene.disk.silences[id]?.endsAt == scene.wall(951))
+        #expect(scene.disk.silences[id]?.endsAt == scene.wall(1_026))
         #expect(scene.disk.silences[id]?.acknowledgesUpTo == scene.wall(0))
     }
 
@@ -29,6 +29,63 @@ struct AcknowledgementTests {
         scene.resolve("A", at: 40)
         scene.fire("A", at: 60)
         #expect(scene.pages(until: 900) == ["110 team +A new alerts added"])
+    }
+
+    @Test func `it outlives seconds in which one of two senders calls the alert resolved`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 60)]), firing: "A")
+        let id = scene.acknowledge("A", 20...200)
+        scene.resolve("A", at: 40)
+        let stored: LabelSet = ["amserver_ack": scene.wall(0).rfc3339Nano()]
+        #expect(scene.set(SilenceDraft("A", 20...5_000, stored, id: id), at: 50) == id)
+        scene.advance(to: 100)
+        scene.post(["alertname": "A"], from: 0, until: 9_000)
+        #expect(scene.pages(until: 900) == [])
+        #expect(scene.disk.silences[id]?.endsAt == scene.wall(5_000))
+    }
+
+    /// Posts an alert as a sender does that gives an end and no start.
+    private static func postWithoutStart(_ name: String, _ scene: inout EngineScene, at second: Double) {
+        scene.advance(to: second)
+        scene.post(["alertname": name], from: second + 300, until: second + 300)
+    }
+
+    @Test(arguments: [false, true]) func `a start that the server made up is no new start`(hasEnd: Bool) {
+        var scene = EngineScene(.onCall(repeatAfter: 150, steps: [.to("backup", after: 60)]))
+        Self.postWithoutStart("A", &scene, at: 0)
+        scene.acknowledge("A", 20...5_000)
+        for second in stride(from: 30.0, to: 900, by: 60) {
+            scene.advance(to: second)
+            if hasEnd {
+                Self.postWithoutStart("A", &scene, at: second)
+            } else {
+                scene.post(["alertname": "A"])
+            }
+        }
+        #expect(scene.pages(until: 900) == [])
+    }
+
+    @Test(arguments: ["A", "B"]) func `with made-up starts a new alert pages, and so does one that returns`(
+        name: String
+    ) {
+        var scene = EngineScene(.onCall())
+        Self.postWithoutStart("A", &scene, at: 0)
+        scene.acknowledge("A|B", 20...5_000)
+        if name == "A" { scene.resolve("A", at: 40) }
+        for second in stride(from: 50.0, to: 900, by: 50) {
+            for one in ["A", name] { Self.postWithoutStart(one, &scene, at: second) }
+        }
+        #expect(scene.pages(until: 900) == ["110 team \(name == "A" ? "+A" : "~A+B") new alerts added"])
+    }
+
+    @Test func `overlapping ones each hold the alerts that are old enough for them`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 20)]), firing: "A")
+        scene.acknowledge("A|B|C", 15...5_000)
+        scene.fire("B", at: 20)
+        scene.acknowledge("A|B|C", 25...300)
+        scene.fire("C", at: 30)
+        scene.acknowledge("A|B|C", 35...150)
+        let expected = ["150 team ~A~B+C no longer muted", "170 backup ~A~B+C not acknowledged"]
+        #expect(scene.pages(until: 290) == expected)
     }
 
     @Test(arguments: [false, true]) func `its end is notified at once`(isTakenBack: Bool) {
@@ -88,7 +145,8 @@ struct AcknowledgementTests {
         #expect(scene.pages(until: 900, after: 15) == [] && scene.notifications.count > 1)
     }
 
-    @Test(arguments: [false, true]) func `a silence, or an edit without annotations, also mutes the end`(
+    @Test(arguments: [false, true])
+    func `a silence, or an edit that removes the annotation, also mutes the end`(
         isEdit: Bool
     ) {
         var scene = EngineScene(.onCall(), firing: "A")
@@ -105,12 +163,36 @@ struct AcknowledgementTests {
         #expect(scene.disk.silences[id]?.acknowledgesUpTo == scene.wall(0))
     }
 
-    @Test func `it is refused without a firing alert or without a journal`() {
+    @Test func `it is refused without a firing alert`() {
         var scene = EngineScene(.onCall(), firing: "A", "B")
         scene.resolve("B", at: 5)
         #expect(scene.acknowledge("B|C", 20...50) == Alertmanager.nothingToAcknowledge)
+    }
+
+    @Test func `without a journal it is taken from memory, and written later`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 60)]), firing: "A")
+        let silence = scene.set(SilenceDraft("B", 0...5_000), at: 0)
         scene.turn([.journal(failure: "full")])
-        #expect(scene.acknowledge("A", 20...50).hasPrefix("the journal cannot be written"))
+        let id = scene.acknowledge("A", 20...5_000)
+        #expect(scene.disk.silences[id] == nil)
+        #expect(scene.acknowledge("A", 20...5_000, id: silence).hasSuffix("would not be kept: full"))
+        #expect(scene.set(SilenceDraft("A", 20...5_000, id: id), at: 20).hasSuffix("would not be kept: full"))
+        scene.advance(to: 200)
+        scene.turn([.journal(failure: nil)])
+        scene.restart()
+        #expect(scene.disk.silences[id]?.endsAt == scene.wall(5_000))
+        #expect(scene.pages(until: 900) == [])
+    }
+
+    @Test func `one that waits for the disk when the journal fails is not refused`() {
+        let scene = EngineScene(.onCall(), firing: "A")
+        var value = scene.value
+        let draft = SilenceDraft("A", 0...50, SilenceDraft.acknowledging)
+        _ = value.turn([.setSilence(draft, RequestID(number: 9))], at: scene.now, durableUpTo: 0)
+        var failures: [String] = []
+        let turn = value.turn([.journal(failure: "full")], at: scene.now, durableUpTo: 0)
+        for case .reply(_, .inMemory(_, let failure)) in turn.effects { failures.append(failure) }
+        #expect(failures == ["full"])
     }
 
     @Test func `groups without on-call keys and acknowledgements store nothing new`() {

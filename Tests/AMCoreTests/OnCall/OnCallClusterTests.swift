@@ -31,6 +31,14 @@ struct OnCallClusterTests {
             ])
     }
 
+    @Test func `an acknowledgement that a node cannot write reaches its peer`() {
+        var scene = Self.scene()
+        scene.turn(1, [.journal(failure: "full")])
+        scene.turn(1, [.setSilence(SilenceDraft("A", 60...900, SilenceDraft.acknowledging), scene.request())])
+        #expect(Self.pages(&scene, until: 300) == ["60 a team ~A acknowledged"])
+        #expect(scene.nodes[0].disk.silences.count == 1)
+    }
+
     @Test func `a peer escalates at the same time if the notifying node dies`() {
         var scene = Self.scene()
         scene.kill(0)

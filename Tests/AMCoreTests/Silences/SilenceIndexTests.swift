@@ -29,15 +29,16 @@ struct SilenceIndexTests {
             scene.advance(to: Double(step))
         }
         let view = scene.value.view()
+        func isRunning(_ number: Int) -> Bool { view.silences[number]?.state(at: scene.now.wall) == .active }
         var matches = 0
         for alert in (0..<view.alerts.count).compactMap({ view.alerts[$0] }) {
             let labels = view.labels.set(alert.labels)
-            let expected = (0..<view.silences.count).filter { number in
+            let expected = (0..<view.silences.count).filter(isRunning).filter { number in
                 view.silences[number]?.matcherSets[0].allUsable?.allSatisfy {
                     $0.matches(labels[$0.name] ?? "")
                 } == true
             }
-            #expect(alert.silences.map { Int($0) } == expected)
+            #expect(alert.silences.map { Int($0) }.filter(isRunning) == expected)
             matches += expected.count
         }
         #expect(matches > 100)

@@ -1,0 +1,107 @@
+package import AMText
+
+/// The acknowledgements that the button of a link posts.
+extension LinkedAlerts {
+    static let comment = "Acknowledged with the link in a notification."
+
+    /// The acknowledgement to post: those that a link has made before, extended, and new ones for the alerts
+    /// that do not fit into them. All but the first are in `SilenceDraft.furtherParts`.
+    /// - Parameter sizeLimit: That of silences. Unit: bytes; 0: none.
+    /// Returns: nil if no matchers describe the alerts.
+    package func draft(by author: String, from now: Timestamp, until end: Timestamp, sizeLimit: Int = 0)
+        -> SilenceDraft?
+    {
+        // The engine lowers this to the latest start that it finds.
+        let limit = alerts.contains(where: \.times.hasMovingStart) ? end : link.latestStart
+        let blank = SilenceDraft(
+            matchers: matchers, startsAt: now, endsAt: end, createdBy: author, comment: Self.comment,
+            annotations: [SilenceAnnotation.acknowledgement: limit.rfc3339Nano()])
+        var parts = extensible.compactMap { Part(extending: $0.silence, like: blank, limit, sizeLimit) }
+        let listed = Set(parts.flatMap(\.listed))
+        for (alert, labels) in zip(alerts, labelSets) where !listed.contains(alert.fingerprint) {
+            if let roomy = parts.lastIndex(where: { $0.takes(labels) }) {
+                parts[roomy].listed.append(alert.fingerprint)
+            } else {
+                guard !blank.matchers.isEmpty else { return nil }
+                parts.append(Part(blank, listed: [alert.fingerprint], sizeLimit: sizeLimit))
+            }
+        }
+        guard var first = parts.first?.draft else { return nil }
+        first.furtherParts = parts.dropFirst().map(\.draft)
+        return first
+    }
+
+    /// The labels that the alerts have in common, and their names if these differ.
+    private var matchers: [SilenceDraft.DraftMatcher] {
+        var matchers = LabelSet(commonTo: labelSets).labels.map {
+            SilenceDraft.DraftMatcher(name: $0.name, value: $0.value, op: .equal)
+        }
+        var listed = Set<ByteKey>()
+        let alertNames = labelSets.map { $0["alertname"] ?? "" }.filter {
+            listed.insert(ByteKey($0)).inserted
+        }
+        if alertNames.count > 1, !matchers.isEmpty || !alertNames.contains("") {
+            let pattern = alertNames.sorted().map(Regexp.quoteMeta).joined(separator: "|")
+            matchers.append(.init(name: "alertname", value: pattern, op: .regexp))
+        }
+        return matchers
+    }
+}
+
+/// One silence of an acknowledgement.
+private struct Part {
+    var listed: [Fingerprint]
+    private let unlisted: SilenceDraft
+    /// How many alerts it may list.
+    private let capacity: Int
+    /// The silence that it changes, whose matchers may be narrower than those of the link.
+    private var earlier: Silence?
+
+    init(_ draft: SilenceDraft, listed: [Fingerprint], sizeLimit: Int) {
+        self.listed = listed
+        unlisted = draft
+        let room = sizeLimit > 0 ? (sizeLimit - draft.sizeWithoutList) / AlertList.sizeOfEntry : .max
+        capacity = min(room, AlertList.longest)
+    }
+
+    /// nil: with the new author it would be too large.
+    init?(extending earlier: Silence, like blank: SilenceDraft, _ limit: Timestamp, _ sizeLimit: Int) {
+        var draft = blank
+        draft.id = earlier.id
+        draft.matchers = earlier.matcherSets.joined().map { .init(name: $0.name, value: $0.value, op: $0.op) }
+        draft.endsAt = max(blank.endsAt, earlier.endsAt)
+        draft.annotations = earlier.annotations
+        draft.annotations.set(
+            SilenceAnnotation.acknowledgement, to: max(limit, earlier.acknowledgesUpTo ?? limit).rfc3339Nano()
+        )
+        self.init(draft, listed: (earlier.terms.listedAlerts ?? []).sorted(), sizeLimit: sizeLimit)
+        self.earlier = earlier
+        if listed.count > capacity { return nil }
+    }
+
+    func takes(_ labels: LabelSet) -> Bool { listed.count < capacity && earlier?.matches(labels) != false }
+
+    var draft: SilenceDraft {
+        var draft = unlisted
+        draft.annotations.set(SilenceAnnotation.alerts, to: AlertList.text(of: listed))
+        return draft
+    }
+}
+
+extension SilenceDraft {
+    /// The largest size that the acknowledgement can have with an empty list. Unit: bytes.
+    fileprivate var sizeWithoutList: Int {
+        let longest = Timestamp(seconds: endsAt.seconds, nanoseconds: 999_999_999)
+        var annotations = annotations
+        annotations.set(SilenceAnnotation.acknowledgement, to: longest.rfc3339Nano())
+        annotations.set(SilenceAnnotation.alerts, to: "")
+        let silence = Silence(
+            id: UUIDText.make(high: 0, low: 0),
+            matcherSets: [matchers.map { SilenceMatcher(name: $0.name, op: $0.op, value: $0.value) }],
+            startsAt: longest, endsAt: longest, updatedAt: longest, createdBy: createdBy, comment: comment,
+            annotations: annotations, expiresAt: longest)
+        // The lengths in front of the list take more bytes as it grows.
+        let lengths = 8
+        return ClusterCodec.size(of: silence) + lengths
+    }
+}

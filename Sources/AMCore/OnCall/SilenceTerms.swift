@@ -1,0 +1,75 @@
+package import AMText
+
+/// What the annotations of a silence mean for the server. They are read once, when they are set.
+struct SilenceTerms: Sendable, Hashable {
+    /// The latest start of the alerts that an acknowledgement holds.
+    enum LatestStart: Sendable, Hashable {
+        case at(Timestamp)
+        /// An Alertmanager in the cluster stores the value `true` as it was posted.
+        case startOfSilence
+    }
+
+    /// nil: it is an ordinary silence.
+    private(set) var latestStart: LatestStart?
+    /// The only alerts that an acknowledgement matches; nil: it has no list.
+    private(set) var listedAlerts: Set<Fingerprint>?
+    /// For how long nothing must have fired before the silence ends itself; nil: it does not.
+    private(set) var quietPeriod: GoDuration?
+
+    init(_ annotations: LabelSet) {
+        guard !annotations.isEmpty else { return }
+        if let value = annotations[SilenceAnnotation.acknowledgement] {
+            latestStart = value == "true" ? .startOfSilence : Timestamp(rfc3339: value).map { .at($0) }
+        }
+        guard latestStart != nil else {
+            quietPeriod = annotations[SilenceAnnotation.untilResolved].flatMap {
+                try? GoDuration.parsePrometheus($0)
+            }
+            return
+        }
+        quietPeriod = .zero
+        // Other programs in the cluster check nothing. What cannot be read holds no alert.
+        listedAlerts = annotations[SilenceAnnotation.alerts].map {
+            Set(AlertList.entries(of: $0).compactMap { Fingerprint(hex: $0) })
+        }
+    }
+}
+
+/// The value of `SilenceAnnotation.alerts`: fingerprints with commas between them.
+enum AlertList {
+    /// Limit: the fingerprints of one list.
+    static let longest = 500
+    /// Unit: bytes.
+    static let sizeOfEntry = 17
+
+    static func entries(of text: String) -> [String] {
+        text.split(separator: ",", omittingEmptySubsequences: false).map { String($0).trimmingWhiteSpace() }
+    }
+
+    static func text(of fingerprints: some Sequence<Fingerprint>) -> String {
+        fingerprints.sorted().map(\.description).joined(separator: ",")
+    }
+}
+
+extension Silence {
+    /// The latest start of the alerts that this acknowledgement holds; nil: it is an ordinary silence.
+    package var acknowledgesUpTo: Timestamp? {
+        switch terms.latestStart {
+        case .at(let start)?: start
+        case .startOfSilence?: startsAt
+        case nil: nil
+        }
+    }
+
+    /// Whether it is an acknowledgement with a list that lacks this alert. It then does not match the alert,
+    /// whatever its matchers say.
+    package func leavesOut(_ alert: Fingerprint) -> Bool { terms.listedAlerts?.contains(alert) == false }
+
+    /// Whether it is an acknowledgement that may hold alerts which an earlier version of it did not.
+    func acknowledgesMore(than earlier: Silence) -> Bool {
+        guard let limit = acknowledgesUpTo else { return false }
+        if limit > earlier.acknowledgesUpTo ?? .zero { return true }
+        guard let listed = earlier.terms.listedAlerts else { return false }
+        return terms.listedAlerts?.isSubset(of: listed) != true
+    }
+}

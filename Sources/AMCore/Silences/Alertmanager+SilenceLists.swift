@@ -1,0 +1,62 @@
+internal import AMText
+
+/// Keeps `Alert.silences` up to date as silences are added, changed and forgotten, and as they end.
+extension Alertmanager {
+    /// Adds a silence, and records it in the alerts that it matches.
+    mutating func add(_ silence: Silence) {
+        let number = silences.insert(silence, &labels)
+        for slot in SilencedSlots.find(silence, labels, alerts) { alerts[slot].silences.append(number) }
+    }
+
+    /// Replaces a silence by another version of it.
+    mutating func replace(_ silence: Silence) {
+        guard let (number, before) = silences.replace(silence, &labels) else { return }
+        let matched = SilencedSlots.find(silence, labels, alerts)
+        for slot in Set(SilencedSlots.find(before, labels, alerts)).subtracting(matched).sorted() {
+            alerts[slot].silences.removeAll { $0 == number }
+            alertChanged(slot)
+        }
+        for slot in matched { alerts[slot].note(silence: number) }
+    }
+
+    /// Takes the silences that have ended out of the lists, so that they cost nothing from now on. If the
+    /// clock was set back, it puts in again those that have not ended after all.
+    mutating func followEndsOfSilences() {
+        if now.wall <= silences.endedUpTo {
+            for (number, silence) in silences.takeBackEnds(from: now.wall) {
+                for slot in SilencedSlots.find(silence, labels, alerts) { alerts[slot].note(silence: number) }
+            }
+        }
+        // A flush that waits for the cluster asks for the silences of the time at which it began.
+        guard silences.hasUnnotedEnd(before: now.wall - options.limits.reviewDelay),
+            cluster?.isHoldingNotifications != true
+        else { return }
+        silences.noteEnds(before: now.wall)
+        for slot in 0..<UInt32(alerts.slots.count) where alerts.slots[Int(slot)]?.silences.isEmpty == false {
+            if let shorter = silences.shortened(alerts[slot].silences, alerts[slot].times) {
+                alerts[slot].silences = shorter
+            }
+        }
+    }
+
+    /// Forgets the silences whose retention is over.
+    mutating func collectSilences() {
+        let (deleted, numbers) = silences.collect(now: now.wall, retention: options.retention, &labels)
+        for id in deleted { out.changes.append(.dropSilence(id: id)) }
+        guard let numbers else { return }
+        for slot in 0..<UInt32(alerts.slots.count) where alerts.slots[Int(slot)]?.silences.isEmpty == false {
+            let list = ContiguousArray(alerts[slot].silences.compactMap { numbers[Int($0)] })
+            if list != alerts[slot].silences { alerts[slot].silences = list }
+        }
+        renumberSilenceWatches(numbers)
+    }
+}
+
+extension Alert {
+    /// Adds a silence that matches the alert, unless it is listed.
+    /// Shape: numbers stay in order.
+    fileprivate mutating func note(silence number: UInt32) {
+        let place = silences.firstIndex { $0 >= number } ?? silences.endIndex
+        if place == silences.endIndex || silences[place] != number { silences.insert(number, at: place) }
+    }
+}

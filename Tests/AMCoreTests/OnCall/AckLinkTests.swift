@@ -1,0 +1,244 @@
+import AMCore
+import AMText
+import Testing
+
+extension EngineScene {
+    /// What the link of a notification finds now.
+    fileprivate func linked(_ position: Int = 0) throws -> LinkedAlerts {
+        let (at, sent) = notifications[position]
+        return LinkedAlerts(try #require(AckLink(sent, sentAt: wall(at))), in: value.view(), at: now.wall)
+    }
+
+    /// Presses the button of a link. Unit: seconds of the scene.
+    @discardableResult
+    fileprivate mutating func press(_ position: Int = 0, _ span: ClosedRange<Double>) throws -> String {
+        advance(to: span.lowerBound)
+        let draft = try linked(position).draft(
+            by: "me", from: now.wall, until: wall(span.upperBound), sizeLimit: value.options.maxSilenceSize)
+        return set(try #require(draft), at: span.lowerBound)
+    }
+
+    /// The names and instances of the alerts that readers show as acknowledged.
+    fileprivate var held: [String] {
+        let view = value.view()
+        var reader = StatusReader(view, at: now.wall)
+        return (0..<view.alerts.count).compactMap { slot -> String? in
+            guard let alert = view.alerts[slot], reader.status(of: UInt32(slot)).acknowledgedBy != nil else {
+                return nil
+            }
+            return view.labels.set(alert.labels).labels.map(\.value).joined(separator: " ")
+        }.sorted()
+    }
+
+    fileprivate mutating func fire(on host: String, from start: Double = 0) {
+        post(["alertname": "A", "host": host], from: start, until: 1_000_000)
+    }
+
+    fileprivate mutating func silence(host: String, _ span: ClosedRange<Int64>) {
+        var draft = SilenceDraft("A", span)
+        draft.matchers.append(.init(name: "host", value: host, op: .equal))
+        set(draft, at: Double(span.lowerBound))
+    }
+
+    fileprivate var lists: [Int] {
+        disk.silences.values.compactMap { $0.annotations["amserver_ack_alerts"]?.split(separator: ",").count }
+            .sorted()
+    }
+}
+
+struct AckLinkTests {
+    /// With a route of its own for one host.
+    private static func settings(apart host: String, steps: [EscalationStep] = []) throws -> Settings {
+        var settings = Settings.onCall()
+        var child = settings.route
+        child.receiver = "one"
+        child.matchers = [try Matcher(name: "host", op: .equal, value: host)]
+        child.escalation = steps
+        settings.route.children = [child]
+        return settings
+    }
+
+    private static func scene(_ hosts: String..., settings: Settings = .onCall()) -> EngineScene {
+        var scene = EngineScene(settings)
+        for host in hosts { scene.fire(on: host) }
+        return scene
+    }
+
+    @Test func `a link leaves out another team's alert of the same name, also after a restart`() throws {
+        let settings = try Self.settings(apart: "db", steps: [.to("backup", after: 100)])
+        var scene = Self.scene("web1", "web2", "db", settings: settings)
+        scene.advance(to: 20)
+        try scene.press(
+            try #require(scene.notifications.firstIndex { $0.notification.receiver == "team" }), 20...900)
+        #expect(scene.held == ["A web1", "A web2"])
+        scene.restart(after: 5)
+        #expect(scene.held == ["A web1", "A web2"])
+        #expect(scene.value.view().acknowledgedCount(at: scene.now.wall) == 2)
+        #expect(scene.pages(until: 800) == ["110 backup +A not acknowledged"])
+    }
+
+    @Test(arguments: [30.0, 70])
+    func `a link leaves out an alert that was muted, whenever its silence ends`(pressedAt: Double) throws {
+        var scene = Self.scene("web1", "web2", "web3")
+        scene.silence(host: "web3", 0...50)
+        try scene.press(0, pressedAt...900)
+        #expect(scene.held == ["A web1", "A web2"])
+        #expect(scene.pages(until: 800) == ["110 team ~A~A+A new alerts added"])
+    }
+
+    @Test func `a link leaves out an old alert that arrived after its message`() throws {
+        var scene = Self.scene("web1", "web2")
+        scene.advance(to: 20)
+        scene.fire(on: "web3")
+        #expect(try scene.linked().newerCount == 1)
+        try scene.press(0, 20...900)
+        #expect(scene.held == ["A web1", "A web2"])
+    }
+
+    @Test func `when its alerts are over, a link does not fall back on one that was always muted`() throws {
+        var scene = Self.scene("web1", "web2")
+        scene.silence(host: "web2", 0...900)
+        scene.advance(to: 20)
+        scene.post(["alertname": "A", "host": "web1"], until: 20)
+        #expect(try scene.linked().absence == .othersFire)
+    }
+
+    @Test func `a link holds all that it counts if its message is not in the log`() throws {
+        var scene = Self.scene("web1", "web2")
+        scene.answer = { _ in .failed(text: "timeout", retry: false, reason: .other) }
+        try scene.press(0, 20...900)
+        #expect(scene.held == ["A web1", "A web2"])
+    }
+
+    @Test func `a second press adds what was notified meanwhile`() throws {
+        var scene = Self.scene("web1", "web2", "web3")
+        scene.silence(host: "web3", 0...50)
+        let id = try scene.press(0, 20...900)
+        #expect(try scene.press(0, 120...2_000) == id)
+        #expect(scene.held == ["A web1", "A web2", "A web3"])
+        #expect(scene.lists == [3])
+    }
+
+    @Test func `an earlier link does not extend the hold on a later alert`() throws {
+        var scene = Self.scene("web1", "web2")
+        scene.advance(to: 20)
+        scene.fire(on: "web3", from: 20)
+        try scene.press(1, 120...200)
+        try scene.press(0, 130...900)
+        scene.advance(to: 300)
+        #expect(scene.held == ["A web1", "A web2"])
+    }
+
+    @Test(arguments: [(501, 0, 2), (60, 700, 3)])
+    func `a long list is split, and a second press extends each part`(count: Int, size: Int, parts: Int)
+        throws
+    {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.maxSilenceSize = size
+        var scene = EngineScene(.onCall(), options: options)
+        for host in 0..<count { scene.fire(on: "web\(host)") }
+        try scene.press(0, 20...50)
+        try scene.press(0, 30...900)
+        #expect(scene.held.count == count)
+        #expect(scene.lists.count == parts)
+        #expect(scene.lists.reduce(0, +) == count)
+        #expect(Set(scene.disk.silences.values.map(\.endsAt)) == [scene.wall(900)])
+    }
+
+    @Test func `no part is stored unless all are`() throws {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        (options.maxSilenceSize, options.maxSilences) = (700, 2)
+        var scene = EngineScene(.onCall(), options: options)
+        for host in 0..<60 { scene.fire(on: "web\(host)") }
+        #expect(try scene.press(0, 20...50).hasPrefix("exceeded maximum number of silences"))
+        #expect(scene.disk.silences.isEmpty)
+    }
+
+    @Test func `an acknowledgement without a list holds what it matches, and no link extends it`() throws {
+        var scene = Self.scene("web1", "web2", "db", settings: try Self.settings(apart: "db"))
+        var old = SilenceDraft("A", 20...100, ["amserver_ack": scene.wall(0).rfc3339Nano()])
+        old.comment = "Acknowledged with the link in a notification."
+        scene.set(old, at: 20)
+        #expect(scene.held.count == 3)
+        try scene.press(
+            try #require(scene.notifications.firstIndex { $0.notification.receiver == "team" }), 30...900)
+        scene.advance(to: 200)
+        #expect(scene.held == ["A web1", "A web2"])
+    }
+
+    @Test func `posting true again removes the list`() throws {
+        var scene = Self.scene("web1", "web2", "web3")
+        scene.silence(host: "web3", 0...15)
+        let id = try scene.press(0, 20...900)
+        var draft = SilenceDraft("A", 30...900, try #require(scene.disk.silences[id]).annotations, id: id)
+        draft.matchers = [.init(name: "alertname", value: "A", op: .equal)]
+        draft.annotations = LabelSet(draft.annotations.labels + [Label("amserver_ack", "true")])
+        #expect(scene.set(draft, at: 30) == id)
+        #expect(scene.held.count == 3)
+        #expect(scene.lists == [])
+    }
+
+    @Test(arguments: [
+        ("", "is not a fingerprint"), ("1,web", "\"web\" is not"),
+        (String(repeating: "1,", count: 500) + "1", "limit: 500"),
+    ])
+    func `a wrong list is refused`(list: String, cause: String) {
+        var scene = Self.scene("web1")
+        let draft = SilenceDraft("A", 0...900, ["amserver_ack": "true", "amserver_ack_alerts": list])
+        #expect(scene.set(draft, at: 0).contains(cause))
+    }
+
+    @Test(arguments: ["matchers", "group_by", "receiver"])
+    func `a link finds its alerts after a reload`(changed: String) throws {
+        var scene = Self.scene("web1", "web2")
+        scene.advance(to: 20)
+        var settings = try changed == "matchers" ? Self.settings(apart: "web1") : .onCall()
+        if changed == "group_by" { settings.route.groupBy = .names(["host"]) }
+        if changed == "receiver" { (settings.route.receiver, settings.receivers[0].name) = ("crew", "crew") }
+        scene.turn([.reload(settings, generation: 1)])
+        #expect(try scene.linked().receiver == "team")
+        try scene.press(0, 30...900)
+        #expect(scene.held == ["A web1", "A web2"])
+    }
+
+    @Test func `an alert that a reload has moved is not resolved with those that it left behind`() throws {
+        var scene = Self.scene("web1", "web2")
+        scene.advance(to: 20)
+        scene.turn([.reload(try Self.settings(apart: "web1"), generation: 1)])
+        scene.post(["alertname": "A", "host": "web2"], until: 20)
+        scene.advance(to: 300)
+        #expect(try scene.linked().absence == .unknown)
+    }
+
+    @Test func `an empty node does not know the alerts until their sender repeats them`() throws {
+        var scene = Self.scene("web1")
+        scene.advance(to: 20)
+        scene.disk = JournalContents()
+        scene.restart(after: 5)
+        #expect(try scene.linked().absence == .unknown)
+        scene.fire(on: "web1")
+        try scene.press(0, 25...900)
+        #expect(scene.held == ["A web1"])
+    }
+
+    @Test(arguments: [30.0, 300]) func `alerts are resolved if the node has seen their end`(at: Double) throws
+    {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.resolve("A", at: 20)
+        scene.advance(to: at)
+        #expect(try scene.linked().absence == .resolved)
+        scene.fire("A", at: at)
+        #expect(try scene.linked().absence == .othersFire)
+    }
+
+    @Test func `a link holds an alert whose made-up start has moved since its message`() throws {
+        var scene = EngineScene(.onCall())
+        for second in stride(from: 0.0, to: 400, by: 20) {
+            scene.advance(to: second)
+            scene.post(["alertname": "A"], from: second + 30, until: second + 30)
+            if second == 100 { try scene.press(0, 100...900) }
+        }
+        #expect(scene.held == ["A"])
+        #expect(scene.pages(until: 400) == [])
+    }
+}

@@ -1,0 +1,47 @@
+import AMBytes
+import AMCore
+import AMSystem
+import AMText
+import Glibc
+import Testing
+
+@testable import AMServer
+
+@Suite(.serialized, .timeLimit(.minutes(2))) struct AckLinkTests {
+    private static func node(_ receiver: TestReceiver, _ flags: [String] = []) throws -> TestNode {
+        let folder = TestFolder()
+        folder.write("ack.key", String(repeating: "k", count: 32))
+        return try TestNode(
+            TestNode.configuration(receiver), ["--web.ack-key-file=\(folder.path)/ack.key"] + flags,
+            in: folder)
+    }
+
+    /// Makes an alert fire. Returns: the link in its notification, if any.
+    private static func link(_ node: TestNode, _ receiver: TestReceiver) async throws -> String? {
+        _ = try await node.post("A")
+        return try JSONValue(parsing: try #require(await receiver.next()).body)["ackURL"]?.string
+    }
+
+    @Test func `a read-only server puts no link into its messages`() async throws {
+        let receiver = try TestReceiver()
+        let node = try Self.node(receiver, ["--web.read-only"])
+        defer { node.server.stop() }
+        #expect(try await Self.link(node, receiver) == nil)
+    }
+
+    @Test func `export-state counts the acknowledgements that would become silences`() async throws {
+        let receiver = try TestReceiver()
+        let node = try Self.node(receiver)
+        let token = try await Self.link(node, receiver)?.split(separator: "/").last ?? ""
+        #expect(try await node.send("POST", "/ack/\(token)").status == 200)
+        _ = try await node.silence("B")
+        node.server.stop()
+        let target = TestFolder()
+        let result = ExportStateCommand(
+            options: .init(storagePath: node.folder.path + "/data", target: target.path),
+            isThere: { access($0, F_OK) == 0 }, now: SystemClock.now().wall
+        ).run()
+        #expect(String(decoding: result.out, as: UTF8.self).contains("\nRunning acknowledgements: 1. "))
+        #expect(target.read("silences").isEmpty == false)
+    }
+}
