@@ -39,6 +39,9 @@ package struct Group: Sendable {
     /// Integrations that failed to notify about firing alerts, have sent nothing since, and want to report
     /// these alerts later (`notifyMissed`). Shape: each once.
     package var missed: [MissedNotification] = []
+    /// The integrations whose failed attempts reached some recipients, each with the time of its log entry
+    /// then; zero: it had none. Until there is a newer entry, the log does not say what they know.
+    var partlyNotified: [LogKey: Timestamp] = [:]
     /// The last results of its integrations. Shape: each once.
     package var lastNotifications: [LastNotification] = []
 }

@@ -26,6 +26,9 @@ package struct Dedup: Sendable {
     package var sendResolved: Bool
     /// Whether it failed to report that these alerts fire, and must report their end instead.
     package var mustReportMissed: Bool
+    /// Whether a failed attempt since the log entry reached some recipients. They are notified even if the
+    /// alerts return to the state of the entry: they may have seen a start or an end that is not in it.
+    package var isLogBehind = false
 
     package init(repeatInterval: GoDuration, sendResolved: Bool, owesMissed: Bool = false) {
         self.repeatInterval = repeatInterval
@@ -41,6 +44,17 @@ package struct Dedup: Sendable {
     ///   - now: when the group's timer fired.
     package func reason(
         previous: LogEntry?, firing: [UInt64], resolved: [UInt64], now: Timestamp
+    ) -> NotifyReason? {
+        if let reason = change(since: previous, firing: firing, resolved: resolved, now: now) {
+            return reason
+        }
+        guard isLogBehind else { return nil }
+        if !firing.isEmpty { return .newAlertsAdded }
+        return sendResolved && !resolved.isEmpty ? .allAlertsResolved : nil
+    }
+
+    private func change(
+        since previous: LogEntry?, firing: [UInt64], resolved: [UInt64], now: Timestamp
     ) -> NotifyReason? {
         let makesUp = mustReportMissed && sendResolved && firing.isEmpty && !resolved.isEmpty
         guard let previous else {

@@ -6,6 +6,12 @@ extension Alertmanager {
         LogKey(flush.groupKey, flush.cursors[cursor].receiver, flush.cursors[cursor].integration)
     }
 
+    /// Remembers that some recipients got more than the notification log says.
+    mutating func notePartlyNotified(_ flush: borrowing Flush, _ cursor: Int) {
+        let key = logKey(flush, cursor)
+        groups[flush.group].partlyNotified[key] = notificationLog[key]?.timestamp ?? .zero
+    }
+
     /// Drops the notification if the notification log shows that nothing new has to be reported.
     mutating func deduplicate(_ flush: inout Flush, _ cursor: Int) -> StageResult {
         let result = compareWithLog(&flush, cursor)
@@ -14,15 +20,17 @@ extension Alertmanager {
     }
 
     private mutating func compareWithLog(_ flush: inout Flush, _ cursor: Int) -> StageResult {
-        let previous = notificationLog[logKey(flush, cursor)]
+        let key = logKey(flush, cursor)
+        let previous = notificationLog[key]
         flush.cursors[cursor].isBetweenNotices = false
         counters.logQueries += 1
         if previous == nil { counters.logQueryMisses += 1 }
-        let dedup = Dedup(
+        var dedup = Dedup(
             repeatInterval: flush.repeatInterval,
             sendResolved: flush.cursors[cursor].integration.sendResolved,
             owesMissed: groups[flush.group].missed.contains(
                 MissedNotification(flush.cursors[cursor].integration)))
+        dedup.isLogBehind = groups[flush.group].partlyNotified[key] == (previous?.timestamp ?? .zero)
         let current = decide(flush.alerts(of: cursor), flush, cursor, dedup, previous)
         guard let reason = current.reason else {
             if cluster != nil, let previous { noteLogged(previous, flush, cursor) }

@@ -132,6 +132,8 @@ package struct DeliveryOutcome: Sendable {
     package var wasTooLate = false
     /// Whom a delivered notification did not reach, and why; nil: it reached everybody.
     package var unreached: String?
+    /// Whether some recipients have the notification although the attempt failed.
+    package var hasReachedSome = false
 
     package init(id: DeliveryID, result: Result, seconds: Double, retryAfter: GoDuration = .zero) {
         self.retryAfter = retryAfter

@@ -185,6 +185,7 @@ extension Alertmanager {
             count(flush, cursor) { [wall = now.wall] counts in counts.lastSuccess = wall }
             logSuccess(flush, cursor, seconds: outcome.seconds)
         case .failed(let text, let retry, let reason):
+            if outcome.hasReachedSome { notePartlyNotified(flush, cursor) }
             attemptFailed(
                 &flush, cursor, text, retry: retry ? max(.zero, outcome.retryAfter) : nil, reason: reason)
         }
