@@ -19,6 +19,15 @@ package struct Secret: Sendable, Hashable {
             && !revealed.utf8.allSatisfy { (0x61...0x7A).contains($0) || $0 == 0x5F }
     }
 
+    /// Whether the name of a header or of a parameter says that its value is a secret.
+    package static func isName(_ name: String) -> Bool {
+        let name = name.lowercased()
+        return ["auth", "token", "key", "secret", "cookie", "pass", "signature"].contains {
+            name.contains($0)
+        }
+            || ["sig", "sign", "code", "pwd"].contains(name)
+    }
+
     package var isEmpty: Bool { revealed.isEmpty }
 }
 

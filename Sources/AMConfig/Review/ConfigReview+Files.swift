@@ -14,25 +14,13 @@ extension ConfigReview {
             guard let text = written.places.text(at: path), !text.isEmpty, text != Secret.mask else {
                 continue
             }
-            if key.hasSuffix("url") && !Self.looksSecret(text) { continue }
+            if key.hasSuffix("url") && !SecretInURL.isLikely(text, isForChat: key != "url") { continue }
             // A placeholder is filled in later: the file does not contain the secret.
             if Placeholder.first(in: text, of: KeyPurpose(of: path)) != nil { continue }
             add(
                 .note, "secret-in-configuration", at: path, "\(path) holds a secret in plain text",
                 suggestion:
                     "\(key)_file reads it from a file, which can have other permissions than this one.")
-        }
-    }
-
-    /// Whether a URL contains something secret: a password, parameters, or a long random part.
-    private static func looksSecret(_ url: String) -> Bool {
-        if url.contains("@") || url.contains("?") { return true }
-        // Anyone who knows the URL of an incoming webhook can write to its channel.
-        let hooks = ["://hooks.", "/services/", "/hooks/", "/webhooks/", "/webhookb2/", "/incomingwebhook/"]
-        if url.hasPrefix("https://") && hooks.contains(where: url.lowercased().contains) { return true }
-        return url.utf8.split(separator: UInt8(ascii: "/")).dropFirst(2).contains { part in
-            part.count >= 20
-                && part.contains { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
         }
     }
 

@@ -219,6 +219,20 @@ struct ReviewFindingTests {
         #expect(faults == [])
     }
 
+    @Test(arguments: [
+        ("https://hooks.example.org/alerts", false), ("https://example.org/webhooks/alertmanager", false),
+        ("https://example.org/api/v2/services/k8sprod?team=db", false),
+        ("http://bridge:8080/prometheus-alertmanager-v2/{{ .CommonLabels.team }}", false),
+        ("https://me:hush@example.org/", true), ("https://example.org/in?token=hush", true),
+        ("https://example.org/hooks/aB3dE9", true), ("https://example.org/in?t=9f86d081884c", true),
+        ("https://example.org/123e4567-e89b-12d3-a456-426614174000", true),
+    ])
+    func `the address of a webhook is named only if it has a secret`(_ url: String, _ isNamed: Bool) {
+        let text = "route: {receiver: a}\nreceivers: [{name: a, webhook_configs: [{url: '\(url)'}]}]\n"
+        #expect(
+            Self.findings(Array(text.utf8)).contains { $0.hasSuffix("secret-in-configuration") } == isNamed)
+    }
+
     /// Shape: the elements of an interval, and the finding; nil: there is none.
     private static let intervalTable: [(String, String?)] = [
         ("[{}]", "interval-always"), ("[]", "interval-never"),
