@@ -36,6 +36,9 @@ final class SeenSecrets: Sendable {
             report(text)
         }
         copy.log = { [self, log = context.log] line in log(hide(line)) }
+        copy.noteRefusedRecipient = { [self, report = context.noteRefusedRecipient] in
+            report($0, $1, hide($2))
+        }
         copy.noteTemplateFailure = { [self, report = context.noteTemplateFailure] notification, failure in
             var failure = failure
             failure.error = hide(failure.error)
@@ -52,7 +55,8 @@ final class SeenSecrets: Sendable {
     /// The secrets in a request, and the secret files that the HTTP client reads for it.
     private static func secrets(of request: OutgoingRequest) -> (texts: [String], files: [String]) {
         var texts = Self.password(of: request.url)
-        for header in request.headers.all where Self.isSecret(header.name) {
+        texts += (try? GoURL(parsing: request.url))?.query.filter { Secret.isName($0.0) }.map(\.1) ?? []
+        for header in request.headers.all where Secret.isName(header.name) {
             texts.append(header.value)
             // `Bearer TOKEN`
             if let space = header.value.firstIndex(of: " ") {
@@ -61,11 +65,6 @@ final class SeenSecrets: Sendable {
         }
         let carried = request.options.carriedSecrets
         return (texts + carried.texts, carried.files)
-    }
-
-    private static func isSecret(_ header: String) -> Bool {
-        let name = header.lowercased()
-        return ["auth", "token", "key", "secret", "cookie"].contains { name.contains($0) }
     }
 
     /// The text with the secrets hidden.
@@ -94,7 +93,10 @@ final class SeenSecrets: Sendable {
                 texts.append(String(decoding: bytes, as: UTF8.self))
             }
         }
-        return known.hiding(SecretRedactor.traces(of: texts))
+        let whole = known.hiding(SecretRedactor.traces(of: texts))
+        // Short parts are hidden only where their own URL was called: elsewhere they are plain words.
+        let secretURLs = content.requests.map(\.url).filter { whole.hide($0).hasPrefix(SecretRedactor.mask) }
+        return whole.hiding(secretURLs.flatMap(SecretURL.traces))
     }
 
     /// The password in a URL whose other parts are shown; empty: none.
@@ -107,7 +109,7 @@ final class SeenSecrets: Sendable {
 }
 
 extension SecretRedactor {
-    /// From this length on, a part of a secret URL counts as a secret. Unit: bytes.
+    /// From this length on, a part of a secret URL is hidden in the texts of all integrations. Unit: bytes.
     private static let shortestPart = 16
 
     /// Hides these secrets in every form in which a service may repeat them. Make it once for a

@@ -156,6 +156,33 @@ import Testing
         #expect((texts + [configuration.original]).filter(Self.containsSecret) == [])
     }
 
+    /// Shape: the end of a secret URL, what the service says, and what is shown of it.
+    private static let partsOfURLs = [
+        ("/hooks/aB3dE9", "Cannot POST /hooks/aB3dE9", "Cannot POST <secret>"),
+        ("/hooks/aB3dE9/send", "no hook aB3dE9", "no hook <secret>"),
+        ("/hooks/qwerty", "no hook qwerty", "no hook <secret>"),
+        ("/ab/cd/ef", "Cannot POST /ab/cd/ef", "Cannot POST <secret>"),
+        ("/in?token=qwerty", "bad token qwerty", "bad token <secret>"),
+        ("/in?t=qwerty&x=1", "bad t=qwerty", "bad t<secret>"), ("/in?aB3dE9", "bad aB3dE9", "bad <secret>"),
+        (
+            "/in?t=a%2fb%20c1d", #"a%2fb%20c1d a/b c1d a%2Fb+c1d a%2Fb%20c1d a\/b c1d"#,
+            "<secret> <secret> <secret> <secret> <secret>"
+        ),
+        ("/alerts", "Cannot POST /alerts: too many alerts", "Cannot POST /alerts: too many alerts"),
+        ("/database/status?team=storage", "database storage is down", "database storage is down"),
+    ]
+
+    @Test(arguments: partsOfURLs.indices, ["webhook", "discord"])
+    func `short parts of a secret URL are hidden, and ordinary words are not`(_ index: Int, _ kind: String)
+        async throws
+    {
+        let (target, said, shown) = Self.partsOfURLs[index]
+        let configuration = try Self.load(
+            kind, "\(kind == "webhook" ? "url" : "webhook_url"): 'http://far\(target)'")
+        let texts = try await Self.texts(configuration) { _ in Attempts.response(404, said) }
+        #expect(texts.last?.contains("\"unexpected status code 404: \(shown)\"") == true, "\(texts)")
+    }
+
     /// Whether a text contains a secret, plainly or within base64.
     private static func containsSecret(_ text: String) -> Bool {
         if text.contains("MARK") { return true }
