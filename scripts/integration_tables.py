@@ -207,6 +207,8 @@ class Page:
             shown = shown_type(kind, type_name, anchor.replace(".", ""))
             rows.append(f"| `{key}` | {shown} | {default} | {text} |")
         if heading not in SHARED.values() and "." not in heading:
+            if not any(row.startswith("| `timeout` ") for row in rows):
+                rows.append("| `timeout` | duration | `0s` | [See above](#timeouts). |")
             rows.append("| `notify_missed` | boolean | `false` | [See above](#missed-notifications). |")
             for key, anchor in ("notify_acknowledged", "acknowledge"), ("notify_resolved_when_muted", "when-a-mute-ends"):
                 rows.append(f"| `{key}` | boolean | `false` | See [on-call](on-call.md#{anchor}). |")

@@ -1,4 +1,5 @@
 internal import AMCore
+internal import AMText
 
 /// One entry of a receiver's `…_configs`: the settings of one integration, as a value.
 ///
@@ -89,6 +90,7 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
                 notifyMissed: written?.notifyMissed ?? false)
             reference.notifyAcknowledged = written?.notifyAcknowledged ?? false
             reference.notifyResolvedWhenMuted = written?.notifyResolvedWhenMuted ?? false
+            reference.timeout = written?.timeout ?? .zero
             return reference
         }
         list = .deferred(declared.value.list)

@@ -18,7 +18,13 @@ package struct Receipt: Sendable {
     /// Values that the next notification of this group brings back to the integration; nil: they stay as they
     /// are.
     package var keep: [LogEntry.ReceiverPair]?
-    package init(keep: [LogEntry.ReceiverPair]? = nil) { self.keep = keep }
+    /// Whom the notification did not reach, and why; nil: it reached everybody.
+    package var unreached: String?
+
+    package init(keep: [LogEntry.ReceiverPair]? = nil, unreached: String? = nil) {
+        self.keep = keep
+        self.unreached = unreached
+    }
 }
 
 package struct DeliveryFailure: Error, Sendable, Equatable {
@@ -26,6 +32,8 @@ package struct DeliveryFailure: Error, Sendable, Equatable {
     package var text: String
     package var mayRetry: Bool
     package var reason: FailureReason
+    /// Whether some recipients have the notification all the same.
+    package var hasReachedSome = false
     package init(_ text: String, mayRetry: Bool, reason: FailureReason = .other) {
         self.text = text
         self.mayRetry = mayRetry

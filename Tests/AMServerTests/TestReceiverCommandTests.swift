@@ -24,6 +24,7 @@ import Testing
           webhook_configs: [{url: 'http://far/{{ .Missing.Field }}'}]
         - name: slow
           webhook_configs: [{url: 'http://far/never'}, {url: 'http://far/HUSH-200'}]
+          wechat_configs: [{api_url: 'http://far/', corp_id: c, api_secret: s}]
         - name: nobody
         templates: [t.tmpl]
         """
@@ -36,6 +37,10 @@ import Testing
     /// The receiver: responds with the status at the end of the URL.
     private static func answer(_ request: OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
     {
+        if request.url.contains("gettoken") || request.url.contains("message/send") {
+            let body = #"{"access_token":"t","errcode":0,"invaliduser":"gone"}"#
+            return .success(IncomingResponse(status: 200, body: Array(body.utf8)))
+        }
         let path = request.url.replacing("?wait=true", with: "").split(separator: "-").last ?? ""
         guard let status = Int(path) else {
             // Ends when it is cancelled, as a request of the client does.
@@ -110,7 +115,11 @@ import Testing
             "webhook[1]: nothing is sent, send_resolved is false\n= 0", 0
         ),
         (
-            ["--receiver=slow", "--timeout=10ms"],
+            ["--receiver=slow", "--integration=wechat"],
+            "wechat[0]: partly accepted: WeChat did not reach invalid users: gone\n= 1", 2
+        ),
+        (
+            ["--receiver=slow", "--integration=webhook", "--timeout=10ms"],
             "webhook[0]: failed: no outcome within 10ms\nwebhook[1]: accepted\n= 1", 2
         ),
         (

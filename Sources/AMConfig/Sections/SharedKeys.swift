@@ -1,3 +1,5 @@
+internal import AMText
+
 /// An entry of a receiver with the keys that every kind of integration has in AMServer and Alertmanager does
 /// not know. They are declared once, so that no kind mentions them.
 struct SharedKeys<Base: IntegrationSection>: Sendable {
@@ -9,6 +11,8 @@ struct SharedKeys<Base: IntegrationSection>: Sendable {
     var notifyAcknowledged = false
     /// Whether to report the end of notified alerts even if they are muted by then.
     var notifyResolvedWhenMuted = false
+    /// The time limit of one attempt, for the kinds that have none in Alertmanager; zero: none.
+    var timeout = GoDuration.zero
 }
 
 extension SharedKeys: IntegrationSection {
@@ -19,9 +23,11 @@ extension SharedKeys: IntegrationSection {
 
     /// The keys of the kind, then the shared ones.
     static var section: Section<SharedKeys> {
-        Base.section.extended(
+        let timeout = Field("timeout", \SharedKeys.timeout, .textDuration).own()
+        let hasTimeout = Base.section.fields.contains { $0.key == timeout.key }
+        return Base.section.extended(
             SharedKeys(base: Base.section.zero), \.base,
-            by: [
+            by: (hasTimeout ? [] : [timeout]) + [
                 Field("notify_missed", \SharedKeys.notifyMissed, .bool).own(),
                 Field("notify_acknowledged", \SharedKeys.notifyAcknowledged, .bool).own(),
                 Field("notify_resolved_when_muted", \SharedKeys.notifyResolvedWhenMuted, .bool).own(),
@@ -32,6 +38,9 @@ extension SharedKeys: IntegrationSection {
 
     mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         try base.inherit(from: &global)
+        if timeout < .zero {
+            throw ConfigError("timeout must not be negative", at: ConfigPath().key("timeout"))
+        }
         if notifyResolvedWhenMuted, !sendResolved {
             throw ConfigError(
                 "notify_resolved_when_muted needs send_resolved: true",

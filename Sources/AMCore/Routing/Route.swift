@@ -61,6 +61,8 @@ package struct IntegrationRef: Sendable, Hashable {
     package var notifyAcknowledged = false
     /// Whether it reports the end of open alerts even if they are muted.
     package var notifyResolvedWhenMuted = false
+    /// The time limit of one attempt; zero: none, or the integration applies it itself.
+    package var timeout = GoDuration.zero
     package init(kind: String, index: Int, sendResolved: Bool, notifyMissed: Bool = false) {
         self.kind = kind
         self.index = index

@@ -14,6 +14,11 @@ package enum DeliveryAttempt {
         package var result: DeliveryOutcome.Result
         /// How long the service asked to wait; zero: it did not.
         package var retryAfter: GoDuration
+        /// Whom a delivered notification did not reach, and why; nil: it reached everybody.
+        package var unreached: String?
+        /// Whether some recipients have the notification although the attempt failed.
+        package var hasReachedSome = false
+
         package init(result: DeliveryOutcome.Result, retryAfter: GoDuration) {
             self.result = result
             self.retryAfter = retryAfter
@@ -22,6 +27,9 @@ package enum DeliveryAttempt {
 
     /// Longer pauses are shortened to this.
     package static let longestPause = GoDuration.seconds(3_600)
+
+    /// Limit: the text about recipients that were not reached. Unit: bytes.
+    package static let longestUnreached = 500
 
     /// Delivers a notification once.
     /// - Parameter secrets: Those of the configuration. They are hidden in the ending and in the log, as are
@@ -43,15 +51,21 @@ package enum DeliveryAttempt {
             last.note(outcome, at: now())
             return outcome
         }
+        let timeout = AttemptTimeout(of: notification, over: context)
+        if let timeout { observed.millisecondsLeft = { _ in timeout.millisecondsLeft } }
         do throws(DeliveryFailure) {
             let receipt = try await integration.deliver(notification, over: observed)
-            return Ending(result: .delivered(keep: receipt.keep), retryAfter: .zero)
+            var ending = Ending(result: .delivered(keep: receipt.keep), retryAfter: .zero)
+            ending.unreached = receipt.unreached.map { Truncate.bytes(seen.hide($0), longestUnreached).text }
+            return ending
         } catch {
-            let answer = last.answer
+            let (failure, answer) = (timeout?.explaining(error) ?? error, last.answer)
             let result = DeliveryOutcome.Result.failed(
-                text: seen.hide(error.text), retry: error.mayRetry || answer.status == 429,
-                reason: error.reason)
-            return Ending(result: result, retryAfter: answer.retryAfter)
+                text: seen.hide(failure.text), retry: failure.mayRetry || answer.status == 429,
+                reason: failure.reason)
+            var ending = Ending(result: result, retryAfter: answer.retryAfter)
+            ending.hasReachedSome = failure.hasReachedSome
+            return ending
         }
     }
 

@@ -248,11 +248,12 @@ extension TestReceiverCommand {
                 failure = retry ? "\(text) (the server would try again\(pause))" : text
             case nil: break
             }
-            if !isTaken { answer.code = 1 }
+            if !isTaken || outcome?.unreached != nil { answer.code = 1 }
             if let dryRun = run.dryRun {
                 answer.out += Self.shown(dryRun, name, isTaken ? nil : failure)
             } else {
-                answer.out += Array("\(name): \(isTaken ? "accepted" : "failed: \(failure)")\n".utf8)
+                let success = outcome?.unreached.map { "partly accepted: \($0)" } ?? "accepted"
+                answer.out += Array("\(name): \(isTaken ? success : "failed: \(failure)")\n".utf8)
             }
         }
         return answer

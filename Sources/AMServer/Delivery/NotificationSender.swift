@@ -124,6 +124,8 @@ final class NotificationSender: Sendable {
             outcome = DeliveryOutcome(
                 id: notification.id, result: ending.result,
                 seconds: (SystemClock.now().steady - begun).inSeconds, retryAfter: ending.retryAfter)
+            outcome?.unreached = ending.unreached
+            outcome?.hasReachedSome = ending.hasReachedSome
         }
         let isExpected = state.withLock { state in
             change(IntegrationID(notification), &state) { queue in
