@@ -16,6 +16,7 @@ import Testing
         ("pushover", "user_key: u, token: t, html: true"),
         ("victorops", "api_key: k, routing_key: r, api_url: 'http://h/'"),
         ("webex", "room_id: r, http_config: {authorization: {credentials: c}}"),
+        ("wechat", "corp_id: c, api_secret: s, api_url: 'http://h/'"),
     ]
 
     @Test func `as many alerts are listed as fit, and the others are counted`() async throws {

@@ -67,7 +67,7 @@ extension Rendering {
     }
 
     /// The longest beginning of a text that fits together with a remark after it.
-    private static func cut(_ text: String, before remark: String, fits: (String) -> Bool) -> String {
+    static func cut(_ text: String, before remark: String, fits: (String) -> Bool) -> String {
         let scalars = Array(text.unicodeScalars.prefix(1 << 20))
         func beginning(_ length: Int) -> String {
             var view = String.UnicodeScalarView()

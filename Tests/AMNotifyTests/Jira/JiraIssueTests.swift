@@ -72,6 +72,24 @@ import Testing
         #expect(faults == [])
     }
 
+    @Test func `a description that is too long as a document is shortened before it is sent`() async throws {
+        let lines = String(repeating: #"line\n"#, count: 2_000)
+        let attempts = try Self.attempts(3, #", priority: High, description: "\#(lines)""#)
+        #expect(await attempts.attempt() == "delivered")
+        #expect(attempts.sent.count == 2)
+        #expect(Self.lines(Self.fields(attempts)?["description"]).count > 500)
+    }
+
+    @Test func `a refusal of the length costs only the description`() async throws {
+        let attempts = try Self.attempts(3, ", priority: High, description: WORDY") { request in
+            request.text.contains("WORDY")
+                ? Attempts.response(400, #"{"errorMessages":["CONTENT_LIMIT_EXCEEDED"],"errors":{}}"#)
+                : Attempts.response(200, "{}")
+        }
+        #expect(await attempts.attempt() == "delivered")
+        #expect(Self.fields(attempts)?["priority"]?["name"]?.string == "High")
+    }
+
     @Test func `a summary has one line, and labels have no blanks`() async throws {
         let attempts = try Self.attempts(2, #", summary: "a\n  b\r\n\nc ", labels: ["a b", " c "]"#)
         #expect(await attempts.attempt() == "delivered")

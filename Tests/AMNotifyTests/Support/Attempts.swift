@@ -65,7 +65,7 @@ final class Attempts: Sendable {
     func wait(_ duration: GoDuration) { state.withLock { $0.now = $0.now + duration } }
 
     /// Delivers a notification once.
-    /// Returns: `delivered`, or `retry` or `failed` with the reason and the error text.
+    /// Returns: `delivered`, `partial` with its text, or `retry` or `failed` with the reason and the error.
     /// - Parameter group: The labels of the group.
     func attempt(
         _ alerts: [NotifiedAlert] = [firing], kept: [LogEntry.ReceiverPair] = [],
@@ -81,7 +81,7 @@ final class Attempts: Sendable {
         do throws(DeliveryFailure) {
             let receipt = try await integration.deliver(notification, over: context)
             state.withLock { $0.kept = receipt.keep }
-            return "delivered"
+            return receipt.unreached.map { "partial: \($0)" } ?? "delivered"
         } catch {
             return "\(error.mayRetry ? "retry" : "failed"), \(error.reason): \(error.text)"
         }

@@ -25,6 +25,7 @@ enum StrictService {
         "incidentio": { $0.body.count > 512 << 10 ? "too large" : nil }, "sns": sns, "telegram": telegram,
         "msteams": teams, "msteamsv2": teams,
         "mattermost": { isLong(json($0)["text"]?.string, 16_383) ? "too long" : nil }, "jira": jira,
+        "wechat": { (json($0)["text"]?["content"]?.string ?? "").utf8.count > 2_048 ? "cut" : nil },
         "webex": { request in
             guard let text = json(request)["markdown"]?.string, !isBlank(text) else { return "no text" }
             return text.utf8.count > 7439 ? "too long" : nil
@@ -165,6 +166,8 @@ enum StrictService {
         let summary = fields["summary"]?.string ?? "s"
         let isDocument = fields["description"].map { $0["type"]?.string == "doc" } ?? true
         let isText = fields["description"].map { $0.string != nil } ?? true
+        var document: [UInt8] = []
+        if isDocument { fields["description"]?.append(to: &document) }
         let labels = (fields["labels"]?.array ?? []).compactMap(\.string)
         return first([
             (isBlank(summary) || isLong(summary, 255) || summary.contains(where: \.isNewline), "summary"),
@@ -173,6 +176,7 @@ enum StrictService {
                 "Operation value must be an Atlassian Document"
             ),
             (isLong(fields["description"]?.string, 32_767), "The entered text is too long"),
+            (document.count > 32_767, "CONTENT_LIMIT_EXCEEDED"),
             (labels.contains { $0.contains(" ") }, "The label can't contain spaces"),
         ])
     }

@@ -73,6 +73,49 @@ import Testing
         }
     }
 
+    private static func alerts(_ count: Int, link: String) -> [NotifiedAlert] {
+        (0..<count).map { number in
+            var alert = Attempts.alert(["alertname": "Disk", "pod": "pod-\(number)"])
+            alert.generatorURL = "http://prom/" + link
+            return alert
+        }
+    }
+
+    private static let linking =
+        #", message: '{{ range .Alerts }}<a href="{{ .GeneratorURL }}">graph</a> "#
+        + "{{ .Labels.pod }} {{ end }}'"
+
+    @Test(arguments: [20, 60])
+    func `long links limit the number of alerts`(_ count: Int) async throws {
+        let attempts = try Attempts(
+            "telegram", Self.entry(Self.linking), answer: StrictService.answers(to: "telegram"))
+        _ = await attempts.attempt(Self.alerts(count, link: String(repeating: "q", count: 700)))
+        let sent = try #require(attempts.sent.first)
+        #expect(Self.field(sent, "parse_mode") == "HTML")
+        #expect(
+            Self.field(sent, "text")?.hasSuffix("pod-11 \n\n\(count - 12) more alerts are not shown.") == true
+        )
+    }
+
+    @Test func `if one link is too long, all alerts are listed without links`() async throws {
+        let attempts = try Attempts(
+            "telegram", Self.entry(Self.linking), answer: StrictService.answers(to: "telegram"))
+        _ = await attempts.attempt(Self.alerts(2, link: String(repeating: "q", count: 12_000)))
+        #expect(attempts.sent.map { Self.field($0, "text") } == ["graph pod-0 graph pod-1 "])
+    }
+
+    @Test(arguments: ["ENTITIES_TOO_LONG", "Text is too long", "message is too long"], ["HTML", "Markdown"])
+    func `a message whose size is refused is sent without markup`(_ words: String, _ mode: String)
+        async throws
+    {
+        let attempts = try Attempts("telegram", Self.entry(", parse_mode: \(mode)")) { request in
+            Self.field(request, "parse_mode") == nil
+                ? Attempts.response(200, #"{"ok":true,"result":{}}"#)
+                : Attempts.response(400, Self.refusal(words))
+        }
+        #expect(await attempts.attempt() == "delivered")
+    }
+
     @Test func `one alert that is too long is cut as plain text`() async throws {
         let long = Attempts.alert(annotations: ["summary": "<" + String(repeating: "x", count: 9_000)])
         let attempts = try Attempts(

@@ -48,6 +48,17 @@ import Testing
             ])
     }
 
+    @Test(arguments: ["text", "markdown"])
+    func `a long message is cut between characters, and shows it`(_ type: String) async throws {
+        let message = String(repeating: "磁盘", count: 400)
+        let attempts = try Attempts(
+            "wechat", "{corp_id: c, api_secret: s, message_type: \(type), message: \(message)}",
+            answer: Self.service("{}"))
+        _ = await attempts.attempt()
+        let sent = StrictService.json(try #require(attempts.sent.last))[type]?["content"]?.string
+        #expect(sent == String(message.prefix(681)) + "…")
+    }
+
     @Test func `the query of the URL is used only for the message`() async throws {
         let attempts = try Attempts("wechat", Self.entry, answer: Self.service("{}"))
         let result = await attempts.attempt()

@@ -25,12 +25,14 @@ struct JiraFields: Sendable {
 
     /// The fields that a response refuses and that can be left out; empty: there are none, or a required one
     /// is refused too. If the response names no field, all optional ones count as refused, except the labels,
-    /// by which the next notification finds the issue.
+    /// by which the next notification finds the issue; if it says that a text is too long, the description.
     /// Shape: sorted.
     func dispensable(refusedBy answer: [UInt8], isUpdate: Bool) -> [String] {
         let errors = (try? JSONValue(parsing: answer))?["errors"]?.object ?? []
         let named = Set(errors.map { $0.0 })
         if !isUpdate && !named.isDisjoint(with: Self.needed) { return [] }
+        let isTooLong = String(decoding: answer, as: UTF8.self).contains("CONTENT_LIMIT_EXCEEDED")
+        if named.isEmpty && isTooLong && values["description"] != nil { return ["description"] }
         let refused = named.isEmpty ? Set(values.keys).subtracting(Self.needed.union(["labels"])) : named
         return refused.filter { values[$0] != nil }.sorted()
     }

@@ -58,16 +58,8 @@ struct JiraTemplates: Sendable {
 
     /// One line: Jira refuses summaries with several.
     private func summaryText(_ rendering: Rendering) -> String {
-        var text = rendering.plain.mainTitle(summary, "summary")
-        if text.unicodeScalars.contains(where: Self.isLineEnd) {
-            text = text.unicodeScalars.split(whereSeparator: Self.isLineEnd)
-                .map { String($0).trimmingWhiteSpace() }.joined(separator: " ")
-        }
+        let text = rendering.plain.mainTitle(summary, "summary").onOneLine
         return rendering.cut(text, toRunes: Self.longestSummary, warning: "Truncated summary")
-    }
-
-    private static func isLineEnd(_ scalar: Unicode.Scalar) -> Bool {
-        (0x0A...0x0D).contains(scalar.value) || [0x85, 0x2028, 0x2029].contains(scalar.value)
     }
 
     /// The labels without white space, which Jira refuses in them.
@@ -110,9 +102,23 @@ extension JiraTemplates {
             return facts(rendering, atMost: Self.longestDescription, isVersion3: true)
         }
         if text.isEmpty || isVersion3 && text.isBlank { return nil }
-        let fitting = rendering.cut(
-            text, of: description, toRunes: Self.longestDescription, warning: "Truncated description")
-        return isVersion3 ? JiraDocument.paragraphs(of: fitting) : .string(fitting)
+        guard isVersion3 else {
+            let limit = Self.longestDescription
+            return .string(
+                rendering.cut(text, of: description, toRunes: limit, warning: "Truncated description"))
+        }
+        if Self.fitsAsDocument(text) { return JiraDocument.paragraphs(of: text) }
+        rendering.warn("Truncated description", [LogField("group_key", rendering.notification.groupKey)])
+        return JiraDocument.paragraphs(
+            of: rendering.shortened(text, of: description, fits: Self.fitsAsDocument))
+    }
+
+    /// Jira applies the limit to the JSON of the document, in which each line takes some 50 more characters.
+    private static func fitsAsDocument(_ text: String) -> Bool {
+        guard !Truncate.runes(text, longestDescription).isCut else { return false }
+        var json: [UInt8] = []
+        JiraDocument.paragraphs(of: text).append(to: &json)
+        return String(decoding: json, as: UTF8.self).utf16.count <= longestDescription
     }
 
     /// Replaces a description that Jira refuses: the beginning of the plain facts.
@@ -121,6 +127,8 @@ extension JiraTemplates {
     ) -> JSONValue {
         let rendering = isVersion3 ? rendering.plain : rendering
         let text = Truncate.runes(rendering.plainFacts(for: description, error: nil), limit).text
-        return isVersion3 ? JiraDocument.paragraphs(of: text) : .string(text)
+        guard isVersion3 else { return .string(text) }
+        return JiraDocument.paragraphs(
+            of: Self.fitsAsDocument(text) ? text : Rendering.cut(text, before: "", fits: Self.fitsAsDocument))
     }
 }

@@ -49,10 +49,19 @@ package struct Pushover: Integration {
         let address = Self.apiURL + "?" + URLQuery.encode(URLQuery.sorted(parameters))
         let sender = AttemptHTTPClient(notification, over: context, by: client)
         switch await sender.send("POST", address, as: "text/plain") {
-        case .success(let answer): try StatusRule.check(answer)
+        case .success(let answer): try Self.check(answer)
         case .failure(let failure): throw failure.delivery(ownLimit: nil)
         }
         return Receipt()
+    }
+
+    /// Applies `StatusRule`. Pushover also responds with 200 if the user has no device that gets the message.
+    private static func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
+        try StatusRule.check(answer)
+        guard let info = (try? JSONValue(parsing: answer.body))?["info"]?.string,
+            info.contains("no active devices")
+        else { return }
+        throw DeliveryFailure("error response from Pushover: \(info)", mayRetry: false, reason: .clientError)
     }
 
     private func parameters(

@@ -6,7 +6,7 @@ internal import AMText
 /// Sends each notification to a Telegram chat as a bot.
 ///
 /// The body of the response decides, not its status. Every error of sending is retried. A message whose
-/// markup Telegram cannot read is sent without markup. If the chat was migrated, the message goes to the new
+/// markup Telegram refuses is sent without markup. If the chat was migrated, the message goes to the new
 /// one.
 package struct Telegram: Integration {
     private let apiURL: String
@@ -60,7 +60,8 @@ package struct Telegram: Integration {
             switch remedy {
             case .plainText:
                 context.log(
-                    .warn, "Telegram cannot read the markup of the message, it is sent without", notification)
+                    .warn, "Telegram cannot read the markup of the message, it is sent without", notification,
+                    [LogField("err", TelegramResponse.description(answer))])
                 message.text = message.text.plain.cut
             case .chat(let chat):
                 let fields = [LogField("chat_id", .int(Int(chat)))]
@@ -98,16 +99,18 @@ package struct Telegram: Integration {
         }
     }
 
-    /// The text with its markup and as many alerts as fit. If a single alert is too long, its text is cut,
-    /// and has no markup that the cut could break.
+    /// The text with its markup and as many alerts as fit. If a single alert is too long, the text has no
+    /// markup, which a cut would break.
     private func text(_ rendering: Rendering) -> TelegramText {
-        let parseMode = parseMode
-        let rendered = rendering.message(message, "message") { text in
-            TelegramText(text: text, parseMode: parseMode).fits
-        }
-        let text = rendered.isBlank ? rendering.plainFacts(for: message, error: nil) : rendered
-        let marked = TelegramText(text: text, parseMode: parseMode)
-        return marked.isWhole && marked.fits ? marked : marked.plain.cut
+        func marked(_ text: String) -> TelegramText { TelegramText(text: text, parseMode: parseMode) }
+        let whole = rendering.mainText(message, "message")
+        if marked(whole).fits { return marked(whole).isWhole ? marked(whole) : marked(whole).plain.cut }
+        rendering.warn("Truncated message", [LogField("group_key", rendering.notification.groupKey)])
+        let short = marked(rendering.shortened(whole, of: message) { marked($0).fits })
+        if short.isWhole { return short }
+        let plain = marked(whole).plain
+        if plain.fits { return plain }
+        return marked(rendering.shortened(whole, of: message) { marked($0).plain.fits }).plain.cut
     }
 
     private func body(_ text: TelegramText, chat: Int64, for notification: Notification) -> [UInt8] {

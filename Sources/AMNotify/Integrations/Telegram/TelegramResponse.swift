@@ -6,7 +6,7 @@ internal import AMText
 enum TelegramResponse {
     /// What to change about a message that was refused.
     enum Remedy: Equatable {
-        /// Send it without markup, which Telegram could not read.
+        /// Send it without markup, which Telegram could not read or found too long.
         case plainText
         /// Send it to this chat, to which the other one was migrated.
         case chat(Int64)
@@ -17,7 +17,18 @@ enum TelegramResponse {
     static func remedy(_ body: [UInt8]) -> Remedy? {
         guard let json = try? JSONValue(parsing: body), json["ok"]?.bool != true else { return nil }
         if let chat = json["parameters"]?["migrate_to_chat_id"]?.integer { return .chat(Int64(chat)) }
-        return json["description"]?.string?.contains("can't parse entities") == true ? .plainText : nil
+        let words = description(body).lowercased()
+        return aboutMarkup.contains { words.contains($0) } ? .plainText : nil
+    }
+
+    /// Parts of the errors that markup causes, in small letters.
+    private static let aboutMarkup = [
+        "entities", "entity", "text is too long", "message is too long", "message_too_long",
+    ]
+
+    /// The text of the error; empty: there is none.
+    static func description(_ body: [UInt8]) -> String {
+        (try? JSONValue(parsing: body))?["description"]?.string ?? ""
     }
 
     /// Throws: the error in the response; always retried.

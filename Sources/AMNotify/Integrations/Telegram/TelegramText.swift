@@ -1,5 +1,3 @@
-internal import AMText
-
 /// A text as Telegram reads it.
 /// Source: Telegram Bot API, "Formatting options", "sendMessage".
 struct TelegramText: Sendable, Equatable {
@@ -8,14 +6,37 @@ struct TelegramText: Sendable, Equatable {
     /// `HTML`, `Markdown`, `MarkdownV2` or empty.
     var parseMode: String
 
-    /// The longest text, without its markup. Unit: Unicode scalars.
+    /// The longest text, without its markup. Unit: UTF-16 code units.
     static let longest = 4_096
+
+    /// The longest text with its markup. Unit: bytes.
+    private static let longestWithMarkup = 32_768
+    /// The most markup. Telegram turns it into entities, of which it refuses more than about 9,500 bytes;
+    /// most of these are the URLs of links. Unit: bytes.
+    private static let mostMarkup = 9_000
 
     /// Whether Telegram accepts its length.
     var fits: Bool {
+        guard text.utf8.count <= Self.longestWithMarkup, markupBytes <= Self.mostMarkup else { return false }
         // Markup only adds to the length.
-        if text.unicodeScalars.count <= Self.longest { return true }
-        return parseMode == "HTML" && plain.text.unicodeScalars.count <= Self.longest
+        return text.utf16.count <= Self.longest
+            || parseMode == "HTML" && plain.text.utf16.count <= Self.longest
+    }
+
+    /// The size of the tags of HTML, or of the URLs in the links of Markdown.
+    private var markupBytes: Int {
+        switch parseMode {
+        case "": 0
+        case "HTML": Self.bytes(of: text, from: "<", to: ">")
+        default: Self.bytes(of: text, from: "](", to: ")")
+        }
+    }
+
+    private static func bytes(of text: String, from opening: String, to closing: Unicode.Scalar) -> Int {
+        let pieces = Array(text.utf8).split(separator: Array(opening.utf8), omittingEmptySubsequences: false)
+        return pieces.dropFirst().reduce(0) { sum, piece in
+            sum + piece.prefix { $0 != UInt8(ascii: closing) }.count
+        }
     }
 
     /// Whether all tags of HTML are whole and closed. Markdown is not checked.
@@ -47,7 +68,9 @@ struct TelegramText: Sendable, Equatable {
 
     /// The beginning that Telegram accepts.
     var cut: TelegramText {
-        TelegramText(text: Truncate.runes(text, Self.longest).text, parseMode: parseMode)
+        guard text.utf16.count > Self.longest else { return self }
+        let beginning = Rendering.cut(text, before: "") { $0.utf16.count <= Self.longest }
+        return TelegramText(text: beginning, parseMode: parseMode)
     }
 
     private static func withoutTags(_ html: String) -> String {

@@ -49,6 +49,10 @@ package struct VictorOps: Integration {
         let answer = try await AttemptHTTPClient(notification, over: context, by: client)
             .post(body(rendering), to: url.description)
         try StatusRule.check(answer)
+        if let json = try? JSONValue(parsing: answer.body), json["result"]?.string == "failure" {
+            let text = "error response from VictorOps: \(json["message"]?.string ?? "")"
+            throw DeliveryFailure(text, mayRetry: false, reason: .clientError)
+        }
         return Receipt()
     }
 

@@ -31,6 +31,15 @@ package final class WeChat: Integration {
     private static let badToken: Set<Int> = [40001, 40014, 42001]
     /// The error code of a busy system.
     private static let busy = -1
+    /// WeChat drops what a message has beyond this length, and reports a success. Unit: bytes.
+    private static let longestMessage = 2_048
+    /// The members of a successful response that list recipients who do not get the message.
+    /// Source: WeChat Work, "Send application messages".
+    private static let unreachedLists = [
+        (key: "invaliduser", meaning: "invalid users"), (key: "invalidparty", meaning: "invalid parties"),
+        (key: "invalidtag", meaning: "invalid tags"),
+        (key: "unlicenseduser", meaning: "users without a licence"),
+    ]
 
     init(_ section: WeChatSection, _ resources: IntegrationResources) throws(ConfigError) {
         base = section.apiURL?.url ?? GoURL()
@@ -62,8 +71,21 @@ package final class WeChat: Integration {
                 "unexpected status code \(answer.status)", mayRetry: true,
                 reason: StatusRule.reason(answer.status))
         }
-        try check(answer, token)
-        return Receipt()
+        let unreached = Self.unreached(try accepted(answer, token))
+        if let unreached {
+            let fields = [LogField("receiver", notification.receiver), LogField("err", unreached)]
+            rendering.warn("WeChat refused some recipients, the others get the message", fields)
+        }
+        return Receipt(unreached: unreached)
+    }
+
+    /// Who does not get a message that was accepted; nil: everybody gets it.
+    private static func unreached(_ body: JSONValue) -> String? {
+        let lists: [String] = unreachedLists.compactMap { key, meaning in
+            guard let names = body[key]?.string, !names.isEmpty else { return nil }
+            return "\(meaning): \(names.replacing("|", with: ", "))"
+        }
+        return lists.isEmpty ? nil : "WeChat did not reach " + lists.joined(separator: "; ")
     }
 
     /// The token. A new one is fetched if there is no valid one.
@@ -108,7 +130,8 @@ package final class WeChat: Integration {
         return token
     }
 
-    private func check(_ answer: IncomingResponse, _ used: String) throws(DeliveryFailure) {
+    /// The body of a response that reports a success.
+    private func accepted(_ answer: IncomingResponse, _ used: String) throws(DeliveryFailure) -> JSONValue {
         if let failure = answer.bodyFailure { throw failure.delivery(ownLimit: nil) }
         let body: JSONValue
         do throws(JSONError) {
@@ -117,7 +140,7 @@ package final class WeChat: Integration {
             throw DeliveryFailure(error.text, mayRetry: true)
         }
         let code = body["errcode"]?.integer ?? 0
-        if code == 0 { return }
+        if code == 0 { return body }
         let isTokenBad = Self.badToken.contains(code)
         if isTokenBad {
             // Another delivery may have fetched a new token meanwhile.
@@ -129,7 +152,7 @@ package final class WeChat: Integration {
     }
 
     private func body(_ rendering: Rendering) throws(DeliveryFailure) -> [UInt8] {
-        let content = rendering.message(message, "message")
+        let content = rendering.message(message, "message") { $0.utf8.count <= Self.longestMessage }
         var body = JSONObject()
         body.object("text", Self.content(isMarkdown ? "" : content))
         body.textIfAny("touser", try Self.required(toUser, "to_user", rendering))
