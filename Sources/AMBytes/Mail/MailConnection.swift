@@ -23,6 +23,9 @@ package struct MailServer: Sendable {
     package var tls: HTTPClientOptions.TLS
     /// The time limit for the whole conversation. Unit: milliseconds.
     package var timeoutMilliseconds: Int
+    /// The time limit for the server's first reply, from the connection; nil: none of its own. Unit:
+    /// milliseconds.
+    package var greetingMilliseconds: Int?
 
     package init(
         host: String, port: String, isImplicitTLS: Bool, tls: HTTPClientOptions.TLS, timeoutMilliseconds: Int

@@ -16,11 +16,17 @@ final class MailChannelHandler: ChannelInboundHandler {
     private(set) var failure: TransportFailure?
     private let deadline: NIODeadline
     private var timer: Scheduled<Void>?
+    /// The time limit for the first reply; nil: none. Unit: milliseconds.
+    private let greetingLimit: Int?
+    private var greetingTimer: Scheduled<Void>?
 
     /// Limit: replies that the server sends before they are expected.
     private static let readyLimit = 64
 
-    init(deadline: NIODeadline) { self.deadline = deadline }
+    init(deadline: NIODeadline, greetingLimit: Int?) {
+        self.deadline = deadline
+        self.greetingLimit = greetingLimit
+    }
 
     func handlerAdded(context: ChannelHandlerContext) {
         let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
@@ -28,6 +34,17 @@ final class MailChannelHandler: ChannelInboundHandler {
             let (handler, context) = bound.value
             handler.fail(TransportFailure(.timeout, "context deadline exceeded"), context)
         }
+    }
+
+    func channelActive(context: ChannelHandlerContext) {
+        if let greetingLimit {
+            let bound = NIOLoopBound((handler: self, context: context), eventLoop: context.eventLoop)
+            greetingTimer = context.eventLoop.scheduleTask(in: .milliseconds(Int64(greetingLimit))) {
+                let (handler, context) = bound.value
+                handler.fail(TransportFailure(.timeout, "i/o timeout"), context)
+            }
+        }
+        context.fireChannelActive()
     }
 
     func handlerRemoved(context: ChannelHandlerContext) {
@@ -61,6 +78,8 @@ final class MailChannelHandler: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        greetingTimer?.cancel()
+        greetingTimer = nil
         do throws(TransportFailure) {
             for byte in unwrapInboundIn(data).readableBytesView {
                 guard let reply = try reader.take(byte) else { continue }
@@ -105,6 +124,7 @@ final class MailChannelHandler: ChannelInboundHandler {
     private func end(with failure: TransportFailure) {
         if self.failure == nil { self.failure = failure }
         timer?.cancel()
+        greetingTimer?.cancel()
         waiting?.fail(failure)
         waiting = nil
         securing?.fail(failure)

@@ -64,7 +64,8 @@ package final class MailClient: Sendable {
                 .channelOption(.socketOption(.tcp_nodelay), value: 1)
                 .connect(host: server.host, port: port) { channel in
                     channel.eventLoop.makeCompletedFuture {
-                        let reader = MailChannelHandler(deadline: deadline)
+                        let reader = MailChannelHandler(
+                            deadline: deadline, greetingLimit: server.greetingMilliseconds)
                         if server.isImplicitTLS { try tls.encrypt(channel) }
                         try channel.pipeline.syncOperations.addHandler(reader)
                         return MailChannel.End(

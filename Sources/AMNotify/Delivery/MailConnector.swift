@@ -27,6 +27,8 @@ package struct MailConnector: Sendable {
     package var hostname: String
     /// The time zone of the `Date` header.
     package var zone: Zone
+    /// The mails that some recipients still wait for. They outlive a reload.
+    let unfinished = UnfinishedMails()
 
     package init(
         hostname: String, zone: Zone,

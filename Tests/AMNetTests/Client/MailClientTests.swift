@@ -90,6 +90,16 @@ import Testing
         client.stop()
     }
 
+    @Test func `a server that does not greet is given up at the limit for the greeting`() async throws {
+        let client = MailClient()
+        var settings = Self.settings(Self.server([], hangsUp: false))
+        settings.greetingMilliseconds = 1
+        let connection = try await client.connect(settings)
+        let late = await #expect(throws: TransportFailure.self) { try await connection.reply() }
+        #expect(late == TransportFailure(.timeout, "i/o timeout"))
+        client.stop()
+    }
+
     @Test func `TLS from the first byte requires a trusted certificate with the server's name`() async throws
     {
         let folder = TestFolder()

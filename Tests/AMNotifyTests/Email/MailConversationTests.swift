@@ -57,29 +57,18 @@ import Testing
     @Test func `a mail that no recipient gets is a failure, with the first reason`() async throws {
         let session = try await Self.session(
             #"{"replies": {"RCPT": ["450 later", "550 never"]}}"#, to: ["a@a.test", "b@a.test"])
-        #expect(session.failure == #"send RCPT command: 450 "later""# && session.refused == [])
+        #expect(session.failure == #"send RCPT command: 450 "later""#)
         #expect(session.dialog.last == "QUIT" && !session.dialog.contains("DATA"))
     }
 
     @Test func `recipients beyond the server's limit get a mail of their own`() async throws {
         let script =
-            #"{"replies": {"RCPT": ["250 ok", "452 too many", "452 too many", "250 ok", "452 too many"]}}"#
+            #"{"replies": {"RCPT": ["250 ok", "452 too many", "552 too many", "250 ok", "452 too many"]}}"#
         let session = try await Self.session(script, to: ["a@a.test", "b@a.test", "c@a.test"])
         let recipients = session.dialog.filter { $0.hasPrefix("RCPT") }.map { $0.dropFirst(9).prefix(1) }
         #expect(
             recipients == ["a", "b", "c", "b", "c", "c"] && session.refused == [] && session.failure == nil)
         #expect(session.dialog.filter { $0 == "(message)" }.count == 3)
-    }
-
-    @Test func `a recipient that is always deferred is reported, and the others get no second mail`()
-        async throws
-    {
-        let later = Array(repeating: #""451 greylisted""#, count: 3).joined(separator: ", ")
-        let session = try await Self.session(
-            #"{"replies": {"RCPT": ["250 ok", \#(later)]}}"#,
-            to: ["a@a.test", "b@a.test"])
-        #expect(session.failure == nil && session.refused == [#"b@a.test 451 "greylisted""#])
-        #expect(session.dialog.filter { $0 == "(message)" }.count == 1)
     }
 
     @Test func `SMTPUTF8 is used only if an address needs it`() async throws {

@@ -5,7 +5,7 @@ internal import AMText
 /// Sends each notification as a mail, over a connection of its own.
 ///
 /// Errors of the connection and refusals by the server are retried; errors in a template or an address are
-/// not.
+/// not. If the server defers only some recipients, the retries go to these alone.
 /// Source: notify/email/email.go.
 package struct Email: Integration {
     /// How mail clients join mails into threads.
@@ -46,37 +46,109 @@ package struct Email: Integration {
     let html: MessageTemplate
     let threading: Threading
 
+    /// How long the first attempt waits for the server's greeting. Unit: milliseconds.
+    private static let firstGreetingWait = 10_000
+
     package func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
-        let content = content(Rendering(notification, over: context), context)
-        let server = MailServer(
-            host: host, port: port, isImplicitTLS: isImplicitTLS, tls: tls,
-            timeoutMilliseconds: context.millisecondsLeft(notification))
+        var envelope = content(Rendering(notification, over: context), context)
+        let everybody = (try? envelope.recipients.get()) ?? []
+        let now = context.machine.now()
+        var progress = context.mail.unfinished.resume(notification, at: now)
+        envelope.recipients = envelope.recipients.map(progress.waiting)
+        var session = Session()
+        if !progress.hasReached(anyOf: everybody) || !progress.waiting(among: everybody).isEmpty {
+            session = await send(envelope, notification, context)
+        }
+        progress.reached.formUnion(session.accepted)
+        guard progress.hasReached(anyOf: everybody) else {
+            if let failure = session.failure { throw failure }
+            return Receipt()
+        }
+        for recipient in session.refused where !recipient.isDeferred {
+            progress.refused[recipient.address] = recipient.reply
+            context.noteRefusedRecipient(notification, recipient.address, recipient.reply)
+        }
+        let waiting = progress.waiting(among: everybody)
+        if !waiting.isEmpty, !progress.isOverdue(at: now) {
+            var failure = session.partialFailure(waiting)
+            // Without the progress, each retry goes to everybody. Then there is one for each flush.
+            failure.mayRetry = context.mail.unfinished.keep(progress, of: notification)
+            throw failure
+        }
+        context.mail.unfinished.forget(notification)
+        for address in waiting {
+            let reason = session.reason(for: address)
+            progress.refused[address] = "given up: \(reason)"
+            context.noteRefusedRecipient(notification, address, reason)
+        }
+        return Receipt(unreached: progress.unreached(among: everybody))
+    }
+
+    /// What one connection achieved.
+    private struct Session {
+        var accepted: [String] = []
+        var refused: [MailConversation.RefusedRecipient] = []
+        var failure: DeliveryFailure?
+
+        /// Why a recipient did not get the mail.
+        func reason(for address: String) -> String {
+            refused.first { $0.address == address }?.reply ?? failure?.text ?? ""
+        }
+
+        /// The failure of an attempt after which some recipients have the mail, and others wait for it.
+        func partialFailure(_ waiting: [String]) -> DeliveryFailure {
+            let who = waiting[0] + (waiting.count > 1 ? " and \(waiting.count - 1) more" : "")
+            var partial = DeliveryFailure(
+                "the mail has not reached \(who) yet, the others have it: \(reason(for: waiting[0]))",
+                mayRetry: true, reason: failure?.reason ?? .other)
+            partial.hasReachedSome = true
+            return partial
+        }
+    }
+
+    private func send(
+        _ envelope: MailConversation.Envelope, _ notification: Notification, _ context: IntegrationContext
+    ) async -> Session {
         let connection: any MailConnection
-        switch await context.mail.connect(server) {
+        switch await context.mail.connect(server(notification, context)) {
         case .success(let made): connection = made
         case .failure(let failure):
-            if failure.kind == .setup { throw DeliveryFailure(failure.text, mayRetry: false) }
+            if failure.kind == .setup {
+                return Session(failure: DeliveryFailure(failure.text, mayRetry: false))
+            }
             let step = isImplicitTLS ? "establish TLS connection to server" : "establish connection to server"
-            throw failed("\(step): \(failure.text)", failure.kind)
+            return Session(failure: failed("\(step): \(failure.text)", failure.kind))
         }
         var conversation = MailConversation(connection, transport(notification, context))
+        var failure: DeliveryFailure?
         do throws(MailConversation.Failure) {
-            let complaint = try await conversation.deliver(content)
-            for recipient in conversation.refused {
-                context.noteRefusedRecipient(notification, recipient.address, recipient.reply)
-            }
-            if let complaint {
-                Rendering(notification, over: context).warn(
-                    "failed to close SMTP connection", [LogField("err", complaint)])
+            if let complaint = try await conversation.deliver(envelope) {
+                context.log(
+                    .warn, "failed to close SMTP connection", notification, [LogField("err", complaint)])
             }
         } catch {
-            throw DeliveryFailure(
+            failure = DeliveryFailure(
                 error.text, mayRetry: error.mayRetry,
                 reason: error.isTimeout ? .contextDeadlineExceeded : .other)
         }
-        return Receipt()
+        return Session(accepted: conversation.accepted, refused: conversation.refused, failure: failure)
+    }
+
+    private func server(_ notification: Notification, _ context: IntegrationContext) -> MailServer {
+        let left = context.millisecondsLeft(notification)
+        var server = MailServer(
+            host: host, port: port, isImplicitTLS: isImplicitTLS, tls: tls, timeoutMilliseconds: left)
+        // A server that expects TLS never greets, which should be reported soon. Others delay their greeting
+        // on purpose, so each further attempt waits longer.
+        if !isImplicitTLS {
+            server.greetingMilliseconds =
+                notification.attempt == 1
+                ? min(Self.firstGreetingWait, left * 3 / 4)
+                : Self.firstGreetingWait << min(notification.attempt - 1, 8)
+        }
+        return server
     }
 
     private func failed(_ text: String, _ kind: TransportFailure.Kind) -> DeliveryFailure {

@@ -25,13 +25,25 @@ struct MailConversation {
     private let settings: EmailTransport
     /// The extensions that the server offers, with their parameters.
     private var offers: [String: String] = [:]
-    /// The recipients that the server refused, although it accepted others.
+    /// The recipients for whom the server took the mail, also if the session failed later.
+    private(set) var accepted: [String] = []
+    /// The recipients that the server refused, for now or for good, with its last reply.
     private(set) var refused: [RefusedRecipient] = []
 
-    struct RefusedRecipient {
+    struct RefusedRecipient: Sendable, Equatable {
         var address: String
+        var code: Int
+        /// With the code.
         var reply: String
+
+        /// Whether a later attempt may succeed. Source: RFC 5321 §4.2.1.
+        var isDeferred: Bool { code / 100 == 4 }
+        /// Whether the reason may be the number of recipients. Source: RFC 5321 §4.5.3.1.10.
+        var mayBeOneTooMany: Bool { isDeferred || code == 552 }
     }
+
+    /// Limit: a command with its line end. Unit: bytes. Source: RFC 5321 §4.5.3.1.4.
+    private static let longestCommand = 512
 
     /// - Parameter connection: A new connection, on which nothing was read yet.
     init(_ connection: any MailConnection, _ settings: EmailTransport) {
@@ -63,10 +75,21 @@ struct MailConversation {
     }
 
     private func greet() async throws(Failure) {
-        let reply = try await step("create SMTP client") { (connection) throws(TransportFailure) in
-            try await connection.reply()
+        let name = "create SMTP client"
+        let reply: MailReply
+        do throws(Failure) {
+            reply = try await step(name) { (connection) throws(TransportFailure) in
+                try await connection.reply()
+            }
+        } catch {
+            guard error.isTimeout, !connection.isEncrypted else { throw error }
+            var failure = error
+            failure.text +=
+                ": no greeting came from \(settings.smarthost); if the server starts with TLS, "
+                + "set force_implicit_tls: true"
+            throw failure
         }
-        try expect(reply, 220, "create SMTP client")
+        try expect(reply, 220, name)
     }
 
     private mutating func prepare() async throws(Failure) {
@@ -112,23 +135,20 @@ struct MailConversation {
     /// the hundredth and later ones at many servers, get a transaction of their own.
     /// Source: RFC 5321 §3.3, §4.5.3.1.10.
     private mutating func handOver(_ envelope: Envelope) async throws(Failure) {
-        var later = try await handOver(envelope, to: envelope.recipients)
-        while !later.isEmpty {
-            let left = later.map(\.address)
-            do throws(Failure) {
-                later = try await handOver(envelope, to: .success(left))
-            } catch {
-                // The others have the mail already: a failure now would send it to them again.
-                refused += later
-                return
-            }
+        var recipients = envelope.recipients
+        while true {
+            try await handOver(envelope, to: recipients)
+            let later = refused.filter(\.mayBeOneTooMany).map(\.address)
+            if later.isEmpty { return }
+            recipients = .success(later)
         }
     }
 
-    /// Returns: the recipients that the server may accept in another transaction.
+    /// One transaction.
+    /// Throws: also if the server accepts none of the recipients.
     private mutating func handOver(
         _ envelope: Envelope, to recipients: Result<[String], Failure>
-    ) async throws(Failure) -> [RefusedRecipient] {
+    ) async throws(Failure) {
         let from = try envelope.from.get()
         var mail = "MAIL FROM:<\(from)>"
         if offers["8BITMIME"] != nil { mail += " BODY=8BITMIME" }
@@ -137,22 +157,25 @@ struct MailConversation {
         let isPlain = addresses.allSatisfy { $0.utf8.allSatisfy { $0 < 0x80 } }
         if offers["SMTPUTF8"] != nil && !isPlain { mail += " SMTPUTF8" }
         try expect(try await command(mail, "send MAIL command"), 250, "send MAIL command")
-        var isTaken = false
-        var others: [(isForNow: Bool, recipient: RefusedRecipient)] = []
-        var firstRefusal: MailReply?
+        var taken: [String] = []
+        var refusals: [RefusedRecipient] = []
         for recipient in try recipients.get() {
             let reply = try await command("RCPT TO:<\(recipient)>", "send RCPT command")
             if reply.code / 10 == 25 {
-                isTaken = true
+                taken.append(recipient)
             } else {
-                firstRefusal = firstRefusal ?? reply
-                others.append((reply.code / 100 == 4, .init(address: recipient, reply: Self.shown(reply))))
+                refusals.append(
+                    RefusedRecipient(address: recipient, code: reply.code, reply: Self.shown(reply)))
             }
         }
-        if let firstRefusal, !isTaken { throw Self.refused(firstRefusal, "send RCPT command") }
+        // These are the ones that this transaction has tried again.
+        refused.removeAll(where: \.mayBeOneTooMany)
+        refused += refusals
+        if let first = refusals.first, taken.isEmpty {
+            throw Failure(text: "send RCPT command: \(first.reply)", mayRetry: true)
+        }
         try await handOver(envelope.message)
-        refused += others.filter { !$0.isForNow }.map(\.recipient)
-        return others.filter(\.isForNow).map(\.recipient)
+        accepted += taken
     }
 
     private func handOver(_ message: Result<[UInt8], Failure>) async throws(Failure) {
@@ -234,6 +257,8 @@ extension MailConversation {
         /// The name in error texts.
         var name: String
         var command: String
+        /// What the client says first, in base64; nil: it waits for a challenge.
+        var initialResponse: String?
         /// The response to a challenge; nil: the challenge is not understood.
         var answer: (_ challenge: [UInt8]) -> [UInt8]?
     }
@@ -269,7 +294,9 @@ extension MailConversation {
             return secret(settings.password, missing: "password", name).map { password in
                 let words = Array("\(settings.identity)\0\(settings.username)\0\(password)".utf8)
                 let first = Base64.standard.encode(words)
-                return Mechanism(name: "*smtp.plainAuth", command: "AUTH PLAIN \(first)") { _ in nil }
+                return Mechanism(name: "*smtp.plainAuth", command: "AUTH PLAIN", initialResponse: first) {
+                    _ in nil
+                }
             }
         case "LOGIN":
             return secret(settings.password, missing: "password", name).map { password in
@@ -304,7 +331,8 @@ extension MailConversation {
     private func xoauth2(_ token: String) -> Mechanism {
         let words = "user=\(settings.username)\u{1}auth=\(token)\u{1}\u{1}"
         return Mechanism(
-            name: "XOAUTH2", command: "AUTH XOAUTH2 \(Base64.standard.encode(Array(words.utf8)))"
+            name: "XOAUTH2", command: "AUTH XOAUTH2",
+            initialResponse: Base64.standard.encode(Array(words.utf8))
         ) { _ in [] }
     }
 
@@ -321,13 +349,12 @@ extension MailConversation {
         let step = "\(mechanism.name) auth"
         // A password or a token is not sent over an unencrypted connection, except to a server on this
         // machine.
-        let sendsSecret = ["AUTH PLAIN", "AUTH XOAUTH2"].contains { mechanism.command.hasPrefix($0) }
-        if sendsSecret, !connection.isEncrypted,
+        if mechanism.initialResponse != nil, !connection.isEncrypted,
             !["localhost", "127.0.0.1", "::1"].contains(settings.host)
         {
             throw Failure(text: "\(step): unencrypted connection", mayRetry: true)
         }
-        var reply = try await command(mechanism.command, step)
+        var reply = try await begin(mechanism, step)
         var challenges = 0
         while reply.code == 334 {
             let challenge = try? Base64.standard.decode(reply.lines.joined(separator: "\n"))
@@ -343,6 +370,19 @@ extension MailConversation {
             try? await giveUp()
             throw Self.refused(reply, step)
         }
+    }
+
+    /// Sends AUTH and the initial response. One that makes the command too long follows on a line of its own,
+    /// when the server asks for it.
+    /// Source: RFC 4954 §4.
+    private func begin(_ mechanism: Mechanism, _ step: String) async throws(Failure) -> MailReply {
+        guard let response = mechanism.initialResponse else {
+            return try await command(mechanism.command, step)
+        }
+        let line = "\(mechanism.command) \(response)"
+        if line.utf8.count + 2 <= Self.longestCommand { return try await command(line, step) }
+        let reply = try await command(mechanism.command, step)
+        return reply.code == 334 ? try await command(response, step) : reply
     }
 
     /// Ends an authentication that failed. Source: Go net/smtp Client.Auth.

@@ -14,7 +14,9 @@ enum MailHeader {
     private static let longestPiece = 900
 
     static func line(_ name: String, _ value: String) -> [UInt8] {
-        folded(Array("\(name): ".utf8) + encoded(name, value)) + [0x0D, 0x0A]
+        // Mail clients show an encoded line end as a box, or hide what follows it.
+        let value = name == "Subject" || withMailboxes.contains(name) ? value.onOneLine : value
+        return folded(Array("\(name): ".utf8) + encoded(name, value)) + [0x0D, 0x0A]
     }
 
     private static func encoded(_ name: String, _ value: String) -> [UInt8] {
