@@ -12,6 +12,9 @@ done
 # Exported symbols would keep unused code, and libcurl would call them in place of its own libraries.
 printf '%s\n' --no-export-dynamic --as-needed -O2
 
+# All symbols are bound at the start, so that their table can be read-only.
+echo -znow
+
 # Packed relocations leave less for each start to read. glibc knows them since 2.36.
 if printf '%s\n' "glibc 2.36" "$(getconf GNU_LIBC_VERSION)" | sort --check=quiet --version-sort; then
     echo -zpack-relative-relocs

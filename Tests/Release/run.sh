@@ -26,8 +26,8 @@ fetch_tools() {
 }
 
 [ "$(id -u)" = 0 ] || fail "debootstrap and systemd-nspawn need root"
-scripts/setup.sh debian-archive-keyring debootstrap iproute2 openssl procps python3-venv shellcheck skopeo \
-    systemd-container umoci || fail "packages are missing"
+scripts/setup.sh debian-archive-keyring debootstrap iproute2 lintian openssl procps python3-venv shellcheck \
+    skopeo systemd-container umoci || fail "packages are missing"
 scripts/release.sh || fail "make release failed"
 
 mkdir -p $cache

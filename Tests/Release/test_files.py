@@ -58,6 +58,16 @@ class Files(Case):
         with tarfile.open(artifact("*.tar.gz")) as archive:
             self.assertLessEqual(names, set(re.findall(r"/licenses/(.+)/", "\n".join(archive.getnames()))))
 
+    def test_lintian_finds_no_error_in_the_package_but_the_libraries_linked_in(self) -> None:
+        options = ["--no-cfg", "--allow-root", "--no-override", "--suppress-tags=embedded-library"]
+        report = run("lintian", *options, "--fail-on=error", artifact("*.deb"))
+        self.assertNotIn("md5sums", report)
+
+    def test_the_table_of_symbols_is_read_only(self) -> None:
+        headers = run("readelf", "--segments", "--dynamic", artifact("*/amserver"))
+        self.assertIn("GNU_RELRO", headers)
+        self.assertIn("BIND_NOW", headers)
+
     def test_the_links_of_the_install_page_lead_into_the_archive(self) -> None:
         page = artifact("*/INSTALL.md")
         links = re.findall(r"\]\((?!https:)([^)#]+)", page.read_text())

@@ -1,6 +1,8 @@
 """The Debian package. It has the name of Debian's own: under another one, a later purge of that package would
 delete the state."""
 
+from datetime import UTC, datetime
+from email.utils import format_datetime
 from hashlib import md5
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -9,15 +11,33 @@ from contents import Contents, unit
 from files import File, Folder, Link, Tree, below, compressed, output, read, template, write
 
 NAME = "prometheus-alertmanager"
-COPYRIGHT = b"""Copyright the AMServer authors, under the licence in /usr/share/common-licenses/Apache-2.0.
+COPYRIGHT = """Copyright {year} the AMServer authors.
+The licence is in /usr/share/common-licenses/Apache-2.0.
 The licences of the libraries that are linked in are in the folder licenses.
 """
 
 
+def version(contents: Contents) -> str:
+    """The epoch puts it above every version of Debian's; the tilde puts 1.0.0-rc.1 below 1.0.0."""
+    return "1:" + contents.version.replace("-", "~")
+
+
+def document(file: File) -> File:
+    """Debian's policy asks for the best compression."""
+    return File(compressed(file.content, level=9))
+
+
+def changelog(contents: Contents) -> File:
+    date = format_datetime(datetime.fromtimestamp(contents.time, UTC))
+    commit = contents.commit[:12]
+    return template("packaging/debian/changelog.in", VERSION=version(contents), COMMIT=commit, DATE=date)
+
+
 def installed_files(contents: Contents) -> Tree:
-    pages: Tree = {f"{name}.gz": File(compressed(page.content)) for name, page in contents.man_pages.items()}
+    pages: Tree = {f"{name}.gz": document(page) for name, page in contents.man_pages.items()}
     return {
-        **below("usr/bin", contents.programs),
+        "usr/bin/amserver": contents.programs["amserver"],
+        "usr/bin/amtool": Link("amserver"),
         f"usr/bin/{NAME}": Link("amserver"),
         f"usr/lib/systemd/system/{NAME}.service": unit("debian"),
         "usr/share/amserver/alertmanager.yml": read("packaging/alertmanager.yml"),
@@ -28,7 +48,9 @@ def installed_files(contents: Contents) -> Tree:
         "usr/share/fish/vendor_completions.d/amtool.fish": contents.completions["fish"],
         "usr/share/zsh/vendor-completions/_amtool": contents.completions["zsh"],
         **below(f"usr/share/doc/{NAME}", contents.manual | contents.notices(contents.linked)),
-        f"usr/share/doc/{NAME}/copyright": File(COPYRIGHT),
+        f"usr/share/doc/{NAME}/copyright": File(COPYRIGHT.format(year=contents.timestamp[:4]).encode()),
+        f"usr/share/doc/{NAME}/changelog.gz": document(changelog(contents)),
+        f"usr/share/lintian/overrides/{NAME}": read("packaging/debian/lintian-overrides"),
         "etc/prometheus/alertmanager_templates": Folder(),
         "var/lib/prometheus/alertmanager": Folder(),
     }
@@ -38,8 +60,7 @@ def control_files(contents: Contents, installed: Tree) -> Tree:
     files = sorted((path, entry.content) for path, entry in installed.items() if isinstance(entry, File))
     control = template(
         "packaging/debian/control.in",
-        # The epoch puts it above every version of Debian's; the tilde puts 1.0.0-rc.1 below 1.0.0.
-        VERSION="1:" + contents.version.replace("-", "~"),
+        VERSION=version(contents),
         ARCHITECTURE=contents.architecture,
         SIZE=str(sum(len(content) // 1024 + 1 for _, content in files)),
         GLIBC=contents.glibc,

@@ -69,8 +69,8 @@ def below(folder: str, tree: Tree) -> Tree:
     return {f"{folder}/{path}": entry for path, entry in tree.items()}
 
 
-def compressed(content: bytes) -> bytes:
-    return gzip.compress(content, compresslevel=6, mtime=0)
+def compressed(content: bytes, level: int = 6) -> bytes:
+    return gzip.compress(content, compresslevel=level, mtime=0)
 
 
 def entries(tree: Tree) -> list[tuple[str, Entry]]:
