@@ -1,6 +1,4 @@
 import AMText
-import CMemory
-import Glibc
 import Testing
 
 @testable import AMServer
@@ -21,16 +19,6 @@ import Testing
 
     @Test func `memory is released once after the start and once after a burst, and never during one`() {
         #expect(Self.releases(work: [0, 0, 0, 500, 500, 1, 0, 0], cost: 1) == [0, 5])
-    }
-
-    @Test func `a page that differs from the program's file is kept`() throws {
-        let constant: StaticString = "a constant that only this test changes"
-        let size = sysconf(CInt(_SC_PAGESIZE))
-        let page = UnsafeMutableRawPointer(bitPattern: Int(bitPattern: constant.utf8Start) / size * size)
-        try #require(mprotect(page, size, PROT_READ | PROT_WRITE | PROT_EXEC) == 0)
-        UnsafeMutablePointer(mutating: constant.utf8Start).pointee = UInt8(ascii: "A")
-        am_release_code()
-        #expect(constant.description.hasPrefix("A"))
     }
 
     @Test func `slow releases take at most a twentieth of the processor time`() {

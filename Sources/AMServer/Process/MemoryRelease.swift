@@ -3,8 +3,7 @@ import AMText
 import CMemory
 import Glibc
 
-/// Gives memory back to the system in the first quiet second after some work: the heap that a burst left
-/// free, and the code that ran once, such as that of the start or of a reload.
+/// Gives the heap that a burst left free back to the system, in the first quiet second after some work.
 struct MemoryRelease {
     /// A second is quiet if the process uses less processor time than this.
     private static let quiet = GoDuration.milliseconds(20)
@@ -36,7 +35,6 @@ struct MemoryRelease {
                 sleep(1)
                 guard release.isDue(used: SystemClock.processorTime()) else { continue }
                 am_release_free_heap()
-                am_release_code()
                 release.released(used: SystemClock.processorTime())
             }
         }
