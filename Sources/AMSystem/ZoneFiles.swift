@@ -3,25 +3,27 @@ import Glibc
 
 /// The time zones of the system.
 package enum ZoneFiles {
-    private static let folders = [
+    package static let systemFolders = [
         "/usr/share/zoneinfo/", "/usr/share/lib/zoneinfo/", "/usr/lib/locale/TZ/", "/etc/zoneinfo/",
     ]
 
-    /// All zones; `TZ` decides which one is local.
-    package static func database() -> ZoneDatabase {
-        let variable = getenv("TZ").map { String(cString: $0) }
-        return ZoneDatabase(variableTZ: variable, file: file, path: content)
-    }
-
-    /// The limit for a zone file; a real one takes some kilobytes. Unit: bytes.
-    private static let largestFile = 1 << 20
-
-    private static let file: @Sendable (String) -> [UInt8]? = { name in
-        for folder in folders {
-            if let bytes = content(folder + name) { return bytes }
+    /// All zones, also by their old names; `TZ` decides which one is local.
+    /// Shape: each folder ends with a slash.
+    package static func database(folders: [String] = systemFolders) -> ZoneDatabase {
+        let read: @Sendable (String) -> [UInt8]? = { name in
+            for folder in folders {
+                if let bytes = content(folder + name) { return bytes }
+            }
+            return nil
         }
-        return nil
+        let links = ZoneLinks { read("tzdata.zi") }
+        return ZoneDatabase(
+            variableTZ: getenv("TZ").map { String(cString: $0) },
+            file: { read($0) ?? links.target(of: $0).flatMap(read) }, path: content)
     }
+
+    /// The limit for a file; a zone takes some kilobytes, tzdata.zi about a hundred. Unit: bytes.
+    private static let largestFile = 1 << 20
 
     private static func content(_ path: String) -> [UInt8]? {
         // A zone that cannot be read counts as one that does not exist.

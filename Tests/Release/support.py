@@ -21,6 +21,13 @@ VERSION = (ROOT / "VERSION").read_text().strip()
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "DEBIAN_FRONTEND": "noninteractive"}
 # How long anything may take before it counts as hanging. Unit: seconds.
 PATIENCE = 180
+# A part of a configuration with a current name of a time zone, and old ones of each kind.
+TIME_INTERVALS = """
+time_intervals:
+  - name: office
+    time_intervals:
+      [{location: Europe/Berlin}, {location: Asia/Calcutta}, {location: US/Eastern}, {location: EST5EDT}]
+"""
 
 
 def artifact(pattern: str) -> Path:

@@ -5,7 +5,7 @@ import re
 import shutil
 from pathlib import Path
 
-from support import API, CACHE, DIST, ENVIRONMENT, VERSION, Case, artifact, documented, run
+from support import API, CACHE, DIST, ENVIRONMENT, TIME_INTERVALS, VERSION, Case, artifact, documented, run
 
 NAME = "prometheus-alertmanager"
 STATE = "var/lib/prometheus/alertmanager"
@@ -110,6 +110,18 @@ class Debian12(Case):
         # A crash leaves more files than a stop.
         self.shell(f"systemctl kill --signal=KILL {NAME}; systemctl stop {NAME}; apt-get purge --yes {NAME}")
         self.assertEqual(self.leftovers(), [])
+
+    def test_the_service_runs_again_after_a_removal_that_fails(self) -> None:
+        self.boot()
+        self.install_package()
+        self.shell(f"echo 'exit 1' >>/var/lib/dpkg/info/{NAME}.prerm")
+        self.shell(f"dpkg --remove {NAME}", status=1)
+        self.assertEqual(API().text("/-/ready"), "OK")
+
+    def test_old_names_of_time_zones_are_known(self) -> None:
+        self.install_package()
+        (self.root / "opt/test.yml").write_text(self.webhook().configuration + TIME_INTERVALS)
+        self.assertIn("SUCCESS", self.shell("amtool check-config /opt/test.yml"))
 
     def test_an_upgrade_keeps_silences_and_arguments_and_a_purge_keeps_files_of_others(self) -> None:
         self.boot()

@@ -5,7 +5,7 @@ import os
 import re
 from pathlib import Path
 
-from support import API, ENVIRONMENT, VERSION, Case, Process, artifact, eventually, run
+from support import API, ENVIRONMENT, TIME_INTERVALS, VERSION, Case, Process, artifact, eventually, run
 
 # What prometheus-operator passes to a pod with the address {ip}. The pods here share one network, so the
 # address for HTTP differs too.
@@ -32,8 +32,8 @@ class Images(Case):
         self.hook.trust_in(self.files)
 
     def configure(self) -> None:
-        zone = "time_intervals: [{name: office, time_intervals: [{location: Europe/Berlin}]}]\n"
-        (self.files / "etc/alertmanager/alertmanager.yml").write_text(self.hook.configuration + zone)
+        configuration = self.hook.configuration + TIME_INTERVALS
+        (self.files / "etc/alertmanager/alertmanager.yml").write_text(configuration)
         (self.files / "etc/alertmanager/web-config.yaml").write_text("{}")
 
     def container(self, user: str, volume: Path) -> list[str]:
