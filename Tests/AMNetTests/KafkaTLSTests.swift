@@ -6,21 +6,24 @@ import Testing
 @Suite(.timeLimit(.minutes(2))) struct KafkaTLSTests {
     /// Whether the handshake succeeds. The server is no broker, so the first request fails after it.
     private static func connects(
-        version: String = "-tls1_3",
+        version: String = "-tls1_3", serverOptions: [String] = [], isAuthorityOfSystem: Bool = false,
         _ change: (inout HTTPClientOptions.TLS) -> Void
     ) async throws -> Bool {
         let folder = TestFolder()
         let identity = OpenSSLServer.identity(in: folder, "broker", names: "DNS:broker.test")
-        let server = try #require(OpenSSLServer(identity, [version]))
+        let server = try #require(OpenSSLServer(identity, [version] + serverOptions))
         defer { withExtendedLifetime(folder) { server.stop() } }
         var tls = HTTPClientOptions.TLS()
         tls.ca = .file(identity.certificate)
         change(&tls)
+        // OpenSSL itself would not look at a file of such a name.
+        let environment = isAuthorityOfSystem ? ["SSL_CERT_DIR": folder.path] : [:]
         let properties = [
             "bootstrap.servers": "127.0.0.1:\(server.port)", "api.version.request.timeout.ms": "1",
         ]
-        let producer = try KafkaProducer(topic: "events", properties: properties, tls: tls)
-        _ = try producer.send([1], key: [1])
+        let producer = try KafkaProducer(
+            topic: "events", properties: properties, tls: tls, environment: environment)
+        try producer.send([1], key: [1])
         while true {
             if let error = producer.poll().connectionErrors.first { return !error.contains("SSL_HANDSHAKE") }
             try Task.checkCancellation()
@@ -39,6 +42,49 @@ import Testing
             ($0.serverName, $0.ca, $0.insecureSkipVerify) = ("broker.test", nil, isInsecure)
         }
         #expect(connects == isInsecure)
+    }
+
+    @Test func `the authorities are those that the HTTP client trusts`() async throws {
+        #expect(
+            try await Self.connects(isAuthorityOfSystem: true) {
+                ($0.serverName, $0.ca) = ("broker.test", nil)
+            })
+    }
+
+    @Test func `a system without authorities is named as the cause`() {
+        let folder = TestFolder()
+        let environment = ["SSL_CERT_FILE": folder.path + "/none", "SSL_CERT_DIR": folder.path]
+        let failure = #expect(throws: KafkaFailure.self) {
+            try KafkaProducer(topic: "events", properties: [:], tls: .init(), environment: environment)
+        }
+        #expect(failure?.text.contains("set ca_file, or install ca-certificates") == true)
+    }
+
+    @Test(arguments: [false, true]) func `an inline certificate is sent with its chain`(hasChain: Bool)
+        async throws
+    {
+        let folder = TestFolder()
+        var chain = [OpenSSLServer.identity(in: folder, "root", names: "DNS:root.test")]
+        for name in ["intermediate", "client"] {
+            let (issuer, path) = (chain[0], "\(folder.path)/\(name)")
+            OpenSSLServer.run([
+                "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
+                "/CN=\(name)", "-CA", issuer.certificate, "-CAkey", issuer.key, "-keyout", path + ".key",
+                "-out",
+                path + ".pem",
+            ])
+            chain.insert(.init(certificate: path + ".pem", key: path + ".key"), at: 0)
+        }
+        let options = ["-Verify", "3", "-verify_return_error", "-CAfile", chain[2].certificate]
+        // In TLS 1.3 the client's handshake ends before the server has checked its certificate.
+        let connects = try await Self.connects(version: "-tls1_2", serverOptions: options) { tls in
+            tls.serverName = "broker.test"
+            tls.certificate = .inline(
+                chain.prefix(hasChain ? 2 : 1).map { TestFile.read($0.certificate) }.joined())
+            tls.key = .inline(TestFile.read(chain[0].key))
+        }
+        #expect(connects == hasChain)
+        withExtendedLifetime(folder) {}
     }
 
     @Test(arguments: [("", "-tls1_2", true), ("TLS13", "-tls1_2", false), ("TLS13", "-tls1_3", true)])

@@ -4,9 +4,11 @@ import AMNotify
 import AMSystem
 import AMTesting
 import AMText
+import AMWeb
 import Glibc
 import Testing
 
+@testable import AMConfig
 @testable import AMNet
 @testable import AMServer
 
@@ -108,11 +110,12 @@ import Testing
     {
         let receiver = try TestReceiver(status: 500)
         let output = """
-            url: 'http://\(receiver.address)/in?key=hidden', max_retries: 2, retry_backoff: 1ms, batch: \(isBatch), \
+            url: 'http://\(receiver.address)/in/secret-path?key=hidden', max_retries: 2, retry_backoff: 1ms, batch: \(isBatch), \
             http_config: {authorization: {credentials: hidden}}
             """
         let node = try TestNode(Self.configuration("webhook_outputs: [{\(output)}]"), Self.flags)
-        let drops = #"alertmanager_event_output_drops_total{output="webhook:http://\#(receiver.address)/in"}"#
+        let drops =
+            #"alertmanager_event_output_drops_total{output="webhook:http://\#(receiver.address)/in/secret-path"}"#
         while try await node.metric(drops) != 1 {}
         let connections = #"net_conntrack_dialer_conn_attempted_total{dialer_name="eventrecorder"}"#
         #expect(try await node.metric(connections) != nil)
@@ -124,25 +127,85 @@ import Testing
             #expect(request.headers["Authorization"] == "Bearer hidden")
         }
         #expect(!node.log.all.joined().contains("hidden"))
+        #expect(!node.log.all.joined().contains("secret-path"))
     }
 
-    @Test func `an output that hangs costs events, not answers`() async throws {
+    /// Reads a named pipe to its end, on a thread.
+    private static func drain(_ path: String) -> ConditionLock<[UInt8]?> {
+        let result = ConditionLock<[UInt8]?>(nil)
+        SystemThread.detached {
+            let bytes = (try? SystemFile.read(path, limit: 1 << 30)) ?? []
+            result.change { $0 = bytes }
+        }
+        return result
+    }
+
+    @Test func `an output that hangs holds up no answer and no other output, also after a reload`()
+        async throws
+    {
         let folder = TestFolder()
         // Opening a named pipe waits for its reader.
         mkfifo(folder.path + "/pipe", 0o600)
-        let node = try TestNode(Self.configuration("file_outputs: [{path: pipe}]"), Self.flags, in: folder)
-        let alerts = Array(repeating: #"{"labels":{"a":"b"}}"#, count: EventRecorder.queueLength)
-        _ = try await node.send("POST", "/api/v2/alerts", "[" + alerts.joined(separator: ",") + "]")
+        let node = try TestNode(
+            Self.configuration("file_outputs: [{path: pipe}, {path: one}]"), Self.flags, in: folder)
         #expect(try await node.silence("A").status == 200)
-        #expect(
-            try await node.metric(#"alertmanager_events_dropped_total{event_type="silence_created"}"#) == 1)
-        let reader = open(folder.path + "/pipe", O_RDONLY | O_CLOEXEC)
-        SystemThread.detached {
-            var bytes = [UInt8](repeating: 0, count: 65_536)
-            while read(reader, &bytes, bytes.count) > 0 {}
-            close(reader)
-        }
+        while Self.events(node, in: "one").count < 2 { _ = try await node.get("/-/ready") }
+        folder.write("alertmanager.yml", Self.configuration("file_outputs: [{path: pipe}, {path: two}]"))
+        #expect(try await node.send("POST", "/-/reload").status == 200)
+        _ = try await node.silence("B")
+        while Self.events(node, in: "two").isEmpty { _ = try await node.get("/-/ready") }
+        let piped = Self.drain(folder.path + "/pipe")
         node.server.stop()
+        let lines = piped.wait { $0 }.split(separator: 0x0A)
+        let kinds = try lines.map { Self.kind(try JSONValue(parsing: Array($0))) }
+        #expect(kinds == [Self.startup, "silenceCreated", "silenceCreated", Self.shutdown])
+    }
+
+    @Test func `a storm costs a stalled output no notification, and each loss is counted and logged`() throws
+    {
+        let (folder, log) = (TestFolder(), TestLog())
+        mkfifo(folder.path + "/pipe", 0o600)
+        var settings = EventRecorderSettings()
+        settings.files = [.init(path: folder.path + "/pipe")]
+        let sink = log.sink()
+        let recorder = EventRecorder(settings, client: HTTPClient()) { sink.write($0) }
+        let storm = Array(repeating: SampleEvents.frequent(SampleEvents.megabyte), count: 100)
+        for _ in 0..<3 { recorder.submit(EventBatch(storm + [SampleEvents.notification()], at: .epoch)) }
+        let dropped = try #require(recorder.stats.dropped["inhibition_muted_alert"])
+        #expect(Int(dropped) + recorder.stats.queueLength == 304)
+        #expect(log.messages.count { $0.contains("Events were dropped") } == 1)
+        let piped = Self.drain(folder.path + "/pipe")
+        while recorder.stats.outputs.values.first?.accepted["notification"] != 3 { SystemThread.offerCore() }
+        recorder.close()
+        let stats = recorder.stats
+        let logged = log.messages.compactMap { line in
+            line.firstRange(of: "events=").flatMap {
+                UInt64(line[$0.upperBound...].prefix(while: \.isNumber))
+            }
+        }
+        #expect(stats.dropped["notification"] == 0)
+        #expect(logged.reduce(0, +) == stats.dropped.values.reduce(0, +))
+        #expect(!piped.wait { $0 }.isEmpty)
+    }
+
+    @Test func `a webhook gets each event of a burst`() async throws {
+        let receiver = try TestReceiver()
+        var settings = EventRecorderSettings()
+        var webhook = EventRecorderSettings.WebhookOutput()
+        webhook.url = try WebURL("http://\(receiver.address)")
+        (webhook.batch, webhook.batchMaxEvents, webhook.workers) = (true, 1, 2)
+        settings.webhooks = [webhook]
+        let client = HTTPClient()
+        let recorder = EventRecorder(settings, client: client) { _ in }
+        let storm = Array(repeating: SampleEvents.frequent(), count: 1_500)
+        recorder.submit(EventBatch(storm + [SampleEvents.notification()], at: .epoch))
+        var kinds: [String] = []
+        for await request in receiver.requests.prefix(1_502) {
+            kinds.append(Self.kind(try JSONValue(parsing: request.body)[0] ?? .null))
+        }
+        recorder.close()
+        #expect(kinds.contains("notification"))
+        #expect(recorder.stats.outputs.values.map(\.dropped) == [0])
     }
 
     @Test func `protobuf has the field numbers of the schema`() {
@@ -175,7 +238,8 @@ import Testing
 
     @Test func `what a broker refuses is counted`() async throws {
         let kafka = try MockKafka(topic: "events")
-        try kafka.refuseNextMessage()
+        let notAuthorized: CInt = 29
+        try kafka.refuseNextRequest(code: notAuthorized)
         let node = try TestNode(
             Self.configuration("kafka_outputs: [{brokers: ['\(kafka.address)'], topic: events}]"), Self.flags)
         let labels = #"{error_type="broker",output="kafka:\#(kafka.address)/events"}"#

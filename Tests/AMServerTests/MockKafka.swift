@@ -43,11 +43,18 @@ final class MockKafka {
         kafka.destroy(client)
     }
 
-    func refuseNextMessage() throws {
+    /// - Parameter code: an error of Kafka's protocol.
+    func refuseNextRequest(code: CInt) throws {
         let push: @convention(c) (Handle, Int16, Int, UnsafePointer<CInt>) -> Void = try library.function(
             "mock_push_request_errors_array")
-        let (produce, notAuthorized): (Int16, CInt) = (0, 29)
-        push(cluster, produce, 1, [notAuthorized])
+        let produce: Int16 = 0
+        push(cluster, produce, 1, [code])
+    }
+
+    /// The broker keeps its port and serves no connection.
+    func goDown() throws {
+        let setDown: @convention(c) (Handle, Int32) -> CInt = try library.function("mock_broker_set_down")
+        _ = setDown(cluster, 1)
     }
 
     /// Waits for the next message of the topic.

@@ -78,7 +78,7 @@ extension EventRecorderSettings.FileOutput {
 }
 
 extension EventRecorderSettings.WebhookOutput {
-    /// Its name in the metrics and the log: the URL without user, query and fragment.
+    /// Its name in the metrics: the URL without user, query and fragment.
     package var name: String {
         "webhook:" + (url.map { "\($0.url.scheme)://\($0.url.host)\($0.url.escapedPath)" } ?? "")
     }

@@ -2,7 +2,7 @@ import Glibc
 
 /// Why there is no producer, or why a message was not delivered.
 package struct KafkaFailure: Error, Sendable, Equatable {
-    package enum Kind: String, Sendable { case timeout, network, broker, unknown }
+    package enum Kind: String, CaseIterable, Sendable { case timeout, network, broker, unknown }
 
     package var text: String
     package var kind = Kind.unknown
@@ -65,6 +65,8 @@ struct KafkaFunctions {
     let produce:
         @convention(c) (Handle, Int32, CInt, UnsafeRawPointer?, Int, UnsafeRawPointer?, Int, Context) -> CInt
     let poll: @convention(c) (Handle, CInt) -> CInt
+    let flush: @convention(c) (Handle, CInt) -> CInt
+    let fatalCode: @convention(c) (Handle, ErrorText, Int) -> CInt
     let lastError: @convention(c) () -> CInt
     let errorText: @convention(c) (CInt) -> Text
 
@@ -83,6 +85,8 @@ struct KafkaFunctions {
         topicDestroy = try library.function("topic_destroy")
         produce = try library.function("produce")
         poll = try library.function("poll")
+        flush = try library.function("flush")
+        fatalCode = try library.function("fatal_error")
         lastError = try library.function("last_error")
         errorText = try library.function("err2str")
     }

@@ -1,8 +1,17 @@
 package import AMBytes
 
-/// Sends messages to one topic. librdkafka connects, batches and retries on threads of its own, so no call
-/// waits for a broker. It is used by one thread.
+/// Sends messages to one topic. librdkafka connects and retries on threads of its own. It is used by one
+/// thread.
 package final class KafkaProducer {
+    /// What went wrong between two calls of `poll`.
+    package struct News {
+        /// One failure for each message that was given up.
+        package var lost: [KafkaFailure]
+        package var connectionErrors: [String]
+        /// Why this producer will never send anything again.
+        package var fatal: KafkaFailure?
+    }
+
     private final class CallbackState {
         /// The threads of librdkafka read it.
         let tls: KafkaTLS?
@@ -27,13 +36,16 @@ package final class KafkaProducer {
     private static let producerType: CInt = 0
     private static let partitionByKey: Int32 = -1
     private static let copyPayload: CInt = 2
-    private static let queueFull: CInt = -184
 
     /// - Parameter properties: settings of librdkafka, by name.
-    package init(topic name: String, properties: [String: String], tls: HTTPClientOptions.TLS?)
-        throws(KafkaFailure)
-    {
-        callbacks = CallbackState(tls: tls.map(KafkaTLS.init))
+    /// - Parameter environment: names the authorities to trust, as for `HTTPClient`.
+    package init(
+        topic name: String, properties: [String: String], tls: HTTPClientOptions.TLS?,
+        environment: [String: String] = [:]
+    ) throws(KafkaFailure) {
+        var security: KafkaTLS?
+        if let tls { security = try KafkaTLS(tls, environment: environment) }
+        callbacks = CallbackState(tls: security)
         let properties = properties.merging(callbacks.tls?.properties ?? [:]) { $1 }
         kafka = try KafkaFunctions(try KafkaLibrary())
         let configuration = kafka.confNew()
@@ -64,9 +76,7 @@ package final class KafkaProducer {
         if isAccepted { client = kafka.new(Self.producerType, configuration, &error, error.count) }
         guard client != nil else {
             kafka.confDestroy(configuration)
-            throw KafkaFailure(
-                text: String(
-                    decoding: error.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self))
+            throw KafkaFailure(text: Self.text(error))
         }
         topic = kafka.topicNew(client, name, nil)
         if topic == nil { throw KafkaFailure(text: "topic: " + kafka.failure(kafka.lastError()).text) }
@@ -77,24 +87,40 @@ package final class KafkaProducer {
         if let client { kafka.destroy(client) }
     }
 
-    /// Queues a message. Returns: false if the queue is full.
-    package func send(_ value: [UInt8], key: [UInt8]) throws(KafkaFailure) -> Bool {
-        if kafka.produce(
-            topic, Self.partitionByKey, Self.copyPayload, value, value.count, key, key.count, nil) == 0
-        {
-            pendingCount += 1
-            return true
-        }
-        let code = kafka.lastError()
-        guard code == Self.queueFull else { throw kafka.failure(code) }
-        return false
+    /// Whether a file of its TLS settings has changed. Only a new producer reads it.
+    package var hasOldCertificates: Bool { callbacks.tls?.haveFilesChanged ?? false }
+
+    /// Why it will never send anything again, as after a broker has lost the sequence of its messages.
+    package var fatalFailure: KafkaFailure? {
+        var details = [CChar](repeating: 0, count: 512)
+        let code = kafka.fatalCode(client, &details, details.count)
+        guard code != 0 else { return nil }
+        var failure = kafka.failure(code)
+        failure.text += ": " + Self.text(details)
+        return failure
     }
 
-    /// What went wrong since the last call: one failure for each lost message, and the errors of connections.
-    package func poll() -> (lost: [KafkaFailure], connectionErrors: [String]) {
+    /// Queues a message.
+    package func send(_ value: [UInt8], key: [UInt8]) throws(KafkaFailure) {
+        let result = kafka.produce(
+            topic, Self.partitionByKey, Self.copyPayload, value, value.count, key, key.count, nil)
+        guard result == 0 else { throw kafka.failure(kafka.lastError()) }
+        pendingCount += 1
+    }
+
+    /// Sends the queued messages without the delay of `linger.ms`, and waits at most this long for them.
+    package func poll(waitingMilliseconds: Int32 = 0) -> News {
+        // A timeout shows in `pendingCount`.
+        _ = kafka.flush(client, waitingMilliseconds)
         _ = kafka.poll(client, 0)
         pendingCount -= callbacks.codes.count
         defer { (callbacks.codes, callbacks.connectionErrors) = ([], []) }
-        return (callbacks.codes.filter { $0 != 0 }.map(kafka.failure), callbacks.connectionErrors)
+        return News(
+            lost: callbacks.codes.filter { $0 != 0 }.map(kafka.failure),
+            connectionErrors: callbacks.connectionErrors, fatal: fatalFailure)
+    }
+
+    private static func text(_ buffer: [CChar]) -> String {
+        String(decoding: buffer.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
     }
 }

@@ -5,7 +5,7 @@ internal import AMText
 /// An event in the form of Alertmanager's event recorder.
 package struct RecordedEvent {
     /// The raw value is the number of the field in the schema.
-    package enum Kind: Int, Sendable {
+    package enum Kind: Int, CaseIterable, Sendable {
         case alertmanagerStartupEvent = 1
         case alertmanagerShutdownEvent, alertCreated, alertResolved, alertGrouped, notification
         case silenceCreated, silenceUpdated, silenceMutedAlert, inhibitionMutedAlert

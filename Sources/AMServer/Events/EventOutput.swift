@@ -1,55 +1,70 @@
-import AMCore
+import AMConfig
+import AMNet
 import AMNotify
-import AMSystem
 import AMText
-import AMWeb
-import Synchronization
 
-/// A destination of the event recorder. Only the recorder's thread calls it.
+/// A destination of the event recorder. Only the thread of its `OutputWorker` calls it, so it may block.
 protocol EventOutput: AnyObject {
-    var report: OutputReport { get }
-    /// Writes or queues an event. `json` is the event's, made once for all outputs.
-    /// Returns: the number of its bytes.
-    func send(_ event: RecordedEvent, json: [UInt8]) throws(TextFailure) -> Int
+    /// Whether it takes another event. Until it does, events wait in the `EventQueue`, which decides what to
+    /// drop.
+    var hasRoom: Bool { get }
+    /// Writes or queues an event. Returns: the number of its bytes.
+    func send(_ event: RecordedEvent) throws(TextFailure) -> Int
     /// Does what is due. Returns: when to call it again; nil: after the next events.
     func poll(at now: SteadyTime) -> SteadyTime?
     /// Sends what it has held back. Returns: whether nothing is under way any more.
     func finish() -> Bool
+    /// Ends its work. Returns: the number of events that it has taken and not delivered.
+    func abandon() -> Int
 }
 
-/// Counts and logs what happens to the outputs of one name. It outlives reloads.
-final class OutputReport: Sendable {
-    let name: String
-    let counts = Mutex(EventRecorderStats.Output())
-    private let quietUntil = Mutex<[String: SteadyTime]>([:])
-    private let log: @Sendable (LogLine) -> Void
+/// What all outputs share.
+struct OutputContext: Sendable {
+    let schema: EventSchema
+    let client: HTTPClient
+    /// The variables that name the certificate authorities to trust.
+    let environment: [String: String]
+}
 
-    init(name: String, log: @escaping @Sendable (LogLine) -> Void) {
-        self.name = name
-        self.log = log
+/// One output of the section `event_recorder`.
+enum OutputSettings: Equatable, Sendable {
+    case file(path: String)
+    case webhook(EventRecorderSettings.WebhookOutput)
+    case kafka(EventRecorderSettings.KafkaOutput)
+    case standardOutput
+
+    static func all(in section: EventRecorderSettings) -> [OutputSettings] {
+        var all: [OutputSettings] = section.files.map { .file(path: $0.path) }
+        all += section.webhooks.map(OutputSettings.webhook)
+        all += section.kafkas.map(OutputSettings.kafka)
+        return all + repeatElement(.standardOutput, count: section.standardOutputs.count)
     }
 
-    /// Logs a message, at most once a minute.
-    func warn(_ message: String, _ cause: String) {
-        let now = SystemClock.steady()
-        let isDue = quietUntil.withLock { quietUntil in
-            if let end = quietUntil[message], now < end { return false }
-            quietUntil[message] = now + .minutes(1)
-            return true
+    /// The value of the metrics' label `output`.
+    var name: String {
+        switch self {
+        case .file(let path): "file:" + path
+        case .webhook(let webhook): webhook.name
+        case .kafka(let kafka): kafka.name
+        case .standardOutput: "stdout"
         }
-        guard isDue else { return }
-        log(
-            LogLine(
-                .warn, message, component: "eventrecorder",
-                [LogField("output", name), LogField("err", cause)]))
     }
 
-    /// Makes the counter of drops visible, for an output with a queue.
-    func showDrops() { counts.withLock { $0.dropped = $0.dropped ?? 0 } }
+    /// The log does not get the path of a URL, which is often a secret.
+    var loggedName: String {
+        guard case .webhook(let webhook) = self, let url = webhook.url?.url else { return name }
+        return "webhook:\(url.scheme)://\(url.host)"
+    }
 
-    func drop(_ count: Int, because cause: String) {
-        guard count > 0 else { return }
-        counts.withLock { $0.dropped = ($0.dropped ?? 0) + UInt64(count) }
-        warn("Events were dropped", cause)
+    /// - Parameter wake: the output calls it, on any thread, when it has room again or has become idle.
+    func open(_ context: OutputContext, _ report: OutputReport, wake: @escaping @Sendable () -> Void)
+        throws(TextFailure) -> any EventOutput
+    {
+        switch self {
+        case .file(let path): return try FileEventOutput(path: path)
+        case .webhook(let webhook): return try WebhookEventOutput(webhook, context.client, report, wake: wake)
+        case .kafka(let kafka): return try KafkaEventOutput(kafka, context, report)
+        case .standardOutput: return try FileEventOutput(path: nil)
+        }
     }
 }

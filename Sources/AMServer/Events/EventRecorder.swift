@@ -7,102 +7,134 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// The feature `event-recorder`: a queue, and a thread that encodes its events and hands them to the outputs.
-/// Whoever submits events never waits.
+/// The feature `event-recorder`: gives each event to the workers of all outputs. Whoever submits events never
+/// waits.
 final class EventRecorder: Sendable {
-    private enum Job {
-        case record(EventBatch)
-        case configure(EventRecorderSettings)
-        case stop
-    }
-
     private struct State {
-        var jobs = FIFOQueue<Job>()
-        var stats = EventRecorderStats()
+        var current: [OutputWorker] = []
+        /// Those that a reload has replaced, and that may still have events to send.
+        var retired: [OutputWorker] = []
+        /// By the name of the output.
         var reports: [String: OutputReport] = [:]
+        /// Of this node in the cluster, at the latest event.
+        var position = 0
         var isClosed = false
     }
 
-    /// Limit: while this many events wait, further ones are dropped.
-    static let queueLength = 8192
-    /// How long the outputs may take for their last events at a stop.
+    /// How long the outputs may take for their last events: at a stop, and after a reload has replaced them.
     private static let stopTime = GoDuration.seconds(5)
+    private static let replacementTime = GoDuration.seconds(30)
+    /// How long a reload waits to learn whether the new outputs can be created.
+    private static let creationTime = GoDuration.seconds(5)
 
     private let state = ConditionLock(State())
+    private let context: OutputContext
+    private let log: @Sendable (LogLine) -> Void
 
     init(_ settings: EventRecorderSettings, client: HTTPClient, log: @escaping @Sendable (LogLine) -> Void) {
-        let started = SystemClock.wall()
+        self.log = log
+        context = OutputContext(
+            schema: EventSchema(instance: ExternalURL.hostName(), seed: Server.seed()), client: client,
+            environment: Server.trustEnvironment())
+        let workers = OutputSettings.all(in: settings).map(start)
+        let startup = QueuedEvent(.alertmanagerStartupEvent, at: SystemClock.wall(), position: 0)
+        for worker in workers { worker.submit([startup]) }
+        state.withLock { $0.current = workers }
         SystemThread.detached { [self] in
             SystemThread.blockSignals()
-            var schema = EventSchema(instance: ExternalURL.hostName(), seed: Server.seed())
-            var outputs = EventOutputs(client: client, instance: schema.instance, log: log) { [self] in
-                report(for: $0, log)
-            }
-            outputs.configure(settings)
-            outputs.send(schema.startup(at: started))
-            run(&outputs, &schema)
-            state.change { $0.isClosed = true }
+            watch()
         }
     }
 
     var stats: EventRecorderStats {
-        var (stats, reports) = state.withLock { ($0.stats, $0.reports) }
+        let (workers, reports) = state.withLock { ($0.current, $0.reports) }
+        var stats = EventRecorderStats()
+        stats.queueLength = workers.map(\.queueLength).max() ?? 0
         stats.outputs = reports.mapValues { report in report.counts.withLock { $0 } }
+        // A rule sees the first loss only in a counter that was there before it.
+        for kind in RecordedEvent.Kind.allCases {
+            let type = kind.names.label
+            stats.dropped[type] = stats.outputs.values.reduce(0) { $0 + ($1.droppedFromQueue[type] ?? 0) }
+        }
         return stats
     }
 
-    /// The events of a turn are queued or dropped together.
     func submit(_ batch: EventBatch) {
-        state.change { state in
-            if state.stats.queueLength < Self.queueLength {
-                state.stats.queueLength += batch.events.count
-                state.jobs.append(.record(batch))
-            } else {
-                for kind in batch.events.lazy.compactMap({ RecordedEvent.Kind($0) }) {
-                    state.stats.dropped[kind.names.label, default: 0] += 1
-                }
-            }
+        let events = batch.events.compactMap { QueuedEvent($0, of: batch) }
+        let workers: [OutputWorker] = state.withLock { state in
+            state.position = batch.position
+            return events.isEmpty ? [] : state.current
         }
+        for worker in workers { worker.submit(events) }
     }
 
-    /// Later events go to the outputs of this section.
-    func configure(_ settings: EventRecorderSettings) {
-        state.change { $0.jobs.append(.configure(settings)) }
+    /// Later events go to the outputs of this section. Those that have not changed go on. If a new one cannot
+    /// be created, all stay as they are, unless none of them works. Call it from one thread at a time.
+    func configure(_ section: EventRecorderSettings) {
+        let before = state.withLock { $0.current }
+        var unused = before
+        var kept: [OutputWorker] = []
+        var made: [OutputWorker] = []
+        for settings in OutputSettings.all(in: section) {
+            if let index = unused.firstIndex(where: { $0.settings == settings }) {
+                kept.append(unused.remove(at: index))
+            } else {
+                made.append(start(settings))
+            }
+        }
+        let now = SystemClock.steady()
+        if before.contains(where: { $0.creationFailure(by: now) == nil }),
+            made.contains(where: { $0.creationFailure(by: now + Self.creationTime) != nil })
+        {
+            log(LogLine(.error, "The event recorder keeps its previous outputs", component: "eventrecorder"))
+            for worker in made { worker.retire(by: now) }
+            return
+        }
+        let replaced: [OutputWorker] = state.withLock { state in
+            if state.isClosed { return made }
+            state.current = kept + made
+            state.retired += unused
+            return unused
+        }
+        for worker in replaced { worker.retire(by: SystemClock.steady() + Self.replacementTime) }
     }
 
     /// Records the shutdown and waits for the outputs, but not for one that hangs.
     func close() {
-        state.change { $0.jobs.append(.stop) }
-        state.wait(until: SystemClock.steady() + Self.stopTime * 2) { $0.isClosed ? () : nil }
+        let last: State = state.change { state in
+            defer { (state.current, state.retired, state.isClosed) = ([], [], true) }
+            return state
+        }
+        let shutdown = QueuedEvent(
+            .alertmanagerShutdownEvent, at: SystemClock.wall(), position: last.position)
+        let end = SystemClock.steady() + Self.stopTime
+        for worker in last.current { worker.retire(by: end, last: shutdown) }
+        for worker in last.retired { worker.retire(by: end) }
+        for worker in last.current + last.retired { worker.awaitEnd(until: end + Self.stopTime) }
+        logLosses(dueBy: end + .hours(1))
     }
 
-    private func report(for name: String, _ log: @escaping @Sendable (LogLine) -> Void) -> OutputReport {
-        state.withLock { state in
-            let report = state.reports[name] ?? OutputReport(name: name, log: log)
-            state.reports[name] = report
+    private func start(_ settings: OutputSettings) -> OutputWorker {
+        let report = state.withLock { state in
+            let report = state.reports[settings.name] ?? OutputReport(name: settings.loggedName, log: log)
+            state.reports[settings.name] = report
             return report
         }
+        return OutputWorker(settings, context, report)
     }
 
-    private func run(_ outputs: inout EventOutputs, _ schema: inout EventSchema) {
-        var isStopping = false
-        while true {
-            let dueAt = outputs.poll()
-            if isStopping, dueAt == nil { return }
-            switch state.wait(until: dueAt, { $0.jobs.popFirst() }) {
-            case .record(let batch):
-                schema.position = batch.position
-                for event in batch.events where !outputs.current.isEmpty {
-                    if let recorded = schema.translate(event, at: batch.time) { outputs.send(recorded) }
-                }
-                state.withLock { $0.stats.queueLength -= batch.events.count }
-            case .configure(let settings): if !isStopping { outputs.configure(settings) }
-            case .stop:
-                outputs.send(schema.shutdown(at: SystemClock.wall()))
-                outputs.retire(within: Self.stopTime)
-                isStopping = true
-            case nil: break
-            }
+    /// Does what the thread of an output cannot do while it hangs.
+    private func watch() {
+        while state.wait(until: SystemClock.steady() + .seconds(1), { $0.isClosed ? true : nil }) == nil {
+            let now = SystemClock.steady()
+            let over = state.withLock { $0.retired }.filter { $0.awaitEnd(until: now) }
+            state.withLock { $0.retired.removeAll { worker in over.contains { $0 === worker } } }
+            logLosses(dueBy: now)
         }
+    }
+
+    private func logLosses(dueBy time: SteadyTime) {
+        let reports = state.withLock { $0.reports }
+        for (_, report) in reports.sorted(by: { $0.key < $1.key }) { report.logLosses(dueBy: time) }
     }
 }

@@ -5,7 +5,7 @@ import Glibc
 
 /// Writes events as lines of JSON to a file or to the standard output.
 final class FileEventOutput: EventOutput {
-    let report: OutputReport
+    let hasRoom = true
     /// nil: the standard output.
     private let path: String?
     /// The file is open only while events keep coming, so that it can be renamed or removed at any time.
@@ -13,16 +13,15 @@ final class FileEventOutput: EventOutput {
     /// Whether a failed write may have left a part of a line.
     private var hasFailed = false
 
-    init(path: String?, _ report: OutputReport) throws(TextFailure) {
+    init(path: String?) throws(TextFailure) {
         self.path = path
-        self.report = report
         _ = try opened()
     }
 
     deinit { closeFile() }
 
-    func send(_ event: RecordedEvent, json: [UInt8]) throws(TextFailure) -> Int {
-        let line = (hasFailed ? [0x0A] : []) + json + [0x0A]
+    func send(_ event: RecordedEvent) throws(TextFailure) -> Int {
+        let line = (hasFailed ? [0x0A] : []) + event.json + [0x0A]
         hasFailed = !Descriptor.write(line, on: try opened())
         if hasFailed { throw TextFailure("write \(path ?? "stdout"): \(SystemError.text(errno))") }
         return line.count
@@ -38,6 +37,8 @@ final class FileEventOutput: EventOutput {
     }
 
     func finish() -> Bool { true }
+
+    func abandon() -> Int { 0 }
 
     private func opened() throws(TextFailure) -> Int32 {
         guard let path else { return STDOUT_FILENO }

@@ -8,80 +8,179 @@ import AMWeb
 import Synchronization
 
 /// Sends events to a Kafka topic. Their key is the machine's name, so that those of a node share a partition.
+///
+/// librdkafka gets one batch at a time, which fits one request. With more, it would send the next request
+/// before it repeats one that failed, even if only one may be in flight. The batch is kept until it is
+/// settled, so that a new producer can take it over.
 final class KafkaEventOutput: EventOutput {
-    let report: OutputReport
-    private let producer: KafkaProducer
-    private let key: [UInt8]
-    private let isProtobuf: Bool
-
     /// Alertmanager's client holds this many events beside `buffer_size`.
-    private static let clientBuffer: Int64 = 10_000
+    private static let clientBuffer = 10_000
+    /// Limit: of the events that wait. Unit: bytes.
+    private static let mostWaiting = 32 << 20
+    /// Limit: of a batch, unless it is one event. Brokers take 1 MiB by default.
+    private static let largestBatch = (events: 4096, bytes: 512 << 10)
+    /// Limit: of one event, if the broker takes it. Unit: bytes.
+    private static let largestEvent = 64 << 20
+    private static let deliveryTime = GoDuration.minutes(5)
+    /// The time between two looks at the files of `tls_config`, and between two producers that fail.
+    static let renewalPause = GoDuration.seconds(5)
 
-    init(_ settings: EventRecorderSettings.KafkaOutput, key: String, _ report: OutputReport)
+    private let report: OutputReport
+    private let settings: EventRecorderSettings.KafkaOutput
+    private let tls: HTTPClientOptions.TLS?
+    private let environment: [String: String]
+    private let key: [UInt8]
+    /// nil: it has failed for good, and there is no new one yet.
+    private var producer: KafkaProducer?
+    private var renewalDueAt: SteadyTime?
+    private var waiting = FIFOQueue<[UInt8]>()
+    private var waitingBytes = 0
+    private var batch: [[UInt8]] = []
+    private var batchBegin: SteadyTime?
+    /// Whether the producer has the batch.
+    private var isBatchSent = false
+
+    init(_ settings: EventRecorderSettings.KafkaOutput, _ context: OutputContext, _ report: OutputReport)
         throws(TextFailure)
     {
         self.report = report
-        self.key = Array(key.utf8)
-        isProtobuf = settings.format == "protobuf"
+        self.settings = settings
+        environment = context.environment
+        key = Array(context.schema.instance.utf8)
         var tls: HTTPClientOptions.TLS?
         do throws(ConfigError) {
             if let given = settings.tls { tls = try HTTPClientOptions.TLS(given, .system) }
         } catch {
             throw TextFailure(error.text)
         }
+        self.tls = tls
         if let version = tls?.maxVersion, !["", "TLS13"].contains(version) {
             report.warn("tls_config.max_version has no effect", "librdkafka also offers TLS 1.3")
         }
         do throws(KafkaFailure) {
-            producer = try KafkaProducer(
-                topic: settings.topic, properties: Self.properties(settings), tls: tls)
+            producer = try makeProducer()
         } catch {
             throw TextFailure(error.text)
         }
-        report.showDrops()
+        report.counts.withLock { counts in
+            for kind in KafkaFailure.Kind.allCases { counts.kafkaErrors[kind.rawValue, default: 0] += 0 }
+        }
     }
 
-    deinit { report.drop(producer.pendingCount, because: "the output was closed") }
+    var hasRoom: Bool {
+        let buffer = settings.bufferSize > 0 ? Int(settings.bufferSize) : 1024
+        return waiting.count - Self.clientBuffer < buffer && waitingBytes < Self.mostWaiting
+    }
 
-    func send(_ event: RecordedEvent, json: [UInt8]) -> Int {
-        let value = isProtobuf ? event.protobuf : json
-        do throws(KafkaFailure) {
-            if try !producer.send(value, key: key) {
-                report.drop(1, because: "the queue of the output is full")
-            }
-        } catch {
-            count(error)
-        }
+    func send(_ event: RecordedEvent) -> Int {
+        let value = settings.format == "protobuf" ? event.protobuf : event.json
+        waiting.append(value)
+        waitingBytes += value.count
         return value.count
     }
 
-    func poll(at now: SteadyTime) -> SteadyTime? { now + (finish() ? .seconds(5) : .milliseconds(100)) }
-
-    func finish() -> Bool {
-        let (lost, connectionErrors) = producer.poll()
-        for failure in lost { count(failure) }
-        if let text = connectionErrors.first { report.warn("The connection to Kafka failed", text) }
-        return producer.pendingCount == 0
+    func poll(at now: SteadyTime) -> SteadyTime? {
+        if batch.isEmpty { beginBatch(at: now) }
+        renewProducer(at: now)
+        guard let producer else { return renewalDueAt }
+        if !isBatchSent { sendBatch(with: producer) }
+        let news = producer.poll(waitingMilliseconds: 100)
+        if let failure = news.fatal {
+            report.warn("The Kafka producer failed and is replaced", failure.text)
+            (self.producer, isBatchSent) = (nil, false)
+            giveUpBatch(ifOverdueAt: now, failure)
+            return now
+        }
+        count(news.lost)
+        if let text = news.connectionErrors.first { report.warn("The connection to Kafka failed", text) }
+        if producer.pendingCount == 0 { endBatch() }
+        return finish() ? now + Self.renewalPause : now
     }
 
-    private func count(_ failure: KafkaFailure) {
-        report.counts.withLock { $0.kafkaErrors[failure.kind.rawValue, default: 0] += 1 }
-        report.warn("Events were not delivered to Kafka", failure.text)
+    func finish() -> Bool { batch.isEmpty && waiting.isEmpty }
+
+    func abandon() -> Int { batch.count + waiting.count }
+
+    private func beginBatch(at now: SteadyTime) {
+        var bytes = 0
+        while let value = waiting.first, batch.count < Self.largestBatch.events,
+            batch.isEmpty || bytes + value.count <= Self.largestBatch.bytes
+        {
+            _ = waiting.popFirst()
+            batch.append(value)
+            bytes += value.count
+        }
+        waitingBytes -= bytes
+        batchBegin = batch.isEmpty ? nil : now
     }
 
-    /// The settings in librdkafka's terms.
-    private static func properties(_ settings: EventRecorderSettings.KafkaOutput) -> [String: String] {
-        let buffer = settings.bufferSize > 0 ? min(settings.bufferSize, 1 << 30) : 1024
+    private func sendBatch(with producer: KafkaProducer) {
+        isBatchSent = true
+        batch.removeAll { value in
+            do throws(KafkaFailure) {
+                try producer.send(value, key: key)
+                return false
+            } catch {
+                // What a failed producer refuses stays for the next one.
+                guard producer.fatalFailure == nil else { return false }
+                count([error])
+                return true
+            }
+        }
+    }
+
+    private func endBatch() { (batch, batchBegin, isBatchSent) = ([], nil, false) }
+
+    private func giveUpBatch(ifOverdueAt now: SteadyTime, _ failure: KafkaFailure) {
+        guard let batchBegin, batchBegin + Self.deliveryTime <= now else { return }
+        count(batch.map { _ in failure })
+        endBatch()
+    }
+
+    /// Replaces a producer that has failed, or whose certificates have changed. If that fails, as between the
+    /// writes of a certificate and of its key, the old one stays.
+    private func renewProducer(at now: SteadyTime) {
+        if let renewalDueAt, now < renewalDueAt { return }
+        guard producer == nil || tls != nil else { return }
+        // A batch that is just under way would arrive twice.
+        if isBatchSent, let batchBegin, now < batchBegin + Self.renewalPause { return }
+        renewalDueAt = now + Self.renewalPause
+        guard producer?.hasOldCertificates ?? true else { return }
+        do throws(KafkaFailure) {
+            let new = try makeProducer()
+            if producer != nil { report.inform("The Kafka output uses its new certificates") }
+            (producer, isBatchSent) = (new, false)
+        } catch {
+            report.warn("The Kafka producer cannot be replaced", error.text)
+            if producer == nil { giveUpBatch(ifOverdueAt: now, error) }
+        }
+    }
+
+    private func count(_ lost: [KafkaFailure]) {
+        guard let first = lost.first else { return }
+        report.counts.withLock { counts in
+            for failure in lost { counts.kafkaErrors[failure.kind.rawValue, default: 0] += 1 }
+        }
+        report.warn("Events were not delivered to Kafka", first.text, losing: lost.count)
+    }
+
+    private func makeProducer() throws(KafkaFailure) -> KafkaProducer {
         var properties: [String: String] = [:]
         properties["bootstrap.servers"] = settings.brokers.joined(separator: ",")
         properties["client.id"] = settings.clientID.isEmpty ? "alertmanager" : settings.clientID
         properties["acks"] = ["none": "0", "all": "-1"][settings.acks] ?? "1"
         properties["enable.idempotence"] = String(settings.acks == "all")
         properties["compression.codec"] = settings.compression.isEmpty ? "none" : settings.compression
-        properties["queue.buffering.max.messages"] = String(buffer + clientBuffer)
-        properties["queue.buffering.max.kbytes"] = String(64 << 10)
+        properties["allow.auto.create.topics"] = "false"
+        properties["message.timeout.ms"] = String(Self.deliveryTime.nanoseconds / 1_000_000)
+        properties["message.max.bytes"] = String(Self.largestEvent)
+        properties["batch.size"] = String(Self.largestEvent)
+        // No part of a batch leaves before `KafkaProducer.poll` sends all of it.
+        properties["linger.ms"] = "1000"
+        properties["max.in.flight"] = "1"
         // The partition that Kafka's own clients choose for a key.
         properties["partitioner"] = "murmur2_random"
-        return properties
+        return try KafkaProducer(
+            topic: settings.topic, properties: properties, tls: tls, environment: environment)
     }
 }

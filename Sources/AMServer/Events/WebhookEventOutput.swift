@@ -9,17 +9,16 @@ import Synchronization
 
 /// Posts events as JSON: each on its own, or many in one array.
 final class WebhookEventOutput: EventOutput {
-    let report: OutputReport
     private let settings: EventRecorderSettings.WebhookOutput
     private let poster: EventPoster
     /// The array that is being filled, without its closing bracket.
     private var batch = EventPoster.Body()
     private var batchDueAt: SteadyTime?
 
-    init(_ given: EventRecorderSettings.WebhookOutput, _ client: HTTPClient, _ report: OutputReport)
-        throws(TextFailure)
-    {
-        self.report = report
+    init(
+        _ given: EventRecorderSettings.WebhookOutput, _ client: HTTPClient, _ report: OutputReport,
+        wake: @escaping @Sendable () -> Void
+    ) throws(TextFailure) {
         settings = given.withDefaults
         let headers = HTTPFields([
             .init("Content-Type", "application/json"),
@@ -33,13 +32,13 @@ final class WebhookEventOutput: EventOutput {
         } catch {
             throw TextFailure(error.text)
         }
-        poster = EventPoster(request, settings, client, report)
-        report.showDrops()
+        poster = EventPoster(request, settings, client, report, wake: wake)
     }
 
-    deinit { poster.cancel() }
+    var hasRoom: Bool { poster.hasRoom }
 
-    func send(_ event: RecordedEvent, json: [UInt8]) -> Int {
+    func send(_ event: RecordedEvent) -> Int {
+        let json = event.json
         guard settings.batch else {
             poster.submit(EventPoster.Body(bytes: json, events: 1))
             return json.count
@@ -56,6 +55,7 @@ final class WebhookEventOutput: EventOutput {
     }
 
     func poll(at now: SteadyTime) -> SteadyTime? {
+        guard hasRoom else { return nil }
         if let batchDueAt, batchDueAt <= now { endBatch() }
         return batchDueAt
     }
@@ -64,6 +64,8 @@ final class WebhookEventOutput: EventOutput {
         endBatch()
         return poster.isIdle
     }
+
+    func abandon() -> Int { batch.events + poster.cancel() }
 
     private func endBatch() {
         guard batch.events > 0 else { return }
@@ -82,13 +84,12 @@ private final class EventPoster: Sendable {
 
     private struct State {
         var waiting = FIFOQueue<Body>()
-        var waitingBytes = 0
+        /// The events that wait or are being posted.
+        var events = 0
         var workers: [Int: Task<Void, Never>] = [:]
         var nextWorker = 0
     }
 
-    /// Limit: the requests that wait, and their bytes.
-    private static let mostWaiting = (requests: 1024, bytes: 32 << 20)
     private static let longestBackoff = GoDuration.seconds(30)
 
     private let state = Mutex(State())
@@ -96,49 +97,61 @@ private final class EventPoster: Sendable {
     private let settings: EventRecorderSettings.WebhookOutput
     private let client: HTTPClient
     private let report: OutputReport
+    private let wake: @Sendable () -> Void
 
     init(
         _ request: OutgoingRequest, _ settings: EventRecorderSettings.WebhookOutput, _ client: HTTPClient,
-        _ report: OutputReport
+        _ report: OutputReport, wake: @escaping @Sendable () -> Void
     ) {
         self.request = request
         self.settings = settings
         self.client = client
         self.report = report
+        self.wake = wake
     }
 
     var isIdle: Bool { state.withLock { $0.workers.isEmpty } }
 
+    /// One request waits for each worker.
+    var hasRoom: Bool { state.withLock { $0.waiting.count < settings.workers } }
+
     func submit(_ body: Body) {
-        let hasRoom = state.withLock { state in
-            guard state.waiting.count < Self.mostWaiting.requests, state.waitingBytes < Self.mostWaiting.bytes
-            else { return false }
+        state.withLock { state in
             state.waiting.append(body)
-            state.waitingBytes += body.bytes.count
+            state.events += body.events
             if state.workers.count < settings.workers {
                 let number = state.nextWorker
                 state.nextWorker += 1
                 state.workers[number] = Tasks.start { await self.work(as: number) }
             }
-            return true
         }
-        if !hasRoom { report.drop(body.events, because: "the queue of the output is full") }
     }
 
-    /// Drops what is not delivered yet.
-    func cancel() { for worker in state.withLock({ $0.workers.values }) { worker.cancel() } }
+    /// Ends all requests. Returns: the number of their events.
+    func cancel() -> Int {
+        let last = state.withLock { exchange(&$0, with: State()) }
+        for worker in last.workers.values { worker.cancel() }
+        return last.events
+    }
 
     private func work(as number: Int) async {
         while let body = next(for: number) {
-            if let failure = await post(body) { report.drop(body.events, because: failure) }
+            let failure = await post(body)
+            let wasCancelled = state.withLock { state in
+                guard state.workers[number] != nil else { return true }
+                state.events -= body.events
+                return false
+            }
+            if let failure, !wasCancelled { report.drop(body.events, because: failure) }
         }
     }
 
     /// nil: the worker ends.
     private func next(for worker: Int) -> Body? {
-        state.withLock { state in
+        defer { wake() }
+        return state.withLock { state in
             let body = state.waiting.popFirst()
-            if let body { state.waitingBytes -= body.bytes.count } else { state.workers[worker] = nil }
+            if body == nil { state.workers[worker] = nil }
             return body
         }
     }

@@ -7,8 +7,10 @@ package struct EventRecorderStats: Sendable {
         package var accepted: [String: UInt64] = [:]
         package var failed: [String: UInt64] = [:]
         package var bytes: [String: UInt64] = [:]
-        /// Events that it accepted and lost; nil: it has no queue.
-        package var dropped: UInt64?
+        /// Events that its queue lost, or that it accepted and lost.
+        package var dropped: UInt64 = 0
+        /// Those of them that its queue lost, by type of event.
+        package var droppedFromQueue: [String: UInt64] = [:]
         /// By type of error.
         package var kafkaErrors: [String: UInt64] = [:]
 
@@ -34,24 +36,27 @@ extension MetricCatalogue {
     static let eventBytes = counter(
         "alertmanager_event_recorder_bytes_written_total", "Bytes of the events that an output accepted.")
     static let eventQueue = gauge(
-        "alertmanager_event_recorder_queue_length", "Events that wait for the outputs.")
+        "alertmanager_event_recorder_queue_length", "Events that wait for the slowest output.")
     static let eventsDropped = counter(
-        "alertmanager_events_dropped_total", "Events that found the queue full.")
+        "alertmanager_events_dropped_total", "Events that the queue of an output dropped.")
     static let eventOutputDrops = counter(
-        "alertmanager_event_output_drops_total", "Events that a webhook or Kafka output accepted and dropped."
-    )
+        "alertmanager_event_output_drops_total", "Events that an output or its queue dropped.")
     static let kafkaErrors = counter(
         "alertmanager_event_kafka_produce_errors_total", "Events that could not be delivered to Kafka.")
+
+    static let spansDropped = counter(
+        "amserver_spans_dropped_total", "Spans that the collector did not get or rejected.")
 }
 
 extension MetricsPage {
-    /// The history and the event recorder, where they are on.
+    /// Tracing, and the history and the event recorder where they are on.
     func addEvents(_ page: inout Exposition) {
         if let history = facts.server.history {
             page.add(MetricCatalogue.historyHealthy, history.isHealthy ? 1.0 : 0.0)
             page.add(MetricCatalogue.historyBytes, Double(history.bytes))
             page.add(MetricCatalogue.historyDropped, history.dropped)
         }
+        page.add(MetricCatalogue.spansDropped, facts.server.droppedSpans)
         guard let recorder = facts.server.eventRecorder else { return }
         func add(
             _ family: MetricFamily, _ counts: [String: UInt64], by name: String,
@@ -63,7 +68,7 @@ extension MetricsPage {
         }
         page.add(MetricCatalogue.eventQueue, Double(recorder.queueLength))
         add(MetricCatalogue.eventsDropped, recorder.dropped, by: "event_type")
-        add(MetricCatalogue.eventOutputDrops, recorder.outputs.compactMapValues(\.dropped), by: "output")
+        add(MetricCatalogue.eventOutputDrops, recorder.outputs.mapValues(\.dropped), by: "output")
         for (name, counts) in recorder.outputs.sorted(by: { $0.key < $1.key }) {
             let output = ("output", name)
             add(

@@ -77,6 +77,7 @@ package struct ServerSnapshot: Sendable {
     /// nil: it is off.
     package var history: HistoryStats?
     package var eventRecorder: EventRecorderStats?
+    package var droppedSpans: UInt64 = 0
     /// Inputs that wait for the engine.
     package var waitingInputs = 0
     /// Notifications that are being sent.

@@ -1,0 +1,90 @@
+import AMNotify
+import AMSystem
+import AMText
+
+/// The events that wait for one output. They leave in their order while the output keeps up. When it does
+/// not, rare events, such as notifications, go before the frequent ones and take their room.
+struct EventQueue: Sendable {
+    /// Numbers of events, by kind.
+    typealias Losses = [RecordedEvent.Kind: Int]
+
+    private struct Entry {
+        let event: QueuedEvent
+        let number: UInt64
+        let since: SteadyTime
+    }
+
+    private struct Part {
+        var entries = FIFOQueue<Entry>()
+        var bytes = 0
+
+        mutating func append(_ entry: Entry) {
+            entries.append(entry)
+            bytes += entry.event.bytes
+        }
+
+        mutating func popFirst() -> QueuedEvent? {
+            let event = entries.popFirst()?.event
+            bytes -= event?.bytes ?? 0
+            return event
+        }
+    }
+
+    /// Limit: the memory of all events. Unit: bytes.
+    static let room = 64 << 20
+    /// Limit: frequent events may use all the room for a burst, but an output that is down keeps only this
+    /// much of them. Unit: bytes.
+    static let lastingRoom = 8 << 20
+    static let longestBurst = GoDuration.seconds(30)
+    /// How long a rare event waits for earlier frequent ones.
+    static let patience = GoDuration.seconds(1)
+
+    private var rare = Part()
+    private var frequent = Part()
+    private var added: UInt64 = 0
+
+    var count: Int { rare.entries.count + frequent.entries.count }
+    var bytes: Int { rare.bytes + frequent.bytes }
+
+    /// Adds events. The oldest frequent ones make room for them. Returns: what was dropped.
+    mutating func add(_ events: [QueuedEvent], at now: SteadyTime) -> Losses {
+        var lost: Losses = [:]
+        for event in events {
+            while bytes >= Self.room || hasStaleEvents(at: now), let oldest = frequent.popFirst() {
+                lost[oldest.kind, default: 0] += 1
+            }
+            guard bytes < Self.room else {
+                lost[event.kind, default: 0] += 1
+                continue
+            }
+            added += 1
+            let entry = Entry(event: event, number: added, since: now)
+            if event.isFrequent { frequent.append(entry) } else { rare.append(entry) }
+        }
+        return lost
+    }
+
+    mutating func next(at now: SteadyTime) -> QueuedEvent? {
+        guard let first = rare.entries.first else { return frequent.popFirst() }
+        let isOldest = frequent.entries.first.map { first.number < $0.number } ?? true
+        let isUrgent = first.since + Self.patience <= now || rare.bytes >= Self.lastingRoom
+        return isOldest || isUrgent ? rare.popFirst() : frequent.popFirst()
+    }
+
+    mutating func dropFrequent() -> Losses {
+        var lost: Losses = [:]
+        while let event = frequent.popFirst() { lost[event.kind, default: 0] += 1 }
+        return lost
+    }
+
+    mutating func dropAll() -> Losses {
+        var lost = dropFrequent()
+        while let event = rare.popFirst() { lost[event.kind, default: 0] += 1 }
+        return lost
+    }
+
+    private func hasStaleEvents(at now: SteadyTime) -> Bool {
+        guard frequent.bytes > Self.lastingRoom, let oldest = frequent.entries.first else { return false }
+        return oldest.since + Self.longestBurst <= now
+    }
+}

@@ -1,0 +1,104 @@
+import AMCore
+import AMNotify
+import AMSystem
+import AMText
+import AMWeb
+import Synchronization
+
+/// Counts and logs what happens to the outputs of one name. It outlives reloads.
+///
+/// Each message is logged at most once a minute. The events that are lost meanwhile are added up for its next
+/// line.
+final class OutputReport: Sendable {
+    private struct Notice {
+        var quietUntil: SteadyTime?
+        var cause = ""
+        var events = 0
+        /// The types of these events, as far as they are known.
+        var types: Set<String> = []
+
+        func isDue(at now: SteadyTime) -> Bool { quietUntil.map { $0 <= now } ?? true }
+
+        /// The fields of a line that is written now.
+        mutating func take(at now: SteadyTime) -> [LogField] {
+            var fields = events > 0 ? [LogField("events", .int(events))] : []
+            if !types.isEmpty { fields.append(LogField("types", types.sorted().joined(separator: ","))) }
+            fields.append(LogField("err", cause))
+            self = Notice(quietUntil: now + .minutes(1))
+            return fields
+        }
+    }
+
+    private static let dropMessage = "Events were dropped"
+
+    let counts = Mutex(EventRecorderStats.Output())
+    /// By message.
+    private let notices = Mutex<[String: Notice]>([:])
+    private let name: String
+    private let log: @Sendable (LogLine) -> Void
+
+    /// - Parameter name: what the log calls the output.
+    init(name: String, log: @escaping @Sendable (LogLine) -> Void) {
+        self.name = name
+        self.log = log
+    }
+
+    /// Logs a failure, which may have cost some events.
+    func warn(_ message: String, _ cause: String, losing events: Int = 0, types: [String] = []) {
+        let now = SystemClock.steady()
+        let fields: [LogField]? = notices.withLock { notices in
+            var notice = notices[message] ?? Notice()
+            notice.cause = cause
+            notice.events += events
+            notice.types.formUnion(types)
+            defer { notices[message] = notice }
+            return notice.isDue(at: now) ? notice.take(at: now) : nil
+        }
+        if let fields { write(.warn, message, fields) }
+    }
+
+    func inform(_ message: String) { write(.info, message, []) }
+
+    /// Logs an error at once.
+    func error(_ message: String, _ cause: String) { write(.error, message, [LogField("err", cause)]) }
+
+    /// Notes events that the output had taken.
+    func drop(_ count: Int, because cause: String) {
+        guard count > 0 else { return }
+        counts.withLock { $0.dropped += UInt64(count) }
+        warn(Self.dropMessage, cause, losing: count)
+    }
+
+    /// Notes events that the output's queue has lost.
+    func drop(_ lost: EventQueue.Losses, because cause: String) {
+        guard !lost.isEmpty else { return }
+        let total = lost.values.reduce(0, +)
+        counts.withLock { counts in
+            counts.dropped += UInt64(total)
+            for (kind, count) in lost {
+                counts.droppedFromQueue[kind.names.label, default: 0] += UInt64(count)
+            }
+        }
+        warn(Self.dropMessage, cause, losing: total, types: lost.keys.map(\.names.label))
+    }
+
+    /// Logs the losses whose lines are due by a time.
+    func logLosses(dueBy time: SteadyTime) {
+        let lines = notices.withLock { notices in
+            var lines: [(message: String, fields: [LogField])] = []
+            for message in notices.keys.sorted() {
+                guard var notice = notices[message], notice.events > 0, notice.isDue(at: time) else {
+                    continue
+                }
+                lines.append((message, notice.take(at: time)))
+                notices[message] = notice
+            }
+            return lines
+        }
+        for (message, fields) in lines { write(.warn, message, fields) }
+    }
+
+    private func write(_ level: LogLevel, _ message: String, _ fields: [LogField]) {
+        log(LogLine(level, message, component: "eventrecorder", [LogField("output", name)] + fields))
+    }
+}

@@ -1,0 +1,171 @@
+import AMNotify
+import AMSystem
+import AMText
+import AMWeb
+import Synchronization
+
+/// The queue of one output, and the thread that creates the output and hands the events to it. An output
+/// that hangs stops only this thread.
+final class OutputWorker: Sendable {
+    private struct State {
+        var queue = EventQueue()
+        /// The event that follows all others.
+        var last: QueuedEvent?
+        /// The kind of the event that the thread is handing over.
+        var inHand: RecordedEvent.Kind?
+        /// Of the latest attempt to create the output; nil: the first one has not ended.
+        var creation: Result<Void, TextFailure>?
+        /// When the output has to be closed; nil: it is in use.
+        var end: SteadyTime?
+        var isWoken = false
+        var takesEvents = true
+        var hasEnded = false
+
+        var isEmpty: Bool { queue.count == 0 && last == nil }
+    }
+
+    /// The longest time between two calls of `EventOutput.poll` while events keep coming.
+    private static let pollInterval = GoDuration.milliseconds(100)
+    private static let creationPause = GoDuration.seconds(5)
+    /// This time before the end is kept for rare events.
+    private static let reserve = GoDuration.seconds(1)
+    private static let closed = "the output was closed"
+
+    let settings: OutputSettings
+    let report: OutputReport
+    private let context: OutputContext
+    private let state = ConditionLock(State())
+
+    init(_ settings: OutputSettings, _ context: OutputContext, _ report: OutputReport) {
+        self.settings = settings
+        self.context = context
+        self.report = report
+        SystemThread.detached { [self] in
+            SystemThread.blockSignals()
+            if let output = create() {
+                serve(output)
+                report.drop(output.abandon(), because: Self.closed)
+            }
+            dropQueue()
+            state.change { $0.hasEnded = true }
+        }
+    }
+
+    var queueLength: Int { state.withLock { $0.queue.count } }
+
+    /// Why the output cannot be created; nil: it was created, or is still being created at that time.
+    func creationFailure(by time: SteadyTime) -> String? {
+        guard case .failure(let failure) = state.wait(until: time, { $0.creation }) else { return nil }
+        return failure.text
+    }
+
+    /// Never waits for the output.
+    func submit(_ events: [QueuedEvent]) {
+        let now = SystemClock.steady()
+        let lost = state.change { $0.takesEvents ? $0.queue.add(events, at: now) : nil }
+        if let lost {
+            report.drop(lost, because: "the queue of the output is full")
+        } else {
+            report.drop(Dictionary(events.map { ($0.kind, 1) }, uniquingKeysWith: +), because: Self.closed)
+        }
+    }
+
+    /// Gives the output until a time for the events that wait, and for a last one.
+    func retire(by end: SteadyTime, last: QueuedEvent? = nil) {
+        state.change { state in
+            state.end = min(state.end ?? end, end)
+            state.last = last
+            state.isWoken = true
+        }
+    }
+
+    /// Waits for the end of a retired output, at most until a time. One that hangs beyond its own time loses
+    /// its events. Returns: whether it is over.
+    @discardableResult
+    func awaitEnd(until time: SteadyTime) -> Bool {
+        guard let end = state.withLock({ $0.end }) else { return false }
+        let overdueAt = end + Self.reserve
+        if state.wait(until: min(time, overdueAt), { $0.hasEnded ? true : nil }) == true { return true }
+        guard SystemClock.isDue(overdueAt) else { return false }
+        dropQueue()
+        return true
+    }
+
+    /// Tries until it succeeds; nil: the output was retired first.
+    private func create() -> (any EventOutput)? {
+        while true {
+            do throws(TextFailure) {
+                let output = try settings.open(context, report) { [state] in
+                    state.change { $0.isWoken = true }
+                }
+                state.change { $0.creation = .success(()) }
+                return output
+            } catch {
+                let message = "An output of the event recorder cannot be created"
+                if state.withLock({ $0.creation == nil }) {
+                    report.error(message, error.text)
+                } else {
+                    report.warn(message, error.text)
+                }
+                state.change { $0.creation = .failure(error) }
+            }
+            if state.wait(until: SystemClock.steady() + Self.creationPause, { $0.end }) != nil { return nil }
+        }
+    }
+
+    private func serve(_ output: any EventOutput) {
+        while true {
+            let pollAt = SystemClock.steady() + Self.pollInterval
+            while output.hasRoom, !SystemClock.isDue(pollAt), let event = next() { send(event, to: output) }
+            let (end, isEmpty) = state.withLock { state in
+                state.inHand = nil
+                return (state.end, state.isEmpty)
+            }
+            let dueAt = output.poll(at: SystemClock.steady())
+            if end != nil, (isEmpty && output.finish()) || SystemClock.isDue(end) { return }
+            let hasRoom = output.hasRoom
+            _ = state.wait(until: [dueAt, end].compactMap { $0 }.min()) { state in
+                exchange(&state.isWoken, with: false) || (hasRoom && !state.isEmpty) ? true : nil
+            }
+        }
+    }
+
+    private func next() -> QueuedEvent? {
+        let now = SystemClock.steady()
+        let (event, lost): (QueuedEvent?, EventQueue.Losses) = state.withLock { state in
+            let isNearEnd = state.end.map { $0 <= now + Self.reserve } ?? false
+            let lost = isNearEnd ? state.queue.dropFrequent() : [:]
+            let event = state.queue.next(at: now) ?? state.last.take()
+            state.inHand = event?.kind
+            return (event, lost)
+        }
+        report.drop(lost, because: Self.closed)
+        return event
+    }
+
+    private func send(_ queued: QueuedEvent, to output: any EventOutput) {
+        guard let event = queued.translated(by: context.schema) else { return }
+        let type = event.kind.names.label
+        do throws(TextFailure) {
+            let size = try output.send(event)
+            report.counts.withLock {
+                $0.accepted[type, default: 0] += 1
+                $0.bytes[type, default: 0] += UInt64(size)
+            }
+        } catch {
+            report.counts.withLock { $0.failed[type, default: 0] += 1 }
+            report.warn("Events could not be written", error.text, losing: 1, types: [type])
+        }
+    }
+
+    private func dropQueue() {
+        let lost: EventQueue.Losses = state.withLock { state in
+            state.takesEvents = false
+            var lost = state.queue.dropAll()
+            if let kind = state.inHand.take() { lost[kind, default: 0] += 1 }
+            if let last = state.last.take() { lost[last.kind, default: 0] += 1 }
+            return lost
+        }
+        report.drop(lost, because: Self.closed)
+    }
+}
