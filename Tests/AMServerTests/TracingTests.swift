@@ -54,4 +54,51 @@ import Testing
                 [LogField("spans", .int(7)), LogField("err", "the queue is full")]
             ])
     }
+
+    /// Exports spans to a collector that always responds in one way, and stops after its first response.
+    private static func export(_ count: Int, responding response: IncomingResponse) throws -> (
+        requests: Int, lines: [[LogField]], lost: UInt64
+    ) {
+        var settings = TracingSettings()
+        (settings.clientType, settings.endpoint) = ("http", "collector.invalid:4318")
+        let (requests, lines) = (ConditionLock(0), ConditionLock<[[LogField]]>([]))
+        let exporter = SpanExporter(
+            send: { _, completion in
+                requests.change { $0 += 1 }
+                completion(.success(response))
+            }, log: { line in lines.change { $0.append(line.fields) } })
+        exporter.use(try TraceCollector(settings, .system))
+        let span = try #require(TraceContext(traceparent: header)).begin("span")
+        exporter.export(Array(repeating: span, count: count))
+        requests.wait { $0 > 0 ? () : nil }
+        exporter.stop()
+        return (requests.withLock { $0 }, lines.withLock { $0 }, exporter.lostCount)
+    }
+
+    @Test func `rejected spans are logged and counted, and not sent again`() throws {
+        let body = CollectorResponse.partialSuccess(rejected: 3, "too old")
+        let seen = try Self.export(
+            SpanExporter.batchLength, responding: CollectorResponse.http(200, body: body))
+        #expect(seen.requests == 1)
+        #expect(seen.lost == 3)
+        #expect(
+            seen.lines == [
+                [LogField("spans", .int(3)), LogField("err", "the collector rejected them: too old")]
+            ])
+    }
+
+    @Test func `a warning of the collector is logged once`() throws {
+        let body = CollectorResponse.partialSuccess(rejected: 0, "outdated")
+        let seen = try Self.export(
+            SpanExporter.batchLength + 1, responding: CollectorResponse.http(200, body: body))
+        #expect(seen.lost == 0)
+        #expect(seen.lines == [[LogField("warning", "outdated")]])
+    }
+
+    @Test func `a pause holds for later batches and at a stop`() throws {
+        let count = SpanExporter.batchLength + 1
+        let seen = try Self.export(count, responding: CollectorResponse.http(429, ["Retry-After": "3600"]))
+        #expect(seen.requests == 1)
+        #expect(seen.lost == UInt64(count))
+    }
 }

@@ -72,6 +72,7 @@ struct FuzzTarget: Sendable {
             body: Peers.message),
         FuzzTarget(name: "relay", summary: "requests to pass a batch on to a member", body: Peers.relay),
         FuzzTarget(name: "traceparent", summary: "the trace that a request names", body: Traces.parent),
+        FuzzTarget(name: "collector", summary: "responses of collectors of spans", body: Traces.collector),
         FuzzTarget(name: "frame", summary: "frames of the gossip over TLS", body: Gossip.frame),
         FuzzTarget(name: "msgpack", summary: "values of memberlist's codec", body: Gossip.messagePack),
         FuzzTarget(name: "lzw", summary: "compression and decompression of memberlist", body: Gossip.lzw),

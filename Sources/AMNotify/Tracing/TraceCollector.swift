@@ -5,11 +5,6 @@ package import AMText
 
 /// Where spans are sent: makes the requests of OTLP, over gRPC or HTTP, and reads their responses.
 package struct TraceCollector: Sendable {
-    package struct Failure: Equatable, Sendable {
-        package let text: String
-        package let mayRetry: Bool
-    }
-
     package let samplingFraction: Double
     private let usesGRPC: Bool
     private let compresses: Bool
@@ -17,9 +12,6 @@ package struct TraceCollector: Sendable {
     private var template: OutgoingRequest
 
     private static let grpcPath = "/opentelemetry.proto.collector.trace.v1.TraceService/Export"
-    /// Source: OTLP specification, "Failures".
-    private static let retryableGRPCCodes = ["1", "4", "8", "10", "11", "14", "15"]
-    private static let retryableStatuses = [429, 502, 503, 504]
 
     /// Throws: if a file of `tls_config` cannot be used.
     package init(_ settings: TracingSettings, _ files: FileAccess) throws(ConfigError) {
@@ -64,24 +56,9 @@ package struct TraceCollector: Sendable {
         return request
     }
 
-    /// Why the collector did not take the spans; nil: it did.
-    package func failure(of outcome: Result<IncomingResponse, TransportFailure>) -> Failure? {
-        switch outcome {
-        case .failure(let failure):
-            return Failure(
-                text: failure.text, mayRetry: failure.kind == .connection || failure.kind == .timeout)
-        case .success(let response) where response.status / 100 != 2:
-            return Failure(
-                text: "unexpected status code \(response.status)",
-                mayRetry: Self.retryableStatuses.contains(response.status))
-        case .success(let response):
-            let code = response.headers["grpc-status"] ?? "missing"
-            guard usesGRPC, code != "0" else { return nil }
-            let message = response.headers["grpc-message"].map {
-                ": " + (URLEscape.decodePathSegment($0) ?? $0)
-            }
-            return Failure(
-                text: "gRPC status \(code)\(message ?? "")", mayRetry: Self.retryableGRPCCodes.contains(code))
-        }
+    package func result(of outcome: Result<IncomingResponse, TransportFailure>, at now: Timestamp)
+        -> ExportResult
+    {
+        ExportResult(outcome, usesGRPC: usesGRPC, at: now)
     }
 }

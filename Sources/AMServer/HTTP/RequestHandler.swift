@@ -164,6 +164,7 @@ final class RequestHandler: @unchecked Sendable {
         server.templateFallbacks = parts.delivery.fallbacks.counts
         server.refusedRecipients = parts.delivery.refusedRecipients.count
         server.droppedLogLines = parts.droppedLogLines()
+        server.droppedSpans = parts.delivery.spans.lostCount
         server.dials = parts.delivery.clients.dials
         (server.history, server.eventRecorder) = (parts.events.history?.stats, parts.events.recorder?.stats)
         let written = parts.exporter.tallies

@@ -13,7 +13,14 @@ final class SpanExporter: Sendable {
     private struct State {
         var collector: TraceCollector?
         var waiting: [TraceSpan] = []
+        /// Spans that found the queue full and are not logged yet.
         var dropped = 0
+        /// All spans that were lost.
+        var lost: UInt64 = 0
+        /// The collector has asked for no requests before this time.
+        var pausedUntil: SteadyTime?
+        /// The collector's latest warning, which is not logged again.
+        var warning = ""
         var isRunning = false
         var isStopping = false
     }
@@ -37,10 +44,13 @@ final class SpanExporter: Sendable {
     /// nil: tracing is off.
     var samplingFraction: Double? { state.withLock { $0.collector?.samplingFraction } }
 
+    /// The spans that the collector did not get or rejected.
+    var lostCount: UInt64 { state.withLock { $0.lost + UInt64($0.dropped) } }
+
     /// Sends to this collector from now on; nil switches tracing off.
     func use(_ collector: TraceCollector?) {
         state.change {
-            $0.collector = collector
+            ($0.collector, $0.pausedUntil) = (collector, nil)
             if collector == nil { $0.waiting = [] }
         }
     }
@@ -65,24 +75,37 @@ final class SpanExporter: Sendable {
         if needsThread { SystemThread.detached { [self] in run() } }
     }
 
-    /// Sends what waits, without pauses and for at most five seconds.
+    /// Sends what waits, for at most five seconds.
     func stop() {
         state.change { $0.isStopping = true }
         _ = state.wait(until: SystemClock.steady() + Self.longestStop) { $0.isRunning ? nil : true }
+        let left = state.withLock { exchange(&$0.waiting, with: []).count + exchange(&$0.dropped, with: 0) }
+        reportLoss(left, "the server is stopping")
     }
 
     private func run() {
         SystemThread.lowerPriority()
         while let batch = nextBatch() {
-            var failure = attempt(batch)
-            for length in Self.retryPauses where failure?.mayRetry == true {
-                pause(length) { _ in false }
-                failure = attempt(batch)
+            switch deliver(batch) {
+            case .taken(0, let warning): reportWarning(warning)
+            case .taken(let rejected, let reason):
+                let text = "the collector rejected them" + (reason.isEmpty ? "" : ": " + reason)
+                reportLoss(min(rejected, batch.count), text)
+            case .refused(let reason), .deferred(let reason, _): reportLoss(batch.count, reason)
             }
-            if let failure { reportLoss(batch.count, failure.text) }
-            let dropped = state.withLock { exchange(&$0.dropped, with: 0) }
-            if dropped > 0 { reportLoss(dropped, "the queue is full") }
+            reportLoss(state.withLock { exchange(&$0.dropped, with: 0) }, "the queue is full")
         }
+    }
+
+    /// Returns: the result of the last attempt. During a stop there is one attempt more at most.
+    private func deliver(_ batch: [TraceSpan]) -> ExportResult {
+        var result = attempt(batch)
+        for length in Self.retryPauses {
+            guard case .deferred = result, !state.withLock({ $0.isStopping }) else { break }
+            pause(length) { _ in false }
+            result = attempt(batch)
+        }
+        return result
     }
 
     /// nil: no span waits, and the thread ends.
@@ -100,14 +123,36 @@ final class SpanExporter: Sendable {
         _ = state.wait(until: SystemClock.steady() + length) { $0.isStopping || isOver($0) ? true : nil }
     }
 
-    private func attempt(_ batch: [TraceSpan]) -> TraceCollector.Failure? {
-        guard let collector = state.withLock({ $0.collector }) else { return nil }
+    private func attempt(_ batch: [TraceSpan]) -> ExportResult {
+        if let end = state.withLock({ $0.pausedUntil }) {
+            pause(end - SystemClock.steady()) { $0.pausedUntil == nil }
+        }
+        let (collector, pausedUntil) = state.withLock { ($0.collector, $0.pausedUntil) }
+        guard let collector else { return .taken(rejected: 0, message: "") }
+        if let pausedUntil, !SystemClock.isDue(pausedUntil) {
+            return .refused("the collector has asked for a pause, and the server is stopping")
+        }
         let outcome = ConditionLock<Outcome?>(nil)
         send(collector.request(batch)) { result in outcome.change { $0 = result } }
-        return collector.failure(of: outcome.wait { $0 })
+        let result = collector.result(of: outcome.wait { $0 }, at: SystemClock.wall())
+        if case .deferred(_, let length) = result {
+            state.withLock { $0.pausedUntil = SystemClock.steady() + length }
+        }
+        return result
+    }
+
+    private func reportWarning(_ warning: String) {
+        guard !warning.isEmpty, state.withLock({ exchange(&$0.warning, with: warning) }) != warning else {
+            return
+        }
+        log(
+            LogLine(
+                .warn, "The collector of spans warns", component: "tracing", [LogField("warning", warning)]))
     }
 
     private func reportLoss(_ count: Int, _ reason: String) {
+        guard count > 0 else { return }
+        state.withLock { $0.lost += UInt64(count) }
         let fields = [LogField("spans", .int(count)), LogField("err", reason)]
         log(LogLine(.error, "Spans were not exported", component: "tracing", fields))
     }
