@@ -47,9 +47,6 @@ package struct SystemThread: Sendable {
         if sched_getscheduler(0) == SCHED_OTHER { _ = sched_setscheduler(0, batch, &parameters) }
     }
 
-    /// Lets a thread that waits for the caller's core run first.
-    package static func offerCore() { sched_yield() }
-
     /// SwiftNIO looks up names and shuts down on threads of Dispatch. Each tries to raise its priority, and
     /// without root's rights writes the refusal to the system's log. Call this before any thread is started.
     package static func silenceDispatch() { setenv("LIBDISPATCH_LOG", "NO", 0) }

@@ -54,7 +54,6 @@ struct AlertSelector {
 
     /// Whether an alert matches. Alerts that ended before `now` never do.
     mutating func accepts(_ slot: UInt32) -> Bool {
-        view.pause(atStep: Int(slot))
         // Fields are read one by one, because copying the whole alert would cost more than everything else.
         guard let endsAt = view.alerts[Int(slot)]?.times.endsAt else { return false }
         if !endsAt.isZero && endsAt < now { return false }

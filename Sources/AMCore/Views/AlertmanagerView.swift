@@ -31,12 +31,6 @@ package struct AlertmanagerView: Sendable {
     package var logEntries: Chunked<LogEntry?>
     /// The cluster; nil: the node runs alone.
     package var cluster: ClusterView?
-    /// Long reads call it between their steps, so that the server can let other threads run.
-    package var pause: @Sendable () -> Void = {}
-
-    /// Calls `pause` at some of many small steps.
-    @inline(always)
-    func pause(atStep step: Int) { if step & 511 == 511 { pause() } }
 }
 
 /// The distinct lists of routes that alerts match.

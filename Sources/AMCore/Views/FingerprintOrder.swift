@@ -17,8 +17,7 @@ struct FingerprintOrder {
         for key in keys { ends[Int(key >> shift) + 1] += 1 }
         for i in ends.indices.dropFirst() { ends[i] += ends[i - 1] }
         var sorted = keys
-        for (step, key) in keys.enumerated() {
-            view.pause(atStep: step)
+        for key in keys {
             sorted[Int(ends[Int(key >> shift)])] = key
             ends[Int(key >> shift)] += 1
         }
@@ -27,8 +26,7 @@ struct FingerprintOrder {
         func fingerprint(_ key: UInt64) -> Fingerprint { alerts[taken: Int(key & 0xFFFF_FFFF)].fingerprint }
         sorted.withUnsafeMutableBufferPointer { all in
             var start = 0
-            for (step, end) in ends.enumerated() {
-                view.pause(atStep: step)
+            for end in ends {
                 var bucket = all.extracting(start..<Int(end))
                 if bucket.count > 1 {
                     bucket.sort { ($0 ^ $1) >> 32 != 0 ? $0 < $1 : fingerprint($0) < fingerprint($1) }

@@ -41,7 +41,6 @@ extension AlertmanagerView {
         var listed: [ListedGroup] = []
         members.forEachGroup { index, keys in
             guard let group = groups[Int(index)] else { return }
-            pause()
             order.sort(&keys) { alerts[taken: Int($0)].labels }
             listed.append(group.listed(index, keys.map(\.position)))
         }

@@ -61,9 +61,8 @@ final class ActiveRequest: Sendable {
         case .stream(let next):
             let status = response.status
             state.withLock { $0.streamed = (status, 0) }
-            response.body = .stream { [self, reader = ReaderYield()] in
+            response.body = .stream { [self] in
                 SystemThread.lowerPriority()
-                reader.pause()
                 let piece = next()
                 state.withLock { $0.streamed?.bytes += piece?.count ?? 0 }
                 return piece

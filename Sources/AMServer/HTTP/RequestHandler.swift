@@ -133,11 +133,7 @@ final class RequestHandler: @unchecked Sendable {
 
     private func read(_ use: @escaping @Sendable (ResponseContext) -> Void) {
         parts.views.read { [self] (view: AlertmanagerView) in
-            readers.run { [self] in
-                var view = view
-                view.pause = ReaderYield().pause
-                use(context(view))
-            }
+            readers.run { [self] in use(context(view)) }
         }
     }
 

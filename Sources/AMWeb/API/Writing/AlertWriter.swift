@@ -44,7 +44,6 @@ struct AlertWriter {
         someOf slots: ArraySlice<UInt32>, to out: inout [UInt8],
         routing: (UnpackedAlerts.Head) -> AlertRouting
     ) -> Int {
-        view.pause()
         let alerts = UnpackedAlerts(slots, of: view, known: labels.known)
         let allLabels = alerts.labels
         var json = ByteBuilder(capacity: 1024 * alerts.heads.count)
