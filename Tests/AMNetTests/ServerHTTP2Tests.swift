@@ -64,6 +64,16 @@ import Testing
         #expect(head.contains("content-length: 7") && head.contains("date: ") && head.hasSuffix("[2 200 1]"))
     }
 
+    @Test(arguments: [24_000, 50_000])
+    func `the first request of a connection may have large cookies`(bytes: Int) throws {
+        let server = try start { request, responder in
+            let count = request.headers["Cookie"]?.utf8.count ?? 0
+            responder.respond(HTTPResponse(status: 200, body: .bytes(Array("\(count)".utf8))))
+        }
+        let cookie = "Cookie: a=" + String(repeating: "x", count: bytes - 2)
+        #expect(curl(server, "/[1-2]", "-H", cookie)() == "\(bytes)[2 200 1]\(bytes)[2 200 0]")
+    }
+
     @Test func `a streamed response has no chunks`() throws {
         let pieces = Mutex([[0x62], [], [UInt8](repeating: 0x61, count: 300_000)])
         let server = try start {

@@ -7,25 +7,43 @@ import Testing
 /// Requests that the server refuses: malformed, too large, too slow, too many.
 @Suite struct ServerLimitTests {
     @Test(arguments: [
-        ("GARBAGE\r\n\r\n", "400 Bad Request"),
+        ("GARBAGE\r\n", "400 Bad Request: malformed request line"),
+        ("\u{16}\u{3}\u{1}", "400 Bad Request: malformed request line"),
+        ("FETCH / HTTP/1.1\r\nHost: h\r\n\r\n", "400 Bad Request: unknown method"),
+        ("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "400 Bad Request: malformed request"),
         ("GET / HTTP/1.1\r\n\r\n", "400 Bad Request: missing required Host header"),
         ("GET / HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n", "400 Bad Request: too many Host headers"),
-        ("GET / HTTP/1.1\r\nHost: h\r\nBad Name: x\r\n\r\n", "400 Bad Request"),
-        ("GET / HTTP/1.1\r\nHost: h\r\nX: a\u{0}b\r\n\r\n", "400 Bad Request"),
+        ("GET / HTTP/1.1\r\nHost: h\r\nBad Name: x\r\n\r\n", "400 Bad Request: invalid header name or value"),
+        ("GET / HTTP/1.1\r\nHost: h\r\nX: a\u{0}b\r\n\r\n", "400 Bad Request: invalid header name or value"),
         ("GET / HTTP/3.7\r\nHost: h\r\n\r\n", "505 HTTP Version Not Supported: unsupported protocol version"),
-        ("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: x\r\n\r\n", "400 Bad Request"),
-        ("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: -1\r\n\r\n", "400 Bad Request"),
-        ("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n", "400 Bad Request"),
+        (
+            "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: x\r\n\r\n",
+            "400 Bad Request: invalid Content-Length"
+        ),
+        (
+            "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: -1\r\n\r\n",
+            "400 Bad Request: invalid Content-Length"
+        ),
+        (
+            "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n",
+            "400 Bad Request: different Content-Length headers"
+        ),
         (
             "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
-            "400 Bad Request"
+            "400 Bad Request: both Content-Length and Transfer-Encoding"
         ),
         (
             "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n",
             "501 Not Implemented: Unsupported transfer encoding"
         ),
-        ("POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", "400 Bad Request"),
-        ("POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n", "400 Bad Request"),
+        (
+            "POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
+            "400 Bad Request: Transfer-Encoding with HTTP/1.0"
+        ),
+        (
+            "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n",
+            "400 Bad Request: invalid chunk size"
+        ),
         ("POST / HTTP/1.1\r\nHost: h\r\nExpect: miracles\r\n\r\n", "417 Expectation Failed"),
         ("POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 101\r\n\r\n", "413 Request Entity Too Large"),
         (
@@ -33,9 +51,10 @@ import Testing
             "413 Request Entity Too Large"
         ),
         (
-            "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 99999999999999999999999\r\n\r\n", "400 Bad Request"
+            "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 99999999999999999999999\r\n\r\n",
+            "400 Bad Request: invalid Content-Length"
         ),
-    ]) func `an invalid request gets Go's error text, and the connection is closed`(
+    ]) func `an invalid request is answered with its cause, and the connection is closed`(
         request: String, text: String
     ) throws {
         let server = try ServerUnderTest(change: { $0.limits.bodyBytes = 100 }, ServerUnderTest.echo)

@@ -78,7 +78,7 @@ import Testing
 
     @Test func `requests wait for a permit in order, up to a limit`() {
         let queue = RequestQueue(concurrency: 1, capacity: 2)
-        let running = Mutex<[(number: Int, permit: RequestQueue.Permit)]>([])
+        let running = Mutex<[(number: Int, permit: Permit)]>([])
         func submit(_ number: Int) -> Bool {
             queue.submit { permit in running.withLock { $0.append((number, permit)) } }
         }

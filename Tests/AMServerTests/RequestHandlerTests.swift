@@ -15,7 +15,7 @@ import Testing
     private final class SilentClient {
         let descriptor: CInt
 
-        init(_ address: String, _ target: String) {
+        init(_ address: String, _ target: String, method: String = "GET", header: String = "Host: x") {
             descriptor = socket(AF_INET, CInt(SOCK_STREAM.rawValue), 0)
             var size: CInt = 4096
             setsockopt(descriptor, SOL_SOCKET, SO_RCVBUF, &size, socklen_t(MemoryLayout<CInt>.size))
@@ -28,17 +28,29 @@ import Testing
                     _ = connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
                 }
             }
-            let text = Array("GET \(target) HTTP/1.1\r\nHost: x\r\n\r\n".utf8)
+            let text = Array("\(method) \(target) HTTP/1.1\r\n\(header)\r\n\r\n".utf8)
             _ = Glibc.send(descriptor, text, text.count, 0)
-            // The first byte of the response: the request counts against the limit now.
+            // Waits for the first byte of the response.
             var byte: UInt8 = 0
             _ = recv(descriptor, &byte, 1, 0)
+        }
+
+        /// Reads until the server closes the connection, or `text` has come. Returns: whether it has.
+        func read(until text: String) -> Bool {
+            var received = ""
+            var chunk = [UInt8](repeating: 0, count: 4_096)
+            while !received.contains(text) {
+                let count = recv(descriptor, &chunk, 4_096, 0)
+                guard count > 0 else { return false }
+                received += String(decoding: chunk[..<count], as: UTF8.self)
+            }
+            return true
         }
 
         func end() { close(descriptor) }
     }
 
-    @Test func `a client that does not read counts against the limit until it disconnects`()
+    @Test func `clients that do not read their downloads keep no other request waiting`()
         async throws
     {
         let node = try TestNode(Self.plain, ["--web.get-concurrency=1"])
@@ -47,20 +59,24 @@ import Testing
             "{\"labels\":{\"alertname\":\"A\($0)\"},\"annotations\":{\"a\":\"\(text)\"}}"
         }
         _ = try await node.send("POST", "/api/v2/alerts", "[" + alerts.joined(separator: ",") + "]")
-        let client = SilentClient(node.server.addresses[0], "/api/v2/alerts")
-        let refused = try await node.get("/-/healthy")
-        let posted = try await node.post("Other")
-        client.end()
-        var later = try await node.get("/-/healthy")
-        while later.status == 503 { later = try await node.get("/-/healthy") }
-        let limited = try await node.get("/metrics").text
+        let clients = ["/api/v2/alerts", "/api/amserver/v1/alerts"].map {
+            SilentClient(node.server.addresses[0], $0)
+        }
+        for path in ["/-/healthy", "/api/amserver/v1/bootstrap", "/api/amserver/v1/alerts"] {
+            #expect(try await node.get(path).status == 200, "\(path)")
+        }
+        #expect(try await node.metric("alertmanager_http_requests_in_flight{method=\"get\"}") == 1)
+        for client in clients { client.end() }
         node.server.stop()
-        let words = "Limit of concurrent GET requests reached (1), try again later.\n\n"
-        let facts = [
-            refused == .init(status: 503, text: words), posted.status == 200, later.status == 200,
-            limited.contains("alertmanager_http_requests_in_flight{method=\"get\"} 1\n"),
-        ]
-        #expect(facts.allSatisfy { $0 }, "\(facts) \(refused)")
+    }
+
+    @Test func `a request for the options of the server is answered`() throws {
+        let node = try TestNode(Self.plain)
+        let client = SilentClient(
+            node.server.addresses[0], "*", method: "OPTIONS", header: "Host: x\r\nConnection: close")
+        #expect(client.read(until: "/1.1 200 OK"))
+        client.end()
+        node.server.stop()
     }
 
     @Test func `a response that took too long is replaced`() async throws {
@@ -112,6 +128,27 @@ import Testing
         node.server.stop()
         let isLogged = node.log.messages.contains { $0.hasPrefix("ERROR \"Unable to parse configuration\"") }
         #expect(statuses == [401, 200, 401, 401, 401, 200, 500, 200] && isLogged)
+    }
+
+    @Test(arguments: ["", ", guest: '$2b$05$CCCCCCCCCCCCCCCCCCCCC.VGOzA784oUp/Z0DY336zx7pLYAy0lwK'"])
+    func `an event stream ends when its user is removed or gets another password`(guest: String) async throws
+    {
+        let folder = TestFolder()
+        folder.write("web.yml", "basic_auth_users: {admin: \(Self.hash), guest: \(Self.hash)}")
+        let node = try TestNode(Self.plain, ["--web.config.file=\(folder.path)/web.yml"], in: folder)
+        let streams = ["admin", "guest"].map { user in
+            SilentClient(
+                node.server.addresses[0], "/api/amserver/v1/stream",
+                header: "Host: x\r\nAuthorization: " + Self.basic(user, "U*U")[0].value)
+        }
+        for stream in streams { #expect(stream.read(until: "event: alerts")) }
+        folder.write("web.yml", "basic_auth_users: {admin: \(Self.hash)\(guest)}")
+        _ = try await node.send(
+            "POST", "/api/v2/alerts", #"[{"labels":{"alertname":"A"}}]"#, Self.basic("admin", "U*U"))
+        #expect(streams[0].read(until: "event: alerts"))
+        #expect(!streams[1].read(until: "event: heartbeat"))
+        for stream in streams { stream.end() }
+        node.server.stop()
     }
 
     @Test func `requests above the rate limit are refused`() async throws {

@@ -28,8 +28,8 @@ struct APIReplay {
             if let text = step["write_config_before"]?.string { live.file = text }
             if let wait = step["wait_before_ms"]?.integer { live.pass(.milliseconds(Int64(wait))) }
             let answer = live.answer(request(step, pattern))
-            if let clean = Self.cleanTarget(step) {
-                // Alertmanager redirects there, which fails for clients that do not follow.
+            if let clean = Self.cleanTarget(step) ?? Self.pageOfHead(step) {
+                // Alertmanager redirects or refuses, which fails for clients that do not follow, and for probes.
                 let wanted = live.answer(HTTPRequest("GET", clean))
                 if answer.status != 200 || answer.headers != wanted.headers {
                     found.append("\(name) step \(i)")
@@ -40,6 +40,11 @@ struct APIReplay {
             }
         }
         return found
+    }
+
+    /// The page whose HEAD Alertmanager refuses; nil: the step is another one.
+    private static func pageOfHead(_ step: JSONValue) -> String? {
+        step["request"]?["method"]?.string == "HEAD" && step["request"]?["target"]?.string == "/" ? "/" : nil
     }
 
     /// Where Alertmanager redirects a GET because of an extra slash; nil: it does not.

@@ -10,7 +10,10 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
     @Test func `paths work as in Alertmanager, without its redirects to clean paths`() throws {
         // Prefix, method, target, status, location or allow.
         let cases: [(String, String, String, Int, String)] = [
-            ("", "GET", "/", 200, ""), ("", "POST", "/", 405, "GET, OPTIONS"),
+            ("", "GET", "/", 200, ""), ("", "POST", "/", 405, "GET, HEAD, OPTIONS"),
+            ("", "HEAD", "/", 200, ""), ("", "HEAD", "/favicon.ico", 200, ""),
+            ("/am", "HEAD", "/", 302, "/am"),
+            ("/am", "HEAD", "/am/", 200, ""),
             ("", "GET", "/favicon.ico", 200, ""),
             ("", "GET", "/ui/silences/a%20b/edit?x=%7B", 302, "../../../#/silences/a%20b/edit?x=%7B"),
             ("/am", "GET", "/am/ui/", 302, "../#/"), ("", "GET", "/ui", 301, "/ui/"),
@@ -29,7 +32,7 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
             ("", "DELETE", "/api/v1/silence/x", 410, ""),
             ("", "PUT", "/api/v1/silence/x", 405, "DELETE, GET, OPTIONS"),
             ("", "GET", "/api/v1/silence/x/y", 404, ""), ("", "GET", "/api/v1/", 404, ""),
-            ("/am/", "GET", "/", 302, "/am"), ("am", "POST", "/", 405, "GET, OPTIONS"),
+            ("/am/", "GET", "/", 302, "/am"), ("am", "POST", "/", 405, "GET, HEAD, OPTIONS"),
             ("/am", "GET", "/am", 301, "/am/"),
             ("/am", "GET", "/AM/", 301, "/am/"), ("/am", "GET", "/am/", 200, ""),
             ("/am", "GET", "/am/metrics", 200, ""), ("/am", "GET", "//am//", 200, ""),

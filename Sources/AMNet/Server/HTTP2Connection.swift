@@ -53,7 +53,7 @@ final class HTTP2Connection: ChannelInboundHandler, OpenConnection, NIOHTTP2Fram
         }
         let pipeline = channel.pipeline.syncOperations
         let tls = try pipeline.handler(type: NIOSSLServerHandler.self)
-        try pipeline.addHandlers([frames, streams, self], position: .after(tls))
+        try pipeline.addHandlers([EarlySettingsAck(), frames, streams, self], position: .after(tls))
     }
 
     private func serve(_ stream: any Channel) throws {

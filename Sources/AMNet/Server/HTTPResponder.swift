@@ -5,10 +5,16 @@ import Synchronization
 /// response, the client gets a 500, so that no connection hangs.
 package struct HTTPResponder: Sendable {
     private let pending: PendingResponse
+    /// Breaks off a response that is not complete, in a way that its client notices: the connection is closed,
+    /// or the stream of HTTP/2 reset.
+    package let abort: @Sendable () -> Void
 
     /// `deliver` takes the response. Tests can use it without a server.
-    package init(_ deliver: @escaping @Sendable (HTTPResponse) -> Void) {
+    package init(
+        _ deliver: @escaping @Sendable (HTTPResponse) -> Void, abort: @escaping @Sendable () -> Void = {}
+    ) {
         pending = PendingResponse(deliver)
+        self.abort = abort
     }
 
     /// Sends the response. Only the first call counts. The client may have disconnected.

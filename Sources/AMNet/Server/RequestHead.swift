@@ -53,7 +53,7 @@ struct RequestHead {
         if hosts > 1 { return ServerErrorResponse(status: 400, detail: "too many Host headers") }
         if let coding, isHTTP10 || !coding.equalsIgnoringASCIICase("chunked") {
             return isHTTP10
-                ? ServerErrorResponse(status: 400)
+                ? ServerErrorResponse.badRequest("Transfer-Encoding with HTTP/1.0")
                 : ServerErrorResponse(status: 501, detail: "Unsupported transfer encoding")
         }
         if let bodyLength, bodyLength > bodyLimit { return ServerErrorResponse(status: 413) }

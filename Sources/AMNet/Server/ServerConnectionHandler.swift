@@ -20,7 +20,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
     var admission: ClientAdmission?
     /// Set if the channel is a stream of HTTP/2.
     private let stream: HTTP2StreamWriter?
-    private var escapes = RequestLineEscapes()
+    private var splitter: RequestSplitter
     /// Nil after the channel was closed.
     private var context: ChannelHandlerContext?
 
@@ -40,6 +40,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
     init(loop: ServerLoop, remote: String, stream: HTTP2StreamWriter? = nil) {
         self.stream = stream
         self.loop = loop
+        splitter = RequestSplitter(headLimit: loop.shared.configuration.limits.headBytes)
         connection = ServerConnection(
             remote: remote, configuration: loop.shared.configuration, counters: loop.shared.counters,
             isHTTP2: stream != nil, at: SystemClock.now())
@@ -117,19 +118,28 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
         loop.remove(self)
     }
 
-    /// Takes bytes of requests. Returns: the bytes in a form that the parser accepts.
-    func receive(_ bytes: ByteBuffer) -> ByteBuffer {
+    /// Takes bytes of requests, and passes them to `parse` in a form that the parser accepts.
+    func receive(_ bytes: ByteBuffer, parse: (ByteBuffer) -> Void) {
         isReading = true
         handle(.bytesArrived)
-        return escapes.escape(bytes, isBetweenRequests: connection.isBetweenRequests)
+        var bytes = bytes
+        do throws(ServerErrorResponse) {
+            while let piece = try splitter.next(from: &bytes) { parse(piece) }
+        } catch {
+            handle(.received(.malformed(error)))
+        }
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        escapes.requestCame()
         switch unwrapInboundIn(data) {
-        case .head(let head): handle(.received(.head(RequestHead(head))))
+        case .head(let parsed):
+            let head = RequestHead(parsed, isLast: splitter.isLastRequest)
+            splitter.headWasParsed(head)
+            handle(.received(.head(head)))
         case .body(let bytes): handle(.received(.body(Array(bytes.readableBytesView))))
-        case .end: handle(.received(.end))
+        case .end:
+            splitter.requestHasEnded()
+            handle(.received(.end))
         }
     }
 
@@ -174,7 +184,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
         case HTTPParserError.headerOverflow: refuse(431)
         case HTTPParserError.invalidVersion: refuse(505, "unsupported protocol version")
         case HTTPParserError.invalidEOFState, NIOSSLError.uncleanShutdown: inputHasEnded()
-        case is HTTPParserError: refuse(400)
+        case let error as HTTPParserError: refuse(400, error.cause)
         case is ByteToMessageDecoderError: break
         default:
             if connection.isInHandshake, self.context != nil {
@@ -216,7 +226,7 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
             producer?.request()
         case .subscribe(let next, let number):
             next { [shared = loop.shared, bound = NIOLoopBound(self, eventLoop: loop.eventLoop)] piece in
-                shared.execute(on: bound.eventLoop) { bound.value.handle(.piece(piece, of: number)) }
+                shared.execute(on: bound.eventLoop) { bound.value.sendLive(piece, of: number) }
             }
         case .closeOutput: closeOutput()
         case .close:
@@ -225,6 +235,12 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
             flush()
             context?.close(promise: nil)
         }
+    }
+
+    /// A live body has no end, so the client is checked for each piece as it is for each request.
+    private func sendLive(_ piece: [UInt8], of number: Int) {
+        if context != nil, let problem = admission?.problem() { return refuseClient(problem) }
+        handle(.piece(piece, of: number))
     }
 
     private func pass(_ request: HTTPRequest, _ number: Int) {
@@ -236,6 +252,10 @@ final class ServerConnectionHandler: ChannelDuplexHandler, RemovableChannelHandl
                 bound.value.handle(.response(response, to: number))
             } else {
                 shared.execute(on: bound.eventLoop) { bound.value.handle(.response(response, to: number)) }
+            }
+        } abort: {
+            shared.execute(on: bound.eventLoop) {
+                if bound.value.connection.firstNumber <= number { bound.value.close() }
             }
         }
         shared.handler(request, responder)
@@ -311,16 +331,31 @@ final class RequestBytesHandler: ChannelInboundHandler {
     init(_ handler: ServerConnectionHandler) { self.handler = handler }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        context.fireChannelRead(wrapInboundOut(handler.receive(unwrapInboundIn(data))))
+        handler.receive(unwrapInboundIn(data)) { context.fireChannelRead(wrapInboundOut($0)) }
     }
 }
 
 extension RequestHead {
-    fileprivate init(_ head: HTTPRequestHead) {
+    fileprivate init(_ head: HTTPRequestHead, isLast: Bool) {
         self.init(
             method: head.method.rawValue, target: head.uri,
             fields: head.headers.map { HTTPFields.Field($0.name, $0.value) },
-            isHTTP10: head.version.major < 2 && head.version.minor < 1, keepsAlive: head.isKeepAlive)
+            isHTTP10: head.version.major < 2 && head.version.minor < 1,
+            keepsAlive: head.isKeepAlive && !isLast)
+    }
+}
+
+extension HTTPParserError {
+    /// What is wrong with the request, for its client.
+    fileprivate var cause: String {
+        switch self {
+        case .invalidMethod: "unknown method"
+        case .invalidURL: "invalid request target"
+        case .invalidHeaderToken: "invalid header name or value"
+        case .invalidContentLength: "invalid Content-Length"
+        case .invalidChunkSize: "invalid chunk size"
+        default: "malformed request"
+        }
     }
 }
 

@@ -2,10 +2,12 @@ import AMBytes
 
 /// An error response of the server itself, with the text of Go's net/http.
 /// Source: Go net/http server.go, `badRequestError` and `statusError`.
-struct ServerErrorResponse: Equatable {
+struct ServerErrorResponse: Error, Equatable {
     var status: Int
     /// The text after the status text; may be empty.
     var detail = ""
+
+    static func badRequest(_ cause: String) -> ServerErrorResponse { .init(status: 400, detail: cause) }
 
     var response: HTTPResponse {
         var text = "\(status) \(StatusText.of(status))"

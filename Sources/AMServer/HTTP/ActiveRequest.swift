@@ -5,14 +5,12 @@ import AMText
 import AMWeb
 import Synchronization
 
-/// A request until the last byte of its response is made. It counts against the limit of concurrent requests
-/// until then: for a streamed response, until its last part was made or the client disconnected. A streamed
-/// response is also counted in the metrics at that time.
+/// A request until the last byte of its response is made. A streamed response is counted in the metrics
+/// when its last part was made or the client disconnected.
 final class ActiveRequest: Sendable {
     private struct State {
-        var isInside = false
         var wasRefused = false
-        var permit: RequestQueue.Permit?
+        var permit: Permit?
         /// The status of a streamed response, and its bytes so far.
         var streamed: (status: Int, bytes: Int)?
     }
@@ -35,21 +33,16 @@ final class ActiveRequest: Sendable {
     }
 
     deinit {
-        let state = state.withLock { $0 }
-        if state.isInside { handler.leave(method) }
-        if let streamed = state.streamed { count(streamed.status, bytes: streamed.bytes) }
+        if let streamed = state.withLock({ $0.streamed }) { count(streamed.status, bytes: streamed.bytes) }
     }
 
-    /// Records whether the limit admitted or refused the request.
-    func passed(isRefused: Bool) {
-        state.withLock {
-            $0.isInside = !isRefused
-            $0.wasRefused = isRefused
-        }
-    }
+    /// Records that the limit has refused the request.
+    func refuse() { state.withLock { $0.wasRefused = true } }
 
-    /// Keeps the permit of a queued request for as long as the request is active.
-    func hold(_ permit: RequestQueue.Permit) { state.withLock { $0.permit = permit } }
+    /// Keeps a permit for as long as the request is active, or until it is taken.
+    func hold(_ permit: Permit) { state.withLock { $0.permit = permit } }
+
+    func takePermit() -> Permit? { state.withLock { $0.permit.take() } }
 
     /// Counts the response and returns it, or the one that replaces it if it is too late.
     func finished(_ original: HTTPResponse, within timeout: RequestTimeout?) -> HTTPResponse {

@@ -7,18 +7,28 @@ final class LivePublisher: Sendable {
     /// Takes a view and passes its context to a closure, on any thread.
     typealias Read = @Sendable (@escaping @Sendable (ResponseContext) -> Void) -> Void
 
+    private struct State {
+        var isRunning = false
+        var isStopping = false
+        var checks: [Int: @Sendable () -> Void] = [:]
+        var lastNumber = 0
+    }
+
     private let live: LiveUpdates
-    private let state = ConditionLock((isRunning: false, isStopping: false))
+    private let state = ConditionLock(State())
 
     init(_ live: LiveUpdates) { self.live = live }
 
     /// Call this after a stream was opened.
-    func start(reading read: @escaping Read) {
-        let wasRunning = state.withLock { state in
-            defer { state.isRunning = true }
-            return state.isRunning
+    /// - Parameter check: Called before each update until the result is released; it may end the stream.
+    func add(reading read: @escaping Read, check: @escaping @Sendable () -> Void) -> Permit {
+        let (number, wasRunning) = state.withLock { state -> (Int, Bool) in
+            state.lastNumber += 1
+            state.checks[state.lastNumber] = check
+            return (state.lastNumber, exchange(&state.isRunning, with: true))
         }
         if !wasRunning { SystemThread.detached { [self] in run(read) } }
+        return Permit { [state] in _ = state.withLock { $0.checks.removeValue(forKey: number) } }
     }
 
     func stop() { state.change { $0.isStopping = true } }
@@ -27,6 +37,8 @@ final class LivePublisher: Sendable {
         var work = GoDuration.zero
         // With very many alerts, or on a busy machine, pages are updated less often.
         while isWatched(after: min(max(work * 20, .seconds(1)), .seconds(4))) {
+            let checks = state.withLock { $0.checks }
+            for number in checks.keys.sorted() { checks[number]?() }
             let begun = SystemClock.steady()
             let done = Latch()
             read { [live] context in

@@ -39,6 +39,7 @@ final class RequestHandler: @unchecked Sendable {
     private var metrics = HTTPMetrics()
     private var limit: ConcurrencyLimit
     private let queue: RequestQueue
+    private let downloads = Downloads()
     private let publisher: LivePublisher
     private let readers = ThreadPool(count: 2, isBackground: true)
     private let decoders = ThreadPool(count: 2)
@@ -62,6 +63,10 @@ final class RequestHandler: @unchecked Sendable {
     }
 
     func handle(_ request: HTTPRequest, _ responder: HTTPResponder) {
+        // It asks about the server, not about a path. Source: Go net/http globalOptionsHandler.
+        if request.method == "OPTIONS", request.target == "*" {
+            return responder.respond(HTTPResponse(status: 200))
+        }
         let isSigned = parts.app.isForAckLink(request)
         switch parts.accessControl.decide(request, isSigned: isSigned, at: SystemClock.now().steady) {
         case .denied(let answer): responder.respond(answer)
@@ -81,17 +86,30 @@ final class RequestHandler: @unchecked Sendable {
         let activeRequest = ActiveRequest(
             route: parts.app.route(request), request: request, handler: self, spans: parts.delivery.spans)
         for line in activeRequest.route.log { parts.log(line) }
-        let finish: @Sendable (HTTPResponse) -> Void = { response in
-            if case .live = response.body { self.publisher.start { self.read($0) } }
-            responder.respond(activeRequest.finished(security.marked(response), within: self.parts.timeout))
+        let finish: @Sendable (HTTPResponse) -> Void = { [self] response in
+            var response = activeRequest.finished(security.marked(response), within: parts.timeout)
+            switch response.body {
+            case .bytes: break
+            case .stream(let next):
+                response.body = .stream(
+                    downloads.add(next, permit: activeRequest.takePermit(), abort: responder.abort))
+            case .live(let next):
+                let watch = publisher.add(reading: { self.read($0) }) {
+                    [access = parts.accessControl, abort = responder.abort] in
+                    if !access.stillAllows(request, allowedBy: security) { abort() }
+                }
+                response.body = .live { deliver in withExtendedLifetime(watch) { next(deliver) } }
+            }
+            responder.respond(response)
         }
         if activeRequest.route.isQueued { return enqueue(activeRequest, request, finish) }
         if let refusal = lock.inside({ limit.enter(method: request.method) }) {
-            activeRequest.passed(isRefused: true)
+            activeRequest.refuse()
             finish(refusal)
             return
         }
-        activeRequest.passed(isRefused: false)
+        activeRequest.hold(
+            Permit { [self, method = request.method] in lock.inside { limit.leave(method: method) } })
         perform(activeRequest.route.action, request, finish)
     }
 
@@ -177,10 +195,5 @@ final class RequestHandler: @unchecked Sendable {
 
     func record(_ route: WebRoute, _ answered: HTTPMetrics.AnsweredRequest) {
         lock.inside { metrics.record(route, answered) }
-    }
-
-    /// Removes a finished request from the limit.
-    func leave(_ method: String) {
-        lock.inside { limit.leave(method: method) }
     }
 }

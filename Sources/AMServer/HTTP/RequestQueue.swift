@@ -4,15 +4,7 @@ import Synchronization
 /// Lets a few requests run at a time and the others wait. After an event all open pages ask at once. The
 /// limit of concurrent requests would refuse most of them, and the health checks and scrapes between them.
 final class RequestQueue: Sendable {
-    /// A request counts as running until it releases this.
-    final class Permit: Sendable {
-        private let queue: RequestQueue
-
-        fileprivate init(_ queue: RequestQueue) { self.queue = queue }
-
-        deinit { queue.startNext() }
-    }
-
+    /// A request counts as running until it releases its permit.
     typealias Job = @Sendable (Permit) -> Void
 
     private let concurrency: Int
@@ -37,7 +29,7 @@ final class RequestQueue: Sendable {
             state.waiting.append(job)
             return (true, false)
         }
-        if startsNow { job(Permit(self)) }
+        if startsNow { job(Permit { self.startNext() }) }
         return isAccepted
     }
 
@@ -46,6 +38,6 @@ final class RequestQueue: Sendable {
             if state.waiting.isEmpty { state.running -= 1 }
             return state.waiting.popFirst()
         }
-        next?(Permit(self))
+        next?(Permit { self.startNext() })
     }
 }

@@ -128,6 +128,15 @@ final class WebAccessControl: @unchecked Sendable {
         }
     }
 
+    /// Whether the user of a request that is still being answered may go on. While the file is invalid, the
+    /// last valid one decides.
+    func stillAllows(_ request: HTTPRequest, allowedBy earlier: WebSecurity) -> Bool {
+        lock.inside {
+            refresh()
+            return security.stillAllows(request, allowedBy: earlier)
+        }
+    }
+
     /// Checks a password. This is slow by design, so it must not run on the event loop.
     /// Returns: the response that refuses the request; nil: it is allowed.
     func check(_ security: WebSecurity, _ question: WebSecurity.PasswordCheck) -> HTTPResponse? {

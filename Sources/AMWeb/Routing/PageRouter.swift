@@ -25,14 +25,14 @@ struct PageRouter {
         }
 
     private static let fixedPatterns: [Pattern] = [
-        Pattern(path: "/", kind: .exact, label: "/", methods: ["GET"]),
-        Pattern(path: "/favicon.ico", kind: .exact, label: "/favicon.ico", methods: ["GET"]),
-        Pattern(path: "/assets/", kind: .below, label: "/assets/*path", methods: ["GET"]),
+        Pattern(path: "/", kind: .exact, label: "/", methods: ["GET", "HEAD"]),
+        Pattern(path: "/favicon.ico", kind: .exact, label: "/favicon.ico", methods: ["GET", "HEAD"]),
+        Pattern(path: "/assets/", kind: .below, label: "/assets/*path", methods: ["GET", "HEAD"]),
         Pattern(path: "/metrics", kind: .exact, label: "/metrics", methods: ["GET"]),
         Pattern(path: "/-/healthy", kind: .exact, label: "/-/healthy", methods: ["GET", "HEAD"]),
         Pattern(path: "/-/ready", kind: .exact, label: "/-/ready", methods: ["GET", "HEAD"]),
         Pattern(path: "/-/reload", kind: .exact, label: "/-/reload", methods: ["POST"]),
-        Pattern(path: "/ui/", kind: .below, label: "/ui/*path", methods: ["GET"]),
+        Pattern(path: "/ui/", kind: .below, label: "/ui/*path", methods: ["GET", "HEAD"]),
         Pattern(path: "/api/v1/status", kind: .exact, label: "/status", methods: ["GET"]),
         Pattern(path: "/api/v1/receivers", kind: .exact, label: "/receivers", methods: ["GET"]),
         Pattern(path: "/api/v1/alerts", kind: .exact, label: "/alerts", methods: ["GET", "POST"]),
@@ -67,12 +67,13 @@ struct PageRouter {
         guard path.hasPrefix(options.routePrefix + "/"), name != "index.html", Pages.contains(name) else {
             return nil
         }
-        return Pattern(path: "/" + name, kind: .exact, label: "/assets/*path", methods: ["GET"])
+        return Pattern(path: "/" + name, kind: .exact, label: "/assets/*path", methods: ["GET", "HEAD"])
     }
 
     private func outerRoot(_ prefix: String) -> WebRoute {
-        if request.method == "GET" { return WebRoute(.answer(Responses.redirect(302, to: prefix, "GET"))) }
-        return notAllowed(["GET"])
+        let methods = ["GET", "HEAD"]
+        guard methods.contains(request.method) else { return notAllowed(methods) }
+        return WebRoute(.answer(Responses.redirect(302, to: prefix, request.method)))
     }
 
     private func notAllowed(_ methods: [String]) -> WebRoute {
@@ -149,7 +150,11 @@ struct PageRouter {
                 return isGzipWanted ? Compression.compress(page) : page
             }
         case "/-/healthy", "/-/ready":
-            action = .answer(request.method == "HEAD" ? Responses.empty(200) : Responses.plain(200, "OK"))
+            let answer = request.method == "HEAD" ? Responses.empty(200) : Responses.plain(200, "OK")
+            var route = WebRoute(.answer(answer), handler: pattern.label)
+            // A probe that is refused because others read would have a healthy server restarted.
+            route.isQueued = true
+            return route
         case "/-/reload":
             action = .reload { outcome in
                 switch outcome {

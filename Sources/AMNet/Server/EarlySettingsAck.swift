@@ -1,0 +1,50 @@
+import NIOCore
+
+/// Moves the client's acknowledgement of the server's HTTP/2 settings before its first request.
+///
+/// The library applies its own limit on header sections only when the client has acknowledged it, and until
+/// then ends the connection at 16 KiB. But clients send their first request without waiting for the settings,
+/// and cookies can be larger. So the library gets an acknowledgement right after the client's preface, and
+/// the real one is dropped. This is safe while no setting is stricter than the library's default.
+/// Source: RFC 9113 §3.4, §4.1, §6.5.
+final class EarlySettingsAck: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+    typealias InboundOut = ByteBuffer
+
+    /// The whole frame: no payload, type SETTINGS, flag ACK, stream 0.
+    private static let ack: [UInt8] = [0, 0, 0, 4, 1, 0, 0, 0, 0]
+
+    /// The bytes before the next frame header; at first those of `PRI * HTTP/2.0…`.
+    private var skipped = 24
+    private var header: [UInt8] = []
+    private var frames = 0
+    private var isDone = false
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        guard !isDone else { return context.fireChannelRead(data) }
+        var bytes = unwrapInboundIn(data)
+        var out = ByteBuffer()
+        while !isDone, bytes.readableBytes > 0 {
+            if skipped > 0, let part = bytes.readSlice(length: min(skipped, bytes.readableBytes)) {
+                skipped -= part.readableBytes
+                out.writeImmutableBuffer(part)
+            } else if let byte = bytes.readInteger(as: UInt8.self) {
+                header.append(byte)
+                if header.count == Self.ack.count { passHeader(to: &out) }
+            }
+        }
+        out.writeBuffer(&bytes)
+        context.fireChannelRead(wrapInboundOut(out))
+    }
+
+    private func passHeader(to out: inout ByteBuffer) {
+        defer { header.removeAll(keepingCapacity: true) }
+        frames += 1
+        // The first frame has the client's own settings.
+        if frames == 2 { out.writeBytes(Self.ack) }
+        isDone = frames > 1 && header[..<4] == Self.ack[..<4] && header[4] & 1 == 1
+        if isDone { return }
+        out.writeBytes(header)
+        skipped = Int(header[0]) << 16 | Int(header[1]) << 8 | Int(header[2])
+    }
+}

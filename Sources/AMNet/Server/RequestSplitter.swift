@@ -1,0 +1,70 @@
+import NIOCore
+
+/// Cuts the bytes of a connection into pieces that never reach beyond the end of a request, so that each
+/// header section passes a `HeadRewriter` and no body does.
+///
+/// Only the parser decides where a request ends: it gets one piece after the other, and `headWasParsed` and
+/// `requestHasEnded` bring what it has found.
+struct RequestSplitter {
+    private enum Place {
+        case head
+        /// The parser has the header section.
+        case afterHead
+        /// In a body of which this many bytes are left.
+        case body(Int)
+        case chunks
+        /// After input that was refused.
+        case lost
+    }
+
+    private let headLimit: Int
+    private var place = Place.head
+    private var rewriter = HeadRewriter()
+
+    init(headLimit: Int) { self.headLimit = headLimit }
+
+    /// Whether the current request must be the last one of its connection.
+    var isLastRequest: Bool { rewriter.isAmbiguous }
+
+    /// Takes the next piece for the parser. Returns: nil if more bytes are needed.
+    mutating func next(from bytes: inout ByteBuffer) throws(ServerErrorResponse) -> ByteBuffer? {
+        guard bytes.readableBytes > 0 else { return nil }
+        switch exchange(&place, with: .lost) {
+        case .head:
+            let head = try rewriter.read(from: &bytes, limit: headLimit)
+            place = head == nil ? .head : .afterHead
+            return head
+        case .afterHead, .body(0):
+            throw .badRequest("malformed request")
+        case .body(let left):
+            let count = min(left, bytes.readableBytes)
+            place = .body(left - count)
+            return bytes.readSlice(length: count)
+        case .chunks:
+            place = .chunks
+            return bytes.readSlice(length: Self.possibleEnd(ofChunks: bytes.readableBytesView))
+        case .lost:
+            return nil
+        }
+    }
+
+    /// The bytes up to the next LF that may end an empty line, as the last one of a chunked body does.
+    private static func possibleEnd(ofChunks bytes: ByteBufferView) -> Int {
+        var from = bytes.startIndex
+        while let end = bytes[from...].firstIndex(of: 0x0A) {
+            let count = end + 1 - bytes.startIndex
+            if count <= 2 || bytes[end - 1] == 0x0D && bytes[end - 2] == 0x0A { return count }
+            from = end + 1
+        }
+        return bytes.count
+    }
+
+    mutating func headWasParsed(_ head: RequestHead) {
+        place = head.bodyLength.map(Place.body) ?? .chunks
+    }
+
+    mutating func requestHasEnded() {
+        place = .head
+        rewriter = HeadRewriter()
+    }
+}
