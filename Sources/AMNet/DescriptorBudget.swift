@@ -46,8 +46,8 @@ package struct DescriptorBudget: Sendable, Equatable {
         DescriptorBudget(descriptors: allowed, hasPeers: hasPeers)
     }
 
-    /// The limits of the HTTP client. One host gets at most an eighth of all requests, so that a few hosts
-    /// that hang do not delay the others.
+    /// The limits of the HTTP client. The owners at one host divide an eighth of all requests, so that a few
+    /// hosts that hang leave the others their full share.
     package var clientLimits: ClientLimits {
         var limits = ClientLimits()
         limits.total = requests

@@ -41,8 +41,13 @@ package struct DeliveryFailure: Error, Sendable, Equatable {
     }
 }
 
-/// A failure that has only a text.
+/// A failure that is described by a text.
 package struct TextFailure: Error, Sendable, Equatable {
     package var text: String
-    package init(_ text: String) { self.text = text }
+    /// Whether the time ran out, so that another attempt may succeed.
+    package var isTimeout: Bool
+    package init(_ text: String, isTimeout: Bool = false) {
+        self.text = text
+        self.isTimeout = isTimeout
+    }
 }

@@ -64,11 +64,7 @@ extension Server {
                 }
             },
             readFile: { path in
-                do throws(FileAccess.Failure) {
-                    return .success(try FileAccess.system.read(path))
-                } catch {
-                    return .failure(TextFailure(error.text))
-                }
+                await client.files.read(path).mapError { TextFailure($0.text, isTimeout: $0.isLate) }
             },
             externalURL: externalURL, userAgent: "Alertmanager/\(ProgramVersion.compatible)",
             millisecondsLeft: { notification in

@@ -14,12 +14,20 @@ final class SleepingTasks: Sendable {
 
     private let state = ConditionLock(State())
 
-    /// Returns at `end`, or as soon as the task is cancelled.
-    func sleep(until end: SteadyTime) async {
-        let number = state.withLock { state in
+    /// A number that no other sleeper has.
+    func newNumber() -> Int {
+        state.withLock { state in
             state.lastNumber += 1
             return state.lastNumber
         }
+    }
+
+    /// Returns at `end`, or as soon as the task is cancelled.
+    func sleep(until end: SteadyTime) async { await sleep(as: newNumber(), until: end) { false } }
+
+    /// The same, but `resume` ends the sleep too.
+    /// - Parameter isOver: Whether `resume` may have been called before the sleep began.
+    func sleep(as number: Int, until end: SteadyTime, isOver: () -> Bool) async {
         await withTaskCancellationHandler {
             await withCheckedContinuation { task in
                 state.change { state in
@@ -27,14 +35,14 @@ final class SleepingTasks: Sendable {
                     if state.checkAt == nil { SystemThread.detached { self.run() } }
                     state.checkAt = min(state.checkAt ?? end, end)
                 }
-                if Task.isCancelled { resume(number) }
+                if Task.isCancelled || isOver() { resume(number) }
             }
         } onCancel: {
             resume(number)
         }
     }
 
-    private func resume(_ number: Int) {
+    func resume(_ number: Int) {
         state.withLock { $0.sleepers.removeValue(forKey: number) }?.task.resume()
     }
 

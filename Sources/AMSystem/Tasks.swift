@@ -6,13 +6,23 @@ import Glibc
 /// Swift's own pool opens files in /proc while it has work, and ends the process if it cannot: without /proc,
 /// or while clients use all descriptors. Its timers do the same. So no task starts or sleeps in another way.
 package enum Tasks {
-    /// Two threads at least, because a task may block on a file.
-    private static let threads = ThreadPool(count: min(max(sysconf(Int32(_SC_NPROCESSORS_ONLN)), 2), 8))
-    private static let sleepers = SleepingTasks()
+    /// Two threads at least, so that one long computation does not stop all other tasks. No task may block:
+    /// see `BlockingCalls`.
+    static let threadCount = min(max(sysconf(Int32(_SC_NPROCESSORS_ONLN)), 2), 8)
+    static let threads = ThreadPool(count: threadCount)
+    static let sleepers = SleepingTasks()
 
     @discardableResult
     package static func start(_ body: @escaping @Sendable () async -> Void) -> Task<Void, Never> {
         Task.detached(executorPreference: threads, operation: body)
+    }
+
+    /// Starts a task that takes turns with those of other queues.
+    @discardableResult
+    package static func start(
+        in queue: TaskQueue, _ body: @escaping @Sendable () async -> Void
+    ) -> Task<Void, Never> {
+        Task.detached(executorPreference: queue, operation: body)
     }
 
     /// Runs a task, and blocks the calling thread until it has ended.

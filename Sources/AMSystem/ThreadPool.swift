@@ -1,3 +1,5 @@
+package import AMText
+
 /// A few threads for work that neither the engine nor the event loop should wait for. A thread is started
 /// when there is work and no thread is idle.
 package final class ThreadPool: Sendable {
@@ -14,9 +16,12 @@ package final class ThreadPool: Sendable {
     private let state = ConditionLock(State())
     private let count: Int
     private let isBackground: Bool
+    private let idleLimit: GoDuration?
 
-    /// `count` is the most threads. Background threads run with a lower priority.
-    package init(count: Int, isBackground: Bool = false) {
+    /// `count` is the most threads. Background threads run with a lower priority. A thread ends after
+    /// `idleLimit` without a job; nil: it stays.
+    package init(count: Int, isBackground: Bool = false, idleLimit: GoDuration? = nil) {
+        self.idleLimit = idleLimit
         self.count = count
         self.isBackground = isBackground
     }
@@ -47,10 +52,16 @@ package final class ThreadPool: Sendable {
 
     /// Waits for a job; nil: the thread ends.
     private func next() -> Job? {
-        state.wait { state -> Job?? in
-            guard let job = state.jobs.popFirst() else { return state.isStopping ? .some(nil) : nil }
-            state.idle -= 1
-            return job
+        let end = idleLimit.map { SystemClock.steady() + $0 }
+        while true {
+            let found = state.wait(until: end) { state -> Job?? in
+                let job = state.jobs.popFirst()
+                guard job != nil || state.isStopping || SystemClock.isDue(end) else { return nil }
+                state.idle -= 1
+                if job == nil { state.started -= 1 }
+                return .some(job)
+            }
+            if let found { return found }
         }
     }
 }

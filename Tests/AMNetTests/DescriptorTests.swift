@@ -1,4 +1,5 @@
-import Synchronization
+import AMSystem
+import AMText
 import Testing
 
 @testable import AMNet
@@ -41,24 +42,18 @@ import Testing
         #expect(reported == [1, 60_000, 60_000])
     }
 
-    @Test func `hosts take turns for connection slots, and cancelled tasks get none`() async {
-        let slots = ConnectionSlots(total: 3, perHost: 2)
-        let granted = BlockingQueue<String>()
-        var tasks: [Task<Void, Never>] = []
-        for name in ["hangs-1", "hangs-2", "hangs-3", "hangs-4"] {
-            let task = Task { if await slots.enter("hangs") { granted.put(name) } }
-            tasks.append(task)
-            if name < "hangs-3" { _ = granted.take() }
-        }
-        // Two tasks wait for the host that hangs. Another host still gets a slot.
-        let isServed = await slots.enter("works")
-        let late = Task { if await slots.enter("works") { granted.put("works-2") } }
-        for task in tasks[2...] { task.cancel() }
-        for task in tasks[2...] { await task.value }
-        slots.leave("hangs")
-        await late.value
-        #expect(isServed && granted.take() == "works-2" && slots.open == 3)
-        for host in ["hangs", "works", "works"] { slots.leave(host) }
+    @Test func `a task gets no connection slot after its time or its cancellation`() async throws {
+        let slots = ConnectionSlots(total: 8, perHost: 1)
+        let never = SystemClock.steady() + .hours(1)
+        let first = try #require(await slots.enter(owner: "a", host: "h", until: never))
+        let cancelled = Task { await slots.enter(owner: "a", host: "h", until: never) }
+        let patient = Task { await slots.enter(owner: "a", host: "h", until: never) }
+        #expect(await slots.enter(owner: "a", host: "h", until: SystemClock.steady()) == nil)
+        cancelled.cancel()
+        #expect(await cancelled.value == nil)
+        slots.leave(first)
+        let second = try #require(await patient.value)
+        slots.leave(second)
         #expect(slots.open == 0)
     }
 }

@@ -1,6 +1,7 @@
 import AMBytes
 import AMNet
 import AMText
+import Glibc
 import Synchronization
 import Testing
 
@@ -73,6 +74,35 @@ import Testing
 
     private static func text(_ request: HTTPRequest?) -> String {
         request.map { String(decoding: $0.body, as: UTF8.self) } ?? "nothing"
+    }
+
+    @Test func `a file that hangs delays no other receiver, is named, and is read when it works again`()
+        async throws
+    {
+        let (team, pager) = (try TestReceiver(), try TestReceiver())
+        let folder = TestFolder()
+        let path = folder.path + "/url"
+        mkfifo(path, 0o600)
+        let node = try TestNode(
+            """
+            route:
+              receiver: pager
+              group_by: [instance]
+              group_wait: 1ms
+              routes: [{receiver: team, matchers: [instance!=db]}]
+            receivers:
+            - {name: team, webhook_configs: [{url_file: '\(path)'}]}
+            - {name: pager, webhook_configs: [{url: 'http://\(pager.address)/'}]}
+            """, in: folder)
+        for number in 0..<20 { _ = try await Self.post("web-\(number)", to: node) }
+        _ = try await Self.post("db", to: node)
+        #expect(Self.text(await pager.next()).contains("\"db\""))
+        while !node.log.all.contains(where: { $0.contains("read url_file: read \(path): i/o timeout") }) {
+            _ = try await node.get("/-/ready")
+        }
+        folder.write("url", "http://\(team.address)/")
+        #expect(Self.text(await team.next()).contains("\"web-"))
+        node.server.stop()
     }
 
     @Test func `a receiver that hangs delays neither other receivers nor its own other integrations`()

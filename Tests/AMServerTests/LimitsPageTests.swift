@@ -62,6 +62,11 @@ import Testing
             ("requests under way to one host", [count(client.perHost)]),
             ("requests under way at all", [count(client.total)]),
             ("requests that wait", [count(client.waiting)]),
+            ("reading a secret", [seconds(client.fileMilliseconds), count(BlockingCalls<Int>.mostThreads)]),
+            (
+                "downloads at a time",
+                [count(Downloads.places), "\(Downloads.patience.nanoseconds / 1_000_000_000) s"]
+            ),
             ("connecting, TLS included", ["\(client.connectSeconds) s"]),
             ("header of an answer", ["\(client.headerBytes >> 10) KiB"]),
             ("an attempt", ["\(engine.shortestFlush.nanoseconds / 1_000_000_000) s"]),

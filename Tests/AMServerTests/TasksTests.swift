@@ -32,4 +32,20 @@ import Testing
         for task in long { await task.value }
         #expect(ended.withLock { $0 } == 200)
     }
+
+    @Test func `queues of tasks take turns`() async {
+        let threads = ThreadPool(count: 1)
+        let (gate, order) = (Latch(), ConditionLock<[String]>([]))
+        threads.run { gate.wait() }
+        let (busy, other) = (
+            TaskQueue(threads: threads, mostTurns: 1), TaskQueue(threads: threads, mostTurns: 1)
+        )
+        var tasks = (0..<100).map { _ in Tasks.start(in: busy) { order.withLock { $0.append("busy") } } }
+        tasks.append(Tasks.start(in: other) { order.withLock { $0.append("other") } })
+        gate.open()
+        for task in tasks { await task.value }
+        threads.stop()
+        let first = order.withLock { Array($0.prefix(2)) }
+        #expect(first.contains("other"))
+    }
 }

@@ -13,17 +13,20 @@ final class AuthorityBundle {
         case text([UInt8])
     }
 
-    private let roots: SystemRoots
+    let system: SystemRoots
     private var descriptor: Int32 = -1
-    private(set) lazy var form = make()
+    /// Nil until they have been read.
+    private(set) var form: Form?
 
     /// `environment` names the places to read; see `SystemRoots`.
-    init(environment: [String: String]) { roots = SystemRoots(environment: environment) }
+    init(environment: [String: String]) { system = SystemRoots(environment: environment) }
 
     deinit { if descriptor >= 0 { close(descriptor) } }
 
-    private func make() -> Form {
-        let text = PEMCertificates.text(roots.certificates())
+    /// Takes what another thread has read. Shape: PEM.
+    func adopt(_ text: [UInt8]) { form = make(text) }
+
+    private func make(_ text: [UInt8]) -> Form {
         // libcurl refuses a file without certificates.
         if text.isEmpty { return .text([]) }
         descriptor = am_memory_file("authorities")

@@ -1,10 +1,10 @@
 /// The limits of the HTTP client.
 package struct ClientLimits: Sendable {
-    /// Requests in progress to one host; more of them wait in the host's own queue.
+    /// Requests in progress to one host, which their owners divide; see `FairQueue`.
     package var perHost = 64
-    /// Requests in progress to all hosts. Hosts with waiting requests take turns.
+    /// Requests in progress to all hosts. Half of them are kept for owners with nothing under way.
     package var total = 2_048
-    /// Waiting requests in all; one more fails at once.
+    /// Waiting requests in all. One more fails at once, unless its owner has fewer than `perHost` of them.
     package var waiting = 100_000
     /// Unused connections that are kept open.
     package var idleConnections = 256
@@ -12,6 +12,8 @@ package struct ClientLimits: Sendable {
     package var idleSeconds = 300
     /// The longest time to connect, the TLS handshake included. Unit: seconds.
     package var connectSeconds = 30
+    /// The longest wait for a file with a secret or a certificate. Unit: milliseconds.
+    package var fileMilliseconds = SecretFiles.longestWait
     /// The longest response header. Unit: bytes.
     package var headerBytes = 262_144
     /// How much of a body beyond the kept part is read before the connection is closed. Unit: bytes.

@@ -27,30 +27,37 @@ final class ClientProfile {
     /// Requests in progress with these options.
     var running = 0
 
-    private let readsFiles: Bool
+    /// The files that a request needs.
+    let paths: [String]
+    /// What they held for the last request.
+    private var lastFiles: FileContents?
 
-    init(_ options: HTTPClientOptions, environment: [String: String], files: inout SecretFiles) {
+    init(_ options: HTTPClientOptions, environment: [String: String]) {
         self.options = options
         proxy = ProxyChoice(options.proxy, environment: environment)
-        readsFiles = Self.mentionsFiles(options)
-        load(&files)
+        paths = options.paths
     }
 
-    /// Reads changed files again. To be called before each request.
-    func refresh(_ files: inout SecretFiles) {
-        if readsFiles { load(&files) }
+    /// Whether a certificate is checked against the system's authorities.
+    func needsRoots(for target: TargetURL, through route: ProxyChoice.Route) -> Bool {
+        guard options.tls.ca == nil, !options.tls.insecureSkipVerify else { return false }
+        if case .proxy(let proxy) = route, proxy.scheme == "https" { return true }
+        return target.scheme == "https"
     }
 
-    private func load(_ files: inout SecretFiles) {
+    /// Takes the current contents of `paths`. To be called before each request.
+    func refresh(_ files: FileContents) {
+        guard files != lastFiles else { return }
+        lastFiles = files
         do {
-            let newMaterial = try TLSMaterial.load(options.tls, from: &files)
+            let newMaterial = try TLSMaterial.load(options.tls, from: files)
             if newMaterial != material {
                 material = newMaterial
                 materialGeneration += 1
             }
-            let newAuthorization = try readAuthorization(&files)
-            let newFields = try Self.read(options.headers, from: &files)
-            let connect = try Self.read(options.proxyConnectHeaders, from: &files)
+            let newAuthorization = try readAuthorization(files)
+            let newFields = try Self.read(options.headers, from: files)
+            let connect = try Self.read(options.proxyConnectHeaders, from: files)
             let newConnectLines = try connect.map(Self.connectLine)
             if newAuthorization != authorization || newFields != fields || newConnectLines != connectLines {
                 authorization = newAuthorization
@@ -64,26 +71,26 @@ final class ClientProfile {
         }
     }
 
-    private func readAuthorization(_ files: inout SecretFiles) throws(SecretFiles.Unreadable) -> String? {
+    private func readAuthorization(_ files: FileContents) throws(SecretFiles.Unreadable) -> String? {
         switch options.authorization {
         case .none, .oauth2:
             return nil
         case .basic(let username, let password):
-            let name = try Self.read(username, as: "basic auth username", from: &files)
+            let name = try Self.read(username, as: "basic auth username", from: files)
             let word = try password.map { (secret) throws(SecretFiles.Unreadable) in
-                try Self.read(secret, as: "basic auth password", from: &files)
+                try Self.read(secret, as: "basic auth password", from: files)
             }
             return RequestLines.basic(name, word ?? "")
         case .credentials(let type, let secret):
             let word = try secret.map { (secret) throws(SecretFiles.Unreadable) in
-                try Self.read(secret, as: "authorization credentials", from: &files)
+                try Self.read(secret, as: "authorization credentials", from: files)
             }
             return "\(type) \(word ?? "")"
         }
     }
 
     private static func read(
-        _ secret: HTTPClientOptions.Secret, as what: String, from files: inout SecretFiles
+        _ secret: HTTPClientOptions.Secret, as what: String, from files: FileContents
     ) throws(SecretFiles.Unreadable) -> String {
         switch secret {
         case .inline(let text): return text
@@ -97,7 +104,7 @@ final class ClientProfile {
     }
 
     private static func read(
-        _ settings: [HTTPHeaderSetting], from files: inout SecretFiles
+        _ settings: [HTTPHeaderSetting], from files: FileContents
     ) throws(SecretFiles.Unreadable) -> [HTTPFields.Field] {
         var fields: [HTTPFields.Field] = []
         for setting in settings {
@@ -123,17 +130,5 @@ final class ClientProfile {
         } catch {
             throw SecretFiles.Unreadable(text: error.text)
         }
-    }
-
-    private static func mentionsFiles(_ options: HTTPClientOptions) -> Bool {
-        let pems = [options.tls.ca, options.tls.certificate, options.tls.key]
-        var secrets = (options.headers + options.proxyConnectHeaders).flatMap(\.values)
-        switch options.authorization {
-        case .none, .oauth2: break
-        case .basic(let username, let password): secrets += [username] + (password.map { [$0] } ?? [])
-        case .credentials(_, let secret): secrets += secret.map { [$0] } ?? []
-        }
-        return secrets.contains { if case .file = $0 { true } else { false } }
-            || pems.contains { if case .file = $0 { true } else { false } }
     }
 }

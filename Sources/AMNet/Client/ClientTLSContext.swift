@@ -65,7 +65,6 @@ struct ClientTLSContext: Sendable {
 final class ClientTLSSource {
     private let tls: HTTPClientOptions.TLS
     private let roots: SystemRoots
-    private var files = SecretFiles()
     private var ready: (material: ClientProfile.Material, context: ClientTLSContext)?
 
     /// `environment` has the process's variables: SSL_CERT_FILE and SSL_CERT_DIR name the authorities to
@@ -78,7 +77,7 @@ final class ClientTLSSource {
     func current() throws(TransportFailure) -> ClientTLSContext {
         let material: ClientProfile.Material
         do throws(SecretFiles.Unreadable) {
-            material = try TLSMaterial.load(tls, from: &files)
+            material = try TLSMaterial.load(tls, from: FileContents(readingNow: tls.paths))
         } catch {
             throw TransportFailure(.setup, error.text)
         }

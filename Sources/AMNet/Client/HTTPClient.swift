@@ -6,31 +6,36 @@ import Synchronization
 
 /// Sends HTTP requests. One thread of its own handles all of them.
 ///
-/// Each host has a limited number of connections and its own queue, so a host that hangs does not delay the
-/// others. Connections are reused for requests with the same options, over HTTP/2 where the server offers it.
+/// The requests in progress are limited, and their owners take turns (`FairQueue`), so that a service that
+/// hangs does not delay the others.
+/// Connections are reused for requests with the same options, over HTTP/2 where the server offers it.
 package final class HTTPClient: Sendable {
     package typealias Outcome = Result<IncomingResponse, TransportFailure>
 
     /// Why libcurl cannot be loaded, which is then the failure of every request; nil: it is loaded.
     package static let libraryFailure = am_curl_load_failure().map { String(cString: $0) }
 
+    /// Reads the files of requests. Others may share it.
+    package let files: SecretFiles
     private let queue = TransferQueue()
     private let thread: SystemThread
     private let isStopped = Atomic(false)
-    private let tokens = TokenCache()
+    private let tokens: TokenCache
     private let dials = DialTally()
 
     /// `environment` has the process's variables for `proxy_from_environment` (HTTP_PROXY, HTTPS_PROXY,
     /// NO_PROXY, REQUEST_METHOD) and for the authorities to trust (SSL_CERT_FILE, SSL_CERT_DIR).
     package init(limits: ClientLimits = ClientLimits(), environment: [String: String] = [:]) {
-        thread = SystemThread { [queue, dials] in
+        files = SecretFiles()
+        tokens = TokenCache(files: files)
+        thread = SystemThread { [queue, dials, files] in
             am_thread_name("http-client")
             // A connection that breaks during a TLS write raises SIGPIPE.
             SystemThread.blockSignals()
             guard HTTPClient.libraryFailure == nil else { return }
             curl_global_init(Int(CURL_GLOBAL_ALL))
             let loop = TransferLoop(
-                inbox: queue, limits: limits, environment: environment, dials: dials)
+                inbox: queue, limits: limits, environment: environment, dials: dials, files: files)
             precondition(loop != nil, "libcurl must provide a multi handle.")
             loop?.run()
         }

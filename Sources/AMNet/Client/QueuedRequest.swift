@@ -11,17 +11,20 @@ final class QueuedRequest {
     var hop: Hop { didSet { place = Place(hop.url) } }
     /// The URL of `hop` with the texts derived from it.
     private(set) var place: Place
-    /// Unit: nanoseconds of the steady clock; 0: none.
-    let deadline: UInt64
+    /// When the request must have ended. Unit: nanoseconds of the steady clock; 0: never.
+    let end: UInt64
+    /// The same, or the earlier end of its wait for a file.
+    var deadline: UInt64
     /// Its index in the deadline heap; -1 if it is not there.
     var heapIndex = -1
-    /// The queue that counts it as waiting or in progress.
-    var hostQueue: HostQueue?
+    /// Counts the current hop as waiting or in progress.
+    var ticket: FairQueue<QueuedRequest>.Ticket?
+    /// The files of its options that have been read.
+    var files = FileContents()
+    /// What it needs before it can be sent.
+    var awaited: TransferLoop.Reading?
     /// The transfer that sends it; nil while it waits.
     var transfer: Transfer?
-    var isWaiting = false
-    var next: QueuedRequest?
-    unowned(unsafe) var previous: QueuedRequest?
 
     /// A URL with the texts derived from it, which are the same for every request to it.
     final class Place {
@@ -45,7 +48,8 @@ final class QueuedRequest {
         hop = Hop(
             method: request.method.isEmpty ? "GET" : request.method, url: place.url, headers: request.headers)
         let limit = request.timeoutMilliseconds
-        deadline = limit > 0 ? command.accepted &+ UInt64(limit) &* 1_000_000 : 0
+        end = limit > 0 ? command.accepted &+ UInt64(limit) &* 1_000_000 : 0
+        deadline = end
     }
 
     /// The URL that the caller requested.

@@ -2,85 +2,73 @@ import AMSystem
 internal import AMText
 import Glibc
 
-/// Reads files with secrets and certificates, and reads them again after they have changed, so that requests
-/// always use the current content. A `stat` before each use is cheaper than a read. Belongs to one thread.
-struct SecretFiles {
+/// Reads files with secrets and certificates, anew for each use, so that requests have the current content.
+///
+/// A file may hang: a pipe, or a mount whose server is gone. So they are read on threads of their own, one
+/// read for each path at a time, and only those who need that file wait.
+package final class SecretFiles: Sendable {
     /// A file that cannot be read, with Go's error text: `open /x: no such file or directory`.
-    struct Unreadable: Error {
-        var text: String
+    package struct Unreadable: Error, Equatable {
+        package var text: String
+        /// Whether the read did not end in time. A later one may.
+        package var isLate = false
+
+        static func late(_ path: String) -> Unreadable {
+            Unreadable(text: "read \(path): i/o timeout", isLate: true)
+        }
     }
 
-    private struct Stamp: Equatable {
-        var device: UInt
-        var inode: UInt
-        var size: Int
-        var modified: Int
-        var changed: Int
-    }
-
-    private struct Entry {
-        var stamp: Stamp
-        /// Whether the file was old enough when it was read. A file that changed a moment ago may change
-        /// again within the same tick of the file system's clock and keep its stamp.
-        var isSettled: Bool
-        var bytes: [UInt8]
-    }
+    /// The bytes of a file, without a byte-order mark.
+    package typealias Content = Result<[UInt8], Unreadable>
 
     /// Limit: bytes of one file.
     static let largest = 4 << 20
-    private static let settlingNanoseconds = 2_000_000_000
-    private var entries: [String: Entry] = [:]
+    /// Limit: how long a caller waits. It is half of the shortest flush, so that the failure, which names the
+    /// file, is reported before the flush is given up. Unit: milliseconds.
+    package static let longestWait = 5_000
 
-    /// The current content of a file, without a byte-order mark.
-    mutating func bytes(of path: String) throws(Unreadable) -> [UInt8] {
-        var status = stat()
-        guard stat(path, &status) == 0 else { throw Self.failure("open", path) }
-        let stamp = Self.stamp(status)
-        if let known = entries[path], known.isSettled, known.stamp == stamp { return known.bytes }
-        return try read(path)
+    private let reads = BlockingCalls<Content> { SecretFiles.readNow($0) }
+
+    package init() {}
+
+    /// Reads a file. The wait ends after `milliseconds` or `longestWait`, or when the task is cancelled.
+    package func read(_ path: String, within milliseconds: Int = SecretFiles.longestWait) async -> Content {
+        let end = SystemClock.steady() + .milliseconds(Int64(min(milliseconds, Self.longestWait)))
+        return await reads.result(for: path).value(until: end) ?? .failure(.late(path))
     }
 
-    /// The current content as a secret: text without surrounding white space.
-    mutating func secret(in path: String) throws(Unreadable) -> String {
-        SecretFileText.secret(in: try bytes(of: path))
+    /// Reads a file, and calls a closure on any thread, if the read ever ends.
+    func observe(_ path: String, _ observer: @escaping @Sendable (Content) -> Void) {
+        reads.result(for: path).observe(observer)
     }
 
-    private mutating func read(_ path: String) throws(Unreadable) -> [UInt8] {
-        let file = open(path, O_RDONLY | O_CLOEXEC)
-        guard file >= 0 else { throw Self.failure("open", path) }
+    /// Reads a file on the calling thread.
+    static func readNow(_ path: String) -> Content {
+        // Opening a pipe would otherwise wait for a writer, also after a file has taken the pipe's place.
+        let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+        guard file >= 0 else { return failure("open", path) }
         defer { close(file) }
-        var status = stat()
-        guard fstat(file, &status) == 0 else { throw Self.failure("stat", path) }
         var content: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: 16_384)
         while true {
-            let count = Glibc.read(file, &chunk, chunk.count)
-            if count == 0 { break }
+            var wanted = pollfd(fd: file, events: Int16(POLLIN), revents: 0)
+            let ready = poll(&wanted, 1, Int32(longestWait))
+            if ready == 0 { return .failure(.late(path)) }
+            let count = ready < 0 ? -1 : Glibc.read(file, &chunk, 16_384)
+            if count == 0 { return .success(FileText.unmarked(content)) }
             if count < 0 {
-                if errno == EINTR { continue }
-                throw Self.failure("read", path)
+                if errno == EINTR || errno == EAGAIN { continue }
+                return failure("read", path)
             }
-            guard content.count + count <= Self.largest else {
-                throw Unreadable(text: "read \(path): file too large")
+            guard content.count + count <= largest else {
+                return .failure(Unreadable(text: "read \(path): file too large"))
             }
             content += chunk[..<count]
         }
-        content = FileText.unmarked(content)
-        let stamp = Self.stamp(status)
-        let now = Int((SystemClock.wall() - .epoch).nanoseconds)
-        let age = now - max(stamp.modified, stamp.changed)
-        entries[path] = Entry(stamp: stamp, isSettled: age > Self.settlingNanoseconds, bytes: content)
-        return content
     }
 
-    private static func stamp(_ status: stat) -> Stamp {
-        Stamp(
-            device: UInt(status.st_dev), inode: UInt(status.st_ino), size: Int(status.st_size),
-            modified: status.st_mtim.tv_sec * 1_000_000_000 + status.st_mtim.tv_nsec,
-            changed: status.st_ctim.tv_sec * 1_000_000_000 + status.st_ctim.tv_nsec)
-    }
-
-    private static func failure(_ verb: String, _ path: String) -> Unreadable {
-        Unreadable(text: "\(verb) \(path): \(SystemError.text(errno))")
+    private static func failure(_ verb: String, _ path: String) -> Content {
+        let reason = SystemError.text(errno)
+        return .failure(Unreadable(text: "\(verb) \(path): \(reason)"))
     }
 }

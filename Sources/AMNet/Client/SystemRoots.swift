@@ -36,7 +36,7 @@ final class SystemRoots: Sendable {
     /// separated by `:`.
     init(environment: [String: String]) { places = Places(environment) }
 
-    /// The authorities, prepared to verify certificates.
+    /// The authorities, prepared to verify certificates. The first call reads them, and may block.
     var authorities: CertificateAuthorities {
         ready.withLock { ready in
             let authorities = ready ?? CertificateAuthorities(certificates())
@@ -45,35 +45,37 @@ final class SystemRoots: Sendable {
         }
     }
 
+    /// The error text if reading them takes too long.
+    var lateText: String {
+        let paths = (places.bundles.prefix(1) + places.folders).joined(separator: ", ")
+        return
+            "unable to read the system's certificate authorities: \(SecretFiles.Unreadable.late(paths).text)"
+    }
+
     /// Reads the authorities. Shape: DER.
     func certificates() -> [[UInt8]] {
-        var files = SecretFiles()
         var seen: Set<[UInt8]> = []
         var found: [[UInt8]] = []
         func take(_ text: [UInt8]) {
             for der in PEMCertificates.der(in: text) where seen.insert(der).inserted { found.append(der) }
         }
         for path in places.bundles {
-            guard let text = Self.content(of: path, &files) else { continue }
+            guard let text = Self.content(of: path) else { continue }
             take(text)
             break
         }
         for folder in places.folders {
-            for name in Self.names(in: folder) { Self.content(of: "\(folder)/\(name)", &files).map(take) }
+            for name in Self.names(in: folder) { Self.content(of: "\(folder)/\(name)").map(take) }
         }
         return found
     }
 
     /// The content of a file; nil if it cannot be read or is not a regular file: opening a pipe would wait
     /// for its writer.
-    private static func content(of path: String, _ files: inout SecretFiles) -> [UInt8]? {
+    private static func content(of path: String) -> [UInt8]? {
         var status = stat()
         guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
-        do throws(SecretFiles.Unreadable) {
-            return try files.bytes(of: path)
-        } catch {
-            return nil
-        }
+        return try? SecretFiles.readNow(path).get()
     }
 
     /// The names in a folder, without links to other files in it. Shape: sorted.

@@ -7,9 +7,8 @@ package enum TLSMaterial {
     /// configuration fails on a missing file or a text without a certificate.
     /// Source: prometheus/common config.NewTLSConfigWithContext.
     package static func problem(_ tls: HTTPClientOptions.TLS) -> String? {
-        var files = SecretFiles()
         do {
-            _ = try load(tls, from: &files)
+            _ = try load(tls, from: FileContents(readingNow: tls.paths))
             return nil
         } catch {
             return error.text
@@ -18,18 +17,18 @@ package enum TLSMaterial {
 
     /// The current CA, certificate and key.
     static func load(
-        _ tls: HTTPClientOptions.TLS, from files: inout SecretFiles
+        _ tls: HTTPClientOptions.TLS, from files: FileContents
     ) throws(SecretFiles.Unreadable) -> ClientProfile.Material {
         var material = ClientProfile.Material()
         if let ca = tls.ca {
-            material.ca = try read(ca, as: "CA cert", from: &files)
+            material.ca = try read(ca, as: "CA cert", from: files)
             guard hasBlock(material.ca ?? [], ending: "CERTIFICATE") else {
                 throw .init(text: "unable to use specified CA cert \(place(ca))")
             }
         }
         if let certificate = tls.certificate, let key = tls.key {
-            material.certificate = try read(certificate, as: "specified client cert", from: &files)
-            material.key = try read(key, as: "specified client key", from: &files)
+            material.certificate = try read(certificate, as: "specified client cert", from: files)
+            material.key = try read(key, as: "specified client key", from: files)
             let pair = "unable to use specified client cert (\(place(certificate))) & key (\(place(key)))"
             guard hasBlock(material.certificate ?? [], ending: "CERTIFICATE") else {
                 throw .init(text: "\(pair): tls: failed to find any PEM data in certificate input")
@@ -42,7 +41,7 @@ package enum TLSMaterial {
     }
 
     private static func read(
-        _ pem: HTTPClientOptions.PEM, as what: String, from files: inout SecretFiles
+        _ pem: HTTPClientOptions.PEM, as what: String, from files: FileContents
     ) throws(SecretFiles.Unreadable) -> [UInt8] {
         switch pem {
         case .inline(let text): return Array(text.utf8)

@@ -33,17 +33,14 @@ extension Transfer {
         if checks == 1 { am_curl_set_long(easy, CURLOPT_CERTINFO, 1) }
     }
 
-    /// Trusts the system's authorities, which are read for the first request that needs them.
+    /// Trusts the system's authorities if the request needs them.
     func trust(_ roots: AuthorityBundle, for target: TargetURL, through route: ProxyChoice.Route) {
-        guard !trustsRoots, profile.options.tls.ca == nil, !profile.options.tls.insecureSkipVerify else {
+        guard !trustsRoots, let form = roots.form, profile.needsRoots(for: target, through: route) else {
             return
         }
-        var isEncrypted = target.scheme == "https"
-        if case .proxy(let proxy) = route, proxy.scheme == "https" { isEncrypted = true }
-        guard isEncrypted else { return }
         trustsRoots = true
         for option in [CURLOPT_CAPATH, CURLOPT_PROXY_CAPATH] { am_curl_set_str(easy, option, nil) }
-        switch roots.form {
+        switch form {
         case .file(let path):
             for option in [CURLOPT_CAINFO, CURLOPT_PROXY_CAINFO] { am_curl_set_str(easy, option, path) }
         case .text(let text):

@@ -12,25 +12,25 @@ import Glibc
 /// connection.
 extension TransferLoop {
     /// Removes a transfer from libcurl and checks its connection.
-    func detachTransfer(_ transfer: Transfer, from queue: HostQueue) {
+    func detachTransfer(_ transfer: Transfer, from host: HostConnections) {
         countDial(of: transfer)
         let doubtful = transfer.result == nil ? sockets(of: transfer) : []
         curl_multi_remove_handle(multi, transfer.easy)
-        if let at = queue.transfers.firstIndex(where: { $0 === transfer }) { queue.transfers.remove(at: at) }
+        if let at = host.transfers.firstIndex(where: { $0 === transfer }) { host.transfers.remove(at: at) }
         // libcurl may have closed some of them already.
         for socket in doubtful where sockets.isOpen(socket) {
             sockets.distrust(socket)
-            queue.distrusted.insert(socket)
+            host.distrusted.insert(socket)
         }
-        if !queue.distrusted.isEmpty { dropDistrusted(of: queue) }
+        if !host.distrusted.isEmpty { dropDistrusted(of: host) }
     }
 
-    private func dropDistrusted(of queue: HostQueue) {
-        let busy = Set(queue.transfers.flatMap(sockets))
+    private func dropDistrusted(of host: HostConnections) {
+        let busy = Set(host.transfers.flatMap(sockets))
         // The order does not matter: each socket is checked by itself.
-        for socket in queue.distrusted where !busy.contains(socket) || !sockets.isDistrusted(socket) {
+        for socket in host.distrusted where !busy.contains(socket) || !sockets.isDistrusted(socket) {
             sockets.end(socket)
-            queue.distrusted.remove(socket)
+            host.distrusted.remove(socket)
         }
     }
 

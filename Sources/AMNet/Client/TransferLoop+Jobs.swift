@@ -4,7 +4,7 @@ import AMText
 import CCurl
 
 extension TransferLoop {
-    /// Accepts a request: starts it if its host has capacity, or adds it to the host's queue.
+    /// Accepts a request: starts it, or lets it wait for its turn.
     func accept(_ command: TransferCommand.Sending) {
         let place: QueuedRequest.Place
         do {
@@ -22,6 +22,7 @@ extension TransferLoop {
         jobs[job.id] = job
         if job.deadline != 0 { deadlines.insert(job) }
         route(job)
+        pump()
     }
 
     private func target(_ text: String) throws(TargetURL.Problem) -> QueuedRequest.Place {
@@ -32,7 +33,7 @@ extension TransferLoop {
         return place
     }
 
-    /// Sends the request's current hop, now or when its turn comes.
+    /// Lets the request's current hop wait for its turn.
     private func route(_ job: QueuedRequest) {
         if let obstacle = job.hop.url.obstacle {
             var failure = job.failure(.setup, obstacle)
@@ -40,76 +41,54 @@ extension TransferLoop {
             finish(job, .failure(failure))
             return
         }
-        let queue = queue(for: job.place.origin)
-        job.hostQueue = queue
-        if running < limits.total, queue.running < limits.perHost, queue.waiting == 0, readyHosts.isEmpty {
-            launch(job, on: queue)
-        } else if waiting < limits.waiting {
-            queue.append(job)
-            waiting += 1
-            enqueue(queue)
-        } else {
+        job.ticket = turns.add(job, owner: job.request.owner, host: job.place.origin)
+        if job.ticket == nil {
             finish(job, .failure(job.failure(.connection, "too many requests are waiting")))
         }
     }
 
-    private func queue(for origin: String) -> HostQueue {
-        if let queue = hostQueues[origin] { return queue }
-        if hostQueues.count >= 1_024 {
-            hostQueues = hostQueues.filter { $0.value.running > 0 || $0.value.waiting > 0 }
-        }
-        let queue = HostQueue(origin)
-        hostQueues[origin] = queue
-        return queue
-    }
-
-    /// Puts a queue into the ring if it has a waiting request and capacity for it.
-    private func enqueue(_ queue: HostQueue) {
-        guard !queue.isReady, queue.waiting > 0, queue.running < limits.perHost else { return }
-        queue.isReady = true
-        readyHosts.append(queue)
-    }
-
-    /// Starts waiting requests, one of each host in turn, while there is capacity.
+    /// Starts the requests whose turn has come.
     func pump() {
-        while running < limits.total, let queue = readyHosts.popFirst() {
-            queue.isReady = false
-            guard queue.running < limits.perHost, let job = queue.popFirst() else { continue }
-            waiting -= 1
-            launch(job, on: queue)
-            enqueue(queue)
-        }
+        while let job = turns.next() { launch(job) }
     }
 
-    private func launch(_ job: QueuedRequest, on queue: HostQueue) {
+    /// Sends a request whose turn has come, or lets it wait for the next file that it needs.
+    func launch(_ job: QueuedRequest) {
         let profile = profile(for: job.request.options)
-        profile.refresh(&files)
-        if let problem = profile.problem {
-            finish(job, .failure(job.failure(.setup, problem)))
-            return
+        if let path = profile.paths.first(where: { !job.files.has($0) }) {
+            return wait(job, for: .file(path))
         }
+        profile.refresh(job.files)
+        if let problem = profile.problem { return finish(job, .failure(job.failure(.setup, problem))) }
         let proxyRoute = profile.proxy.route(to: job.hop.url)
         if let refusal = Self.refusal(of: proxyRoute) {
-            finish(job, .failure(job.failure(.setup, refusal)))
-            return
+            return finish(job, .failure(job.failure(.setup, refusal)))
         }
+        if roots.form == nil, profile.needsRoots(for: job.hop.url, through: proxyRoute) {
+            return wait(job, for: .authorities)
+        }
+        start(job, profile, through: proxyRoute)
+    }
+
+    private func start(_ job: QueuedRequest, _ profile: ClientProfile, through proxyRoute: ProxyChoice.Route)
+    {
+        let host = hosts[job.place.origin] ?? HostConnections()
         guard let transfer = transfer(of: profile) else {
             finish(job, .failure(job.failure(.connection, "cannot allocate memory")))
             return
         }
         do {
             try transfer.prepare(
-                job, through: proxyRoute, isAlone: !queue.distrusted.isEmpty, trusting: roots)
+                job, through: proxyRoute, isAlone: !host.distrusted.isEmpty, trusting: roots)
         } catch {
             release(transfer)
             finish(job, .failure(job.failure(.setup, error.text)))
             return
         }
-        queue.running += 1
-        running += 1
+        hosts[job.place.origin] = host
         profile.running += 1
         job.transfer = transfer
-        queue.transfers.append(transfer)
+        host.transfers.append(transfer)
         let code = curl_multi_add_handle(multi, transfer.easy)
         precondition(code == CURLM_OK, "libcurl must accept an idle handle.")
     }
@@ -138,7 +117,7 @@ extension TransferLoop {
             }
             lastProfile = nil
         }
-        let created = ClientProfile(options, environment: environment, files: &files)
+        let created = ClientProfile(options, environment: environment)
         profiles[options] = created
         lastProfile = created
         return created
@@ -162,25 +141,21 @@ extension TransferLoop {
         transfer.profile.idle.append(transfer)
     }
 
-    /// Separates a request from its transfer. If the transfer had not ended, its connection must not be
-    /// reused.
+    /// Separates a request from its turn and its transfer. If the transfer had not ended, its connection must
+    /// not be reused.
     private func detach(_ job: QueuedRequest) {
-        guard let transfer = job.transfer, let queue = job.hostQueue else { return }
-        detachTransfer(transfer, from: queue)
+        if let ticket = job.ticket.take() { turns.remove(ticket) }
+        if let reading = job.awaited.take() { readings[reading]?.remove(job.id) }
+        guard let transfer = job.transfer, let host = hosts[job.place.origin] else { return }
+        detachTransfer(transfer, from: host)
+        if host.transfers.isEmpty { hosts[job.place.origin] = nil }
         job.transfer = nil
-        queue.running -= 1
-        running -= 1
         transfer.profile.running -= 1
         release(transfer)
-        enqueue(queue)
     }
 
     /// Ends a request in any state and calls its completion.
     func finish(_ job: QueuedRequest, _ result: Result<IncomingResponse, TransportFailure>) {
-        if job.isWaiting, let queue = job.hostQueue {
-            queue.remove(job)
-            waiting -= 1
-        }
         detach(job)
         deadlines.remove(job)
         jobs[job.id] = nil

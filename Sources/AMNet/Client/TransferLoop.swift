@@ -6,8 +6,8 @@ import Glibc
 /// Sends requests on one thread that drives libcurl's multi interface. Other threads reach it through the
 /// `TransferQueue` only.
 ///
-/// Each iteration takes the new commands, starts requests, lets libcurl work on ready sockets, completes what
-/// has ended, and sleeps until the next event, command or deadline.
+/// Each iteration takes the new commands, lets libcurl work on ready sockets, completes what has ended,
+/// starts requests, and sleeps until the next event, command or deadline.
 final class TransferLoop {
     let multi: UnsafeMutableRawPointer
     let sockets: SocketTable
@@ -17,19 +17,18 @@ final class TransferLoop {
     /// Trusted if the options name no authorities.
     let roots: AuthorityBundle
     let dials: DialTally
-    var files = SecretFiles()
+    let files: SecretFiles
+    /// What other threads are reading, with the requests that wait for it.
+    var readings: [Reading: Set<SendID>] = [:]
     var profiles: [HTTPClientOptions: ClientProfile] = [:]
     /// The profile of the last request, which the next one often shares.
     var lastProfile: ClientProfile?
-    var hostQueues: [String: HostQueue] = [:]
-    /// Hosts with a waiting request and capacity for it. They take turns.
-    var readyHosts = FIFOQueue<HostQueue>()
+    let turns: FairQueue<QueuedRequest>
+    /// The origins with a transfer in progress.
+    var hosts: [String: HostConnections] = [:]
     var jobs: [SendID: QueuedRequest] = [:]
     var deadlines = DeadlineHeap()
     var targets: [String: QueuedRequest.Place] = [:]
-    /// Requests in progress, and waiting requests, of all hosts.
-    var running = 0
-    var waiting = 0
     var idleHandles = 0
     private var commands: [TransferCommand] = []
     /// When libcurl wants to be called again. Unit: nanoseconds of the steady clock.
@@ -37,7 +36,10 @@ final class TransferLoop {
     /// After `stop`: when the remaining requests are cancelled.
     private var end: UInt64?
 
-    init?(inbox: TransferQueue, limits: ClientLimits, environment: [String: String], dials: DialTally) {
+    init?(
+        inbox: TransferQueue, limits: ClientLimits, environment: [String: String], dials: DialTally,
+        files: SecretFiles
+    ) {
         guard let multi = curl_multi_init() else { return nil }
         self.multi = multi
         self.inbox = inbox
@@ -46,6 +48,8 @@ final class TransferLoop {
         sockets = SocketTable(wakeEvent: inbox.wakeEvent)
         roots = AuthorityBundle(environment: environment)
         self.dials = dials
+        self.files = files
+        turns = FairQueue(total: limits.total, perHost: limits.perHost, mostWaiting: limits.waiting)
         am_curlm_set_long(multi, CURLMOPT_PIPELINING, Int(CURLPIPE_MULTIPLEX))
         am_curlm_set_long(multi, CURLMOPT_MAXCONNECTS, limits.idleConnections)
         // libcurl closes an unused connection if a new one would exceed this limit.
@@ -79,10 +83,10 @@ final class TransferLoop {
     func run() {
         while true {
             takeCommands()
-            pump()
             runDueTimer()
             collectDone()
             expire()
+            pump()
             if let end, jobs.isEmpty || SystemClock.uptime() >= end { break }
             sleep()
         }
@@ -99,6 +103,7 @@ final class TransferLoop {
             case .send(let sending): accept(sending)
             case .cancel(let id):
                 if let job = jobs[id] { finish(job, .failure(job.failure(.cancelled, "context canceled"))) }
+            case .read(let reading, let content): finishReading(reading, content)
             case .stop(let moment): end = moment
             }
         }
@@ -117,9 +122,7 @@ final class TransferLoop {
     }
 
     private func sleep() {
-        // If a request can start, do not wait.
-        let canStart = !readyHosts.isEmpty && running < limits.total
-        let mayWait = !canStart && inbox.prepareToSleep()
+        let mayWait = inbox.prepareToSleep()
         sockets.wait(milliseconds: mayWait ? sleepLimit() : 0, wakeEvent: inbox.wakeEvent) { fd, events in
             if fd == inbox.wakeEvent { inbox.sleep() } else { notifyCurl(fd, events) }
         }
@@ -150,7 +153,7 @@ final class TransferLoop {
         guard deadlines.nearest != nil else { return }
         let now = SystemClock.uptime()
         while let job = deadlines.popExpired(at: now) {
-            let failure = job.failure(.timeout, "context deadline exceeded")
+            let failure = readingFailure(of: job) ?? job.failure(.timeout, "context deadline exceeded")
             if let transfer = job.transfer, transfer.status != 0, !isRedirect(job, transfer.status) {
                 // The response is there; only its body is incomplete.
                 finish(job, .success(transfer.takeResponse(bodyFailure: failure)))

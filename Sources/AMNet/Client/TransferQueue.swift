@@ -15,9 +15,14 @@ enum TransferCommand: Sendable {
 
     indirect case send(Sending)
     case cancel(SendID)
+    /// Another thread has read what requests wait for.
+    case read(TransferLoop.Reading, SecretFiles.Content)
     /// Finish the requests in progress until this time of the steady clock, then cancel the rest and end.
     /// Unit: nanoseconds.
     case stop(by: UInt64)
+
+    /// Requests in progress still need these after a stop.
+    fileprivate var isRead: Bool { if case .read = self { true } else { false } }
 }
 
 /// Passes commands from other threads to the client's loop: a list behind a lock, and an eventfd that is
@@ -47,7 +52,7 @@ final class TransferQueue: Sendable {
     /// Adds a command; false if the client was stopped.
     func post(_ command: TransferCommand) -> Bool {
         let (isAccepted, mustWake) = content.withLock { content -> (Bool, Bool) in
-            if content.isClosed { return (false, false) }
+            if content.isClosed, !command.isRead { return (false, false) }
             if case .stop = command { content.isClosed = true }
             content.commands.append(command)
             defer { content.isLoopAsleep = false }

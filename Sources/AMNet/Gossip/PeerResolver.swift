@@ -107,7 +107,7 @@ package final class PeerResolver: Sendable {
         pool.stop(before: group)
     }
 
-    private static func systemLookup(_ host: String) -> Found {
+    package static func systemLookup(_ host: String) -> Found {
         var hints = addrinfo()
         hints.ai_socktype = CInt(SOCK_STREAM.rawValue)
         var list: UnsafeMutablePointer<addrinfo>?

@@ -23,6 +23,28 @@ struct AttemptTimeout: Sendable {
 
     var millisecondsLeft: Int { max(1, leftOfFlush() - leftAtEnd) }
 
+    /// A copy of a context whose requests and reads of files end with this time.
+    func limiting(_ context: IntegrationContext) -> IntegrationContext {
+        var copy = context
+        copy.millisecondsLeft = { _ in millisecondsLeft }
+        copy.readFile = { [read = context.readFile, pause = context.machine.pause] path in
+            await withTaskGroup(of: Result<[UInt8], TextFailure>?.self) { group in
+                group.addTask { await read(path) }
+                group.addTask {
+                    await pause(millisecondsLeft)
+                    return nil
+                }
+                // The first to end cancels the other. A read that is cancelled fails with its file's name.
+                for await content in group {
+                    group.cancelAll()
+                    if let content { return content }
+                }
+                preconditionFailure("A read must have a result.")
+            }
+        }
+        return copy
+    }
+
     /// If the time is over, a failure that says so and is retried; otherwise the same one.
     func explaining(_ failure: DeliveryFailure) -> DeliveryFailure {
         guard millisecondsLeft <= Self.rounding, failure.reason != .contextCanceled else { return failure }

@@ -38,21 +38,23 @@ package enum DeliveryAttempt {
         _ notification: Notification, by integration: any Integration, over context: IntegrationContext,
         hiding secrets: SecretRedactor = SecretRedactor(hiding: [])
     ) async -> Ending {
+        let timeout = AttemptTimeout(of: notification, over: context)
+        let context = timeout?.limiting(context) ?? context
         let last = LastAnswer()
         let seen = SeenSecrets(secrets, over: context)
         var observed = seen.observing(to: context)
         if !notification.ackURL.isEmpty { observed.noteSecret(notification.ackURL) }
         let (http, now, kind) = (context.http, context.machine.now, notification.integration.kind)
+        let owner = IntegrationID(notification).name
         observed.http = { request in
-            seen.note(request)
+            if let late = await seen.note(request) { return .failure(TransportFailure(.setup, late.text)) }
             var request = request
             request.dialer = kind
+            request.owner = owner
             let outcome = await http(request)
             last.note(outcome, at: now())
             return outcome
         }
-        let timeout = AttemptTimeout(of: notification, over: context)
-        if let timeout { observed.millisecondsLeft = { _ in timeout.millisecondsLeft } }
         do throws(DeliveryFailure) {
             let receipt = try await integration.deliver(notification, over: observed)
             var ending = Ending(result: .delivered(keep: receipt.keep), retryAfter: .zero)

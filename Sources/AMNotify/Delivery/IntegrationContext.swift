@@ -6,8 +6,8 @@ package import AMText
 package struct IntegrationContext: Sendable {
     /// Sends a request and waits for the response.
     package var http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
-    /// Reads a file. The failure has Go's error text.
-    package var readFile: @Sendable (String) -> Result<[UInt8], TextFailure>
+    /// Reads a file without blocking a thread; one that hangs ends in a timeout. The failure has Go's error text.
+    package var readFile: @Sendable (String) async -> Result<[UInt8], TextFailure>
     /// The server's address for users, `--web.external-url`.
     package var externalURL: String
     /// `Alertmanager/VERSION`.
@@ -54,13 +54,13 @@ package struct IntegrationContext: Sendable {
     @Indirect package var mail = MailConnector.closed
     package init(
         http: @escaping @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>,
-        readFile: @escaping @Sendable (String) -> Result<[UInt8], TextFailure>,
+        readFile: @escaping @Sendable (String) async -> Result<[UInt8], TextFailure>,
         externalURL: String, userAgent: String, millisecondsLeft: @escaping @Sendable (Notification) -> Int,
         log: @escaping @Sendable (LogLine) -> Void = { _ in }, machine: Machine = .still
     ) {
         self.http = http
         // Editors and shells put a byte-order mark in front of keys, or write them as UTF-16.
-        self.readFile = { readFile($0).map(FileText.unmarked) }
+        self.readFile = { await readFile($0).map(FileText.unmarked) }
         self.externalURL = externalURL
         self.userAgent = userAgent
         self.millisecondsLeft = millisecondsLeft

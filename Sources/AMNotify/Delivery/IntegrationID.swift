@@ -5,6 +5,9 @@ package struct IntegrationID: Sendable, Hashable {
     var receiver: String
     var kind: String
     var index: Int
+
+    /// The owner of its requests and mails.
+    var name: String { "\(receiver)/\(kind)[\(index)]" }
 }
 
 extension IntegrationID {

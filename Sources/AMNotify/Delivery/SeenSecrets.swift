@@ -15,7 +15,7 @@ final class SeenSecrets: Sendable {
 
     private let content = Mutex(Content())
     private let known: SecretRedactor
-    private let readFile: @Sendable (String) -> Result<[UInt8], TextFailure>
+    private let readFile: @Sendable (String) async -> Result<[UInt8], TextFailure>
 
     /// - Parameter known: Hides the secrets that are known before the attempt.
     init(_ known: SecretRedactor, over context: IntegrationContext) {
@@ -27,7 +27,7 @@ final class SeenSecrets: Sendable {
     func observing(to context: IntegrationContext) -> IntegrationContext {
         var copy = context
         copy.readFile = { [self, read = context.readFile] path in
-            let found = read(path)
+            let found = await read(path)
             if case .success(let bytes) = found { note(String(decoding: bytes, as: UTF8.self)) }
             return found
         }
@@ -49,11 +49,21 @@ final class SeenSecrets: Sendable {
 
     private func note(_ text: String) { content.withLock { $0.texts.append(text) } }
 
-    /// Notes the secrets in a request.
-    func note(_ request: OutgoingRequest) { content.withLock { $0.requests.append(request) } }
+    /// Notes the secrets in a request, and those in the files that the HTTP client reads for it.
+    /// Returns: the failure of a file that hangs. The client reports other failures itself.
+    func note(_ request: OutgoingRequest) async -> TextFailure? {
+        content.withLock { $0.requests.append(request) }
+        for path in request.options.carriedSecrets.files {
+            switch await readFile(path) {
+            case .success(let bytes): note(String(decoding: bytes, as: UTF8.self))
+            case .failure(let failure): if failure.isTimeout { return failure }
+            }
+        }
+        return nil
+    }
 
-    /// The secrets in a request, and the secret files that the HTTP client reads for it.
-    private static func secrets(of request: OutgoingRequest) -> (texts: [String], files: [String]) {
+    /// The secrets in a request.
+    private static func secrets(of request: OutgoingRequest) -> [String] {
         var texts = Self.password(of: request.url)
         texts += (try? GoURL(parsing: request.url))?.query.filter { Secret.isName($0.0) }.map(\.1) ?? []
         for header in request.headers.all where Secret.isName(header.name) {
@@ -63,8 +73,7 @@ final class SeenSecrets: Sendable {
                 texts.append(String(header.value[header.value.index(after: space)...]))
             }
         }
-        let carried = request.options.carriedSecrets
-        return (texts + carried.texts, carried.files)
+        return texts + request.options.carriedSecrets.texts
     }
 
     /// The text with the secrets hidden.
@@ -86,13 +95,7 @@ final class SeenSecrets: Sendable {
 
     private var redactor: SecretRedactor {
         let content = content.withLock { $0 }
-        let sent = content.requests.map(Self.secrets)
-        var texts = content.texts + sent.flatMap(\.texts)
-        for path in Set(sent.flatMap(\.files)).sorted() {
-            if case .success(let bytes) = readFile(path) {
-                texts.append(String(decoding: bytes, as: UTF8.self))
-            }
-        }
+        let texts = content.texts + content.requests.flatMap(Self.secrets)
         let whole = known.hiding(SecretRedactor.traces(of: texts))
         // Short parts are hidden only where their own URL was called: elsewhere they are plain words.
         let secretURLs = content.requests.map(\.url).filter { whole.hide($0).hasPrefix(SecretRedactor.mask) }

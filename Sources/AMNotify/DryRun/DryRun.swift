@@ -52,7 +52,7 @@ package final class DryRun: Sendable {
         copy.mail.token = { _, _, _ in .success(LoginToken(authorization: "Bearer made-up") {}) }
         // The files that integrations read during a delivery hold keys, tokens and addresses.
         copy.readFile = { [self] path in
-            let content = context.readFile(path)
+            let content = await context.readFile(path)
             if case .success(let bytes) = content { hide(String(decoding: bytes, as: UTF8.self)) }
             return content
         }

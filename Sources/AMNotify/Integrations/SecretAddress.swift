@@ -24,14 +24,14 @@ enum SecretAddress: Sendable {
 
     /// The current value.
     /// - Parameter key: The key that names the file.
-    /// Throws: the file cannot be read; not retried.
+    /// Throws: the file cannot be read; retried only if it hangs.
     func current(
         _ context: IntegrationContext, key: String = "webhook_url_file"
-    ) throws(DeliveryFailure) -> String {
+    ) async throws(DeliveryFailure) -> String {
         switch self {
         case .url(let url): return url
         case .file(let path):
-            return try context.secret(of: path, refusal: "read \(key): ")
+            return try await context.secret(of: path, refusal: "read \(key): ")
         }
     }
 }

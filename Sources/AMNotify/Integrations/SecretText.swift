@@ -25,12 +25,14 @@ enum SecretText: Sendable {
 
     /// The current template.
     /// - Parameter refusal: The beginning of the error text if the file cannot be read.
-    /// Throws: the file cannot be read; not retried.
-    func template(_ context: IntegrationContext, refusal: String) throws(DeliveryFailure) -> MessageTemplate {
+    /// Throws: the file cannot be read; retried only if it hangs.
+    func template(_ context: IntegrationContext, refusal: String) async throws(DeliveryFailure)
+        -> MessageTemplate
+    {
         switch self {
         case .text(let template): return template
         case .file(let path, let trimming, let set):
-            let content = try context.secret(
+            let content = try await context.secret(
                 of: path, refusal: refusal, without: trimming == .content ? .whiteSpace : .lineEnds)
             return MessageTemplate(content, as: .text, in: set).asSecret()
         }
@@ -48,13 +50,13 @@ extension IntegrationContext {
     /// - Parameters:
     ///   - refusal: The beginning of the error text.
     ///   - padding: What is removed around the secret.
-    /// Throws: the file cannot be read; not retried.
+    /// Throws: the file cannot be read; retried only if it hangs.
     func secret(
         of path: String, refusal: String, without padding: SecretFileText.Padding = .whiteSpace
-    ) throws(DeliveryFailure) -> String {
-        switch readFile(path) {
+    ) async throws(DeliveryFailure) -> String {
+        switch await readFile(path) {
         case .success(let bytes): return SecretFileText.secret(in: bytes, without: padding)
-        case .failure(let failure): throw DeliveryFailure(refusal + failure.text, mayRetry: false)
+        case .failure(let failure): throw DeliveryFailure(refusal + failure.text, mayRetry: failure.isTimeout)
         }
     }
 }

@@ -14,7 +14,7 @@ struct NetworkClients: Sendable {
     /// descriptors than the budget gives them.
     init(environment: [String: String], budget: DescriptorBudget = .current()) {
         http = HTTPClient(limits: budget.clientLimits, environment: environment)
-        mail = MailClient(environment: environment, connections: budget.mails)
+        mail = MailClient(environment: environment, connections: budget.mails, files: http.files)
     }
 
     /// Returns when both have opened the descriptors that they need. Later there may be none left.

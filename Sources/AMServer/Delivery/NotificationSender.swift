@@ -20,6 +20,8 @@ final class NotificationSender: Sendable {
 
     /// The notifications of one integration.
     private struct Queue {
+        /// Integrations take turns at the threads, so that slow templates delay only their own.
+        let tasks = TaskQueue()
         var attempts = 0
         var waiting = FIFOQueue<Indirect<Notification>>()
         var hasTimer = false
@@ -92,7 +94,7 @@ final class NotificationSender: Sendable {
         while queue.attempts < limit, let next = queue.waiting.popFirst() {
             guard let id = state.waiting.remove(next.wrappedValue.id) else { continue }
             queue.attempts += 1
-            state.tasks[id] = Tasks.start { await self.send(next.wrappedValue) }
+            state.tasks[id] = Tasks.start(in: queue.tasks) { await self.send(next.wrappedValue) }
         }
         if !queue.waiting.isEmpty, !queue.hasTimer {
             (queue.hasTimer, queue.ended) = (true, 0)

@@ -55,7 +55,7 @@ import Testing
         let fast = LoopbackServer { _ in .answer(200) }
         var limits = ClientLimits()
         limits.perHost = 4
-        limits.total = 6
+        limits.total = 8
         let client = HTTPClient(limits: limits)
         let hung = Task {
             await withTaskGroup(of: TransportFailure.Kind?.self) { group in

@@ -19,7 +19,7 @@ final class TokenCache: Sendable {
     }
 
     private enum State {
-        case fetching([CheckedContinuation<Void, Never>])
+        case fetching(Promise<Void>)
         case kept(Kept)
     }
 
@@ -27,12 +27,12 @@ final class TokenCache: Sendable {
         var states: [OAuth2Options: State] = [:]
         /// The form that each token URL accepted.
         var styles: [String: TokenForm.Style] = [:]
-        var files = SecretFiles()
         /// How often all tokens were forgotten.
         var generation = 0
     }
 
     private let storage = Mutex(Storage())
+    private let files: SecretFiles
 
     /// A token is not used in the last seconds of its lifetime, because it must still be valid when it
     /// arrives. Unit: seconds.
@@ -41,6 +41,8 @@ final class TokenCache: Sendable {
     private static let defaultTimeout = 30_000
     /// How much of a response is read. Unit: bytes.
     private static let maximumBytes = 1 << 20
+
+    init(files: SecretFiles = SecretFiles()) { self.files = files }
 
     /// Forgets all tokens. Called at a reload.
     func forget() {
@@ -68,20 +70,21 @@ final class TokenCache: Sendable {
     func authorization(
         _ options: OAuth2Options, userAgent: String, timeoutMilliseconds: Int, send: Send
     ) async throws(TransportFailure) -> String {
-        let started = SystemClock.uptime()
         let limit = timeoutMilliseconds > 0 ? timeoutMilliseconds : Self.defaultTimeout
+        let end = SystemClock.steady() + .milliseconds(Int64(limit))
+        let secret = try await secret(of: options, within: limit)
         while true {
-            let secret = try secret(of: options)
             switch lookUp(for: options, secret) {
             case .kept(let kept): return kept
-            case .wait:
-                await wait(for: options)
+            case .wait(let fetch):
+                let isLate = await fetch.value(until: end) == nil
                 try Self.checkCancellation()
+                if isLate { throw TransportFailure(.timeout, "context deadline exceeded") }
             case .fetch(let generation):
                 do throws(TransportFailure) {
                     let tokenRequest = TokenRequest(
                         options: options, secret: secret, userAgent: userAgent,
-                        deadline: started + UInt64(limit) * 1_000_000)
+                        deadline: UInt64(end.nanoseconds))
                     let token = try await fetch(tokenRequest, send)
                     settle(options, token, secret, generation)
                     return token.authorization
@@ -99,7 +102,7 @@ final class TokenCache: Sendable {
 
     private enum TokenLookup {
         case kept(String)
-        case wait
+        case wait(Promise<Void>)
         case fetch(generation: Int)
     }
 
@@ -109,22 +112,11 @@ final class TokenCache: Sendable {
             case .kept(let kept)
             where kept.secret == secret && kept.end.map({ SystemClock.uptime() < $0 }) ?? true:
                 return .kept(kept.authorization)
-            case .fetching: return .wait
+            case .fetching(let fetch): return .wait(fetch)
             case .kept, nil:
-                storage.states[options] = .fetching([])
+                storage.states[options] = .fetching(Promise())
                 return .fetch(generation: storage.generation)
             }
-        }
-    }
-
-    private func wait(for options: OAuth2Options) async {
-        await withCheckedContinuation { continuation in
-            let isOver = storage.withLock { storage in
-                guard case .fetching(let waiting) = storage.states[options] else { return true }
-                storage.states[options] = .fetching(waiting + [continuation])
-                return false
-            }
-            if isOver { continuation.resume() }
         }
     }
 
@@ -132,8 +124,8 @@ final class TokenCache: Sendable {
     private func settle(
         _ options: OAuth2Options, _ token: TokenResponse.Token?, _ secret: String, _ generation: Int
     ) {
-        let waiting: [CheckedContinuation<Void, Never>] = storage.withLock { storage in
-            guard case .fetching(let waiting) = storage.states[options] else { return [] }
+        let fetch: Promise<Void>? = storage.withLock { storage in
+            guard case .fetching(let fetch) = storage.states[options] else { return nil }
             storage.states[options] = nil
             if let token, storage.generation == generation {
                 let left = token.lifetime.map { max(0, $0 - Self.margin) }
@@ -141,9 +133,9 @@ final class TokenCache: Sendable {
                 storage.states[options] = .kept(
                     Kept(authorization: token.authorization, secret: secret, end: end))
             }
-            return waiting
+            return fetch
         }
-        for continuation in waiting { continuation.resume() }
+        fetch?.fulfil(())
     }
 }
 
@@ -167,7 +159,9 @@ extension TokenCache {
         }
     }
 
-    private func secret(of options: OAuth2Options) throws(TransportFailure) -> String {
+    private func secret(of options: OAuth2Options, within milliseconds: Int) async throws(TransportFailure)
+        -> String
+    {
         let (file, inline): (String?, String) =
             switch options.grant {
             case .clientCredentials(.inline(let text)): (nil, text)
@@ -181,9 +175,7 @@ extension TokenCache {
             }
         guard let file else { return inline }
         do throws(SecretFiles.Unreadable) {
-            return try storage.withLock { (storage) throws(SecretFiles.Unreadable) in
-                try storage.files.secret(in: file)
-            }
+            return SecretFileText.secret(in: try await files.read(file, within: milliseconds).get())
         } catch {
             throw TransportFailure(
                 .setup, "unable to read client secret: unable to read file \(file): \(error.text)")
@@ -238,9 +230,11 @@ extension TokenCache {
         client.proxy = tokenRequest.options.proxy
         client.proxyConnectHeaders = tokenRequest.options.proxyConnectHeaders
         client.enableHTTP2 = false
-        let request = OutgoingRequest(
+        var request = OutgoingRequest(
             method: "POST", url: tokenRequest.options.tokenURL, headers: headers, body: body, options: client,
             keptBodyLimit: Self.maximumBytes)
+        // Several receivers may wait for this token, so it must not queue behind the requests of one of them.
+        request.owner = "token \(tokenRequest.options.hashValue)"
         let response = try await sendToEndpoint(request, tokenRequest, send)
         var content = response.body
         if (response.headers["Content-Encoding"] ?? "").equalsIgnoringASCIICase("gzip") {

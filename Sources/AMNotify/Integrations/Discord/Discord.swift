@@ -30,7 +30,7 @@ package struct Discord: Integration {
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context, markup: .markdown)
-        let url = Self.waiting(try address.current(context))
+        let url = Self.waiting(try await address.current(context))
         let answer = try await AttemptHTTPClient(notification, over: context, by: client).post(
             body(rendering), to: url)
         try StatusRule.check(answer)

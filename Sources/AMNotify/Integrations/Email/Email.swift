@@ -111,6 +111,7 @@ package struct Email: Integration {
     private func send(
         _ envelope: MailConversation.Envelope, _ notification: Notification, _ context: IntegrationContext
     ) async -> Session {
+        let transport = await transport(notification, context)
         let connection: any MailConnection
         switch await context.mail.connect(server(notification, context)) {
         case .success(let made): connection = made
@@ -121,7 +122,7 @@ package struct Email: Integration {
             let step = isImplicitTLS ? "establish TLS connection to server" : "establish connection to server"
             return Session(failure: failed("\(step): \(failure.text)", failure.kind))
         }
-        var conversation = MailConversation(connection, transport(notification, context))
+        var conversation = MailConversation(connection, transport)
         var failure: DeliveryFailure?
         do throws(MailConversation.Failure) {
             if let complaint = try await conversation.deliver(envelope) {
@@ -140,6 +141,7 @@ package struct Email: Integration {
         let left = context.millisecondsLeft(notification)
         var server = MailServer(
             host: host, port: port, isImplicitTLS: isImplicitTLS, tls: tls, timeoutMilliseconds: left)
+        server.owner = IntegrationID(notification).name
         // A server that expects TLS never greets, which should be reported soon. Others delay their greeting
         // on purpose, so each further attempt waits longer.
         if !isImplicitTLS {
@@ -159,24 +161,27 @@ package struct Email: Integration {
         }
     }
 
-    private func transport(_ notification: Notification, _ context: IntegrationContext) -> EmailTransport {
-        typealias Read =
-            @Sendable (HTTPClientOptions.Secret, SecretFileText.Padding) -> Result<
-                String, TextFailure
-            >
-        let read: Read = { secret, padding in
-            switch secret {
-            case .inline(let text): return .success(text)
-            case .file(let path):
-                return context.readFile(path).map { SecretFileText.secret(in: $0, without: padding) }
-                    .mapError { TextFailure("could not read \(path): \($0.text)") }
-            }
+    /// Reads a secret for the login. A failure counts only if the server asks for this secret.
+    private func read(
+        _ secret: HTTPClientOptions.Secret, without padding: SecretFileText.Padding,
+        _ context: IntegrationContext
+    ) async -> Result<String, TextFailure> {
+        switch secret {
+        case .inline(let text): return .success(text)
+        case .file(let path):
+            return await context.readFile(path).map { SecretFileText.secret(in: $0, without: padding) }
+                .mapError { TextFailure("could not read \(path): \($0.text)") }
         }
-        let (password, secret) = (password, secret)
+    }
+
+    private func transport(_ notification: Notification, _ context: IntegrationContext) async
+        -> EmailTransport
+    {
+        let password = await read(password, without: .whiteSpace, context)
+        let secret = await read(secret, without: .lineEnds, context)
         var transport = EmailTransport(
             smarthost: smarthost, host: host, hello: hello, requiresTLS: requiresTLS, username: username,
-            identity: identity, password: { read(password, .whiteSpace) },
-            secret: { read(secret, .lineEnds) })
+            identity: identity, password: { password }, secret: { secret })
         if let tokens {
             transport.token = {
                 let fetched = await context.mail.token(

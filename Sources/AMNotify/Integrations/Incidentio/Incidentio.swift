@@ -45,7 +45,7 @@ package struct Incidentio: Integration {
     package func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
-        let url = try address.current(context, key: "url_file")
+        let url = try await address.current(context, key: "url_file")
         let sender = AttemptHTTPClient(notification, over: context, by: client).limited(
             to: timeout, of: "incident.io")
         let answer = try await sender.post(body(notification, context), to: url)

@@ -30,7 +30,7 @@ package struct MSTeams: Integration {
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context, markup: .markdown)
-        let url = try address.current(context)
+        let url = try await address.current(context)
         let summary = rendering.title(summary, "summary")
         let body = TeamsCard.fitting(rendering, title: rendering.title(title, "title"), text: text) {
             title, text in

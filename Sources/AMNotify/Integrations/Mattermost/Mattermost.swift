@@ -42,7 +42,7 @@ package struct Mattermost: Integration {
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context, markup: .markdown)
-        let url = try address.current(context)
+        let url = try await address.current(context)
         let channel = try rendering.required(channel, "channel")
         let answer = try await AttemptHTTPClient(notification, over: context, by: client)
             .post(body(rendering, channel), to: url)

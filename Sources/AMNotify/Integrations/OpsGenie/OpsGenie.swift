@@ -73,7 +73,7 @@ package struct OpsGenie: Integration {
         let rendering = Rendering(notification, over: context)
         let steps: [Step]
         let key: String
-        let keyText = try self.key.template(context, refusal: "read key_file error: ")
+        let keyText = try await self.key.template(context, refusal: "read key_file error: ")
         do throws(DeliveryFailure) {
             key = self.key.trimmed(try rendering.required(keyText, "api_key"))
             steps = notification.isFiring ? try creation(rendering) : [closing(rendering)]

@@ -20,9 +20,9 @@ extension PagerDuty {
     /// An event of version 1.
     func firstBody(
         _ rendering: Rendering, _ details: JSONValue, _ context: IntegrationContext
-    ) throws(DeliveryFailure) -> [UInt8] {
+    ) async throws(DeliveryFailure) -> [UInt8] {
         let notification = rendering.notification
-        let serviceKey = try currentKey(rendering, "service", context)
+        let serviceKey = try await currentKey(rendering, "service", context)
         let text = summary(rendering, warning: "Truncated description")
         let clientText = notification.isFiring ? Self.short(client, "client", rendering) : ""
         let clientURLText = notification.isFiring ? Self.short(clientURL, "client_url", rendering) : ""
@@ -44,9 +44,9 @@ extension PagerDuty {
     /// An event of version 2.
     func secondBody(
         _ rendering: Rendering, _ details: JSONValue, _ context: IntegrationContext
-    ) throws(DeliveryFailure) -> [UInt8] {
+    ) async throws(DeliveryFailure) -> [UInt8] {
         let notification = rendering.notification
-        let routingKey = try currentKey(rendering, "routing", context)
+        let routingKey = try await currentKey(rendering, "routing", context)
         let text = summary(rendering, warning: "Truncated summary")
         let severity = Self.severity(rendering.optional(severity, "severity"))
         let classText = Self.short(classText, "class", rendering)
@@ -85,8 +85,8 @@ extension PagerDuty {
     /// - Parameter kind: `service` or `routing`.
     private func currentKey(
         _ rendering: Rendering, _ kind: String, _ context: IntegrationContext
-    ) throws(DeliveryFailure) -> String {
-        let template = try key.template(context, refusal: "failed to read \(kind) key from file: ")
+    ) async throws(DeliveryFailure) -> String {
+        let template = try await key.template(context, refusal: "failed to read \(kind) key from file: ")
         let current: String
         do throws(DeliveryFailure) {
             current = key.trimmed(try rendering.required(template, "\(kind)_key"))

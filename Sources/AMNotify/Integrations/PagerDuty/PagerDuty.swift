@@ -80,8 +80,8 @@ package struct PagerDuty: Integration {
         let details = renderedDetails(rendering)
         let body =
             switch version {
-            case .one: try firstBody(rendering, details, context)
-            case .two: try secondBody(rendering, details, context)
+            case .one: try await firstBody(rendering, details, context)
+            case .two: try await secondBody(rendering, details, context)
             }
         let sender = AttemptHTTPClient(notification, over: context, by: http).limited(
             to: timeout, of: "pagerduty")

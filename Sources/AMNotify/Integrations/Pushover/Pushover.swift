@@ -45,7 +45,7 @@ package struct Pushover: Integration {
     package func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
-        let parameters = try parameters(Rendering(notification, over: context), context)
+        let parameters = try await parameters(Rendering(notification, over: context), context)
         let address = Self.apiURL + "?" + URLQuery.encode(URLQuery.sorted(parameters))
         let sender = AttemptHTTPClient(notification, over: context, by: client)
         switch await sender.send("POST", address, as: "text/plain") {
@@ -66,9 +66,9 @@ package struct Pushover: Integration {
 
     private func parameters(
         _ rendering: Rendering, _ context: IntegrationContext
-    ) throws(DeliveryFailure) -> [(String, String)] {
-        let userText = try userKey.template(context, refusal: "read user_key_file error: ")
-        let tokenText = try token.template(context, refusal: "read token_file error: ")
+    ) async throws(DeliveryFailure) -> [(String, String)] {
+        let userText = try await userKey.template(context, refusal: "read user_key_file error: ")
+        let tokenText = try await token.template(context, refusal: "read token_file error: ")
         var all = [
             ("user", try rendering.required(userText, "user_key")),
             ("token", try rendering.required(tokenText, "token")),

@@ -77,7 +77,7 @@ extension AWSAccess {
     private func keysOfWebIdentity(
         tokenFile: String, role: String
     ) async throws(DeliveryFailure) -> AWSKeys {
-        let token = try context.secret(of: tokenFile, refusal: "failed to read web identity token: ")
+        let token = try await context.secret(of: tokenFile, refusal: "failed to read web identity token: ")
         var form = AWSForm(action: "AssumeRoleWithWebIdentity", version: "2011-06-15")
         form.add("RoleArn", role)
         let name = variable("AWS_ROLE_SESSION_NAME")
@@ -124,7 +124,8 @@ extension AWSAccess {
         var token = variable("AWS_CONTAINER_AUTHORIZATION_TOKEN")
         let file = variable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE")
         if !file.isEmpty {
-            token = try context.secret(of: file, refusal: "failed to read container authorization token: ")
+            token = try await context.secret(
+                of: file, refusal: "failed to read container authorization token: ")
         }
         let fields = token.isEmpty ? [] : [HTTPFields.Field("Authorization", token)]
         return try await nearby("GET", url, fields).flatMap(Self.keys(json:))

@@ -24,7 +24,7 @@ struct AWSAccess: Sendable {
         "PriorRequestNotComplete", "RequestTimeout", "RequestTimeoutException",
     ]
 
-    /// Throws: no region is configured; may be retried.
+    /// Throws: no region is configured, or a file of the profile hangs; may be retried.
     init(
         _ signing: SNSSection.Signing, _ client: HTTPClientOptions, _ notification: Notification,
         _ context: IntegrationContext
@@ -33,7 +33,7 @@ struct AWSAccess: Sendable {
         self.client = client
         self.notification = notification
         self.context = context
-        profile = AWSProfile(named: signing.profile, context)
+        profile = try await AWSProfile(named: signing.profile, context)
         let regions = [
             signing.region, context.machine.variable("AWS_REGION") ?? "",
             context.machine.variable("AWS_DEFAULT_REGION") ?? "", profile["region"],

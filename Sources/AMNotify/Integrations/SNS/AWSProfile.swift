@@ -21,7 +21,8 @@ struct AWSProfile: Sendable {
 
     /// Files that cannot be read count as empty.
     /// - Parameter name: The profile's name; empty: the one in the environment, or `default`.
-    init(named name: String, _ context: IntegrationContext) {
+    /// Throws: a file hangs; may be retried. Going on would sign with the keys of somebody else.
+    init(named name: String, _ context: IntegrationContext) async throws(DeliveryFailure) {
         func variable(_ name: String) -> String? {
             context.machine.variable(name).flatMap { $0.isEmpty ? nil : $0 }
         }
@@ -31,9 +32,13 @@ struct AWSProfile: Sendable {
             (variable("AWS_CONFIG_FILE") ?? home.map { $0 + "config" }, true),
             (variable("AWS_SHARED_CREDENTIALS_FILE") ?? home.map { $0 + "credentials" }, false),
         ]
-        let texts = files.compactMap { path, isConfig -> (String, Bool)? in
-            guard let path, case .success(let bytes) = context.readFile(path) else { return nil }
-            return (String(decoding: bytes, as: UTF8.self), isConfig)
+        var texts: [(String, Bool)] = []
+        for case (let path?, let isConfig) in files {
+            switch await context.readFile(path) {
+            case .success(let bytes): texts.append((String(decoding: bytes, as: UTF8.self), isConfig))
+            case .failure(let failure):
+                if failure.isTimeout { throw DeliveryFailure(failure.text, mayRetry: true) }
+            }
         }
         func values(of name: String) -> [String: String] {
             texts.reduce(into: [:]) { values, text in

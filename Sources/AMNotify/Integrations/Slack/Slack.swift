@@ -58,7 +58,7 @@ package struct Slack: Integration {
     ) async throws(DeliveryFailure) -> Receipt {
         let (channel, body) = layout.message(
             Rendering(notification, over: context, markup: .slack), replacing: posted)
-        let url = posted == nil ? try self.url(context) : Self.updateURL
+        let url = posted == nil ? try await self.url(context) : Self.updateURL
         let sender = AttemptHTTPClient(notification, over: context, by: client).limited(
             to: timeout, of: "slack")
         let answer = try await sender.post(body, to: url)
@@ -73,10 +73,10 @@ package struct Slack: Integration {
         }
     }
 
-    private func url(_ context: IntegrationContext) throws(DeliveryFailure) -> String {
+    private func url(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
         switch address {
         case .url(let url): return url
-        case .file(let path): return try context.secret(of: path, refusal: "")
+        case .file(let path): return try await context.secret(of: path, refusal: "")
         }
     }
 

@@ -46,9 +46,9 @@ package struct Telegram: Integration {
         let token: String
         switch self.token {
         case .url(let inline): token = inline
-        case .file(let path): token = try Self.read(path, context)
+        case .file(let path): token = try await Self.read(path, context)
         }
-        var message = (text: text, chat: try chatID(context))
+        var message = (text: text, chat: try await chatID(context))
         let url = "\(apiURL)/bot\(token)/sendMessage"
         let sender = AttemptHTTPClient(notification, over: context, by: client).withUserAgent(
             AttemptHTTPClient.libraryAgent)
@@ -124,11 +124,11 @@ package struct Telegram: Integration {
         return body.body()
     }
 
-    private func chatID(_ context: IntegrationContext) throws(DeliveryFailure) -> Int64 {
+    private func chatID(_ context: IntegrationContext) async throws(DeliveryFailure) -> Int64 {
         switch chat {
         case .number(let number): return number
         case .file(let path):
-            let text = try Self.read(path, context)
+            let text = try await Self.read(path, context)
             if let number = Int64(text) { return number }
             let digits = text.utf8.drop { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "+") }
             let isNumber = !digits.isEmpty && digits.allSatisfy { $0 &- UInt8(ascii: "0") < 10 }
@@ -140,9 +140,10 @@ package struct Telegram: Integration {
         }
     }
 
-    private static func read(_ path: String, _ context: IntegrationContext) throws(DeliveryFailure) -> String
+    private static func read(_ path: String, _ context: IntegrationContext) async throws(DeliveryFailure)
+        -> String
     {
-        switch context.readFile(path) {
+        switch await context.readFile(path) {
         case .success(let bytes): return SecretFileText.secret(in: bytes)
         case .failure(let failure):
             throw DeliveryFailure("could not read \(path): \(failure.text)", mayRetry: true)

@@ -43,9 +43,10 @@ package struct VictorOps: Integration {
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context)
+        let key = try await currentKey(context)
         var url = base
         url.setPath(
-            url.path + "\(try currentKey(context))/\(try rendering.required(routingKey, "routing_key"))")
+            url.path + "\(key)/\(try rendering.required(routingKey, "routing_key"))")
         let answer = try await AttemptHTTPClient(notification, over: context, by: client)
             .post(body(rendering), to: url.description)
         try StatusRule.check(answer)
@@ -56,11 +57,11 @@ package struct VictorOps: Integration {
         return Receipt()
     }
 
-    private func currentKey(_ context: IntegrationContext) throws(DeliveryFailure) -> String {
+    private func currentKey(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
         switch key {
         case .text(let text): return text
         case .file(let path):
-            return try context.secret(of: path, refusal: "failed to read API key from file: ")
+            return try await context.secret(of: path, refusal: "failed to read API key from file: ")
         }
     }
 

@@ -98,7 +98,7 @@ package final class WeChat: Integration {
             return token?.text
         }
         if let known { return known }
-        let secretText = try secret.template(context, refusal: "could not read api_secret_file: ")
+        let secretText = try await secret.template(context, refusal: "could not read api_secret_file: ")
         let secret = try Self.required(secretText, "api_secret", rendering)
         let corporation = try Self.required(corpID, "corp_id", rendering)
         var url = base

@@ -52,7 +52,7 @@ package struct Webhook: Integration {
             var shown = notification
             shown.alerts = Array(message.alerts)
             let rendering = Rendering(shown, over: context)
-            url = try destination(rendering, context)
+            url = try await destination(rendering, context)
             body = self.body(message, rendering)
         }
         let sender = AttemptHTTPClient(notification, over: context, by: client).limited(
@@ -77,12 +77,12 @@ package struct Webhook: Integration {
 
     private func destination(
         _ rendering: Rendering, _ context: IntegrationContext
-    ) throws(DeliveryFailure) -> String {
+    ) async throws(DeliveryFailure) -> String {
         let template: MessageTemplate
         switch address {
         case .url(let given): template = given
         case .file(let path, let set):
-            let text = try SecretAddress.file(path).current(context, key: "url_file")
+            let text = try await SecretAddress.file(path).current(context, key: "url_file")
             template = MessageTemplate(text, as: .text, in: set)
         }
         var url: String

@@ -1,0 +1,53 @@
+import AMBytes
+internal import AMText
+
+/// The files of a set of options as they were read for one request or connection.
+struct FileContents: Equatable {
+    private var contents: [String: SecretFiles.Content] = [:]
+
+    init() {}
+
+    /// Reads files on the calling thread.
+    init(readingNow paths: [String]) {
+        for path in paths where !has(path) { add(SecretFiles.readNow(path), of: path) }
+    }
+
+    func has(_ path: String) -> Bool { contents[path] != nil }
+
+    mutating func add(_ content: SecretFiles.Content, of path: String) { contents[path] = content }
+
+    func bytes(of path: String) throws(SecretFiles.Unreadable) -> [UInt8] {
+        guard let content = contents[path] else { preconditionFailure("A file must be read before its use.") }
+        return try content.get()
+    }
+
+    /// The content as a secret: text without surrounding white space.
+    func secret(in path: String) throws(SecretFiles.Unreadable) -> String {
+        SecretFileText.secret(in: try bytes(of: path))
+    }
+}
+
+extension HTTPClientOptions.TLS {
+    /// The files that these options name.
+    var paths: [String] {
+        [ca, certificate, key].compactMap { pem -> String? in
+            guard case .file(let path) = pem else { return nil }
+            return path
+        }
+    }
+}
+
+extension HTTPClientOptions {
+    /// The files that these options name, without those for fetching a token.
+    var paths: [String] {
+        var secrets = (headers + proxyConnectHeaders).flatMap(\.values)
+        switch authorization {
+        case .none, .oauth2: break
+        case .basic(let username, let password): secrets += [username] + (password.map { [$0] } ?? [])
+        case .credentials(_, let secret): secrets += secret.map { [$0] } ?? []
+        }
+        var paths = tls.paths
+        for case .file(let path) in secrets { paths.append(path) }
+        return paths
+    }
+}

@@ -1,0 +1,7 @@
+/// What is under way to one origin.
+final class HostConnections {
+    /// The transfers of the requests in progress.
+    var transfers: [Transfer] = []
+    /// Connections that new requests must not use. While there are any, each request opens a new connection.
+    var distrusted: Set<Int32> = []
+}

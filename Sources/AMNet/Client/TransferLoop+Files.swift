@@ -1,0 +1,59 @@
+import AMBytes
+import AMSystem
+
+/// Lets requests wait while other threads read their files. The loop itself reads none, because a file may
+/// hang.
+extension TransferLoop {
+    enum Reading: Hashable, Sendable {
+        case file(String)
+        /// The certificate authorities of the system.
+        case authorities
+    }
+
+    func wait(_ job: QueuedRequest, for reading: Reading) {
+        if readings[reading] == nil { begin(reading) }
+        readings[reading, default: []].insert(job.id)
+        job.awaited = reading
+        let limit = SystemClock.uptime() + UInt64(limits.fileMilliseconds) * 1_000_000
+        setDeadline(of: job, to: job.end == 0 ? limit : min(job.end, limit))
+    }
+
+    private func begin(_ reading: Reading) {
+        switch reading {
+        case .file(let path):
+            files.observe(path) { [inbox] in _ = inbox.post(.read(reading, $0)) }
+        case .authorities:
+            SystemThread.detached { [inbox, system = roots.system] in
+                _ = inbox.post(.read(reading, .success(PEMCertificates.text(system.certificates()))))
+            }
+        }
+    }
+
+    /// Goes on with the requests that have waited.
+    func finishReading(_ reading: Reading, _ content: SecretFiles.Content) {
+        if case .authorities = reading, case .success(let text) = content { roots.adopt(text) }
+        let waiting = readings.removeValue(forKey: reading) ?? []
+        for id in waiting.sorted(by: { $0.number < $1.number }) {
+            guard let job = jobs[id] else { continue }
+            if case .file(let path) = reading { job.files.add(content, of: path) }
+            job.awaited = nil
+            setDeadline(of: job, to: job.end)
+            launch(job)
+        }
+    }
+
+    /// The failure of a request whose deadline has come; nil if it does not wait for a file.
+    func readingFailure(of job: QueuedRequest) -> TransportFailure? {
+        switch job.awaited {
+        case nil: nil
+        case .file(let path): job.failure(.setup, SecretFiles.Unreadable.late(path).text)
+        case .authorities: job.failure(.setup, roots.system.lateText)
+        }
+    }
+
+    private func setDeadline(of job: QueuedRequest, to deadline: UInt64) {
+        deadlines.remove(job)
+        job.deadline = deadline
+        if deadline != 0 { deadlines.insert(job) }
+    }
+}

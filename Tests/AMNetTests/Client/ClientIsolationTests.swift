@@ -1,0 +1,170 @@
+import AMBytes
+import AMSystem
+import AMText
+import Glibc
+import Synchronization
+import Testing
+
+@testable import AMNet
+
+/// Services, files and names that hang concern only those who need them.
+@Suite(.timeLimit(.minutes(1))) struct ClientIsolationTests {
+    private let folder = TestFolder()
+
+    private func pipe() -> String {
+        let path = folder.path + "/pipe"
+        mkfifo(path, 0o600)
+        return path
+    }
+
+    private static func post(_ url: String, of owner: String) -> OutgoingRequest {
+        var request = OutgoingRequest(method: "POST", url: url, body: [1], timeoutMilliseconds: 50_000)
+        request.owner = owner
+        return request
+    }
+
+    @Test func `the requests of one owner hang at a host, and those of another pass`() async throws {
+        let server = LoopbackServer { $0.target == "/tickets" ? .silence : .answer(200) }
+        let client = HTTPClient()
+        for _ in 0..<100 { client.send(Self.post(server.url("/tickets"), of: "tickets")) { _ in } }
+        let response = try await client.send(Self.post(server.url("/pager"), of: "pager"))
+        #expect(response.status == 200)
+        client.stop(graceMilliseconds: 0)
+        server.stop()
+    }
+
+    private static let uses: [@Sendable (inout HTTPClientOptions, String) -> Void] = [
+        { $0.authorization = .basic(username: .file($1), password: nil) },
+        { $0.authorization = .basic(username: .inline("me"), password: .file($1)) },
+        { $0.authorization = .credentials(type: "Bearer", .file($1)) },
+        { $0.headers = [HTTPHeaderSetting(name: "X-Key", values: [.file($1)])] },
+        { $0.proxyConnectHeaders = [HTTPHeaderSetting(name: "X-Key", values: [.file($1)])] },
+        { $0.tls.ca = .file($1) },
+        { ($0.tls.certificate, $0.tls.key) = (.inline(""), .file($1)) },
+    ]
+
+    @Test(arguments: uses.indices)
+    func `a file that hangs fails its request by name, and no other`(_ index: Int) async throws {
+        let server = LoopbackServer { _ in .answer(200) }
+        let client = HTTPClient()
+        let path = pipe()
+        var request = Self.post(server.url(), of: "files")
+        Self.uses[index](&request.options, path)
+        let hasEnded = Mutex(false)
+        client.send(request) { _ in hasEnded.withLock { $0 = true } }
+        #expect(try await client.send(Self.post(server.url(), of: "pager")).status == 200)
+        let isStillWaiting = hasEnded.withLock { !$0 }
+        #expect(isStillWaiting)
+        request.timeoutMilliseconds = 1
+        let failure = await #expect(throws: TransportFailure.self) {
+            try await client.send(request)
+        }
+        #expect(failure?.cause == "read \(path): i/o timeout")
+        client.stop(graceMilliseconds: 0)
+        server.stop()
+    }
+
+    @Test func `a pipe with a writer is read`() async {
+        let path = pipe()
+        SystemThread.detached { TestFile.write("secret", to: path) }
+        #expect(await SecretFiles().read(path) == .success(Array("secret".utf8)))
+    }
+
+    @Test func `a call that hangs is made once, and delays no other argument`() async {
+        let (calls, release) = (BlockingQueue<String>(), Latch())
+        let blocking = BlockingCalls<String> { argument in
+            calls.put(argument)
+            if argument == "hangs" { release.wait() }
+            return argument
+        }
+        let never = SystemClock.steady() + .hours(1)
+        let first = blocking.result(for: "hangs")
+        #expect(calls.take() == "hangs")
+        for _ in 0..<1_000 { _ = blocking.result(for: "hangs") }
+        #expect(await blocking.result(for: "works").value(until: never) == "works")
+        #expect(await first.value(until: SystemClock.steady()) == nil)
+        release.open()
+        #expect(await first.value(until: never) == "hangs")
+        #expect([calls.take(), calls.take(within: 0)] == ["works", nil])
+    }
+
+    @Test func `a token's secret file that hangs is named, and a wait for a fetch has its own limit`() async {
+        let server = LoopbackServer { _ in .silence }
+        let client = HTTPClient()
+        let path = pipe()
+        func failure(_ secret: HTTPClientOptions.Secret, within milliseconds: Int) async -> TransportFailure?
+        {
+            let options = OAuth2Options(
+                clientID: "me", grant: .clientCredentials(secret: secret), tokenURL: server.url())
+            do throws(TransportFailure) {
+                _ = try await client.authorization(options, userAgent: "", timeoutMilliseconds: milliseconds)
+                return nil
+            } catch {
+                return error
+            }
+        }
+        #expect(await failure(.file(path), within: 1)?.text.hasSuffix("read \(path): i/o timeout") == true)
+        let options = OAuth2Options(
+            clientID: "me", grant: .clientCredentials(secret: .inline("s")), tokenURL: server.url())
+        let fetch = Task {
+            try? await client.authorization(options, userAgent: "", timeoutMilliseconds: 3_600_000)
+        }
+        while server.received.isEmpty { await Task.yield() }
+        #expect(await failure(.inline("s"), within: 1)?.kind == .timeout)
+        fetch.cancel()
+        #expect(await fetch.value == nil)
+        client.stop(graceMilliseconds: 0)
+        server.stop()
+    }
+
+    private static func mail(
+        _ host: String, _ port: UInt16, of owner: String, within milliseconds: Int = 50_000
+    ) -> MailServer {
+        var server = MailServer(
+            host: host, port: String(port), isImplicitTLS: false, tls: .init(),
+            timeoutMilliseconds: milliseconds)
+        server.tls.insecureSkipVerify = true
+        server.owner = owner
+        return server
+    }
+
+    @Test func `the mails of one owner hang at a server, and those of another pass`() async throws {
+        let server = LoopbackServer { _ in .silence }
+        let client = MailClient(connections: 8)
+        var open: [any MailConnection] = []
+        for _ in 0..<2 { open.append(try await client.connect(Self.mail("127.0.0.1", server.port, of: "a"))) }
+        let third = await #expect(throws: TransportFailure.self) {
+            try await client.connect(Self.mail("127.0.0.1", server.port, of: "a", within: 1))
+        }
+        #expect(third?.text == "dial tcp 127.0.0.1:\(server.port): i/o timeout")
+        open.append(try await client.connect(Self.mail("127.0.0.1", server.port, of: "b")))
+        for connection in open { connection.close() }
+        client.stop()
+        server.stop()
+    }
+
+    @Test func `a mail server's name or CA file that hangs delays no other server`() async throws {
+        let server = LoopbackServer { _ in .silence }
+        let release = Latch()
+        let loopback = try #require(IPAddress("127.0.0.1"))
+        let client = MailClient { name in
+            if name == "hangs.test" { release.wait() }
+            return .addresses([loopback])
+        }
+        let name = await #expect(throws: TransportFailure.self) {
+            try await client.connect(Self.mail("hangs.test", server.port, of: "a", within: 1))
+        }
+        #expect(name?.text == "dial tcp: lookup hangs.test: i/o timeout")
+        let path = pipe()
+        var settings = Self.mail("works.test", server.port, of: "b", within: 1)
+        settings.tls.ca = .file(path)
+        let file = await #expect(throws: TransportFailure.self) {
+            try await client.connect(settings)
+        }
+        #expect(file == TransportFailure(.connection, "read \(path): i/o timeout"))
+        try await client.connect(Self.mail("works.test", server.port, of: "c")).close()
+        release.open()
+        client.stop()
+        server.stop()
+    }
+}
