@@ -175,7 +175,7 @@ import Testing
         #expect(Int(dropped) + recorder.stats.queueLength == 304)
         #expect(log.messages.count { $0.contains("Events were dropped") } == 1)
         let piped = Self.drain(folder.path + "/pipe")
-        while recorder.stats.outputs.values.first?.accepted["notification"] != 3 { SystemThread.offerCore() }
+        while recorder.stats.outputs.values.first?.accepted["notification"] != 3 { sched_yield() }
         recorder.close()
         let stats = recorder.stats
         let logged = log.messages.compactMap { line in
