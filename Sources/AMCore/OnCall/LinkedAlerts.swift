@@ -126,6 +126,7 @@ private struct LoggedAlerts {
 
     init(_ link: AckLink, in view: AlertmanagerView) {
         var entries: [LogEntry] = []
+        // any order, they end up in sets
         view.logEntries.forEach { _, entry in
             guard let entry, NotificationLog.hash(entry.key.groupKey) == link.groupHash,
                 AckLink.hash(receiver: entry.key.receiver) == link.receiverHash
