@@ -24,7 +24,7 @@ import Testing
           webhook_configs: [{url: 'http://far/{{ .Missing.Field }}'}]
         - name: slow
           webhook_configs: [{url: 'http://far/never'}, {url: 'http://far/HUSH-200'}]
-          wechat_configs: [{api_url: 'http://far/', corp_id: c, api_secret: s}]
+          wechat_configs: [{api_url: 'http://far/', corp_id: c, api_secret: HUSH-wechat}]
         - name: nobody
         templates: [t.tmpl]
         """
