@@ -29,7 +29,7 @@ struct APIReplay {
             if let wait = step["wait_before_ms"]?.integer { live.pass(.milliseconds(Int64(wait))) }
             let answer = live.answer(request(step, pattern))
             if let clean = Self.cleanTarget(step) ?? Self.pageOfHead(step) {
-                // Alertmanager redirects or refuses, which fails for clients that do not follow, and for probes.
+                // Alertmanager redirects or refuses, which fails for probes and clients that do not follow.
                 let wanted = live.answer(HTTPRequest("GET", clean))
                 if answer.status != 200 || answer.headers != wanted.headers {
                     found.append("\(name) step \(i)")

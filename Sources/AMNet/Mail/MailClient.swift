@@ -26,7 +26,7 @@ package final class MailClient: Sendable {
     /// The longest time to connect. Unit: seconds.
     private static let connectSeconds: Int64 = 30
 
-    /// `connections` is the number of connections at a time; the users of one server divide a quarter of them.
+    /// `connections` is the number of connections at a time; those who use one server divide a quarter.
     /// `environment` has the process's variables: SSL_CERT_FILE and SSL_CERT_DIR name the authorities to
     /// trust.
     package init(

@@ -5,7 +5,7 @@ import Synchronization
 /// response, the client gets a 500, so that no connection hangs.
 package struct HTTPResponder: Sendable {
     private let pending: PendingResponse
-    /// Breaks off a response that is not complete, in a way that its client notices: the connection is closed,
+    /// Breaks off a response that is not complete, so that its client notices: the connection is closed,
     /// or the stream of HTTP/2 reset.
     package let abort: @Sendable () -> Void
 

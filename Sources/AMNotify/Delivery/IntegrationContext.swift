@@ -6,7 +6,7 @@ package import AMText
 package struct IntegrationContext: Sendable {
     /// Sends a request and waits for the response.
     package var http: @Sendable (OutgoingRequest) async -> Result<IncomingResponse, TransportFailure>
-    /// Reads a file without blocking a thread; one that hangs ends in a timeout. The failure has Go's error text.
+    /// Reads a file; one that hangs ends in a timeout. The failure has Go's error text.
     package var readFile: @Sendable (String) async -> Result<[UInt8], TextFailure>
     /// The server's address for users, `--web.external-url`.
     package var externalURL: String
