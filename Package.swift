@@ -51,7 +51,6 @@ let systemLibraries: [Target] = [
     .target(name: "CCurl", cSettings: [.treatAllWarnings(as: .error)]),
     .target(name: "CVersion", cSettings: [.treatAllWarnings(as: .error)]),
     .target(name: "CArguments", cSettings: [.treatAllWarnings(as: .error)]),
-    .target(name: "CBufferedLog", dependencies: ["CSQLite"], cSettings: [.treatAllWarnings(as: .error)]),
     .target(name: "CFileStatus", cSettings: [.treatAllWarnings(as: .error)]),
     .target(name: "CMemory", cSettings: [.treatAllWarnings(as: .error)]),
     .systemLibrary(name: "CCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
@@ -73,7 +72,7 @@ let valueModules: [Target] = [
     module("AMGossip", ["AMBytes"]),
     module("AMCore", ["AMGossip", "AMText", "AMBytes", "CVersion", "CXXHash"]),
     module("AMConfig", ["AMCore", "AMTemplate", "AMText", "AMBytes", "CYAML"]),
-    module("AMStore", ["AMCore", "AMSystem", "AMText", "AMBytes", "CBufferedLog", "CFileStatus", "CSQLite"]),
+    module("AMStore", ["AMCore", "AMSystem", "AMText", "AMBytes", "CFileStatus", "CSQLite"]),
     module("AMNotify", ["AMConfig", "AMCore", "AMTemplate", "AMText", "AMBytes"]),
     module("AMWeb", ["AMCore", "AMGossip", "AMText", "AMBytes", "CWebUI"]),
     module("AMSimulation", ["AMCore", "AMGossip", "AMText", "AMBytes"]),
@@ -119,7 +118,7 @@ let networkModules: [Target] = [
     .executableTarget(
         name: "ambench",
         dependencies: [
-            "CEpoll", "CBufferedLog", "CSQLite", "AMStore", "AMNotify", "AMTemplate", "AMConfig",
+            "CEpoll", "CSQLite", "AMStore", "AMNotify", "AMTemplate", "AMConfig",
             "AMCore", "AMText", "AMBytes",
         ],
         path: "Tests/Bench", exclude: ["run.sh"],

@@ -106,6 +106,15 @@ groups:
             {{ $labels.instance }} refuses new silences and notifies from memory. Free or repair its disk; a
             restart before that loses the newest state.
 
+      - alert: AMServerJournalWritesFail
+        expr: increase(amserver_journal_failures_total[15m]) > 0 and amserver_journal_healthy == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Writes to the disk have failed
+          description: >-
+            {{ $labels.instance }} has written its state anew after a failure. Its log names the cause.
+
       - alert: AMServerJournalSlow
         expr: histogram_quantile(0.99, rate(amserver_journal_commit_duration_seconds_bucket[5m])) > 1
         for: 15m

@@ -67,6 +67,7 @@ final class Server: Sendable {
         var webOptions = Self.webOptions(options, features, external.path, zones, started)
         webOptions.history = running.events.history?.page
         webOptions.interface = interface.options(connections: webConfiguration.limits.connections)
+        webOptions.journalWarnings = { [journal = engine.journal] in journal.warnings }
         let handler = RequestHandler(
             RequestHandler.Parts(
                 app: WebApp(webOptions), events: running.events, delivery: delivery,

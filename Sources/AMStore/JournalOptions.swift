@@ -26,8 +26,10 @@ package struct JournalOptions: Sendable {
     /// The name of SQLite's file layer (VFS); nil: the default one.
     package var fileLayer: String?
 
-    /// The name of the file layer for a file that cannot be written. It must take no locks.
+    /// The name of the file layer that takes no locks: for a file that cannot be written, and for a volume
+    /// without locks.
     package var readingLayer: String? = "unix-none"
+    var calls = SystemCalls()
 
     package init() {}
 }

@@ -2,8 +2,9 @@ import AMCore
 import AMText
 import CSQLite
 
-/// Reads a whole file and returns its content as changes: the node, silences, log entries, groups, then
-/// alerts by slot with their newest times. What cannot be read is skipped and counted.
+/// Reads a whole file and returns its content as changes: the node, silences, log entries, groups, alerts by
+/// slot with their newest times, then the stamps of the snapshot files. What cannot be read is skipped and
+/// counted.
 struct JournalScan {
     private let database: Database
     /// The first read error; nil: everything could be read.
@@ -24,12 +25,21 @@ struct JournalScan {
     private let options: JournalOptions
     /// The version of the file's tables.
     private let version: Int64
+    /// Whether the file is known to be damaged, so that rows may be missing without an error.
+    private let isDamaged: Bool
 
-    init(_ database: Database, _ options: JournalOptions, version: Int64 = Schema.version) {
+    init(
+        _ database: Database, _ options: JournalOptions, version: Int64 = Schema.version,
+        isDamaged: Bool = false
+    ) {
+        self.isDamaged = isDamaged
         self.database = database
         self.options = options
         self.version = version
     }
+
+    /// The number of rows of each table that were returned.
+    var counts: [Int] { [alerts, groups, silences, logEntries] }
 
     /// Reads everything.
     /// Throws: errors that are not damage, such as a lack of memory.
@@ -43,13 +53,6 @@ struct JournalScan {
             scan.aliveAt = moment
             each(.alive(moment))
             return true
-        }
-        if version > 1 {
-            try walk("SELECT id, row FROM files WHERE id >= ?1 ORDER BY id") { _, row in
-                guard let files = SnapshotStampsRowCodec.read(row.bytes(1)) else { return false }
-                each(.stateFiles(files))
-                return true
-            }
         }
         var patterns = SilenceRowCodec.Patterns()
         try walk("SELECT id, name, row FROM silence WHERE id >= ?1 ORDER BY id") { scan, row in
@@ -76,6 +79,13 @@ struct JournalScan {
             return true
         }
         try runAlerts(each)
+        guard version > 1 else { return }
+        try walk("SELECT id, row FROM files WHERE id >= ?1 ORDER BY id") { scan, row in
+            guard let files = SnapshotStampsRowCodec.read(row.bytes(1)) else { return false }
+            // The stamps say that the journal has all that the files have. Without them the files are merged.
+            if scan.damage == nil, !scan.isDamaged { each(.stateFiles(files)) }
+            return true
+        }
     }
 
     private mutating func runAlerts(_ each: (Change) -> Void) throws(SQLiteFailure) {
@@ -150,34 +160,63 @@ struct JournalScan {
     }
 
     /// Reads a table in the order of its key, its first column. The body returns whether a row could be read.
-    /// After a page that cannot be read it continues in growing steps until a row can be read again.
+    /// A page that cannot be read is tried again, and then skipped.
     private mutating func walk(
         _ sql: String, from start: Int64 = .min, _ body: (inout JournalScan, Statement) -> Bool
     ) throws(SQLiteFailure) {
         var next = start
-        var stride: Int64 = 1
+        var attempts = 0
         while true {
             do throws(SQLiteFailure) {
                 let rows = try database.prepare(sql)
                 rows.bind(1, next)
                 while try rows.step() {
                     let key = rows.integer(0)
-                    stride = 1
+                    if key >= next { attempts = 0 }
                     if !body(&self, rows) { note("row \(key) cannot be read") }
                     guard key < .max else { return }
-                    next = key + 1
+                    next = max(next, key + 1)
                 }
                 return
             } catch {
                 // A missing table is damage, too.
                 guard error.meansDamage || error.primary == SQLITE_ERROR else { throw error }
-                if stride == 1 { note(error.text) }
-                if error.primary == SQLITE_ERROR { return }
-                if next == .min { next = 0 }
-                guard stride < 1 << 32, next < .max - stride else { return }
-                next += stride
-                stride *= 2
+                attempts += 1
+                if attempts < FileStatus.attempts { continue }
+                note(error.text)
+                guard error.meansDamage, let key = try firstReadable(sql, after: max(next, -1)) else {
+                    return
+                }
+                (next, attempts) = (key, 0)
             }
+        }
+    }
+
+    /// The first key from which a table can be read again. It is searched in slowly growing steps, and then
+    /// by halving the last one.
+    private func firstReadable(_ sql: String, after start: Int64) throws(SQLiteFailure) -> Int64? {
+        guard start < .max - 1 << 33 else { return nil }
+        var (bad, good) = (start, start + 1)
+        while try !isReadable(sql, from: good) {
+            guard good - start < 1 << 32 else { return nil }
+            (bad, good) = (good, good + 1 + (good - start) / 16)
+        }
+        while good - bad > 1 {
+            let middle = bad + (good - bad) / 2
+            if try isReadable(sql, from: middle) { good = middle } else { bad = middle }
+        }
+        return good
+    }
+
+    private func isReadable(_ sql: String, from key: Int64) throws(SQLiteFailure) -> Bool {
+        do throws(SQLiteFailure) {
+            let rows = try database.prepare(sql)
+            rows.bind(1, key)
+            _ = try rows.step()
+            return true
+        } catch {
+            guard error.meansDamage else { throw error }
+            return false
         }
     }
 

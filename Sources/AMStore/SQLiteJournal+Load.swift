@@ -28,22 +28,31 @@ extension SQLiteJournal {
             outage?.readFiles = readOnly(each)
             return
         }
-        var scan = JournalScan(database, options)
+        let (source, version) = salvage ?? (database, Schema.version)
+        defer { salvage = nil }
+        guard source.isOpen else { throw failure ?? JournalFailure(text: "the journal is closed") }
+        var scan = JournalScan(source, options, version: version, isDamaged: defect?.kind == .damaged)
         do throws(SQLiteFailure) { try scan.run(each) } catch {
             // Memory does not hold everything, so it must not replace the file.
             let failure = error.asJournalFailure(path)
             outage = Outage(failure: failure)
             throw failure
         }
-        guard let reason = scan.damage ?? damage else {
-            state = Progress(sequence: scan.sequence, aliveAt: scan.aliveAt)
-            refreshes = scan.refreshes
-            return
-        }
-        damage = reason
-        let old = database
+        if let reason = scan.damage { defect = Defect(.damaged, reason, path: path) }
+        if defect?.kind == .damaged { return try replace(source, version: version, kept: scan) }
+        state = Progress(sequence: scan.sequence, aliveAt: scan.aliveAt)
+        refreshes = scan.refreshes
+        guard hasInheritedLog else { return }
+        hasInheritedLog = false
+        // The process may have ended after a failed synchronization. Then the end of its log is only in the
+        // system's cache, and would take all later commits with it. `failure` reports an error.
+        try? checkpoint()
+    }
+
+    /// Replaces a damaged file with a copy of its readable rows.
+    private func replace(_ source: Database, version: Int64, kept scan: JournalScan) throws(JournalFailure) {
+        var copy = JournalScan(source, options, version: version, isDamaged: true)
         try replaceFile(kept: scan) { put throws(SQLiteFailure) in
-            var copy = JournalScan(old, self.options)
             var piece: [Change] = []
             try copy.run { change in
                 piece.append(change)
@@ -53,6 +62,10 @@ extension SQLiteJournal {
                 }
             }
             put(piece)
+        }
+        if copy.counts != scan.counts {
+            // Later commits build on what is in memory.
+            defect = Defect(outdatedBy: JournalFailure(text: "\(path): a second reading gave other rows"))
         }
     }
 }

@@ -7,22 +7,21 @@ import Glibc
 extension SQLiteJournal {
     /// Opens the journal of a storage folder; both are created if they are missing.
     ///
-    /// A file that is damaged or no journal is set aside under another name, and the journal starts empty;
-    /// `load` restores what can still be read. `takeNotices` reports it.
+    /// A file that is damaged or no journal is set aside under another name, at once or by `load`, which
+    /// restores what can still be read. `takeNotices` reports it.
     /// Throws: `JournalFailure` if the folder cannot be created or written, if another process uses it, or if
     /// a newer version wrote the file.
     package static func open(
         directory: String, options: JournalOptions = JournalOptions(), at now: Timestamp
     ) throws(JournalFailure) -> SQLiteJournal {
-        let folder = StorageFolder(directory)
+        let folder = StorageFolder(directory, calls: options.calls)
         let clock = OpeningClock(now)
         do throws(OpeningFailure) {
             return try openInPlace(folder, options, clock)
         } catch {
             guard case .damaged(let damage) = error else { throw error.asJournalFailure(folder) }
             let journal = try withoutFile(folder, options, clock)
-            journal.damage = damage
-            try journal.replaceFile { _ in }
+            try journal.rescue(from: damage)
             return journal
         }
     }
@@ -34,7 +33,7 @@ extension SQLiteJournal {
     package static func start(
         directory: String, options: JournalOptions = JournalOptions(), at now: Timestamp
     ) throws(JournalFailure) -> SQLiteJournal {
-        let folder = StorageFolder(directory)
+        let folder = StorageFolder(directory, calls: options.calls)
         let clock = OpeningClock(now)
         do throws(OpeningFailure) {
             return try openInPlace(folder, options, clock)
@@ -42,9 +41,8 @@ extension SQLiteJournal {
             if case .refused(let failure) = error { throw failure }
             let journal = try withoutFile(folder, options, clock)
             if case .damaged(let damage) = error {
-                journal.damage = damage
                 // If that fails, `failure` keeps the reason.
-                do throws(JournalFailure) { try journal.replaceFile { _ in } } catch {}
+                try? journal.rescue(from: damage)
             } else {
                 journal.outage = Outage(failure: error.asJournalFailure(folder))
                 do throws(OpeningFailure) { try journal.refuseNewerFile() } catch {
@@ -55,40 +53,73 @@ extension SQLiteJournal {
         }
     }
 
-    /// The reason for setting aside a file whose replacement was complete when the previous process ended.
-    static let replacedBefore = "a new file was written before this start"
+    /// Leaves a file that cannot be opened for writing to `load` if it has readable tables, and replaces it
+    /// with an empty one otherwise.
+    private func rescue(from damage: String) throws(JournalFailure) {
+        defect = Defect(.damaged, damage, path: path)
+        salvage = try? openForReading()
+        if salvage == nil { try replaceFile { _ in } }
+    }
 
     private static func openInPlace(
         _ folder: StorageFolder, _ options: JournalOptions, _ clock: OpeningClock
     ) throws(OpeningFailure) -> SQLiteJournal {
         try folder.take()
         let aside = try finishReplacement(folder, at: clock.now)
-        let wasLeftOpen = (folder.size(of: fileName + "-wal") ?? 0) > 0
-        let isSmall = (folder.size(of: fileName) ?? 0) <= options.quickCheckBytes
-        let file = try openFile(folder, options)
-        let journal = SQLiteJournal(folder: folder, options: options, clock: clock, file)
-        if let aside { journal.noteDamage(aside, replacedBefore) }
-        try journal.readNode()
-        if wasLeftOpen, isSmall, journal.damage == nil { journal.damage = try journal.quickCheck() }
+        // On a full volume no mode can be tried, but the journal may have room in its own files.
+        let mode = (try? LockingMode.find(in: folder, options)) ?? .shared
+        let journal = try openChecked(folder, options, clock, mode)
+        if let failure = folder.lockFailure {
+            let words = "The volume has no locks: nothing keeps a second server from using the folder"
+            journal.note(.warn, words, file: StorageFolder.lockName, [LogField("err", failure.text)])
+        }
+        journal.noteMode(mode)
+        if let aside { journal.noteReplacedBefore(aside) }
         return journal
     }
 
-    /// Opens a file for writing. If it does not exist, it is created with its tables, unless `creates` is
+    /// Opens and checks the file. It is damaged only if it seems so each time: a read may fail once.
+    private static func openChecked(
+        _ folder: StorageFolder, _ options: JournalOptions, _ clock: OpeningClock, _ mode: LockingMode
+    ) throws(OpeningFailure) -> SQLiteJournal {
+        let wasLeftOpen = (folder.size(of: fileName + "-wal") ?? 0) > 0
+        let isSmall = (folder.size(of: fileName) ?? 0) <= options.quickCheckBytes
+        var attemptsLeft = FileStatus.attempts
+        while true {
+            attemptsLeft -= 1
+            do throws(OpeningFailure) {
+                let file = try openFile(folder, options, mode)
+                let journal = SQLiteJournal(folder: folder, options: options, clock: clock, file)
+                journal.hasInheritedLog = wasLeftOpen
+                // `close` decides this anew.
+                file.database.setKeepsLogOnClose(true)
+                var damage = try journal.readNode()
+                if wasLeftOpen, isSmall, damage == nil { damage = try journal.quickCheck() }
+                journal.defect = damage.map { Defect(.damaged, $0, path: journal.path) }
+                if damage == nil || attemptsLeft == 0 { return journal }
+                file.database.close()
+            } catch {
+                guard case .damaged = error, attemptsLeft > 0 else { throw error }
+            }
+        }
+    }
+
+    /// Opens the file for writing. If it does not exist, it is created with its tables, unless `creates` is
     /// false.
     static func openFile(
-        _ folder: StorageFolder, _ options: JournalOptions, name: String = fileName, creates: Bool = true
+        _ folder: StorageFolder, _ options: JournalOptions, _ mode: LockingMode, creates: Bool = true
     ) throws(OpeningFailure) -> OpenFile {
-        let path = folder.path + "/" + name
-        if folder.hasFolder(name) { throw .damaged(SystemError.text(EISDIR)) }
+        let path = folder.path + "/" + fileName
+        if folder.hasFolder(fileName) { throw .damaged(SystemError.text(EISDIR)) }
         let database: Database
         let isNew: Bool
         var isOld = false
         do throws(SQLiteFailure) {
-            let hasLog = folder.has(name + "-wal")
-            let layer = Database.bufferedLayer(above: options.fileLayer)
-            database = try Database(path: path, vfs: layer, creates: creates)
+            let hasLog = !folder.lacks(fileName + "-wal")
+            database = try Database(path: path, vfs: mode.layer(options), creates: creates)
             // Until the file is known to be a journal of AMServer, nothing in it is changed.
             database.setKeepsLogOnClose(hasLog)
+            try database.run(mode.pragma)
             isNew = try database.integer("SELECT count(*) FROM sqlite_schema") == 0
         } catch {
             throw reason(error, path)
@@ -96,26 +127,27 @@ extension SQLiteJournal {
         if !isNew { isOld = try recognize(database) < Schema.version }
         if database.isReadOnly {
             let reason = access(path, W_OK) == 0 ? EACCES : errno
-            throw .failed(JournalFailure(text: "open \(path): \(SystemError.text(reason))"))
+            throw .failed(JournalFailure(call: "open \(path)", reason))
         }
+        let statements: Statements
         do throws(SQLiteFailure) {
             if isNew { try database.run(Schema.ofNewFile) }
-            guard try database.text("PRAGMA journal_mode = WAL") == "wal" else {
+            try database.run(Schema.ofConnection(options) + "PRAGMA journal_mode = WAL")
+            guard try database.text("PRAGMA journal_mode") == "wal" else {
                 throw SQLiteFailure(code: SQLITE_CANTOPEN, text: "this file system cannot hold a journal")
             }
-            let logBytes = options.keptLog * 4096
-            try database.run(Schema.ofConnection(cacheKiB: options.cacheKiB, logBytes: logBytes))
             database.watchLog()
-            if options.pageLimit > 0 { try database.run("PRAGMA max_page_count = \(options.pageLimit)") }
             if isNew { try database.run(Schema.tables) }
             if isOld { try database.run(Schema.upgrade) }
-            let statements = try Statements(database)
-            database.setKeepsLogOnClose(false)
-            folder.synchronize()
-            return OpenFile(database: database, statements: statements, files: FilesInUse(folder, name))
+            // A file that was in another mode until now gets its log at the next read.
+            _ = try database.integer("SELECT count(*) FROM sqlite_schema")
+            statements = try Statements(database)
         } catch {
             throw reason(error, path)
         }
+        do throws(JournalFailure) { try folder.synchronize() } catch { throw .failed(error) }
+        let files = FilesInUse(folder, fileName, hasIndex: mode == .shared)
+        return OpenFile(database: database, statements: statements, files: files, mode: mode)
     }
 
     /// Checks whether a file with tables is a journal that this version can read.
@@ -148,18 +180,21 @@ extension SQLiteJournal {
     }
 
     /// Reads the current sequence number of refresh records, so that a commit needs no `load` before it.
-    func readNode() throws(OpeningFailure) {
+    /// Returns: the damage that it met.
+    private func readNode() throws(OpeningFailure) -> String? {
         do throws(SQLiteFailure) {
             let row = try database.prepare("SELECT sequence, alive FROM node WHERE id = 0")
-            guard try row.step() else { return }
+            guard try row.step() else { return nil }
             state.sequence = max(1, row.integer(0))
-            guard !row.bytes(1).isEmpty else { return }
+            guard !row.bytes(1).isEmpty else { return nil }
             var reader = RowReader(row.bytes(1))
             let moment = reader.moment()
-            if reader.isWhole { state.aliveAt = moment } else { damage = "row 0 cannot be read" }
+            guard reader.isWhole else { return "row 0 cannot be read" }
+            state.aliveAt = moment
+            return nil
         } catch {
             guard error.meansDamage else { throw .failed(error.asJournalFailure(path)) }
-            damage = error.text
+            return error.text
         }
     }
 

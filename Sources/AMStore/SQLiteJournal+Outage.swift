@@ -18,9 +18,7 @@ extension SQLiteJournal {
             let database = try Database(path: ":memory:")
             try database.run(Schema.tables)
             let file = OpenFile(database: database, statements: try Statements(database))
-            let journal = SQLiteJournal(folder: folder, options: options, clock: clock, file)
-            journal.isHealthy = false
-            return journal
+            return SQLiteJournal(folder: folder, options: options, clock: clock, file)
         } catch {
             throw error.asJournalFailure(folder.path)
         }
@@ -44,8 +42,8 @@ extension SQLiteJournal {
         }
     }
 
-    /// Opens a file that cannot be written, if it exists.
-    private func openForReading() throws(OpeningFailure) -> (database: Database, version: Int64)? {
+    /// Opens a file that cannot be written or is damaged, if it exists.
+    func openForReading() throws(OpeningFailure) -> (database: Database, version: Int64)? {
         let name = folder.has(Self.newName) ? Self.newName : Self.fileName
         if folder.lacks(name) || folder.size(of: name) == 0 { return nil }
         let path = folder.path + "/" + name
@@ -53,6 +51,7 @@ extension SQLiteJournal {
         let database: Database
         do throws(SQLiteFailure) {
             database = try Database(reading: path, hasLog: hasLog, vfs: options.readingLayer)
+            database.tolerateDamage()
             if try database.integer("SELECT count(*) FROM sqlite_schema") == 0 { return nil }
         } catch {
             throw Self.reason(error, path)
@@ -99,24 +98,19 @@ extension SQLiteJournal {
         missed = found
     }
 
-    /// Opens the file, now that it can be written. If its content is in memory, it is overwritten; otherwise
-    /// it is replaced and set aside.
+    /// Decides what becomes of the old file, now that a new one can be written. If its content is in memory,
+    /// it is deleted; otherwise it is set aside.
     func end(_ outage: Outage) throws(JournalFailure) {
         do throws(OpeningFailure) {
             try folder.take()
             folder.nameHolder()
-            if outage.readFiles == JournalFiles(folder) {
-                let aside = try Self.finishReplacement(folder, at: clock.now)
-                if let aside { noteDamage(aside, Self.replacedBefore) }
-                file = try Self.openFile(folder, options)
-                try readNode()
-            } else {
-                try refuseNewerFile()
-                damage = Self.unreadAtStart
-            }
+            let isRead = !isUnread
+            if !isRead { try refuseNewerFile() }
+            if let aside = try Self.finishReplacement(folder, at: clock.now) { noteReplacedBefore(aside) }
+            let reason = "the file could not be read when the server started"
+            defect = isRead ? Defect(outdatedBy: outage.failure) : Defect(.unread, reason, path: path)
         } catch {
-            guard case .damaged(let damage) = error else { throw error.asJournalFailure(folder) }
-            self.damage = damage
+            throw error.asJournalFailure(folder)
         }
         self.outage = nil
     }

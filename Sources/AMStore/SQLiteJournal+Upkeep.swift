@@ -2,7 +2,7 @@ package import AMCore
 
 extension SQLiteJournal {
     /// Whether `upkeep` has work to do.
-    package var isUpkeepDue: Bool { !refreshes.due.isEmpty || isWasteful }
+    package var isUpkeepDue: Bool { failure == nil && (!refreshes.due.isEmpty || isWasteful) }
 
     /// The number of partitions to fold.
     var upkeepsDue: Int { refreshes.due.count }
@@ -11,6 +11,7 @@ extension SQLiteJournal {
     /// refreshes of one partition, or returns free pages to the file system.
     /// Throws: `JournalFailure`, as a commit does.
     package func upkeep() throws(JournalFailure) {
+        if let failure { throw failure }
         if let partition = refreshes.takeDue() {
             try fold(partition)
         } else if isWasteful {
@@ -25,7 +26,8 @@ extension SQLiteJournal {
         guard let free = try? single(statements.freePages), free > Int64(options.sparePages),
             let all = try? single(statements.allPages)
         else { return false }
-        return free * 4 > all
+        // A file that another program has rebuilt may be unable to shrink.
+        return free * 4 > all && (try? database.integer("PRAGMA auto_vacuum")) == 2
     }
 
     private func single(_ statement: Statement) throws(SQLiteFailure) -> Int64 {
@@ -35,19 +37,30 @@ extension SQLiteJournal {
 
     /// Copies the write-ahead log into the file, so that the next commit starts the log again. Called between
     /// commits by the thread that commits: nothing is added meanwhile, so the copy is always complete.
-    /// Throws: `JournalFailure`; nothing is lost then, but the log continues to grow.
+    /// Throws: `JournalFailure`. Unless another program was in the way, the file must then be replaced.
     package func checkpoint() throws(JournalFailure) {
-        // Changes that another process made must not be taken for this checkpoint's: the next commit detects
-        // them as well.
+        if let failure { throw failure }
+        // Changes that another process made must not be taken for this checkpoint's.
         if let change = files.change(to: database, isAfterCommit: false) {
-            throw JournalFailure(text: "\(path): \(change)")
+            let changed = Defect(.changed, change, path: path)
+            defect = changed
+            throw changed.failure
         }
         defer {
             files.noteContent(of: database)
             _ = files.change(to: database, isAfterCommit: true)
         }
         do throws(SQLiteFailure) { _ = try database.checkpoint() } catch {
-            throw error.asJournalFailure(path)
+            throw error.isBusy ? error.asJournalFailure(path) : distrust(afterCheckpoint: error)
         }
+    }
+
+    /// Ends the use of the file after a checkpoint of any connection has failed. SQLite takes pages as copied
+    /// before they are synchronized, and would overwrite the log, which has the only good copy of them.
+    /// Returns: what commits fail with from now on.
+    func distrust(afterCheckpoint error: SQLiteFailure) -> JournalFailure {
+        let found = defect ?? Defect(outdatedBy: error.asJournalFailure(path))
+        defect = found
+        return found.failure
     }
 }

@@ -25,6 +25,7 @@ package final class SQLiteJournal {
     var database: Database
     var statements: Statements
     var files: FilesInUse
+    private(set) var lockingMode: LockingMode
     /// The row that is being written.
     var scratch = RowWriter()
     /// Another column of the same row.
@@ -35,14 +36,19 @@ package final class SQLiteJournal {
     var pendingSequence: Int64 = 0
     var refreshes = RefreshLedger()
     /// Why the file must be replaced; nil: it is sound.
-    var damage: String?
+    var defect: Defect?
+    /// A connection to a file that is too damaged to be opened for writing, until `load` has read it.
+    var salvage: (database: Database, version: Int64)?
+    /// Whether the log was left by a process that did not close the journal, and has not been copied since.
+    var hasInheritedLog = false
+    var room = Room()
     /// Why there is no writable file yet; nil: there is one.
     var outage: Outage?
     /// State that could not be read at the start and was found later, until `takeMissed` returns it.
     var missed: [Change]?
 
-    /// Whether the last write succeeded.
-    package internal(set) var isHealthy = true
+    /// Whether commits are taken.
+    package var isHealthy: Bool { failure == nil }
     /// The number of files that were set aside because they were damaged; for the metric.
     package internal(set) var damagedFiles = 0
     var notices: [LogLine] = []
@@ -71,6 +77,7 @@ package final class SQLiteJournal {
         var database: Database
         var statements: Statements
         var files = FilesInUse()
+        var mode = LockingMode.shared
     }
 
     /// Use `open` or `start` instead.
@@ -78,13 +85,15 @@ package final class SQLiteJournal {
         self.folder = folder
         self.options = options
         self.clock = clock
-        (database, statements, files) = (file.database, file.statements, file.files)
+        (database, statements, files, lockingMode) = (file.database, file.statements, file.files, file.mode)
     }
 
     /// The file that is in use. Setting it replaces the file.
     var file: OpenFile {
-        get { OpenFile(database: database, statements: statements, files: files) }
-        set { (database, statements, files) = (newValue.database, newValue.statements, newValue.files) }
+        get { OpenFile(database: database, statements: statements, files: files, mode: lockingMode) }
+        set(new) {
+            (database, statements, files, lockingMode) = (new.database, new.statements, new.files, new.mode)
+        }
     }
 
     /// The path of the storage folder.
@@ -106,13 +115,11 @@ package final class SQLiteJournal {
     var logCommits: UInt64 { database.logCommits }
 
     /// Why nothing is written until `rewrite` succeeds; nil: the journal works.
-    package var failure: JournalFailure? {
-        outage?.failure ?? damage.map { JournalFailure(text: "\(path): \($0)", needsWholeState: true) }
-    }
+    package var failure: JournalFailure? { outage?.failure ?? defect?.failure }
 
     /// Makes all changes durable, in order, all or none. Returns when they are on disk.
-    /// Throws: `JournalFailure`; no change is kept then, and the journal can still be used. A damaged file
-    /// accepts only a whole state, whose first change is `.startOver` and which replaces the file.
+    /// Throws: `JournalFailure`. After that only a whole state is accepted, whose first change is
+    /// `.startOver` and which replaces the file.
     package func commit(_ changes: [Change]) throws(JournalFailure) { try commit(batches: [changes]) }
 
     /// Makes all batches durable as one transaction.
@@ -127,74 +134,72 @@ package final class SQLiteJournal {
         }
     }
 
-    /// Replaces all content with a whole state. `write` passes it on in pieces, so that it never has to exist
-    /// as one list. This is one transaction: until it is finished, the old state remains.
-    package func rewrite(_ write: (_ put: ([Change]) -> Void) -> Void) throws(JournalFailure) {
-        if let outage { try end(outage) }
-        if damage == nil { try writeWhole(write) } else { try replaceFile(write) }
-    }
-
-    /// Writes a whole state into the file that is in use.
-    func writeWhole(
-        _ write: (_ put: ([Change]) -> Void) throws(SQLiteFailure) -> Void
-    ) throws(JournalFailure) {
-        try transact { () throws(SQLiteFailure) in
-            try self.apply([.startOver])
-            var failure: SQLiteFailure?
-            try write { piece in
-                guard failure == nil else { return }
-                do throws(SQLiteFailure) { try self.apply(piece) } catch { failure = error }
-            }
-            if let failure { throw failure }
-            try self.flush()
-        }
-    }
-
-    /// Checks whether commits work, by a commit that changes nothing. If the file must be replaced, or could
-    /// not be opened at the start, it checks whether a new one can be written.
+    /// Checks whether commits work, by a commit that changes nothing. After a failure it checks whether a new
+    /// file with a state of this size can be written.
     /// Throws: the reason why not.
-    package func probe() throws(JournalFailure) {
-        if outage != nil || damage != nil {
-            do throws(OpeningFailure) {
-                try folder.take()
-                do throws(JournalFailure) { try folder.tryWriting() } catch { throw .failed(error) }
-                return try findMissed()
-            } catch {
-                throw error.asJournalFailure(folder)
+    package func probe(for size: StateSize = StateSize()) throws(JournalFailure) {
+        guard failure != nil else {
+            return try transact { () throws(SQLiteFailure) in
+                self.state.isNodeStale = true
+                try self.flush()
             }
         }
-        try transact { () throws(SQLiteFailure) in
-            self.state.isNodeStale = true
-            try self.flush()
+        do throws(OpeningFailure) {
+            try folder.take()
+            do throws(JournalFailure) { try findRoom(for: size) } catch { throw .failed(error) }
+            try findMissed()
+        } catch {
+            throw error.asJournalFailure(folder)
         }
     }
 
-    /// Copies the write-ahead log into the file, removes the log, and unlocks the folder. The journal cannot
-    /// be used after it.
+    /// Copies the write-ahead log into the file, removes the log, and unlocks the folder. After a failure the
+    /// log stays, for the next start to copy. The journal cannot be used after it.
     package func close() {
-        database.setKeepsLogOnClose(damage != nil)
+        // SQLite would make the copy when it closes the file, but would not report its failure.
+        if database.isOpen, failure == nil {
+            do throws(JournalFailure) { try checkpoint() } catch {
+                note(.error, "The journal keeps its write-ahead log", [LogField("err", error.text)])
+            }
+        }
+        database.setKeepsLogOnClose(failure != nil)
         database.close()
+        salvage = nil
         folder.release()
     }
 
-    /// Runs the body as a transaction. Any error rolls it back.
+    /// Runs the body as a transaction. Any error rolls it back, and ends the use of the file: Linux reports
+    /// a write that did not reach the disk once, at the next synchronization, and then forgets its pages.
     func transact(_ body: () throws(SQLiteFailure) -> Void) throws(JournalFailure) {
-        let before = state
-        pending.removeAll(keepingCapacity: true)
+        if let failure { throw failure }
         do throws(SQLiteFailure) {
             try lookAtFiles(isAfterCommit: false)
-            try statements.begin.run()
-            try body()
+            try prepareCommit(body)
             try statements.commit.run()
             try lookAtFiles(isAfterCommit: true)
-            isHealthy = true
         } catch {
-            state = before
-            pending.removeAll(keepingCapacity: true)
             database.rollBack()
-            isHealthy = false
-            if error.meansDamage { damage = error.text }
-            throw error.asJournalFailure(path)
+            if error.isFull, let bytes = files.logBytes { database.truncateLog(to: bytes) }
+            let failure = error.asJournalFailure(path)
+            defect =
+                error.meansDamage ? Defect(.changed, error.text, path: path) : Defect(outdatedBy: failure)
+            throw failure
+        }
+    }
+
+    /// Begins a transaction and runs the body; once more if a page cannot be read.
+    private func prepareCommit(_ body: () throws(SQLiteFailure) -> Void) throws(SQLiteFailure) {
+        let before = state
+        for attempt in 1...FileStatus.attempts {
+            pending.removeAll(keepingCapacity: true)
+            do throws(SQLiteFailure) {
+                try statements.begin.run()
+                return try body()
+            } catch {
+                guard error.meansDamage, attempt < FileStatus.attempts else { throw error }
+                database.rollBack()
+                state = before
+            }
         }
     }
 

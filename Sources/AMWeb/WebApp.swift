@@ -50,6 +50,7 @@ package struct WebOptions: Sendable {
     package var history: HistorySource?
     /// Whether `--web.ack-key-file` is given.
     package var hasAckLinks = false
+    package var journalWarnings: @Sendable () -> [String] = { [] }
     /// The feature `alert-names-in-metrics`.
     package var namesAlerts = false
     /// The value of `--alerts.per-alertname-limit`.

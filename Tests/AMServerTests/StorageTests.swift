@@ -133,6 +133,57 @@ import Testing
         #expect(names.first?.hasPrefix("nflog.") == true && folder.read("data/silences") == whole)
     }
 
+    /// A folder with a silence in the file `silences`, and in a journal whose page of silences is lost.
+    private static func folderWithDamagedJournal() async throws -> TestFolder {
+        let node = try TestNode("route: {receiver: a}\nreceivers: [{name: a}]")
+        _ = try await node.silence("Kept", comment: "Kept")
+        node.server.stop()
+        var bytes = node.folder.read("data/amserver.db")
+        let start = try #require(bytes.firstRange(of: Array("Kept".utf8))).lowerBound / 4096 * 4096
+        bytes.replaceSubrange(start..<start + 4096, with: repeatElement(0, count: 4096))
+        node.folder.write("data/amserver.db", bytes)
+        return node.folder
+    }
+
+    @Test func `what a damaged journal has lost is taken from the intact snapshot file`() async throws {
+        let folder = try await Self.folderWithDamagedJournal()
+        let node = try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", in: folder)
+        _ = try await node.post("Up")
+        #expect(try await Self.comments(node) == ["Kept"])
+        #expect(try await node.metric("amserver_journal_damaged_files") == 1)
+        node.server.stop()
+        #expect(try ClusterCodec.decodeSilences(folder.read("data/silences")).map(\.comment) == ["Kept"])
+    }
+
+    @Test func `an export from a damaged journal does not empty the intact snapshot file`() async throws {
+        let folder = try await Self.folderWithDamagedJournal()
+        let data = folder.path + "/data"
+        let command = ExportStateCommand(
+            options: .init(storagePath: data, target: data), isThere: { _ in true },
+            now: SystemClock.now().wall)
+        #expect(command.run().code == 0)
+        #expect(try ClusterCodec.decodeSilences(folder.read("data/silences")).map(\.comment) == ["Kept"])
+    }
+
+    @Test func `a state that does not fit is not tried, and the status mentions the failure afterwards`()
+        async throws
+    {
+        let route = "route: {receiver: a, group_wait: 1ms, group_interval: 20ms}\nreceivers: [{name: a}]"
+        let node = try TestNode(route, ["--alerts.gc-interval=20ms"]) {
+            ($0.journal.pageLimit, $0.journalProbe) = (256, .milliseconds(20))
+        }
+        _ = try await node.post(
+            "Large", ",\"annotations\":{\"a\":\"\(String(repeating: "x", count: 2 << 20))\"}")
+        while try await node.metric("amserver_journal_failures_total") ?? 0 < 6 { await Task.yield() }
+        #expect(try await node.get("/api/v2/status").text.contains("the volume is full"))
+        _ = try await node.post("Large", ",\"endsAt\":\"2020-01-01T00:00:00Z\"")
+        try await Self.keptSilence(node, "Kept")
+        #expect(try await node.get("/api/v2/status").text.contains("the journal has been written anew"))
+        node.server.stop()
+        #expect(node.log.messages.count { $0.hasPrefix("ERROR \"The journal cannot be written") } == 1)
+        #expect(node.log.messages.count { $0.hasPrefix("INFO \"The journal works again") } == 1)
+    }
+
     private static func removeData(_ node: TestNode) {
         let data = node.folder.path + "/data"
         for name in ProcessReader.names(in: data) { unlink(data + "/" + name) }

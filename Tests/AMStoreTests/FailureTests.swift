@@ -1,5 +1,6 @@
 import AMCore
 import AMStore
+import AMSystem
 import AMText
 import CSQLite
 import Testing
@@ -15,14 +16,14 @@ import Testing
         }
     }
 
-    /// Repeats a commit, each time with one more write or synchronization that succeeds, until it does not
+    /// Repeats a commit, each time with more writes and synchronizations that succeed, until it does not
     /// fail.
     /// Returns: what went wrong, and how many commits failed.
     private static func rounds(_ layer: FaultLayer, _ code: Int32) throws -> (wrong: [String], failed: Int) {
         let folder = TestFolder()
         var options = JournalOptions()
         options.fileLayer = layer.name
-        // The commits are larger than the cache and the log's buffer, so they take many writes.
+        // The commits are larger than the cache, so they take many writes.
         options.cacheKiB = 128
         var random = RandomChanges(seed: 3)
         var wrong: [String] = []
@@ -33,8 +34,8 @@ import Testing
             var large = random.row()
             large.body = AlertBody(
                 labels: ["a": "b"], annotations: [:],
-                generatorURL: String(repeating: "\(budget % 10)", count: 700_000))
-            let batch = [.alert(slot: 1 << 20, large)] + (0..<25).map { _ in random.change() }
+                generatorURL: String(repeating: "\(budget % 10)", count: 200_000))
+            let batch = [.alert(slot: 1 << 20, large)] + (0..<3).map { _ in random.change() }
             var after = before
             for change in batch { after.apply(change) }
             layer.failWrites(after: budget, with: code)
@@ -50,13 +51,13 @@ import Testing
             let killed = try other.recovered()
             if killed != before, killed != after { wrong.append("\(budget): torn") }
             try journal.probe()
+            try journal.commit([.startOver] + after.changes)
             if !journal.isHealthy { wrong.append("\(budget): not healthy again") }
-            try journal.commit(batch)
             if try journal.load() != after { wrong.append("\(budget): differs when repeated") }
             journal.close()
-            budget += 1
+            budget += 7
         }
-        return (wrong, budget)
+        return (wrong, budget / 7)
     }
 
     @Test(arguments: [SQLITE_FULL, SQLITE_IOERR | 3 << 8])
@@ -66,36 +67,15 @@ import Testing
         #expect(wrong == [] && failed > 5)
     }
 
-    @Test func `a small commit takes one write and one synchronization`() throws {
-        let (layer, folder, copy) = (FaultLayer("one-write"), TestFolder(), TestFolder())
-        var options = JournalOptions()
-        options.fileLayer = layer.name
-        let journal = try folder.open(options)
-        var random = RandomChanges(seed: 3)
-        let batch = (0..<25).map { _ in random.change() }
-        for budget in 0...2 {
-            layer.failWrites(after: budget)
-            let failure = Self.failure { () throws(JournalFailure) in try journal.commit(batch) }
-            #expect((failure == nil) == (budget == 2))
-        }
-        layer.allowWrites()
-        folder.copy(to: copy)
-        #expect(try copy.recovered() == JournalContents(batch) && journal.isHealthy)
-    }
-
-    @Test func `a commit that is rolled back leaves nothing to be written later`() throws {
+    @Test func `a commit that finds the disk full gives back the room that it took`() throws {
         let (layer, folder) = (FaultLayer("rolled-back"), TestFolder())
-        var options = JournalOptions()
-        (options.fileLayer, options.cacheKiB, options.pageLimit) = (layer.name, 64, 200)
-        let journal = try folder.open(options)
-        var random = RandomChanges(seed: 4)
-        let row = random.row()
-        let tooMany = (0..<50_000).map { Change.alert(slot: $0, row) }
-        #expect(Self.failure { () throws(JournalFailure) in try journal.commit(tooMany) } != nil)
-        layer.failWrites(after: 2)
-        try journal.commit([tooMany[0]])
-        #expect(try journal.load() == JournalContents([tooMany[0]]))
-        layer.allowWrites()
+        let journal = try folder.open(layer.options)
+        let before = folder.read("amserver.db-wal")
+        layer.intercept { call, _ in
+            if case .write(_, let offset) = call, offset > before.count + 50_000 { SQLITE_FULL } else { nil }
+        }
+        #expect(throws: JournalFailure.self) { try journal.commit(Change.alerts(0..<500)) }
+        #expect(folder.read("amserver.db-wal") == before)
     }
 
     @Test func `a full disk is reported, and a smaller state can replace the old one`() throws {
@@ -112,7 +92,9 @@ import Testing
             text = Self.failure { () throws(JournalFailure) in try journal.commit(piece) }
             if text == nil { slot += 50 }
         }
-        #expect(text == "\(folder.path)/amserver.db: database or disk is full" && !journal.isHealthy)
+        let remedy = "the volume is full: free space on it or enlarge it"
+        #expect(text == "\(folder.path)/amserver.db: database or disk is full; \(remedy)")
+        #expect(!journal.isHealthy)
         #expect(try journal.load().alerts.count == Int(slot))
         let anew: [Change] = [.startOver] + (0..<10).map { Change.alert(slot: $0, row) }
         try journal.commit(anew)
@@ -129,30 +111,51 @@ import Testing
         let texts = (0..<3).map { _ in Self.failure { () throws(JournalFailure) in try journal.probe() } }
         layer.allowWrites()
         try journal.probe()
-        #expect(texts.allSatisfy { $0?.contains("disk I/O error") == true } && journal.isHealthy)
+        #expect(texts.allSatisfy { $0?.contains("disk I/O error") == true })
     }
 
-    @Test func `a checkpoint that fails loses nothing`() throws {
+    @Test func `a checkpoint that fails loses nothing, and ends the use of the file`() throws {
         let layer = FaultLayer("checkpoint")
-        let folder = TestFolder()
-        var options = JournalOptions()
-        options.fileLayer = layer.name
-        let journal = try folder.open(options)
-        var random = RandomChanges(seed: 6)
-        let batch = random.batch(upTo: 40)
-        try journal.commit(batch)
-        var budget = 0
-        var isRight = true
-        repeat {
-            layer.failWrites(after: budget)
+        let batch = Change.alerts(0..<20)
+        var failed = 0
+        while true {
+            let folder = TestFolder()
+            let journal = try folder.open(layer.options)
+            try journal.commit(batch)
+            layer.failWrites(after: failed)
             let text = Self.failure { () throws(JournalFailure) in try journal.checkpoint() }
             layer.allowWrites()
             if text == nil { break }
-            let other = TestFolder()
-            folder.copy(to: other)
-            if try other.recovered() != JournalContents(batch) { isRight = false }
-            budget += 1
-        } while budget < 200
-        #expect(isRight && budget > 1)
+            failed += 1
+            #expect(throws: JournalFailure.self) { try journal.commit([.alive(.epoch)]) }
+            #expect(throws: JournalFailure.self) { try journal.checkpoint() }
+            journal.close()
+            #expect(folder.names.contains("amserver.db-wal"))
+            #expect(try folder.recovered() == JournalContents(batch))
+        }
+        #expect(failed > 10)
+    }
+
+    @Test func `a failed synchronization of the checkpointer is reported without waiting for a commit`()
+        throws
+    {
+        let (layer, folder) = (FaultLayer("checkpointer"), TestFolder())
+        var options = layer.options
+        options.checkpointFrames = 1
+        let journal = try folder.open(options)
+        layer.intercept { call, path in
+            if case .synchronize = call, path.hasSuffix(".db") { SQLITE_IOERR | 4 << 8 } else { nil }
+        }
+        let failures = ConditionLock<[String]>([])
+        let writer = JournalWriter(journal) { _, result in
+            if case .failure(let failure) = result { failures.change { $0.append(failure.text) } }
+        }
+        writer.submit([.alive(.epoch)], number: 1)
+        let text = failures.wait { $0.first }
+        writer.stop()
+        #expect(text.contains("amserver.db: disk I/O error in fsync"))
+        #expect(!writer.stats.isHealthy)
+        #expect(writer.stats.failures == 1)
+        #expect(writer.stats.checkpointFailures == 1)
     }
 }

@@ -7,6 +7,21 @@ import Synchronization
 
 /// A disk that fails on demand: a file layer (VFS) of SQLite that wraps the default one and has its own name.
 final class FaultLayer: Sendable {
+    /// What SQLite asks of a file.
+    enum Call {
+        case open
+        case read
+        case write([UInt8], at: Int)
+        case truncate(Int)
+        case synchronize
+        case delete
+        case lock
+        case map
+    }
+
+    /// Sees each call with the path of its file. Returns: the result; nil: the call is carried out.
+    typealias Interceptor = @Sendable (Call, _ path: String) -> Int32?
+
     /// The settings of the layer, used by its C functions.
     final class Control: Sendable {
         /// The number of writes and synchronizations that still succeed; negative: all of them.
@@ -25,6 +40,8 @@ final class FaultLayer: Sendable {
         /// Called with the path of a database before it is opened, and again when it is open.
         typealias Watch = @Sendable (_ path: String, _ isOpen: Bool) -> Void
         let watch = ConditionLock<Watch?>(nil)
+
+        let interceptor = ConditionLock<Interceptor?>(nil)
 
         /// Waits while opening is blocked.
         func enter() {
@@ -73,13 +90,33 @@ final class FaultLayer: Sendable {
             control?.enter()
             watch?(name, false)
             raw.storeBytes(of: layer.pointee.pAppData, toByteOffset: 8, as: UnsafeMutableRawPointer?.self)
+            raw.storeBytes(of: path, toByteOffset: 16, as: UnsafePointer<CChar>?.self)
+            _ = FaultLayer.intercept(.open, file)
             let code = usual.pointee.xOpen(usual, path, inner, flags, out)
             watch?(name, true)
             file.pointee.pMethods = inner?.pointee.pMethods == nil ? nil : FaultLayer.methods()
             return code
         }
+        layer.pointee.xDelete = { layer, path, synchronizes in
+            guard let context = layer?.pointee.pAppData, let path, let usual = sqlite3_vfs_find(nil) else {
+                return SQLITE_MISUSE
+            }
+            let control = Unmanaged<Control>.fromOpaque(context).takeUnretainedValue()
+            let interceptor = control.interceptor.withLock { $0 }
+            return interceptor?(.delete, String(cString: path))
+                ?? usual.pointee.xDelete(usual, path, synchronizes)
+        }
         sqlite3_vfs_register(layer, 0)
     }
+
+    /// Options of a journal that uses the layer.
+    var options: JournalOptions {
+        var options = JournalOptions()
+        options.fileLayer = name
+        return options
+    }
+
+    func intercept(_ interceptor: Interceptor?) { control.interceptor.withLock { $0 = interceptor } }
 
     /// Lets `count` more writes and synchronizations succeed, and then none.
     func failWrites(after count: Int, with code: Int32 = SQLITE_IOERR | 3 << 8) {
@@ -107,12 +144,25 @@ final class FaultLayer: Sendable {
         return (UnsafeMutableRawPointer(file) + offset).assumingMemoryBound(to: sqlite3_file.self)
     }
 
-    private static func fault(_ file: UnsafeMutablePointer<sqlite3_file>?) -> Int32? {
+    private static func control(of file: UnsafeMutablePointer<sqlite3_file>?) -> Control? {
         guard let file,
             let context = UnsafeMutableRawPointer(file).load(
                 fromByteOffset: 8, as: UnsafeMutableRawPointer?.self)
         else { return nil }
-        return Unmanaged<Control>.fromOpaque(context).takeUnretainedValue().fault()
+        return Unmanaged<Control>.fromOpaque(context).takeUnretainedValue()
+    }
+
+    private static func fault(_ file: UnsafeMutablePointer<sqlite3_file>?) -> Int32? {
+        control(of: file)?.fault()
+    }
+
+    private static func intercept(
+        _ call: @autoclosure () -> Call, _ file: UnsafeMutablePointer<sqlite3_file>?
+    ) -> Int32? {
+        guard let file, let interceptor = control(of: file)?.interceptor.withLock({ $0 }),
+            let path = UnsafeMutableRawPointer(file).load(fromByteOffset: 16, as: UnsafePointer<CChar>?.self)
+        else { return nil }
+        return interceptor(call(), String(cString: path))
     }
 
     private static func methods() -> UnsafePointer<sqlite3_io_methods> {
@@ -124,20 +174,25 @@ final class FaultLayer: Sendable {
             return inner?.pointee.pMethods?.pointee.xClose(inner) ?? SQLITE_OK
         }
         all.xRead = { file, bytes, count, at in
+            if let result = FaultLayer.intercept(.read, file) { return result }
             let inner = FaultLayer.inner(file)
             return inner?.pointee.pMethods?.pointee.xRead(inner, bytes, count, at) ?? SQLITE_MISUSE
         }
         all.xWrite = { file, bytes, count, at in
+            let written = UnsafeRawBufferPointer(start: bytes, count: Int(count))
+            if let result = FaultLayer.intercept(.write(Array(written), at: Int(at)), file) { return result }
             if let fault = FaultLayer.fault(file) { return fault }
             let inner = FaultLayer.inner(file)
             return inner?.pointee.pMethods?.pointee.xWrite(inner, bytes, count, at) ?? SQLITE_MISUSE
         }
         all.xTruncate = { file, size in
+            if let result = FaultLayer.intercept(.truncate(Int(size)), file) { return result }
             if let fault = FaultLayer.fault(file) { return fault }
             let inner = FaultLayer.inner(file)
             return inner?.pointee.pMethods?.pointee.xTruncate(inner, size) ?? SQLITE_MISUSE
         }
         all.xSync = { file, flags in
+            if let result = FaultLayer.intercept(.synchronize, file) { return result }
             if let fault = FaultLayer.fault(file) {
                 return fault & 0xFF == SQLITE_IOERR ? SQLITE_IOERR | 4 << 8 : fault
             }
@@ -155,6 +210,7 @@ final class FaultLayer: Sendable {
 
     private static func addLocks(_ all: inout sqlite3_io_methods) {
         all.xLock = { file, level in
+            if let result = FaultLayer.intercept(.lock, file) { return result }
             let inner = FaultLayer.inner(file)
             return inner?.pointee.pMethods?.pointee.xLock(inner, level) ?? SQLITE_MISUSE
         }
@@ -179,6 +235,7 @@ final class FaultLayer: Sendable {
             return inner?.pointee.pMethods?.pointee.xDeviceCharacteristics(inner) ?? 0
         }
         all.xShmMap = { file, page, size, extends, out in
+            if let result = FaultLayer.intercept(.map, file) { return result }
             // The first pages of the shared memory are created on disk, too.
             if extends != 0, page == 0, let fault = FaultLayer.fault(file) { return fault }
             let inner = FaultLayer.inner(file)

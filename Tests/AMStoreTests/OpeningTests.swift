@@ -33,6 +33,9 @@ import Testing
         // A long row makes each read of the file slow.
         while row.body.bytes.count > 1000 || row.body.bytes.count < 300 { row = random.row() }
         changes += (0..<UInt32(count)).map { Change.alert(slot: 100_000 + $0, row) }
+        let stamp = SnapshotFileStamps.Mark(
+            size: 1, modifiedAt: .epoch, digest: Array(repeating: 1, count: 32))
+        changes.append(.stateFiles(SnapshotFileStamps(silences: stamp, entries: stamp)))
         let journal = try folder.open()
         try journal.commit(changes)
         journal.close()
@@ -145,15 +148,13 @@ import Testing
         let (folder, whole) = try Self.filled()
         Self.sql(folder, damage)
         let journal = try folder.open()
-        let isMissing = journal.damagedFiles == 1
         let state = try journal.load()
         let notices = journal.takeNotices()
         let again = try journal.load()
         #expect(Self.isPart(state, of: whole) && again == state && notices.count == 1)
-        // A missing table is found when the file is opened, so nothing is restored from it.
-        #expect(
-            isMissing == damage.hasPrefix("DROP")
-                && (isMissing || state.alerts.count > 350 || damage.contains("'xx'")))
+        #expect(state.alerts.count > 350 || damage.contains("'xx'"))
+        // Without them the snapshot files are merged.
+        #expect(state.stateFiles == SnapshotFileStamps())
         #expect(journal.damagedFiles == 1 && folder.names.contains { $0.contains("damaged") })
         journal.close()
         #expect(try folder.recovered() == state)
@@ -194,6 +195,7 @@ import Testing
             let journal = try other.open()
             let state = try journal.load()
             if journal.damagedFiles != 1 || !Self.isPart(state, of: whole) { wrong.append("\(part)") }
+            if part == 19, state.alerts.count < 300 { wrong.append("only \(state.alerts.count) alerts") }
             journal.close()
             if try other.recovered() != state { wrong.append("\(part) does not last") }
         }

@@ -83,7 +83,8 @@ import Testing
         try journal.rewrite { put in put([.alive(.epoch)]) }
         journal.close()
         let facts = [
-            text == "\(folder.path)/amserver.db: database or disk is full", state == whole, refused != nil,
+            text?.hasPrefix("\(folder.path)/amserver.db: database or disk is full") == true, state == whole,
+            refused != nil,
             journal.damagedFiles == 0,
         ]
         #expect(facts.allSatisfy { $0 }, "\(facts) \(text ?? "")")

@@ -1,6 +1,27 @@
 import AMCore
 import AMText
 
+extension Change {
+    /// Alerts of about 600 bytes, so that six fill a page.
+    static func alerts(_ slots: Range<UInt32>) -> [Change] {
+        let times = AlertTimes(startsAt: .epoch, endsAt: .epoch, updatedAt: .epoch)
+        return slots.map { slot in
+            let body = AlertBody(
+                labels: LabelSet([Label("pod", "\(slot)")]), annotations: LabelSet(),
+                generatorURL: String(repeating: "x", count: 600))
+            return .alert(slot: slot, AlertRow(body: body, times: times, groups: []))
+        }
+    }
+
+    static func silence(id: String) -> Change {
+        .silence(
+            Silence(
+                id: id, matcherSets: [], startsAt: .epoch, endsAt: .epoch, updatedAt: .epoch,
+                createdBy: "operator",
+                comment: String(repeating: "work ", count: 40), expiresAt: .epoch))
+    }
+}
+
 /// Random changes with few different keys, so that they affect each other.
 struct RandomChanges {
     var generator: SeededRandom

@@ -1,4 +1,3 @@
-import CBufferedLog
 import CSQLite
 import Glibc
 
@@ -14,11 +13,11 @@ final class BareDatabase {
         let flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX
         let schema = """
             PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
-            PRAGMA cache_size = -4096; PRAGMA temp_store = MEMORY;
+            PRAGMA cache_size = -4096; PRAGMA temp_store = MEMORY; PRAGMA secure_delete = OFF;
             CREATE TABLE numbered(id INTEGER PRIMARY KEY, row BLOB);
             CREATE TABLE named(id INTEGER PRIMARY KEY, name BLOB UNIQUE, row BLOB);
             """
-        guard sqlite3_open_v2(path, &handle, flags, am_buffered_log_layer(nil)) == SQLITE_OK,
+        guard sqlite3_open_v2(path, &handle, flags, nil) == SQLITE_OK,
             sqlite3_exec(handle, schema, nil, nil, nil) == SQLITE_OK
         else { throw failure }
     }

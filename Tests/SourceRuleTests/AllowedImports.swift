@@ -12,7 +12,7 @@ enum AllowedImports {
         "AMGossip": ["AMBytes"],
         "AMCore": ["AMGossip", "AMText", "AMBytes", "CVersion", "CXXHash"],
         "AMConfig": ["AMCore", "AMTemplate", "AMText", "AMBytes", "CYAML"],
-        "AMStore": ["AMCore", "AMSystem", "AMText", "AMBytes", "CBufferedLog", "CFileStatus", "CSQLite"],
+        "AMStore": ["AMCore", "AMSystem", "AMText", "AMBytes", "CFileStatus", "CSQLite"],
         "AMNet": ["AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"] + nio,
         "AMNotify": ["AMConfig", "AMCore", "AMTemplate", "AMText", "AMBytes"],
         "AMWeb": ["AMCore", "AMGossip", "AMText", "AMBytes", "CWebUI"],

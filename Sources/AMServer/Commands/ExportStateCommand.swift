@@ -38,6 +38,7 @@ struct ExportStateCommand {
         guard isThere(path) else { return problem("open \(path): no such file or directory") }
         var silences: [Silence] = []
         var entries: [LogEntry] = []
+        var stamps = SnapshotFileStamps()
         do throws(JournalFailure) {
             // This also opens a journal that cannot be written: a full or read-only disk is a reason to
             // export.
@@ -47,10 +48,12 @@ struct ExportStateCommand {
                 switch change {
                 case .silence(let silence): silences.append(silence)
                 case .logEntry(let entry): entries.append(entry)
+                case .stateFiles(let files): stamps = files
                 default: break
                 }
             }
             if journal.isUnread, let failure = journal.failure { throw failure }
+            addSnapshotFiles(known: stamps, to: &silences, &entries)
         } catch {
             return problem(error.text)
         }
@@ -77,6 +80,34 @@ struct ExportStateCommand {
             alerts. Expire them first.
 
             """
+    }
+
+    /// Merges the storage folder's own files if the journal may lack what they hold, as it does after damage.
+    private func addSnapshotFiles(
+        known: SnapshotFileStamps, to silences: inout [Silence], _ entries: inout [LogEntry]
+    ) {
+        guard let found = SnapshotFiles(directory: options.storagePath).read(known: known, at: now) else {
+            return
+        }
+        silences = Self.newest(silences + found.state.silences.map { $0.silence() }, \.id, \.updatedAt)
+        entries = Self.newest(entries + found.state.entries, \.key, \.timestamp)
+    }
+
+    /// The newest record of each key, in the order in which the keys first occur.
+    private static func newest<Record, Key: Hashable>(
+        _ all: [Record], _ key: (Record) -> Key, _ time: (Record) -> Timestamp
+    ) -> [Record] {
+        var kept: [Record] = []
+        var places: [Key: Int] = [:]
+        for record in all {
+            if let place = places[key(record)] {
+                if time(kept[place]) < time(record) { kept[place] = record }
+            } else {
+                places[key(record)] = kept.count
+                kept.append(record)
+            }
+        }
+        return kept
     }
 
     private func problem(_ text: String) -> CheckConfigCommand.CommandResult {

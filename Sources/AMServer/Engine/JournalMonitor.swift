@@ -12,6 +12,10 @@ final class JournalMonitor: Sendable {
         var isRefusing = false
         /// The last turn whose changes are the whole state.
         var wholeState: UInt64 = 0
+        /// The failure that was logged last; nil: the whole state has been written since.
+        var logged: String?
+        /// The last write that failed, and until when the status mentions it.
+        var failedWrite: (text: String, until: SteadyTime)?
         var isClosing = false
     }
 
@@ -36,16 +40,25 @@ final class JournalMonitor: Sendable {
         self.log = log
         self.retryInterval = retryInterval
         let failure = journal.failure
-        writer = JournalWriter(journal) { [state] turn, result in
-            Self.ended(turn, result, state, inbox)
+        writer = JournalWriter(journal, log: log) { [state] turn, result in
+            Self.ended(turn, result, state, inbox, log)
         }
-        logNotices()
         if let failure { goOnFromMemory(failure) }
         SystemThread.detached { [self] in run(isBroken: failure != nil) }
     }
 
     /// The counters of the journal.
     var stats: JournalStats { writer.stats }
+
+    /// For the status: a write that failed within the last hour, once it has been made good.
+    var warnings: [String] {
+        state.withLock { state in
+            guard !state.isRefusing, let (text, end) = state.failedWrite, !SystemClock.isDue(end) else {
+                return []
+            }
+            return ["the journal has been written anew after a failure within the last hour: \(text)"]
+        }
+    }
 
     /// Submits the changes of a turn.
     func submit(_ changes: [Change], number: UInt64) {
@@ -68,7 +81,7 @@ final class JournalMonitor: Sendable {
     /// was never read is not overwritten.
     func needsWholeState() -> Bool {
         // The stats say whether the journal works, and whether it accepts changes.
-        _ = test()
+        _ = test(StateSize())
         return !writer.stats.isHealthy && !writer.isUnread
     }
 
@@ -76,22 +89,28 @@ final class JournalMonitor: Sendable {
     func close() {
         state.change { $0.isClosing = true }
         writer.stop()
-        logNotices()
     }
 
     /// Called on the journal's thread when the changes of a turn, and all before them, are written or have
     /// failed.
     private static func ended(
         _ turn: UInt64, _ result: Result<Void, JournalFailure>, _ state: ConditionLock<State>,
-        _ inbox: Inbox
+        _ inbox: Inbox, _ log: (LogLine) -> Void
     ) {
         guard case .failure(let failure) = result else {
-            state.withLock { $0.isRefusing = false }
+            let hadFailed = state.withLock { state in
+                state.isRefusing = false
+                return state.logged.take() != nil
+            }
+            if hadFailed {
+                log(LogLine(.info, "The journal works again: it has been written anew", component: "journal"))
+            }
             return inbox.journalAdvanced(to: turn)
         }
         state.change { state in
             // A refused commit is not a new failure.
             if !state.isRefusing || turn == state.wholeState { state.failure = failure }
+            if !state.isRefusing { state.failedWrite = (failure.text, SystemClock.steady() + .hours(1)) }
             state.isRefusing = true
         }
     }
@@ -100,10 +119,15 @@ final class JournalMonitor: Sendable {
         var nextTry = SteadyTime(nanoseconds: 0)
         if isBroken { recover(&nextTry) }
         while var failure = nextFailure() {
-            if failure.needsWholeState {
-                // The files were removed or replaced, but the disk may work. Then the whole state is written
-                // at once, and the effects wait for that.
-                guard let other = test() else {
+            if failure.needsWholeState || SystemClock.isDue(nextTry) {
+                // The files were removed or replaced, or one write failed, but the disk may work. Then the
+                // whole state is written at once, and the effects wait for that.
+                if !failure.needsWholeState {
+                    nextTry = SystemClock.now().steady + retryInterval
+                    let words = "A write to the journal failed: its file will be replaced from memory"
+                    log(LogLine(.error, words, component: "journal", [LogField("err", failure.text)]))
+                }
+                guard let other = test(stateSize) else {
                     inbox.submit(.journal(failure: nil))
                     continue
                 }
@@ -125,21 +149,24 @@ final class JournalMonitor: Sendable {
     /// Reports a failure to the engine. From then on nothing waits for the disk.
     private func goOnFromMemory(_ failure: JournalFailure) {
         if state.withLock({ $0.isClosing }) { return }
+        inbox.submit(.journal(failure: failure.text))
+        guard state.withLock({ exchange(&$0.logged, with: failure.text) }) != failure.text else { return }
         let words =
             "The journal cannot be written: going on from memory. Silences are refused until it works again"
         log(LogLine(.error, words, component: "journal", [LogField("err", failure.text)]))
-        inbox.submit(.journal(failure: failure.text))
     }
 
     /// Tries the journal until it works or is closed, and has the whole state written then. The first try is
     /// at once, but never sooner than `retryInterval` after the one before.
     private func recover(_ nextTry: inout SteadyTime) {
-        repeat {
+        while true {
             let isClosing: Bool? = state.wait(until: nextTry) { $0.isClosing ? true : nil }
             if isClosing == true { return }
             nextTry = SystemClock.now().steady + retryInterval
-        } while test() != nil
-        log(LogLine(.info, "The journal works again: writing it anew", component: "journal"))
+            guard let failure = test(stateSize) else { break }
+            // The cause may have changed, and with it the remedy.
+            if state.withLock({ $0.logged }) != failure.text { goOnFromMemory(failure) }
+        }
         if let missed = writer.takeMissed() { submit(missed: missed) }
         inbox.submit(.journal(failure: nil))
     }
@@ -153,13 +180,14 @@ final class JournalMonitor: Sendable {
         for input in late.inputs + exporter.importFiles() { inbox.submit(input) }
     }
 
-    /// Tests whether commits work. Returns: the failure; nil: they work.
-    private func test() -> JournalFailure? {
-        let result = waitForResult { writer.probe($0) }
-        logNotices()
+    /// The room that the state in memory needs. The engine's thread must not ask for it.
+    private var stateSize: StateSize { StateSize(waitForResult { views.read($0) }) }
+
+    /// Tests whether commits work, or a state of this size can be written.
+    /// Returns: the failure; nil: it works.
+    private func test(_ size: StateSize) -> JournalFailure? {
+        let result = waitForResult { writer.probe(for: size, $0) }
         if case .failure(let failure) = result { return failure }
         return nil
     }
-
-    private func logNotices() { for line in writer.takeNotices() { log(line) } }
 }

@@ -87,15 +87,12 @@ final class SnapshotExporter: Sendable {
         SystemThread.lowerPriority()
         while let snapshot = next() {
             var files = state.withLock { $0.files }
-            write(SnapshotFiles.entriesName, "nflog", \.entries) { () throws(SnapshotFiles.Failure) in
-                try keepUnknown(SnapshotFiles.entriesName, files.entries)
-                files.entries = try folder.write(snapshot.entries)
-                return files.entries?.size ?? 0
+            write(SnapshotFiles.entriesName, &files.entries, \.entries) { () throws(SnapshotFiles.Failure) in
+                try folder.write(snapshot.entries)
             }
-            write(SnapshotFiles.silencesName, "silences", \.silences) { () throws(SnapshotFiles.Failure) in
-                try keepUnknown(SnapshotFiles.silencesName, files.silences)
-                files.silences = try folder.write(snapshot.silences)
-                return files.silences?.size ?? 0
+            write(SnapshotFiles.silencesName, &files.silences, \.silences) {
+                () throws(SnapshotFiles.Failure) in
+                try folder.write(snapshot.silences)
             }
             state.withLock { $0.files = files }
             let isReported = inbox.submit(.stateFiles(files))
@@ -119,23 +116,31 @@ final class SnapshotExporter: Sendable {
         }
     }
 
+    /// Writes one file and updates its stamp. After a failed synchronization it is written once more.
     private func write(
-        _ name: String, _ component: String,
+        _ name: String, _ mark: inout SnapshotFileStamps.Mark?,
         _ tally: WritableKeyPath<Tallies, SnapshotTally>,
-        _ body: () throws(SnapshotFiles.Failure) -> Int
+        _ body: () throws(SnapshotFiles.Failure) -> SnapshotFileStamps.Mark
     ) {
-        let begun = SystemClock.now().steady
-        do throws(SnapshotFiles.Failure) {
-            let size = try body()
-            let seconds = (SystemClock.now().steady - begun).inSeconds
-            state.withLock { state in
-                state.tallies[keyPath: tally].seconds.observe(seconds)
-                state.tallies[keyPath: tally].bytes = size
+        for _ in 0..<2 {
+            let begun = SystemClock.now().steady
+            do throws(SnapshotFiles.Failure) {
+                try keepUnknown(name, mark)
+                let written = try body()
+                mark = written
+                let seconds = (SystemClock.now().steady - begun).inSeconds
+                return state.withLock { state in
+                    state.tallies[keyPath: tally].seconds.observe(seconds)
+                    state.tallies[keyPath: tally].bytes = written.size
+                }
+            } catch {
+                mark = error.written ?? mark
+                state.withLock { $0.tallies[keyPath: tally].failures += 1 }
+                log(
+                    LogLine(
+                        .error, "Running maintenance failed", component: name, [LogField("err", error.text)]))
+                guard error.isOfSync else { return }
             }
-        } catch {
-            state.withLock { $0.tallies[keyPath: tally].failures += 1 }
-            let fields = [LogField("err", error.text)]
-            log(LogLine(.error, "Running maintenance failed", component: component, fields))
         }
     }
 }

@@ -187,6 +187,7 @@ final class RequestHandler: @unchecked Sendable {
         let journal = parts.journal.stats
         server.commits = journal.commitSeconds
         server.journalFailures = journal.failures
+        server.checkpointFailures = journal.checkpointFailures
         server.damagedFiles = journal.damagedFiles
         server.logFrames = journal.logFrames
         let (http, entered) = lock.inside { (metrics, self.limit) }

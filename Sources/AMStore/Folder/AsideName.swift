@@ -2,6 +2,20 @@ import AMText
 
 /// Names for files that are set aside: `NAME.damaged-20261121T121428Z`.
 enum AsideName {
+    /// The most copies of one file that are kept.
+    static let kept = 3
+
+    /// The copies of a file that are too many once `new` is added, with their logs. The oldest one stays,
+    /// since it shows how the trouble began, and so do the newest.
+    static func surplus(of name: String, new: String, among names: [String]) -> [String] {
+        func copy(_ file: String) -> String {
+            String(file.dropLast(Database.endings.first { file.hasSuffix($0) }?.count ?? 0))
+        }
+        let files = names.filter { $0.hasPrefix(name + ".damaged-") && copy($0) != new }
+        let surplus = Set(files.map(copy)).sorted().dropFirst().dropLast(kept - 2)
+        return files.filter { surplus.contains(copy($0)) }
+    }
+
     /// The first free name. The second one of the same second ends with `-2`.
     static func free(for name: String, at now: Timestamp, isTaken: (String) -> Bool) -> String {
         let wanted = name + ".damaged-" + stamp(now)

@@ -18,10 +18,9 @@ struct FileMark: Equatable {
         nanoseconds = status.st_mtim.tv_nsec
     }
 
-    /// The file at a path; nil: there is none, or it may not be accessed.
+    /// The file at a path; nil: there is none, or nothing is known of it (`FileStatus.isMissing`).
     init?(_ path: String) {
-        var status = stat()
-        guard stat(path, &status) == 0 else { return nil }
+        guard let status = FileStatus.of(path) else { return nil }
         self.init(status)
     }
 
@@ -48,8 +47,17 @@ struct FileMark: Equatable {
 /// The open database file with its log and the log's index, to detect changes by others. What is written
 /// after such a change cannot be found again. (Measured: below 1 µs a file.)
 struct FilesInUse {
-    /// The marks of the files; nil: the file was gone when it had just been opened.
-    private var all: [(name: String, path: String, mark: FileMark?)] = []
+    private struct File {
+        let name: String
+        let path: String
+        /// nil: it has not been seen since it was opened.
+        var mark: FileMark?
+        /// Whether the last question for it got no answer, so that the mark may be old.
+        var isUnknown: Bool
+    }
+
+    /// Shape: the file, its log, and the index if there is one.
+    private var all: [File] = []
     /// Whether the log is being copied into the file beside the commits, or was since the last one. Then the
     /// size of the file may differ.
     var isCopied = false
@@ -63,12 +71,29 @@ struct FilesInUse {
     init() {}
 
     /// The current files of a database.
-    init(_ folder: StorageFolder, _ name: String) {
-        all = [name, name + "-wal", name + "-shm"].map { name in
+    init(_ folder: StorageFolder, _ name: String, hasIndex: Bool) {
+        all = ([name, name + "-wal"] + (hasIndex ? [name + "-shm"] : [])).map { name in
             let path = folder.path + "/" + name
-            return (name, path, FileMark(path))
+            let mark = FileMark(path)
+            return File(name: name, path: path, mark: mark, isUnknown: mark == nil && !FileStatus.isMissing)
         }
     }
+
+    /// The size of all files when they were last seen.
+    var bytes: Int { all.reduce(0) { $0 + ($1.mark?.size ?? 0) } }
+
+    /// The size of the log at the last call of `change`; nil: not known.
+    var logBytes: Int? { all.count > 1 && !all[1].isUnknown ? all[1].mark?.size : nil }
+
+    /// The name of a file that another one has replaced, or that is gone.
+    var movedName: String? {
+        all.first { file in
+            guard let now = FileMark(file.path) else { return FileStatus.isMissing }
+            return file.mark?.isSameFile(as: now) == false
+        }?.name
+    }
+
+    static func moved(_ name: String) -> String { "\(name) was moved or removed while in use" }
 
     /// Call when the log was copied into the file.
     mutating func noteContent(of database: Database) {
@@ -79,17 +104,21 @@ struct FilesInUse {
     /// file shows in its size or its first pages. After a commit the sizes are those that the commit made.
     mutating func change(to database: Database, isAfterCommit: Bool) -> String? {
         for index in all.indices {
-            let (name, path, known) = all[index]
-            let isFile = index == 0
-            let now = isFile ? FileMark(path) : .withoutTime(path)
-            // A process that may no longer access the folder can still write the open files.
-            if now == nil, errno == EACCES { continue }
-            guard let now, let known, now.isSameFile(as: known) else {
-                return "\(name) was moved or removed while in use"
+            let (file, isMain) = (all[index], index == 0)
+            guard let now = isMain ? FileMark(file.path) : .withoutTime(file.path) else {
+                if FileStatus.isMissing { return Self.moved(file.name) }
+                // The open files may work although the folder may no longer be accessed, or its server does
+                // not answer for a moment. If they do not, the commit fails.
+                all[index].isUnknown = true
+                continue
             }
-            let isUnexpected = isFile ? !isCopied && now.size != known.size : now.size < known.size
-            if !isAfterCommit, isUnexpected { return "\(name) was written by somebody else while in use" }
-            all[index].mark = now
+            guard file.mark?.isSameFile(as: now) ?? file.isUnknown else { return Self.moved(file.name) }
+            if !isAfterCommit, !file.isUnknown, let known = file.mark,
+                isMain ? !isCopied && now.size != known.size : now.size < known.size
+            {
+                return "\(file.name) was written by somebody else while in use"
+            }
+            (all[index].mark, all[index].isUnknown) = (now, false)
         }
         guard !isCopied, let file = all.first, file.mark != firstPages?.mark else { return nil }
         if let known = firstPages?.checksum, let found = database.firstPagesChecksum, found != known {

@@ -43,11 +43,16 @@ package struct SnapshotFiles: Sendable {
         package var name: String
         /// The error, with the text of Alertmanager.
         package var text: String
+        /// Whether a synchronization failed, so that the file should be written anew.
+        package var isOfSync = false
+        /// The stamp of a new file that has its name already, but may lose it in a power failure.
+        package var written: SnapshotFileStamps.Mark?
     }
 
     private let directory: String
     /// The most bytes of a file that are read.
     private let limit: Int
+    var calls = SystemCalls()
 
     package init(directory: String, limit: Int = 512 << 20) {
         var directory = directory
@@ -184,6 +189,20 @@ extension SnapshotFiles {
 
     /// Reads a file; nil: it does not exist, or its stamp is the known one.
     private func content(of name: String, known: SnapshotFileStamps.Mark?) throws(Failure) -> Content? {
+        for _ in 1..<FileStatus.attempts {
+            do throws(Failure) {
+                let content = try contentAtOneAttempt(of: name, known: known)
+                if content?.damage == nil || content?.bytes.count == limit { return content }
+            } catch {
+                // Only the last attempt's error counts.
+            }
+        }
+        return try contentAtOneAttempt(of: name, known: known)
+    }
+
+    private func contentAtOneAttempt(
+        of name: String, known: SnapshotFileStamps.Mark?
+    ) throws(Failure) -> Content? {
         // Opening something else than a regular file must not block the start.
         let file = open(path(name), O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard file >= 0 else {
@@ -220,13 +239,13 @@ extension SnapshotFiles {
     }
 
     /// Renames a file to keep it.
-    /// Returns: its new name.
-    private func setAside(_ name: String, at now: Timestamp) throws(Failure) -> String {
-        let folder = StorageFolder(directory)
-        let aside = AsideName.free(for: name, at: now, isTaken: folder.has)
-        guard rename(path(name), path(aside)) == 0 else { throw failure("rename", name, errno) }
-        folder.synchronize()
-        return aside
+    /// Returns: its new name; nil: it is gone.
+    private func setAside(_ name: String, at now: Timestamp) throws(Failure) -> String? {
+        do throws(JournalFailure) {
+            return try StorageFolder(directory, calls: calls).setAside(name, at: now)
+        } catch {
+            throw Failure(name: name, text: error.text)
+        }
     }
 
     private static func moment(_ status: stat) -> Timestamp {
@@ -247,13 +266,20 @@ extension SnapshotFiles {
             if !isKept { unlink(newPath) }
         }
         guard Descriptor.write(bytes, on: file) else { throw failure("write", name, errno, at: newPath) }
-        guard fsync(file) == 0 else { throw failure("sync", name, errno, at: newPath) }
+        var code = calls.synchronize(file)
+        guard code == 0 else {
+            throw Failure(name: name, text: failure("sync", name, code, at: newPath).text, isOfSync: true)
+        }
         var status = stat()
         guard fstat(file, &status) == 0 else { throw failure("stat", name, errno, at: newPath) }
-        guard rename(newPath, path(name)) == 0 else { throw failure("rename", name, errno, at: newPath) }
+        code = calls.rename(newPath, path(name))
+        guard code == 0 else { throw failure("rename", name, code, at: newPath) }
         isKept = true
-        StorageFolder(directory).synchronize()
-        return SnapshotFileStamps.Mark(
+        let mark = SnapshotFileStamps.Mark(
             size: bytes.count, modifiedAt: Self.moment(status), digest: Digest.sha256(bytes))
+        do throws(JournalFailure) { try StorageFolder(directory, calls: calls).synchronize() } catch {
+            throw Failure(name: name, text: error.text, isOfSync: true, written: mark)
+        }
+        return mark
     }
 }

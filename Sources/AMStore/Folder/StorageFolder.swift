@@ -1,5 +1,5 @@
 import AMCore
-import AMSystem
+import AMText
 import Glibc
 
 /// The folder that holds the journal. It is created if it is missing, and locked, so that two servers never
@@ -7,16 +7,20 @@ import Glibc
 final class StorageFolder {
     /// The path as given, without slashes at its end.
     let path: String
+    let calls: SystemCalls
+    /// Why the volume cannot lock the folder, which is then used without a lock; nil: it can.
+    private(set) var lockFailure: JournalFailure?
     private var lock: CInt = -1
     private var lockFile: FileMark?
 
     static let lockName = "amserver.lock"
 
     /// Neither creates nor locks the folder.
-    init(_ given: String) {
+    init(_ given: String, calls: SystemCalls = SystemCalls()) {
         var path = given
         while path.utf8.count > 1, path.hasSuffix("/") { path.removeLast() }
         self.path = path
+        self.calls = calls
     }
 
     deinit { release() }
@@ -32,39 +36,45 @@ final class StorageFolder {
     /// Throws: the error of Go's `os.MkdirAll` or `os.OpenFile`, or the process that uses the folder.
     func take() throws(OpeningFailure) {
         if isLocked { return }
-        try Self.create(path)
+        try create(path)
         try takeLock()
     }
 
-    /// Whether the lock file is still the one that this value locked.
+    /// Whether the lock file is still the one that this value locked, as far as the volume tells.
     var isLocked: Bool {
         guard let lockFile else { return false }
-        return FileMark(path + "/" + Self.lockName)?.isSameFile(as: lockFile) == true
+        return FileMark(path + "/" + Self.lockName)?.isSameFile(as: lockFile) ?? !FileStatus.isMissing
     }
 
     /// Creates a folder and its parents, with all permissions that the umask leaves.
     /// Source: Go's os.MkdirAll.
-    private static func create(_ path: String) throws(OpeningFailure) {
-        var status = stat()
-        if stat(path, &status) == 0 {
-            if isFolder(status) { return }
-            throw creationFailure(path, ENOTDIR)
+    private func create(_ path: String) throws(OpeningFailure) {
+        if let status = FileStatus.of(path) {
+            if Self.isFolder(status) { return }
+            throw Self.creationFailure(path, ENOTDIR)
         }
         var above = path[...]
         while above.hasSuffix("/") { above.removeLast() }
         while !above.isEmpty, !above.hasSuffix("/") { above.removeLast() }
         while above.utf8.count > 1, above.hasSuffix("/") { above.removeLast() }
         if !above.isEmpty, above.utf8.count < path.utf8.count { try create(String(above)) }
-        if mkdir(path, 0o777) == 0 { return }
+        if mkdir(path, 0o777) == 0 {
+            let parent = StorageFolder(above.isEmpty ? "." : String(above), calls: calls)
+            do throws(JournalFailure) { return try parent.synchronize() } catch {
+                // The next attempt creates and synchronizes it again.
+                rmdir(path)
+                throw .failed(error)
+            }
+        }
         let reason = errno
         // Another process may have created it in between.
-        if lstat(path, &status) == 0, isFolder(status) { return }
-        throw creationFailure(path, reason)
+        if FileStatus.of(path, followsLink: false).map(Self.isFolder) == true { return }
+        throw Self.creationFailure(path, reason)
     }
 
     /// A path that cannot be a folder is a mistake in the options; any other error may go away.
     private static func creationFailure(_ path: String, _ reason: CInt) -> OpeningFailure {
-        let failure = JournalFailure(text: "mkdir \(path): \(SystemError.text(reason))")
+        let failure = JournalFailure(call: "mkdir \(path)", reason)
         return [ENOTDIR, ELOOP, ENAMETOOLONG].contains(reason) ? .refused(failure) : .failed(failure)
     }
 
@@ -92,7 +102,7 @@ final class StorageFolder {
             try claim(folder, path)
             lock = folder
         }
-        throw .failed(JournalFailure(text: "open \(name): \(SystemError.text(reason))"))
+        throw .failed(JournalFailure(call: "open \(name)", reason))
     }
 
     /// Writes the id of this process into the lock file. It is only for the error message of other processes:
@@ -106,14 +116,19 @@ final class StorageFolder {
         close(file)
     }
 
-    /// Locks an open file, or closes it if that fails.
+    /// Locks an open file if the volume has locks. It is closed if that fails.
     private func claim(_ file: CInt, _ name: String) throws(OpeningFailure) {
+        lockFailure = nil
         guard flock(file, LOCK_EX | LOCK_NB) != 0 else { return }
         let reason = errno
+        if [ENOLCK, ENOSYS, EOPNOTSUPP, EINVAL].contains(reason) {
+            lockFailure = JournalFailure(call: "flock \(name)", reason)
+            return
+        }
         let holder = Self.firstNumber(of: file)
         close(file)
         guard reason == EWOULDBLOCK else {
-            throw .failed(JournalFailure(text: "flock \(name): \(SystemError.text(reason))"))
+            throw .failed(JournalFailure(call: "flock \(name)", reason))
         }
         let process = holder.map { " (pid \($0))" } ?? ""
         throw .refused(JournalFailure(text: "\(path) is in use by another process\(process)"))
@@ -126,61 +141,84 @@ final class StorageFolder {
         guard count > 0 else { return nil }
         return Int(String(decoding: bytes[..<count].prefix { $0 >= 0x30 && $0 <= 0x39 }, as: UTF8.self))
     }
+}
 
+/// The files in the folder.
+extension StorageFolder {
     /// Ensures that new and changed names in the folder survive a power failure.
-    func synchronize() {
+    func synchronize() throws(JournalFailure) {
         let file = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard file >= 0 else { return }
-        // Some file systems cannot synchronize a folder; nothing more can be done then.
-        _ = fsync(file)
-        close(file)
-    }
-
-    /// Checks whether a file can be created, written and synchronized.
-    func tryWriting() throws(JournalFailure) {
-        let name = path + "/amserver.probe"
-        let file = open(name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o666)
-        guard file >= 0 else { throw JournalFailure(text: "open \(name): \(SystemError.text(errno))") }
-        defer {
-            close(file)
-            unlink(name)
-        }
-        let page = [UInt8](repeating: 0, count: 4096)
-        guard write(file, page, page.count) == page.count, fsync(file) == 0 else {
-            throw JournalFailure(text: "write \(name): \(SystemError.text(errno))")
+        let code = file < 0 ? errno : calls.synchronize(file)
+        if file >= 0 { close(file) }
+        // Some volumes cannot synchronize a folder, nor can a user who may not list it.
+        guard code == 0 || [EINVAL, ENOSYS, EOPNOTSUPP, EBADF, EACCES].contains(code) else {
+            throw JournalFailure(call: "sync \(path)", code)
         }
     }
 
     /// Whether a name in the folder is itself a folder.
-    func hasFolder(_ name: String) -> Bool {
-        var status = stat()
-        return stat(path + "/" + name, &status) == 0 && Self.isFolder(status)
-    }
+    func hasFolder(_ name: String) -> Bool { FileStatus.of(path + "/" + name).map(Self.isFolder) ?? false }
 
     /// The size of a file in the folder; nil if there is none. Unit: bytes.
-    func size(of name: String) -> Int? {
-        var status = stat()
-        return stat(path + "/" + name, &status) == 0 ? Int(status.st_size) : nil
-    }
+    func size(of name: String) -> Int? { FileStatus.of(path + "/" + name).map { Int($0.st_size) } }
 
-    /// Whether the name exists in the folder.
-    func has(_ name: String) -> Bool {
-        var status = stat()
-        return lstat(path + "/" + name, &status) == 0
-    }
+    /// Whether the name is known to exist in the folder.
+    func has(_ name: String) -> Bool { FileStatus.of(path + "/" + name, followsLink: false) != nil }
 
     /// Whether the name certainly does not exist, not even as a file that may not be accessed.
-    func lacks(_ name: String) -> Bool {
-        var status = stat()
-        return lstat(path + "/" + name, &status) != 0 && (errno == ENOENT || errno == ENOTDIR)
+    func lacks(_ name: String) -> Bool { !has(name) && FileStatus.isMissing }
+
+    /// Whether the name exists in the folder.
+    /// Throws: if the volume does not tell.
+    func certainlyHas(_ name: String) throws(JournalFailure) -> Bool {
+        if has(name) { return true }
+        if FileStatus.isMissing { return false }
+        let code = errno
+        throw JournalFailure(call: "stat \(path)/\(name)", code)
     }
 
-    /// Removes files if they exist.
-    func remove(_ names: [String]) { for name in names { unlink(path + "/" + name) } }
+    /// Removes files that do no harm if they stay.
+    func remove(_ names: [String]) {
+        for name in names where has(name) { _ = calls.remove(path + "/" + name) }
+    }
+
+    /// Removes a file if it exists.
+    func delete(_ name: String) throws(JournalFailure) {
+        let code = lacks(name) ? 0 : calls.remove(path + "/" + name)
+        guard code == 0 || code == ENOENT else { throw JournalFailure(call: "remove \(path)/\(name)", code) }
+    }
 
     func rename(_ old: String, to new: String) throws(JournalFailure) {
-        guard Glibc.rename(path + "/" + old, path + "/" + new) == 0 else {
-            throw JournalFailure(text: "rename \(path)/\(old) \(path)/\(new): \(SystemError.text(errno))")
+        let code = calls.rename(path + "/" + old, path + "/" + new)
+        guard code == 0 else { throw JournalFailure(call: "rename \(path)/\(old) \(path)/\(new)", code) }
+    }
+
+    /// Renames a file to keep it, with those whose names have one of the endings, and deletes the copies of
+    /// it that are then too many.
+    /// Returns: the new name; nil: the file does not exist any more.
+    func setAside(
+        _ name: String, with endings: [String] = [""], at now: Timestamp
+    ) throws(JournalFailure) -> String? {
+        let aside = AsideName.free(for: name, at: now, isTaken: has)
+        let isThere = try certainlyHas(name)
+        for ending in endings {
+            if try certainlyHas(name + ending) { try rename(name + ending, to: aside + ending) }
         }
+        try synchronize()
+        remove(AsideName.surplus(of: name, new: aside, among: names))
+        return isThere ? aside : nil
+    }
+
+    /// The names in the folder, sorted; none if it cannot be listed.
+    private var names: [String] {
+        guard let folder = opendir(path) else { return [] }
+        defer { closedir(folder) }
+        var names: [String] = []
+        while let entry = readdir(folder) {
+            // An entry ends with its name, and may be shorter than its type.
+            let name = UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
+            names.append(String(cString: name.assumingMemoryBound(to: CChar.self)))
+        }
+        return names.sorted()
     }
 }

@@ -1,7 +1,7 @@
 import AMCore
 import AMSystem
-import CBufferedLog
 import CSQLite
+import Glibc
 
 /// A connection to the journal's file. It is used by one thread at a time.
 final class Database {
@@ -20,11 +20,9 @@ final class Database {
     /// each allocation, of which a row needs several.
     private static let configuration: Void = am_sqlite_skip_memory_statistics()
 
-    /// The name of a file layer that joins the writes of a commit before it passes them to another one.
-    static func bufferedLayer(above layer: String?) -> String? {
-        configuration
-        return am_buffered_log_layer(layer).map { String(cString: $0) } ?? layer
-    }
+    /// The endings of the names of a database's files. The file itself is last, because without its log it is
+    /// an older state that looks complete.
+    static let endings = ["-wal", "-shm", "-journal", ""]
 
     /// Opens a file for writing.
     convenience init(path: String, vfs: String? = nil, creates: Bool = true) throws(SQLiteFailure) {
@@ -132,10 +130,24 @@ final class Database {
 
     /// Ends a transaction that failed.
     func rollBack() {
-        // Some errors have ended it already. A rollback writes nothing (see `log_read` in CBufferedLog), so
-        // it fails only if it is not needed.
+        // Some errors have ended it already. A rollback writes nothing, so it fails only if it is not needed.
         if !isIdle { try? run("ROLLBACK") }
-        if let handle { am_discard_buffered_log(handle) }
+    }
+
+    /// Gives back the room that a failed commit took at the end of the log. If that fails, the room stays
+    /// taken until the file is replaced.
+    func truncateLog(to bytes: Int) {
+        var file: UnsafeMutablePointer<sqlite3_file>?
+        guard sqlite3_file_control(handle, "main", SQLITE_FCNTL_JOURNAL_POINTER, &file) == SQLITE_OK else {
+            return
+        }
+        _ = file?.pointee.pMethods?.pointee.xTruncate(file, Int64(bytes))
+    }
+
+    /// Lets a connection that only reads use a file that is cut short, or whose schema is damaged in part.
+    func tolerateDamage() {
+        setOption(SQLITE_DBCONFIG_DEFENSIVE, false)
+        setOption(SQLITE_DBCONFIG_WRITABLE_SCHEMA, true)
     }
 
     /// Whether the file may only be read.
@@ -166,11 +178,17 @@ final class Database {
             return SQLiteFailure(code: code, text: String(cString: sqlite3_errstr(code)))
         }
         let extended = sqlite3_extended_errcode(handle)
-        var text = String(cString: sqlite3_errmsg(handle))
-        let system = sqlite3_system_errno(handle)
         let isOfSystem = code & 0xFF == SQLITE_IOERR || code & 0xFF == SQLITE_CANTOPEN
-        if isOfSystem, system != 0 { text += ": " + SystemError.text(system) }
-        return SQLiteFailure(code: extended & 0xFF == code & 0xFF ? extended : code, text: text)
+        return Self.failure(
+            extended & 0xFF == code & 0xFF ? extended : code, String(cString: sqlite3_errmsg(handle)),
+            system: isOfSystem ? sqlite3_system_errno(handle) : 0)
+    }
+
+    private static func failure(_ code: CInt, _ message: String, system: CInt) -> SQLiteFailure {
+        var text = message
+        if code == SQLITE_IOERR | 4 << 8 { text += " in fsync" }
+        if system != 0 { text += ": " + SystemError.text(system) }
+        return SQLiteFailure(code: code, text: text, system: system)
     }
 
     /// Runs statements that return no rows.
@@ -206,7 +224,10 @@ final class Database {
         if code == SQLITE_OK {
             code = file?.pointee.pMethods?.pointee.xSync(file, SQLITE_SYNC_NORMAL) ?? code
         }
-        guard code == SQLITE_OK else { throw failure(code) }
+        let system = errno
+        guard code == SQLITE_OK else {
+            throw Self.failure(code, String(cString: sqlite3_errstr(code)), system: system)
+        }
     }
 
     /// Copies the write-ahead log into the file without waiting for other connections.

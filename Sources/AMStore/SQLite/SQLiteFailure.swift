@@ -1,5 +1,6 @@
 import AMCore
 import CSQLite
+import Glibc
 
 /// An error of SQLite.
 struct SQLiteFailure: Error, Equatable {
@@ -7,6 +8,8 @@ struct SQLiteFailure: Error, Equatable {
     var code: CInt
     /// SQLite's message, with the system's message if the system refused the operation.
     var text: String
+    /// The system's error number; 0: there is none.
+    var system: CInt = 0
 
     /// The result code without its extension.
     var primary: CInt { code & 0xFF }
@@ -22,8 +25,35 @@ struct SQLiteFailure: Error, Equatable {
         }
     }
 
+    /// Whether the volume had no room.
+    var isFull: Bool { primary == SQLITE_FULL || system == ENOSPC || system == EDQUOT }
+
+    /// Whether a lock was refused, so that nothing was written.
+    var isBusy: Bool { [SQLITE_BUSY, SQLITE_LOCKED, SQLITE_PROTOCOL].contains(primary) }
+
+    /// Whether a lock or a shared mapping could not be had.
+    var isOfLockOrMapping: Bool {
+        // SQLITE_IOERR_UNLOCK, _RDLOCK, _CHECKRESERVEDLOCK, _LOCK, _SHMOPEN, _SHMSIZE, _SHMLOCK, _SHMMAP.
+        let kinds: [CInt] = [8, 9, 14, 15, 18, 19, 20, 21]
+        return isBusy || primary == SQLITE_PERM || (primary == SQLITE_IOERR && kinds.contains(code >> 8))
+    }
+
     /// The failure as callers of the journal get it.
     func asJournalFailure(_ path: String) -> JournalFailure {
-        JournalFailure(text: "\(path): \(text)", needsWholeState: meansDamage)
+        if meansDamage { return JournalFailure(text: "\(path): \(text)", needsWholeState: true) }
+        return JournalFailure("\(path): \(text)", cause: cause(path))
+    }
+
+    /// The error number that explains the failure best.
+    private func cause(_ path: String) -> CInt {
+        if isFull { return ENOSPC }
+        if isBusy { return EWOULDBLOCK }
+        guard primary == SQLITE_CANTOPEN || primary == SQLITE_READONLY else {
+            return primary == SQLITE_IOERR && system == 0 ? EIO : system
+        }
+        // SQLite reports the error of its second attempt, which is to open the file only for reading.
+        let folder = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
+        if access(folder, W_OK) != 0 { return errno }
+        return primary == SQLITE_READONLY ? EACCES : system
     }
 }

@@ -7,13 +7,16 @@ enum Schema {
     /// Settings of the file itself; they must come before the first table.
     static let ofNewFile = "PRAGMA page_size = 4096; PRAGMA auto_vacuum = INCREMENTAL;"
 
-    /// Settings of a connection that writes. No checkpoint runs inside a commit, each commit is synchronized,
-    /// and a large write-ahead log shrinks again.
-    static func ofConnection(cacheKiB: Int, logBytes: Int) -> String {
+    /// Settings of a connection that writes. Builds of SQLite differ in their defaults, so all that matter
+    /// are set. Each commit and checkpoint is synchronized; no checkpoint runs inside a commit; a large log
+    /// shrinks again; deleted rows are not overwritten; a failing disk gives an error and not a signal.
+    static func ofConnection(_ options: JournalOptions) -> String {
         """
-        PRAGMA synchronous = FULL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = \(logBytes);
-        PRAGMA cache_size = -\(cacheKiB); PRAGMA temp_store = MEMORY; PRAGMA cell_size_check = ON;
-        PRAGMA trusted_schema = OFF;
+        PRAGMA synchronous = FULL; PRAGMA wal_autocheckpoint = 0; PRAGMA mmap_size = 0;
+        PRAGMA journal_size_limit = \(options.keptLog * 4096); PRAGMA secure_delete = OFF;
+        PRAGMA cache_size = -\(options.cacheKiB); PRAGMA cache_spill = ON; PRAGMA temp_store = MEMORY;
+        PRAGMA cell_size_check = ON; PRAGMA trusted_schema = OFF; PRAGMA foreign_keys = OFF;
+        PRAGMA max_page_count = \(options.pageLimit > 0 ? options.pageLimit : 1 << 30);
         """
     }
 

@@ -17,6 +17,8 @@ final class Checkpointer: Sendable {
         var isAwaited = false
         var passes: UInt64 = 0
         var failures: UInt64 = 0
+        /// The error of a pass that may have lost pages, until the writer takes it. No pass begins meanwhile.
+        var loss: SQLiteFailure?
     }
 
     /// The counts of finished passes.
@@ -28,12 +30,15 @@ final class Checkpointer: Sendable {
     let shared = ConditionLock(State())
     private let thread: SystemThread
 
-    init(path: String, fileLayer: String?) {
+    /// `lost` is called on the checkpointer's thread when `takeLoss` has something to return.
+    init(path: String, _ options: JournalOptions, lost: @escaping @Sendable () -> Void) {
         let shared = self.shared
-        thread = SystemThread { Self.run(shared, path, fileLayer) }
+        thread = SystemThread { Self.run(shared, path, options, lost) }
     }
 
-    private static func run(_ shared: ConditionLock<State>, _ path: String, _ fileLayer: String?) {
+    private static func run(
+        _ shared: ConditionLock<State>, _ path: String, _ options: JournalOptions, _ lost: () -> Void
+    ) {
         while true {
             let continues = shared.wait { state in
                 if state.isStopping { return false }
@@ -43,35 +48,42 @@ final class Checkpointer: Sendable {
                 return true
             }
             guard continues else { return }
-            var isCopied = false
+            var (hasBegun, isCopied) = (false, false)
+            var loss: SQLiteFailure?
             do throws(SQLiteFailure) {
                 // A file that is gone must not be created again, empty.
-                let database = try Database(path: path, vfs: fileLayer, creates: false)
+                let database = try Database(path: path, vfs: options.fileLayer, creates: false)
                 // Only the writer may remove a log: this file may have been set aside meanwhile.
                 database.setKeepsLogOnClose(true)
                 // A connection finds the log when it first reads.
-                _ = try database.integer("PRAGMA schema_version")
+                try database.run("PRAGMA schema_version; PRAGMA synchronous = FULL; PRAGMA mmap_size = 0")
+                hasBegun = true
                 _ = try database.checkpoint()
                 // SQLite leaves this to the pass that copies the last page, which is the writer's.
                 try database.synchronizeFile()
                 isCopied = true
             } catch {
-                // The log only stays longer: the failure is counted, and the copy is tried again when the log
-                // has grown.
+                // A pass that has written nothing is only counted: the writer's own copy does its work.
+                if hasBegun, !error.isBusy { loss = error }
             }
             shared.change { state in
                 state.isBusy = false
                 state.passes += 1
                 if !isCopied { state.failures += 1 }
+                state.loss = loss
             }
+            if loss != nil { lost() }
         }
     }
 
+    /// The error of a pass after which the file may lack pages that SQLite takes as copied.
+    func takeLoss() -> SQLiteFailure? { shared.withLock { $0.loss.take() } }
+
     /// Requests a pass.
-    /// Returns: false if one is requested or running.
+    /// Returns: false if one is requested or running, or the last one has lost pages.
     func request() -> Bool {
         shared.change { state in
-            guard !state.isBusy, !state.isAsked else { return false }
+            guard !state.isBusy, !state.isAsked, state.loss == nil else { return false }
             state.isAsked = true
             return true
         }

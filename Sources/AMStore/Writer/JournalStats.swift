@@ -6,7 +6,7 @@ package struct JournalStats: Sendable {
     package var commits: UInt64 = 0
     /// The number of changes in them.
     package var changes: UInt64 = 0
-    /// The number of commits, rewrites and probes that failed.
+    /// The number of commits, checkpoints, upkeep steps, rewrites and probes that failed.
     package var failures: UInt64 = 0
     /// Whether the last write succeeded.
     package var isHealthy = true
@@ -17,7 +17,7 @@ package struct JournalStats: Sendable {
     package var logFrames = 0
     /// The number of copies of the write-ahead log into the file, by either thread.
     package var checkpoints: UInt64 = 0
-    /// The number of copies that failed; the log then only continues to grow.
+    /// The number of copies that failed, also those that another program only held up.
     package var checkpointFailures: UInt64 = 0
     /// The number of upkeep steps: folds of refreshes, and returns of free pages.
     package var upkeeps: UInt64 = 0

@@ -4,20 +4,23 @@ import AMSystem
 /// Runs the journal on a thread of its own: takes batches of changes with rising numbers, commits all waiting
 /// ones as one transaction, and reports up to which number everything is on disk.
 ///
-/// After a failed commit it refuses every batch, because the state on disk is older than the one that they
+/// After a failed write it refuses every batch, because the state on disk may not be the one that they
 /// build on, until `rewrite` has written the whole state anew. `probe` shows whether that can succeed.
 package final class JournalWriter: Sendable {
     /// Called on the writer's thread, in rising order of numbers: everything from the previously reported
-    /// number up to this one is on disk, or has failed and never will be.
+    /// number up to this one is on disk, or has failed and never will be. A failure between commits is
+    /// reported with the last number again.
     package typealias Done = @Sendable (UInt64, Result<Void, JournalFailure>) -> Void
-    /// Passes a whole state on in pieces. Called on the writer's thread.
+    /// Passes a whole state on in pieces. Called on the writer's thread, maybe more than once.
     package typealias Snapshot = @Sendable (_ put: ([Change]) -> Void) -> Void
 
     /// A command for the writer's thread.
     enum Command: Sendable {
         case changes(UInt64, [Change])
         case rewrite(UInt64, Snapshot)
-        case probe(@Sendable (Result<Void, JournalFailure>) -> Void)
+        case probe(StateSize, @Sendable (Result<Void, JournalFailure>) -> Void)
+        /// A pass of the checkpointer has failed.
+        case checkpointFailed
     }
 
     /// The state that callers and the writer's thread share.
@@ -29,7 +32,6 @@ package final class JournalWriter: Sendable {
         var isStopping = false
         var hasStopped = false
         var stats = JournalStats()
-        var notices: [LogLine] = []
         /// State that the journal could not return at the start; nil: there is none, or `takeMissed` has
         /// returned it.
         var missed: [Change]?
@@ -43,10 +45,13 @@ package final class JournalWriter: Sendable {
     let checkpointer: Checkpointer
     private let thread: SystemThread
 
-    /// Takes the journal over.
-    package init(_ journal: sending SQLiteJournal, done: @escaping Done) {
+    /// Takes the journal over. `log` gets the lines about its files.
+    package init(
+        _ journal: sending SQLiteJournal, log: @escaping @Sendable (LogLine) -> Void = { _ in },
+        done: @escaping Done
+    ) {
+        for line in journal.takeNotices() { log(line) }
         var start = State()
-        start.notices = journal.takeNotices()
         start.stats.damagedFiles = journal.damagedFiles
         start.stats.isHealthy = journal.failure == nil
         start.isUnread = journal.isUnread
@@ -54,9 +59,11 @@ package final class JournalWriter: Sendable {
         self.shared = shared
         self.done = done
         limit = journal.options.waitingChanges
-        let copier = Checkpointer(path: journal.path, fileLayer: journal.options.fileLayer)
+        let copier = Checkpointer(path: journal.path, journal.options) {
+            shared.change { $0.commands.append(.checkpointFailed) }
+        }
         self.checkpointer = copier
-        let loop = WriterLoop(journal, shared, copier, done)
+        let loop = WriterLoop(journal, shared, copier, done, log: log)
         thread = SystemThread { loop.run() }
     }
 
@@ -78,11 +85,15 @@ package final class JournalWriter: Sendable {
         place(.rewrite(number, snapshot), number: number, weight: 1)
     }
 
-    /// Checks whether commits work, and reports it on the writer's thread. It does not end the failed state.
-    package func probe(_ answer: @escaping @Sendable (Result<Void, JournalFailure>) -> Void) {
+    /// Checks whether commits work or, after a failure, whether a state of this size can be written, and
+    /// reports it on the writer's thread. It does not end the failed state.
+    package func probe(
+        for size: StateSize = StateSize(),
+        _ answer: @escaping @Sendable (Result<Void, JournalFailure>) -> Void
+    ) {
         let isTaken = shared.change { state in
             if state.isStopping { return false }
-            state.commands.append(.probe(answer))
+            state.commands.append(.probe(size, answer))
             return true
         }
         if !isTaken { answer(.failure(Self.stopped)) }
@@ -117,14 +128,6 @@ package final class JournalWriter: Sendable {
             stats.checkpoints += copies.passes - copies.failures
             stats.checkpointFailures += copies.failures
             return stats
-        }
-    }
-
-    /// Returns the log lines about the file since the last call.
-    package func takeNotices() -> [LogLine] {
-        shared.withLock { state in
-            defer { state.notices = [] }
-            return state.notices
         }
     }
 

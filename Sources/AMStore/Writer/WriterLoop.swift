@@ -9,8 +9,9 @@ final class WriterLoop {
     private let shared: ConditionLock<JournalWriter.State>
     private let checkpointer: Checkpointer
     private let done: JournalWriter.Done
-    /// Why batches are refused; nil: they are accepted.
-    private var failure: JournalFailure?
+    private let log: @Sendable (LogLine) -> Void
+    /// The number of the last report.
+    private var reported: UInt64 = 0
     /// The number of pages in the log when a copy was last made or requested.
     private var copiedFrames = 0
     /// Whether the writer has copied what the checkpointer left. It does this once, not after each commit, in
@@ -19,8 +20,6 @@ final class WriterLoop {
     /// Whether the log certainly has pages that were never copied: the last commit wrote some, and no copy
     /// was running since it began.
     private var hasFreshPages = false
-    /// Whether upkeep has failed since the last successful commit.
-    private var isUpkeepSuspended = false
 
     /// How long no command must arrive before upkeep runs.
     private static let quiet = GoDuration(nanoseconds: 20_000_000)
@@ -31,27 +30,29 @@ final class WriterLoop {
 
     init(
         _ journal: SQLiteJournal, _ shared: ConditionLock<JournalWriter.State>, _ checkpointer: Checkpointer,
-        _ done: @escaping JournalWriter.Done
+        _ done: @escaping JournalWriter.Done, log: @escaping @Sendable (LogLine) -> Void
     ) {
         self.journal = journal
         self.shared = shared
         self.checkpointer = checkpointer
         self.done = done
-        failure = journal.failure
+        self.log = log
     }
 
     /// Runs until `stop` is called and all waiting commands are done.
     func run() {
         while let commands = next() { perform(commands) }
         checkpointer.stop()
+        adoptCheckpointFailure()
         journal.close()
+        publish()
         shared.change { $0.hasStopped = true }
     }
 
     /// Waits for commands; nil: the writer stops.
     private func next() -> [JournalWriter.Command]? {
         while true {
-            let deadline = hasQuietWork ? SystemClock.steady() + Self.quiet : nil
+            let deadline = journal.isUpkeepDue ? SystemClock.steady() + Self.quiet : nil
             let commands = shared.wait(until: deadline) { state -> [JournalWriter.Command]? in
                 if state.commands.isEmpty { return state.isStopping ? [] : nil }
                 defer {
@@ -61,7 +62,7 @@ final class WriterLoop {
                 return state.commands
             }
             guard let commands else {
-                upkeep()
+                betweenCommits(upkeep)
                 continue
             }
             if commands.isEmpty { return nil }
@@ -85,7 +86,8 @@ final class WriterLoop {
             switch command {
             case .changes: break
             case .rewrite(let number, let snapshot): rewrite(number, snapshot)
-            case .probe(let answer): probe(answer)
+            case .probe(let size, let answer): probe(size, answer)
+            case .checkpointFailed: betweenCommits(adoptCheckpointFailure)
             }
         }
         commit(batches, upTo: last)
@@ -93,16 +95,12 @@ final class WriterLoop {
 
     private func commit(_ batches: [[Change]], upTo number: UInt64) {
         if batches.isEmpty { return }
-        if let failure {
-            done(number, .failure(failure))
-            return
-        }
+        if let failure = journal.failure { return report(number, .failure(failure)) }
         let start = SystemClock.steady()
         let result = attempt { () throws(JournalFailure) in
             try self.noteFreshPages { () throws(JournalFailure) in try self.journal.commit(batches: batches) }
         }
         let seconds = Double((SystemClock.steady() - start).nanoseconds) / 1e9
-        if case .failure(let reason) = result { failure = reason }
         let frames = journal.logFrames
         shared.withLock { state in
             state.stats.logFrames = frames
@@ -111,74 +109,93 @@ final class WriterLoop {
             for changes in batches { state.stats.changes += UInt64(changes.count) }
             state.stats.commitSeconds.observe(seconds)
         }
-        done(number, result)
-        if failure == nil {
-            isUpkeepSuspended = false
+        report(number, result)
+        guard journal.isHealthy else { return }
+        betweenCommits {
+            journal.keepReserve()
             keepLogShort()
-            if journal.upkeepsDue > Self.overdue { upkeep() }
+            if journal.isHealthy, journal.upkeepsDue > Self.overdue { upkeep() }
         }
     }
 
-    private func probe(_ answer: (Result<Void, JournalFailure>) -> Void) {
-        let result = attempt { () throws(JournalFailure) in
-            try self.noteFreshPages { () throws(JournalFailure) in try self.journal.probe() }
-        }
-        let missed = journal.takeMissed()
-        let notices = journal.takeNotices()
-        shared.withLock { state in
-            state.notices += notices
-            if let missed { state.missed = missed }
-        }
-        answer(result)
+    private func report(_ number: UInt64, _ result: Result<Void, JournalFailure>) {
+        reported = number
+        done(number, result)
     }
 
-    private func rewrite(_ number: UInt64, _ snapshot: JournalWriter.Snapshot) {
-        // The file may be replaced, so no copy may be running.
-        checkpointer.settle()
-        var attempted: Result<Void, JournalFailure>
-        var attempts = 0
-        repeat {
-            attempted = attempt { () throws(JournalFailure) in
-                try self.noteFreshPages { () throws(JournalFailure) in try self.journal.rewrite(snapshot) }
-            }
-            attempts += 1
-            // Removing a folder takes a moment, and the new files are removed as well.
-        } while !journal.folder.isLocked && !attempted.isSuccess && attempts < Self.mostAttempts
-        // Writing another whole state at once would fail as well.
-        let result = attempted.mapError { JournalFailure(text: $0.text) }
-        var isHealthy = true
-        failure = nil
-        if case .failure(let reason) = result {
-            failure = reason
-            isHealthy = false
-        }
-        let notices = journal.takeNotices()
-        let (damaged, frames, isUnread) = (journal.damagedFiles, journal.logFrames, journal.isUnread)
+    /// Does work that no batch waits for, and reports if the journal fails in it.
+    private func betweenCommits(_ work: () -> Void) {
+        let wasHealthy = journal.isHealthy
+        work()
+        guard wasHealthy, let failure = journal.failure else { return }
+        publish()
+        done(reported, .failure(failure))
+    }
+
+    /// Logs the journal's notices, and shows its state to other threads.
+    private func publish() {
+        for line in journal.takeNotices() { log(line) }
+        let (isHealthy, damaged, isUnread) = (journal.isHealthy, journal.damagedFiles, journal.isUnread)
+        let (frames, missed) = (journal.logFrames, journal.takeMissed())
         shared.withLock { state in
-            state.notices += notices
             state.stats.isHealthy = isHealthy
             state.stats.damagedFiles = damaged
             state.stats.logFrames = frames
             state.isUnread = isUnread
+            if let missed { state.missed = missed }
         }
-        done(number, result)
-        if isHealthy { keepLogShort() }
+    }
+
+    private func probe(_ size: StateSize, _ answer: (Result<Void, JournalFailure>) -> Void) {
+        checkpointer.settle()
+        betweenCommits(adoptCheckpointFailure)
+        var result: Result<Void, JournalFailure> = .success(())
+        betweenCommits {
+            result = attempt { () throws(JournalFailure) in
+                try self.noteFreshPages { () throws(JournalFailure) in try self.journal.probe(for: size) }
+            }
+        }
+        publish()
+        answer(result)
+    }
+
+    private func rewrite(_ number: UInt64, _ snapshot: JournalWriter.Snapshot) {
+        // The file is replaced, so no copy may be running.
+        checkpointer.settle()
+        adoptCheckpointFailure()
+        var attempted: Result<Void, JournalFailure>
+        var attempts = 0
+        repeat {
+            attempted = attempt { () throws(JournalFailure) in try self.journal.rewrite(snapshot) }
+            attempts += 1
+            // Removing a folder takes a moment, and the new files are removed as well.
+        } while !journal.folder.isLocked && !attempted.isSuccess && attempts < Self.mostAttempts
+        (copiedFrames, isRestCopied, hasFreshPages) = (0, false, false)
+        if journal.isHealthy { journal.keepReserve() }
+        publish()
+        // Writing another whole state at once would fail as well.
+        report(number, attempted.mapError { JournalFailure(text: $0.text) })
     }
 
     /// Runs an operation of the journal and counts its failure.
     private func attempt(_ body: () throws(JournalFailure) -> Void) -> Result<Void, JournalFailure> {
         do throws(JournalFailure) {
             try body()
-            let isHealthy = failure == nil
-            shared.withLock { $0.stats.isHealthy = isHealthy }
             return .success(())
         } catch {
+            let isHealthy = journal.isHealthy
             shared.withLock { state in
                 state.stats.failures += 1
-                state.stats.isHealthy = false
+                state.stats.isHealthy = isHealthy
             }
             return .failure(error)
         }
+    }
+
+    /// Makes a failure of the checkpointer the journal's. This must come before any other copy of the log.
+    private func adoptCheckpointFailure() {
+        guard let loss = checkpointer.takeLoss() else { return }
+        _ = attempt { () throws(JournalFailure) in throw self.journal.distrust(afterCheckpoint: loss) }
     }
 
     /// Requests a copy of the log when it has grown. The checkpointer cannot copy all of it while commits go
@@ -190,7 +207,10 @@ final class WriterLoop {
         // The log has started again.
         if frames < copiedFrames { copiedFrames = 0 }
         let grown = frames - copiedFrames
-        if grown >= options.checkpointFrames, hasFreshPages, checkpointer.request() {
+        if journal.lockingMode != .shared {
+            // No second connection can open the file.
+            if frames >= options.longestLog { finishLog() }
+        } else if grown >= options.checkpointFrames, hasFreshPages, checkpointer.request() {
             journal.files.isCopied = true
             copiedFrames = frames
             isRestCopied = false
@@ -218,28 +238,24 @@ final class WriterLoop {
     private func finishLog() {
         // One copy at a time: see `Checkpointer`.
         checkpointer.settle()
+        adoptCheckpointFailure()
+        guard journal.isHealthy else { return }
         hasFreshPages = false
-        do throws(JournalFailure) {
-            try journal.checkpoint()
-            shared.withLock { $0.stats.checkpoints += 1 }
-        } catch {
-            shared.withLock { $0.stats.checkpointFailures += 1 }
+        let isCopied = attempt { () throws(JournalFailure) in try self.journal.checkpoint() }.isSuccess
+        shared.withLock {
+            if isCopied { $0.stats.checkpoints += 1 } else { $0.stats.checkpointFailures += 1 }
         }
         copiedFrames = journal.logFrames
         isRestCopied = true
     }
 
-    private var hasQuietWork: Bool { failure == nil && !isUpkeepSuspended && journal.isUpkeepDue }
-
     private func upkeep() {
-        do throws(JournalFailure) {
-            try noteFreshPages { () throws(JournalFailure) in try self.journal.upkeep() }
-            shared.withLock { $0.stats.upkeeps += 1 }
-            keepLogShort()
-        } catch {
-            // This affects no batch. If the disk is at fault, the next commit reports it.
-            isUpkeepSuspended = true
+        let result = attempt { () throws(JournalFailure) in
+            try self.noteFreshPages { () throws(JournalFailure) in try self.journal.upkeep() }
         }
+        guard result.isSuccess else { return }
+        shared.withLock { $0.stats.upkeeps += 1 }
+        keepLogShort()
     }
 }
 

@@ -33,7 +33,8 @@ struct StatusEndpoint {
             JSONText.append("revision", version.revision, to: &body)
             JSONText.append("version", version.version, to: &body)
             body.append(UInt8(ascii: "}"))
-            Self.append(warnings: context.view.cluster?.warnings ?? [], to: &body)
+            let ofStorage = options.journalWarnings()
+            Self.append(warnings: (context.view.cluster?.warnings ?? []) + ofStorage, to: &body)
             body.append(contentsOf: "}\n".utf8)
             return Responses.json(200, body)
         }

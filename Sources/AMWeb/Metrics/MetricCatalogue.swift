@@ -141,7 +141,10 @@ enum MetricCatalogue {
         "amserver_journal_commit_duration_seconds", "Duration of commits to the journal.")
     static let journalFailures = counter(
         "amserver_journal_failures_total",
-        "Commits to the journal that failed, retries included.")
+        "Writes to the journal that failed: commits, checkpoints and attempts to recover.")
+    static let checkpointFailures = counter(
+        "amserver_journal_checkpoint_failures_total",
+        "Checkpoints of the journal that failed or were held up.")
     static let damagedFiles = gauge(
         "amserver_journal_damaged_files", "Files set aside since the start because they were damaged.")
     static let logFrames = gauge(

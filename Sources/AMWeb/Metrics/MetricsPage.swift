@@ -264,6 +264,7 @@ struct MetricsPage {
         page.add(MetricCatalogue.journalHealthy, view.journalFailure == nil ? 1.0 : 0.0)
         page.addHistogram(MetricCatalogue.commitDuration, server.commits)
         page.add(MetricCatalogue.journalFailures, server.journalFailures)
+        page.add(MetricCatalogue.checkpointFailures, server.checkpointFailures)
         page.add(MetricCatalogue.damagedFiles, Double(server.damagedFiles))
         page.add(MetricCatalogue.logFrames, Double(server.logFrames))
         page.add(MetricCatalogue.droppedLogLines, server.droppedLogLines)

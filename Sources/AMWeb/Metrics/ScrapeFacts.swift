@@ -67,8 +67,9 @@ package struct ServerSnapshot: Sendable {
     /// The duration of each commit. Unit: seconds.
     package var commits = Histogram(
         bounds: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10])
-    /// Commits that failed, retries included.
+    /// Writes that failed, retries included.
     package var journalFailures: UInt64 = 0
+    package var checkpointFailures: UInt64 = 0
     /// Journal files that were set aside because they were damaged.
     package var damagedFiles = 0
     /// Pages in the journal's write-ahead log.

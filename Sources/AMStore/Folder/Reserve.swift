@@ -1,0 +1,57 @@
+import AMCore
+import Glibc
+
+/// A file without content that holds room on the volume. When the journal has filled the volume, a smaller
+/// one is written into this room, so that the old one need not be deleted first.
+struct Reserve {
+    static let name = "amserver.reserve"
+
+    let folder: StorageFolder
+    private var path: String { folder.path + "/" + Self.name }
+
+    /// Unit: bytes.
+    var size: Int { folder.size(of: Self.name) ?? 0 }
+
+    /// Takes or gives back room. It takes what it can get: whether the volume works shows in the commits.
+    func resize(to bytes: Int) {
+        guard bytes > 0 else { return folder.remove([Self.name]) }
+        let file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
+        guard file >= 0 else { return }
+        defer { close(file) }
+        var held = size
+        if held > bytes { _ = ftruncate(file, bytes) }
+        var step = bytes - held
+        while held < bytes, step >= 4096 {
+            step = min(step, bytes - held)
+            if posix_fallocate(file, held, step) == 0 { held += step } else { step /= 2 }
+        }
+    }
+
+    /// Measures the room by writing and synchronizing up to so many bytes. The free space that a volume
+    /// reports knows nothing of quotas, nor of the pool behind a thin volume.
+    /// Returns: how many fitted.
+    func fill(upTo bytes: Int) throws(JournalFailure) -> Int {
+        let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o666)
+        guard file >= 0 else {
+            let code = errno
+            throw JournalFailure(call: "open \(path)", code)
+        }
+        defer { close(file) }
+        let piece = [UInt8](repeating: 0, count: 256 << 10)
+        var written = 0
+        while written < bytes {
+            let count = write(file, piece, min(piece.count, bytes - written))
+            let code = count == 0 ? ENOSPC : errno
+            if count > 0 {
+                written += count
+            } else if code == ENOSPC || code == EDQUOT {
+                break
+            } else if code != EINTR {
+                throw JournalFailure(call: "write \(path)", code)
+            }
+        }
+        let code = folder.calls.synchronize(file)
+        guard code == 0 else { throw JournalFailure(call: "sync \(path)", code) }
+        return written
+    }
+}

@@ -1,0 +1,51 @@
+import AMCore
+
+/// How SQLite uses the journal's file. It depends on what the volume offers.
+enum LockingMode: CaseIterable {
+    /// With locks and a shared mapping, so that other connections can read and make checkpoints.
+    case shared
+    /// One connection holds the file locked, and keeps the index of the log in memory.
+    case exclusive
+    /// As `exclusive`, without locks.
+    case unlocked
+
+    /// The statement that must come before the first read.
+    var pragma: String { "PRAGMA locking_mode = \(self == .shared ? "NORMAL" : "EXCLUSIVE")" }
+
+    /// The name of SQLite's file layer.
+    func layer(_ options: JournalOptions) -> String? {
+        self == .unlocked ? options.readingLayer : options.fileLayer
+    }
+
+    /// The first mode that works in a folder. It is tried on a file that nobody else knows, so a lock that is
+    /// refused is the volume's fault and not another program's.
+    /// Throws: what keeps every mode from working, such as a full volume.
+    static func find(in folder: StorageFolder, _ options: JournalOptions) throws(JournalFailure)
+        -> LockingMode
+    {
+        let names = Database.endings.map { SQLiteJournal.partName + $0 }
+        let path = folder.path + "/" + SQLiteJournal.partName
+        defer { folder.remove(names) }
+        for mode in allCases {
+            for name in names { try folder.delete(name) }
+            do throws(SQLiteFailure) {
+                try mode.commit(toNewFile: path, options)
+                return mode
+            } catch {
+                if mode == .unlocked || !error.isOfLockOrMapping { throw error.asJournalFailure(path) }
+            }
+        }
+        return .unlocked
+    }
+
+    private func commit(toNewFile path: String, _ options: JournalOptions) throws(SQLiteFailure) {
+        let database = try Database(path: path, vfs: layer(options))
+        defer { database.close() }
+        database.setKeepsLogOnClose(true)
+        try database.run(
+            """
+            PRAGMA busy_timeout = 0; \(pragma); PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY;
+            PRAGMA journal_mode = WAL; PRAGMA user_version = 1;
+            """)
+    }
+}

@@ -1,0 +1,48 @@
+import AMCore
+import AMText
+
+/// The log lines about the journal's files.
+extension SQLiteJournal {
+    /// Notes a line about a file in the folder.
+    func note(_ level: LogLevel, _ words: String, file: String = fileName, _ fields: [LogField] = []) {
+        let all = [LogField("file", folder.path + "/" + file)] + fields
+        notices.append(LogLine(level, words, component: "journal", all))
+    }
+
+    /// Notes that a file was set aside under a name; nil: it was missing.
+    func noteSetAside(_ name: String?, _ defect: Defect, kept scan: JournalScan? = nil) {
+        let reason = [LogField("err", defect.reason)]
+        guard let name else { return note(.error, "The journal was gone and has been made anew", reason) }
+        if defect.kind == .unread {
+            return note(.warn, "The journal of before has been set aside", file: name, reason)
+        }
+        damagedFiles += 1
+        let fields = reason + (scan.map(Self.counts) ?? [])
+        note(.error, "The journal was damaged and has been set aside", file: name, fields)
+    }
+
+    /// Notes that a file was set aside whose replacement was complete when the previous process ended.
+    func noteReplacedBefore(_ name: String) {
+        noteSetAside(name, Defect(.damaged, "a new file was written before this start", path: path))
+    }
+
+    /// Notes what the volume lacks.
+    func noteMode(_ mode: LockingMode) {
+        switch mode {
+        case .shared: break
+        case .exclusive:
+            note(.info, "The volume has no shared mappings: only this server can open the journal")
+        case .unlocked:
+            note(.warn, "The volume has no locks for SQLite: no other program may open the journal")
+        }
+    }
+
+    /// Log fields: what was read from a file, and how much was not.
+    static func counts(_ scan: JournalScan) -> [LogField] {
+        [
+            LogField("kept_alerts", .int(scan.alerts)), LogField("kept_groups", .int(scan.groups)),
+            LogField("kept_silences", .int(scan.silences)),
+            LogField("kept_log_entries", .int(scan.logEntries)), LogField("lost", .int(scan.lost)),
+        ]
+    }
+}

@@ -1,0 +1,139 @@
+package import AMCore
+import AMText
+
+extension SQLiteJournal {
+    /// Passes a whole state on in pieces.
+    typealias StateSource = (_ put: ([Change]) -> Void) throws(SQLiteFailure) -> Void
+
+    /// Replaces the file with a new one that holds a whole state. `write` passes it on in pieces, so that it
+    /// never has to exist as one list, and may be called twice. Until the new file is complete, the old one
+    /// remains.
+    package func rewrite(_ write: (_ put: ([Change]) -> Void) -> Void) throws(JournalFailure) {
+        if let outage { try end(outage) }
+        if defect?.kind ?? .outdated == .outdated, database.isOpen, let name = files.movedName {
+            defect = Defect(.changed, FilesInUse.moved(name), path: path)
+        }
+        if room.isCramped {
+            room.isCramped = false
+            // The old file must go to make room for the alerts, which their senders repeat.
+            var lasting: [Change] = []
+            write { lasting += $0.filter(\.isLasting) }
+            try replaceFile { put in put(lasting) }
+        }
+        try replaceFile(write)
+        room.caution = 1
+    }
+
+    /// Writes a whole state into a new file, which then replaces the current one. After a kill or a loss of
+    /// power at any moment, the next start finds one of them.
+    func replaceFile(kept scan: JournalScan? = nil, _ write: StateSource) throws(JournalFailure) {
+        var held: Int?
+        do throws(OpeningFailure) {
+            try folder.take()
+            held = max(reserve.size, room.reserve)
+            reserve.resize(to: 0)
+            let mode: LockingMode
+            do throws(JournalFailure) {
+                mode = try LockingMode.find(in: folder, options)
+                try writeReplacement(mode, write)
+                try removeOldFile(kept: scan)
+            } catch {
+                throw .failed(error)
+            }
+            // If another process has just removed the file, an empty one must not replace it.
+            var new = try Self.openFile(folder, options, mode, creates: false)
+            if let change = new.files.change(to: new.database, isAfterCommit: true) {
+                throw OpeningFailure.damaged(change)
+            }
+            if mode != lockingMode { noteMode(mode) }
+            (file, defect, room.reservedFor) = (new, nil, nil)
+            room.reserve = 0
+        } catch {
+            if let held { reserve.resize(to: held) }
+            let failure = error.asJournalFailure(folder)
+            defect = defect ?? Defect(outdatedBy: failure)
+            throw failure
+        }
+    }
+
+    /// Writes the new file, closes it, and gives it the name that marks it as complete. It is written without
+    /// a log, so that it takes its room only once.
+    private func writeReplacement(_ mode: LockingMode, _ write: StateSource) throws(JournalFailure) {
+        let path = folder.path + "/" + Self.partName
+        let old = file
+        defer {
+            file = old
+            folder.remove(Database.endings.map { Self.partName + $0 })
+        }
+        do throws(SQLiteFailure) {
+            let new = try Database(path: path, vfs: mode.layer(options))
+            defer { new.close() }
+            try new.run("\(LockingMode.exclusive.pragma); PRAGMA journal_mode = MEMORY; \(Schema.ofNewFile)")
+            try new.run(Schema.ofConnection(options) + Schema.tables)
+            file = OpenFile(database: new, statements: try Statements(new))
+            state = Progress()
+            try statements.begin.run()
+            try apply([.startOver])
+            var failure: SQLiteFailure?
+            try write { piece in
+                guard failure == nil else { return }
+                do throws(SQLiteFailure) { try self.apply(piece) } catch { failure = error }
+            }
+            if let failure { throw failure }
+            try flush()
+            try statements.commit.run()
+            try new.run("PRAGMA journal_mode = WAL")
+        } catch {
+            if error.isFull { room.caution = min(room.caution * 1.5, 4) }
+            throw error.asJournalFailure(self.path)
+        }
+        try folder.rename(Self.partName, to: Self.newName)
+        try folder.synchronize()
+    }
+
+    /// Deletes the old file or sets it aside, and gives the new one its name.
+    private func removeOldFile(kept scan: JournalScan?) throws(JournalFailure) {
+        // Some volumes neither rename an open file nor free its room.
+        database.setKeepsLogOnClose(true)
+        database.close()
+        salvage?.database.close()
+        if let defect, defect.kind != .outdated {
+            let name = try folder.setAside(Self.fileName, with: Database.endings, at: clock.now)
+            noteSetAside(name, defect, kept: scan)
+            if let name, defect.kind == .changed { room.spareCopies = room.spareCopies.suffix(2) + [name] }
+            self.defect?.kind = .outdated
+        } else {
+            for ending in Database.endings { try folder.delete(Self.fileName + ending) }
+            // The old log must never be found beside the new file.
+            try folder.synchronize()
+        }
+        try folder.rename(Self.newName, to: Self.fileName)
+        try folder.synchronize()
+    }
+
+    /// Gives a complete new file that an earlier process left its final name.
+    /// Returns: the name under which the old file was set aside.
+    static func finishReplacement(
+        _ folder: StorageFolder, at now: Timestamp
+    ) throws(OpeningFailure) -> String? {
+        do throws(JournalFailure) {
+            guard try folder.certainlyHas(newName) else { return nil }
+            let name = try folder.setAside(fileName, with: Database.endings, at: now)
+            try folder.rename(newName, to: fileName)
+            try folder.synchronize()
+            return name
+        } catch {
+            throw .failed(error)
+        }
+    }
+}
+
+extension Change {
+    /// Whether it is about something that no sender repeats.
+    fileprivate var isLasting: Bool {
+        switch self {
+        case .alert, .refresh, .membership, .dropAlert, .group, .dropGroup: false
+        case .silence, .dropSilence, .logEntry, .dropLogEntry, .alive, .stateFiles, .startOver: true
+        }
+    }
+}

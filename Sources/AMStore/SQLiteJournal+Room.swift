@@ -1,0 +1,75 @@
+import AMCore
+import Glibc
+
+/// What the journal knows of the room on its volume. Unit: bytes.
+struct Room {
+    /// The size that the reserve should have.
+    var reserve = 0
+    /// The size of the journal for which that was computed; nil: it never was.
+    var reservedFor: Int?
+    /// Whether the last probe found room for the alerts only once the old file is gone.
+    var isCramped = false
+    /// The factor for estimates of the state. It rises when a state did not fit that was expected to.
+    var caution = 1.0
+    /// Copies that were set aside while memory held all that they hold. They give way to the journal.
+    var spareCopies: [String] = []
+}
+
+extension SQLiteJournal {
+    var reserve: Reserve { Reserve(folder: folder) }
+
+    /// Adapts the reserve when the journal has grown or shrunk by an eighth. It holds the silences and the
+    /// notification log once more, and an eighth of the journal. A small journal fills no volume and has
+    /// none.
+    func keepReserve() {
+        let (smallest, largestShare) = (1 << 20, 64 << 20)
+        let bytes = files.bytes < smallest ? 0 : files.bytes
+        if let known = room.reservedFor, abs(bytes - known) <= known / 8 { return }
+        room.reservedFor = bytes
+        let size = "coalesce(sum(2 * length(name) + length(row) + 32), 0)"
+        let sql = "SELECT (SELECT \(size) FROM silence) + (SELECT \(size) FROM log)"
+        // If the file cannot be read, the next commit reports it.
+        guard let lasting = bytes == 0 ? 0 : try? database.integer(sql) else { return }
+        room.reserve = min(bytes / 8, largestShare) + Int(lasting) * 3 / 2
+        reserve.resize(to: room.reserve)
+    }
+
+    /// Checks that a new file with a state of this size can be written, and that the journal can then go on
+    /// for a while.
+    func findRoom(for size: StateSize) throws(JournalFailure) {
+        let held = max(reserve.size, room.reserve)
+        defer { reserve.resize(to: held) }
+        var fits = try hasRoom(for: size)
+        if !fits || room.isCramped, !room.spareCopies.isEmpty {
+            removeSpareCopies()
+            fits = try hasRoom(for: size)
+        }
+        guard fits else { throw JournalFailure(call: "write \(path)", ENOSPC) }
+        reserve.resize(to: 0)
+        _ = try LockingMode.find(in: folder, options)
+    }
+
+    private func hasRoom(for size: StateSize) throws(JournalFailure) -> Bool {
+        let lasting = Int(Double(size.lasting) * room.caution)
+        let whole = lasting + Int(Double(size.alerts) * room.caution)
+        if options.pageLimit > 0, size.lasting + size.alerts > options.pageLimit * 4096 { return false }
+        let isDeleted = outage == nil ? defect?.kind == .outdated : !isUnread
+        let old = Database.endings.reduce(0) { $0 + (folder.size(of: Self.fileName + $1) ?? 0) }
+        // The log and the reserve need room too. Without it the journal would fail again at once.
+        let working = whole + whole / 4 + min(whole, 8 << 20)
+        let least = max(lasting, working - (isDeleted ? old : 0))
+        let most = folder.calls.freeBytes(folder.path).map { $0 + reserve.size } ?? .max
+        // A read-only volume may report no free space either, and the remedy is another.
+        let found = try reserve.fill(upTo: most < least ? 0 : min(most, max(least, whole)))
+        room.isCramped = found >= least && found < whole
+        return found >= least
+    }
+
+    private func removeSpareCopies() {
+        for name in room.spareCopies where folder.has(name) {
+            folder.remove(Database.endings.map { name + $0 })
+            note(.warn, "A journal that was set aside has been deleted to make room", file: name)
+        }
+        room.spareCopies = []
+    }
+}

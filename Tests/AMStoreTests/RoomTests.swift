@@ -1,0 +1,122 @@
+import AMCore
+import AMText
+import CSQLite
+import Testing
+
+@testable import AMStore
+
+/// A volume that the journal itself has filled.
+@Suite struct RoomTests {
+    private static let capacity = 4 << 20
+    private static let silences = (0..<1000).map { Change.silence(id: "s\($0)") }
+
+    /// Options with which the files in a folder cannot grow beyond the capacity.
+    private static func options(_ layer: FaultLayer, _ folder: TestFolder) -> JournalOptions {
+        let path = folder.path
+        let free: @Sendable () -> Int = {
+            max(0, TestFolder.names(path).reduce(capacity) { $0 - (FileMark(path + "/" + $1)?.size ?? 0) })
+        }
+        layer.intercept { call, path in
+            guard case .write(let bytes, let offset) = call else { return nil }
+            return offset + bytes.count - (FileMark(path)?.size ?? 0) > free() ? SQLITE_FULL : nil
+        }
+        var options = layer.options
+        options.calls.freeBytes = { _ in free() }
+        return options
+    }
+
+    private static func size(alerts: Int) -> StateSize {
+        var size = StateSize()
+        size.lasting += silences.count * 280
+        size.alerts = alerts * 700
+        return size
+    }
+
+    /// Commits alerts until the volume is full.
+    /// Returns: their number.
+    private static func fill(_ journal: SQLiteJournal) throws -> Int {
+        try journal.commit(silences)
+        var count: UInt32 = 0
+        while journal.isHealthy {
+            try? journal.commit(Change.alerts(count..<count + 100))
+            count += 100
+            if journal.isHealthy { journal.keepReserve() }
+            if count % 400 == 0 { try? journal.checkpoint() }
+        }
+        return Int(count)
+    }
+
+    @Test(arguments: [0, 1500], [false, true])
+    func `it is written anew once enough alerts are gone, and not tried before`(left: Int, restarts: Bool)
+        throws
+    {
+        let (layer, folder) = (FaultLayer("room-\(left)-\(restarts)"), TestFolder())
+        let options = Self.options(layer, folder)
+        var journal = try folder.start(options)
+        let count = try Self.fill(journal)
+        let failure = #expect(throws: JournalFailure.self) {
+            try journal.probe(for: Self.size(alerts: count))
+        }
+        #expect(failure?.text.hasSuffix("the volume is full: free space on it or enlarge it") == true)
+        if restarts {
+            journal.close()
+            journal = try folder.start(options)
+            #expect(try journal.load().silences.count == Self.silences.count)
+            try? journal.commit(Change.alerts(10_000..<15_000))
+        }
+        try journal.probe(for: Self.size(alerts: left))
+        #expect(journal.room.isCramped == (left > 0))
+        let state = Self.silences + Change.alerts(0..<UInt32(left))
+        try journal.rewrite { put in put(state) }
+        try journal.commit([.silence(id: "new")])
+        journal.close()
+        #expect(try folder.recovered() == JournalContents(state + [.silence(id: "new")]))
+        #expect(!folder.names.contains { $0.contains("damaged") })
+    }
+
+    @Test func `the old file stays if others have taken the reserve`() throws {
+        let (layer, folder) = (FaultLayer("room-taken"), TestFolder())
+        let journal = try folder.start(Self.options(layer, folder))
+        _ = try Self.fill(journal)
+        folder.write("other", repeatElement(0, count: Self.capacity))
+        #expect(throws: JournalFailure.self) { try journal.rewrite { put in put(Self.silences) } }
+        journal.close()
+        #expect(try folder.recovered().silences.count == Self.silences.count)
+    }
+
+    @Test func `copies that a foreign checkpoint has caused give way to the journal`() throws {
+        let (layer, folder) = (FaultLayer("room-copies"), TestFolder())
+        let journal = try folder.start(Self.options(layer, folder))
+        let state = Self.silences + Change.alerts(0..<1000)
+        try journal.commit(state)
+        for round in 0..<6 {
+            try journal.commit([.alive(Timestamp(seconds: Int64(round)))])
+            OpeningTests.sql(folder, "SELECT 1 FROM node; PRAGMA wal_checkpoint(TRUNCATE)")
+            #expect(throws: JournalFailure.self) { try journal.commit([.alive(.epoch)]) }
+            try journal.probe(for: Self.size(alerts: 1000))
+            try journal.rewrite { put in put(state) }
+        }
+        #expect(journal.takeNotices().contains { $0.message.hasSuffix("deleted to make room") })
+    }
+
+    @Test func `deleting alerts does not write their pages`() throws {
+        let folder = TestFolder()
+        let journal = try folder.open()
+        try journal.commit(Change.alerts(0..<3000))
+        try journal.checkpoint()
+        try journal.commit((0..<3000).map { .dropAlert(slot: $0) })
+        #expect(journal.logFrames < 50)
+        withExtendedLifetime(folder) {}
+    }
+
+    @Test func `the reserve shrinks with the journal`() throws {
+        let folder = TestFolder()
+        let journal = try folder.open()
+        try journal.commit(Change.alerts(0..<3000))
+        journal.keepReserve()
+        #expect(journal.reserve.size > 200_000)
+        try journal.rewrite { _ in }
+        journal.keepReserve()
+        #expect(!folder.names.contains(Reserve.name))
+    }
+}

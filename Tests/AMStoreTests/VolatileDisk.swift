@@ -1,0 +1,162 @@
+import AMCore
+import AMSystem
+import CSQLite
+import Glibc
+
+@testable import AMStore
+
+/// Knows what a folder would hold after a loss of power, and lets one call fail. The real files are the
+/// system's cache. As on Linux, a failed synchronization drops the writes that it covered: they can still be
+/// read, but never reach the disk.
+final class VolatileDisk: Sendable {
+    /// The files after a loss of power, and the last change that had been answered before it.
+    struct Image: Sendable {
+        var files: [String: [UInt8]]
+        var answered: Int
+    }
+
+    private enum Edit {
+        case write([UInt8], at: Int)
+        case truncate(Int)
+
+        func apply(to bytes: inout [UInt8]) {
+            switch self {
+            case .write(let new, let offset):
+                bytes += repeatElement(0, count: max(0, offset + new.count - bytes.count))
+                bytes.replaceSubrange(offset..<offset + new.count, with: new)
+            case .truncate(let size):
+                bytes = Array(bytes.prefix(size)) + repeatElement(0, count: max(0, size - bytes.count))
+            }
+        }
+    }
+
+    /// A change of names: each gets the number of a file, or none.
+    private typealias Naming = [(name: String, file: Int?)]
+
+    private struct State {
+        var files: [(durable: [UInt8], waiting: [Edit])] = []
+        var names: [String: Int] = [:]
+        var durableNames: [String: Int] = [:]
+        var waitingNames: [Naming] = []
+        var random: SeededRandom
+        /// The number of calls that succeed before one fails; negative: it has failed.
+        var callsLeft: Int
+        var failedCall: String?
+        var answered = 0
+        var images: [Image] = []
+
+        mutating func change(_ naming: Naming) {
+            for (name, file) in naming { names[name] = file }
+            waitingNames.append(naming)
+        }
+
+        mutating func file(_ name: String) -> Int {
+            if let file = names[name] { return file }
+            files.append(([], []))
+            change([(name, files.count - 1)])
+            return files.count - 1
+        }
+
+        /// Counts a call. Power is lost before the one that fails, and now and then after it.
+        mutating func fails(_ call: String) -> Bool {
+            callsLeft -= 1
+            if callsLeft == -1 { failedCall = call }
+            if callsLeft == -1 || (callsLeft < 0 && random.next() % 150 == 0) { takeImage() }
+            return callsLeft == -1
+        }
+
+        /// Half of the images have nothing that was not synchronized, the others any part of it.
+        mutating func takeImage() {
+            let keepsSome = random.next() % 2 == 0
+            var names = durableNames
+            for naming in waitingNames where keepsSome && random.next() % 2 == 0 {
+                for (name, file) in naming { names[name] = file }
+            }
+            var image = Image(files: [:], answered: answered)
+            for (name, file) in names.sorted(by: { $0.key < $1.key }) {
+                var bytes = files[file].durable
+                for edit in files[file].waiting where keepsSome && random.next() % 2 == 0 {
+                    edit.apply(to: &bytes)
+                }
+                image.files[name] = bytes
+            }
+            images.append(image)
+        }
+    }
+
+    private let state: ConditionLock<State>
+
+    init(failingCall: Int, seed: UInt64) {
+        state = ConditionLock(State(random: SeededRandom(seed: seed), callsLeft: failingCall))
+    }
+
+    /// The kind of the call that failed; nil: there were fewer calls.
+    var failedCall: String? { state.withLock { $0.failedCall } }
+    var images: [Image] { state.withLock { $0.images } }
+
+    func noteAnswered(_ number: Int) { state.withLock { $0.answered = number } }
+    func takeImage() { state.withLock { $0.takeImage() } }
+
+    private static func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
+
+    /// Follows a call of SQLite.
+    func take(_ call: FaultLayer.Call, _ path: String) -> Int32? {
+        let name = Self.name(path)
+        return state.withLock { state -> Int32? in
+            switch call {
+            case .read, .lock, .map: break
+            case .open: _ = state.file(name)
+            case .write(let bytes, let offset):
+                if state.fails("write") {
+                    return state.random.next() % 2 == 0 ? SQLITE_FULL : SQLITE_IOERR | 3 << 8
+                }
+                let file = state.file(name)
+                state.files[file].waiting.append(.write(bytes, at: offset))
+            case .truncate(let size):
+                if state.fails("truncate") { return SQLITE_IOERR | 6 << 8 }
+                let file = state.file(name)
+                state.files[file].waiting.append(.truncate(size))
+            case .synchronize:
+                let fails = state.fails("sync")
+                let file = state.file(name)
+                let edits = exchange(&state.files[file].waiting, with: [])
+                if fails { return SQLITE_IOERR | 4 << 8 }
+                for edit in edits { edit.apply(to: &state.files[file].durable) }
+                return SQLITE_OK
+            case .delete:
+                if state.fails("remove") { return SQLITE_IOERR | 10 << 8 }
+                state.change([(name, nil)])
+            }
+            return nil
+        }
+    }
+
+    /// The journal's own calls.
+    var calls: SystemCalls {
+        var calls = SystemCalls()
+        calls.rename = { [state] old, new in
+            state.withLock { state in
+                if state.fails("rename") { return EIO }
+                state.change([(Self.name(new), state.names[Self.name(old)]), (Self.name(old), nil)])
+                return SystemCalls().rename(old, new)
+            }
+        }
+        calls.remove = { [state] path in
+            state.withLock { state in
+                if state.fails("remove") { return EIO }
+                state.change([(Self.name(path), nil)])
+                return SystemCalls().remove(path)
+            }
+        }
+        calls.synchronize = { [state] descriptor in
+            var status = stat()
+            let isFolder = fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
+            return state.withLock { state in
+                if state.fails(isFolder ? "sync of the folder" : "sync") { return EIO }
+                if isFolder { (state.durableNames, state.waitingNames) = (state.names, []) }
+                return 0
+            }
+        }
+        return calls
+    }
+}
