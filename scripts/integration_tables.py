@@ -95,7 +95,8 @@ class Declarations:
                 comment = []
         for found in re.finditer(r"(?:section|settings)\.([\w.]+) = (.+)$", body, re.M):
             if "static var standard" in body:
-                self.initial[name, found[1]] = found[2]
+                constant = re.search(rf"static let {re.escape(found[2])} = (.+)$", body, re.M)
+                self.initial[name, found[1]] = constant[1] if constant else found[2]
         standard = re.search(r"static let standard = \w+\((.*)\)", body)
         for argument in arguments(standard[1]) if standard else []:
             label, value = argument.split(": ")
