@@ -16,7 +16,7 @@ public struct APIHistoryQuery: Sendable, Hashable {
     public var receiver = ""
     /// The key of the group of notifications; empty: any.
     public var groupKey = ""
-    /// `delivered` or `failed`; empty: any.
+    /// `delivered`, `failed`, or `partial` for those delivered ones that missed somebody; empty: any.
     public var outcome = ""
     /// `firing` or `resolved`, for the records of alerts; empty: any.
     public var status = ""
@@ -46,6 +46,8 @@ public struct APIHistoryPage: Sendable {
     public var records: [APIHistoryRecord]
     /// For the query of the next page; nil: this is the last one.
     public var cursor: String?
+    /// Which records the page may lack because the history is damaged; nil: it lacks none.
+    public var warning: String?
 }
 
 /// Something that happened at the server or in its cluster.
@@ -69,6 +71,8 @@ public struct APIHistoryRecord: Sendable {
         public var outcome: String
         /// The cause of a failure.
         public var error: String
+        /// Whom it did not reach, and why; empty: nobody is known to have been missed.
+        public var unreached: String
         /// Why it was sent; it may be empty for a peer's.
         public var reason: String
         /// Counted from 1; 0 for a peer's.
@@ -102,6 +106,10 @@ public struct APIHistoryRecord: Sendable {
     public let node: String
     /// Whether another member sent the notification or changed the silence.
     public let isByPeer: Bool
+    /// The user whose request created, changed or ended the silence; empty: none is known.
+    public let changedBy: String
+    /// Whether the silence ended, changed or came back by its own rules.
+    public let isByServer: Bool
     public let content: Content
     /// The record as the server sent it.
     package let json: JSONValue
@@ -119,7 +127,8 @@ extension AlertmanagerClient {
             throw ClientError(.notUnderstood, "the answer has no list of records")
         }
         return APIHistoryPage(
-            records: try records.map(APIHistoryRecord.init), cursor: response["cursor"]?.string)
+            records: try records.map(APIHistoryRecord.init), cursor: response["cursor"]?.string,
+            warning: response["warning"]?.string)
     }
 }
 
@@ -131,6 +140,8 @@ extension APIHistoryRecord {
         time = try members.time("time")
         node = try members.text("node")
         isByPeer = try members.bool("byPeer", absent: false)
+        changedBy = try members.text("changedBy")
+        isByServer = try members.bool("byServer", absent: false)
         let action = try members.text("action")
         switch try members.text("kind") {
         case "notification":
@@ -139,6 +150,7 @@ extension APIHistoryRecord {
                     receiver: try members.text("receiver"), integration: try members.text("integration"),
                     groupKey: try members.text("groupKey"), groupLabels: try members.labels("groupLabels"),
                     outcome: try members.text("outcome"), error: try members.text("error"),
+                    unreached: try members.text("unreached"),
                     reason: try members.text("reason"), attempt: try members.count("attempt"),
                     seconds: value["seconds"]?.double ?? 0, firing: try members.count("firing"),
                     resolved: try members.count("resolved"),

@@ -14,8 +14,8 @@ package enum Input: Sendable {
     case alerts(AlertBatch, RequestID)
     /// Create or change a silence.
     case setSilence(SilenceDraft, RequestID)
-    /// Expire a silence.
-    case expireSilence(id: String, RequestID)
+    /// Expire a silence. The user of the request is for the history.
+    case expireSilence(id: String, RequestID, user: String? = nil)
     /// An attempt to send a notification ended.
     case delivered(DeliveryOutcome)
     /// Use this configuration from now on. Notifications carry its generation.

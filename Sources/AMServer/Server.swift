@@ -66,6 +66,7 @@ final class Server: Sendable {
         }
         var webOptions = Self.webOptions(options, features, external.path, zones, started)
         webOptions.history = running.events.history?.page
+        webOptions.historyStats = { [history = running.events.history] in history?.stats }
         webOptions.interface = interface.options(connections: webConfiguration.limits.connections)
         webOptions.journalWarnings = { [journal = engine.journal] in journal.warnings }
         let handler = RequestHandler(

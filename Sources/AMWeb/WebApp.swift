@@ -48,6 +48,7 @@ package struct WebOptions: Sendable {
     package var namesGroups = false
     /// nil: there is no history.
     package var history: HistorySource?
+    package var historyStats: @Sendable () -> HistoryStats? = { nil }
     /// Whether `--web.ack-key-file` is given.
     package var hasAckLinks = false
     package var journalWarnings: @Sendable () -> [String] = { [] }
@@ -78,7 +79,8 @@ package struct WebApp: Sendable {
         live = LiveUpdates(options)
     }
 
-    package func route(_ request: HTTPRequest) -> WebRoute {
+    /// - Parameter user: The one of basic authentication. It does not count for links, which skip that check.
+    package func route(_ request: HTTPRequest, user: String? = nil) -> WebRoute {
         guard let sent = RequestTarget(request.target) else {
             return WebRoute(.answer(Responses.plain(400, "400 Bad Request")))
         }
@@ -91,7 +93,8 @@ package struct WebApp: Sendable {
         }
         if target.path.hasPrefix(options.routePrefix + "/api/v2/") {
             let path = String(target.path.dropFirst(options.routePrefix.count))
-            return APIRouter(options: options, request: request, target: target, path: path).route()
+            return APIRouter(options: options, request: request, target: target, path: path, basicUser: user)
+                .route()
         }
         return PageRouter(options: options, live: live, request: request, target: target).route()
     }

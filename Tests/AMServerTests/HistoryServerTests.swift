@@ -62,6 +62,53 @@ import Testing
         #expect(try await node.get(Self.path + "format=ndjson&limit=3").text.count { $0 == "\n" } == 3)
     }
 
+    @Test(arguments: [(true, "by-proxy", "by-proxy"), (true, "", "operator"), (false, "", "")])
+    func `the end of a silence names the user of the proxy, or the one whose password was checked`(
+        hasUsers: Bool, header: String, expected: String
+    ) async throws {
+        let folder = TestFolder()
+        let flags = ["--web.config.file=\(folder.path)/web.yml", "--web.user-header=X-User"]
+        folder.write("web.yml", "{}")
+        let node = try TestNode(Self.quiet, flags, in: folder)
+        defer { node.server.stop() }
+        let id = try JSONValue(parsing: Array(try await node.silence("Up").text.utf8))["silenceID"]?.string
+        let hash = "$2b$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW"
+        if hasUsers { folder.write("web.yml", "basic_auth_users: {operator: \(hash)}") }
+        let password = "Basic " + Base64.standard.encode(Array("operator:U*U".utf8))
+        let headers: [HTTPFields.Field] =
+            [.init("Authorization", password)] + (header.isEmpty ? [] : [.init("X-User", header)])
+        _ = try await node.send("DELETE", "/api/v2/silence/\(id ?? "")", "", headers)
+        let page = try await node.send("GET", Self.path + "kind=silence", "", headers).text
+        let record = try JSONValue(parsing: Array(page.utf8))["records"]?[0]
+        #expect(record?["action"]?.string == "expired")
+        #expect(record?["createdBy"]?.string == "me")
+        #expect((record?["changedBy"]?.string ?? "") == expected)
+    }
+
+    @Test func `damage shows in pages, exports, the metrics and the status`() async throws {
+        let node = try TestNode(Self.quiet)
+        _ = try await node.post("Kept")
+        _ = try await node.silence("Up", comment: "soon damaged")
+        node.server.stop()
+        var bytes = node.folder.read("data/history.db")
+        bytes[try #require(bytes.firstRange(of: Array("soon damaged".utf8))).lowerBound] ^= 1
+        node.folder.write("data/history.db", bytes)
+        let again = try TestNode(Self.quiet, in: node.folder)
+        defer { again.server.stop() }
+        for _ in 0..<2 {
+            let lines = try await again.get(Self.path + "format=ndjson").text.split(separator: "\n")
+            #expect(lines.count { $0.contains(#""kind""#) } == 3)
+            #expect(lines.last?.hasPrefix(#"{"error":"the history is damaged: records from"#) == true)
+        }
+        #expect(try await Self.page(again, "kind=silence")["warning"] != nil)
+        #expect(try await Self.page(again, "kind=alert")["warning"] == nil)
+        #expect(try await again.metric("amserver_history_damaged_total") == 1)
+        let oldest = #"amserver_history_oldest_record_timestamp_seconds{share="alerts"}"#
+        #expect(try await again.metric(oldest) != nil)
+        #expect(try await again.get("/api/v2/status").text.contains("The history was found damaged"))
+        #expect(try await again.get("/api/amserver/v1/status").text.contains(#""damaged":1"#))
+    }
+
     @Test func `a bad parameter is named`() async throws {
         let node = try TestNode(Self.quiet)
         defer { node.server.stop() }

@@ -1,5 +1,6 @@
 import AMCore
 import AMSystem
+import AMTesting
 import AMText
 import Glibc
 import Testing
@@ -7,26 +8,28 @@ import Testing
 @testable import AMStore
 
 @Suite struct HistoryTests {
-    private let folder = TestFolder()
-    private let now = Timestamp(seconds: SystemClock.wall().seconds)
+    let folder = TestFolder()
+    let now = Timestamp(seconds: SystemClock.wall().seconds)
 
-    private func file(_ options: HistoryOptions = HistoryOptions()) throws -> HistoryFile {
+    func file(_ options: HistoryOptions = HistoryOptions()) throws -> HistoryFile {
         try HistoryFile(folder: folder.path, node: "node", options)
     }
 
-    private func history() -> History { History(folder: folder.path, node: "", HistoryOptions()) { _ in } }
+    func history() -> History { History(folder: folder.path, node: "", HistoryOptions()) { _ in } }
 
-    private var times: AlertTimes { AlertTimes(startsAt: now, endsAt: now + .hours(1), updatedAt: now) }
+    var times: AlertTimes { AlertTimes(startsAt: now, endsAt: now + .hours(1), updatedAt: now) }
 
-    private func alert(_ labels: LabelSet) -> Event {
+    func alert(_ labels: LabelSet) -> Event {
         let body = AlertBody(labels: labels, annotations: ["not": "kept"], generatorURL: "")
         return .alertCreated(EventAlert(body.fingerprint, body, times))
     }
 
-    private func notification(
-        _ receiver: String, _ alerts: [LabelSet] = [], failure: String? = nil, peerAt: Timestamp? = nil
+    func notification(
+        _ receiver: String, _ alerts: [LabelSet] = [], failure: String? = nil, peerAt: Timestamp? = nil,
+        unreached: String? = nil
     ) -> Event {
-        let attempt = NotificationAttempt(number: 2, reason: "why", seconds: 0.25, failure: failure)
+        var attempt = NotificationAttempt(number: 2, reason: "why", seconds: 0.25, failure: failure)
+        attempt.unreached = unreached
         let sent = alerts.map {
             NotifiedAlert(
                 fingerprint: Fingerprint(of: $0), labels: $0, annotations: [:], generatorURL: "",
@@ -41,7 +44,7 @@ import Testing
     }
 
     /// One word for each record of all pages.
-    private func names(
+    func names(
         _ file: HistoryFile, isHurried: Bool = false, _ change: (inout HistoryQuery) throws -> Void = { _ in }
     ) throws -> [String] {
         var query = HistoryQuery()
@@ -176,7 +179,7 @@ import Testing
         let page = try file.page(HistoryQuery(), at: now) { false }
         #expect(
             page.records.first == HistoryRecord(time: now, node: "node", content: .notification(expected)))
-        #expect(try names(file) { $0.fingerprint = Fingerprint(of: alerts[149]) } == ["x"])
+        #expect(try names(file) { $0.fingerprint = Fingerprint(of: alerts[149]) } == ["y", "x"])
     }
 
     @Test func `records past the retention are hidden, and then deleted`() throws {
@@ -209,6 +212,7 @@ import Testing
                 [EventBatch((0..<300).map { notification("\($0)", [["p": "\($0)\(padding)"]]) }, at: now)],
                 at: now)
             #expect(try !names(file).contains("first"))
+            try file.close()
         }
         #expect((options.maxBytes / 2...options.maxBytes).contains(folder.read("history.db").count))
     }
@@ -221,28 +225,76 @@ import Testing
         #expect(queue.count == 33)
     }
 
-    @Test(arguments: ["SQLite format", "key of old"]) func `a damaged file is set aside`(place: String) throws
-    {
-        try file().append([EventBatch([notification("old")], at: now)], at: now)
-        var bytes = folder.read("history.db")
-        let found = try #require(bytes.firstRange(of: Array(place.utf8)))
-        bytes[found.lowerBound] ^= 1
-        folder.write("history.db", bytes)
-        let history = history()
-        defer { history.close() }
-        #expect(try history.page(HistoryQuery()).get().records == [])
-        history.submit(EventBatch([.configuration(.loaded)], at: now))
-        #expect(try history.page(HistoryQuery()).get().records.map(\.content) == [.config(.loaded)])
-        #expect(
-            TestFolder.names(folder.path).filter { $0.hasPrefix("history.db.damaged-") }.map(folder.read) == [
-                bytes
-            ])
+    @Test func `a queue that is full of failed attempts still takes what was delivered`() {
+        var queue = HistoryQueue()
+        let failed = notification("down", (0..<4000).map { ["n": "\($0)"] }, failure: "no")
+        #expect(queue.add(EventBatch(Array(repeating: failed, count: 40), at: now)) > 0)
+        #expect(queue.add(EventBatch([notification("x"), .configuration(.reloaded)], at: now)) == 0)
+    }
+
+    @Test(arguments: [SilenceEvent.Actor.unknown, .user("the other"), .server])
+    func `who changed a silence is kept`(actor: SilenceEvent.Actor) throws {
+        let silence = Silence(
+            id: "s", matcherSets: [[SilenceMatcher(name: "n", op: .equal, value: "a")]], startsAt: now,
+            endsAt: now, updatedAt: now, expiresAt: now)
+        let change = SilenceEvent(.expired, silence, by: actor)
+        let file = try file()
+        try file.append([EventBatch([.silence(change)], at: now)], at: now)
+        #expect(try file.page(HistoryQuery(), at: now) { false }.records.map(\.content) == [.silence(change)])
+    }
+
+    @Test func `a partial delivery is delivered, and names whom it missed`() throws {
+        let file = try file()
+        let events = [
+            notification("all"), notification("some", unreached: "db@example.org: 550"),
+            notification("none", failure: "no"),
+        ]
+        try file.append([EventBatch(events, at: now)], at: now)
+        let missed = try file.page(HistoryQuery(), at: now) { false }.records.map { record -> String? in
+            if case .notification(let sent) = record.content { sent.attempt?.unreached } else { nil }
+        }
+        #expect(missed == [nil, "db@example.org: 550", nil])
+        #expect(try names(file) { $0.isDelivered = true } == ["some", "all"])
+        #expect(try names(file) { $0.isPartial = true } == ["some"])
+    }
+
+    @Test func `a folder of format 1 opens whole and takes new records`() throws {
+        for name in ["amserver.db", "history.db"] {
+            folder.write(name, try VectorFile.read("storage/history-1/" + name))
+        }
+        let then = Timestamp(seconds: 1_798_241_400)
+        let old = ["expired by ops", "created by ops", "db failed", "db delivered", "db1", "loaded"]
+        func words(_ file: HistoryFile, _ query: HistoryQuery = HistoryQuery()) throws -> [String] {
+            try file.page(query, at: then) { false }.records.map { record in
+                switch record.content {
+                case .notification(let sent):
+                    sent.group.receiver + (sent.attempt?.failure == nil ? " delivered" : " failed")
+                case .alert(let alert, _, _): alert.labels["instance"] ?? ""
+                case .silence(let change): "\(change.action) by \(change.silence.createdBy)"
+                case .config(let action): action.rawValue
+                case .member(let member): member.name
+                }
+            }
+        }
+        do {
+            let file = try file()
+            #expect(try words(file) == old)
+            let failed = notification("new", [["instance": "db1"]], failure: "no")
+            try file.append([EventBatch([failed], at: then)], at: then)
+            try file.close()
+        }
+        var failures = HistoryQuery()
+        failures.isDelivered = false
+        failures.matchers = [try Matcher(name: "instance", op: .equal, value: "db1")]
+        #expect(try words(file()) == ["new failed"] + old)
+        #expect(try words(file(), failures) == ["new failed", "db failed"])
+        #expect(try folder.recovered().silences.count == 1)
     }
 
     @Test func `the file of a newer version is left as it is`() throws {
-        try Database(path: folder.path + "/history.db").run("PRAGMA user_version = 2")
+        try Database(path: folder.path + "/history.db").run("PRAGMA user_version = 3")
         let (bytes, history) = (folder.read("history.db"), history())
-        #expect(throws: HistoryFailure(folder.path + "/history.db: a newer version wrote it, in format 2")) {
+        #expect(throws: HistoryFailure(folder.path + "/history.db: a newer version wrote it, in format 3")) {
             try history.page(HistoryQuery()).get()
         }
         history.close()

@@ -69,6 +69,30 @@ import Testing
         #expect(await machine.run("history").out.contains("from 2026-01-05"))
     }
 
+    @Test(arguments: [
+        (#""action":"expired","changedBy":"night""#, "by night, author day: work"),
+        (#""action":"expired","byServer":true"#, "by the server, author day: work"),
+        (#""action":"expired""#, "  author day: work"),
+        (#""action":"updated","changedBy":"night""#, "by night, author day: work"),
+        (#""action":"created","changedBy":"day""#, ", day: work"),
+    ])
+    func `who changed a silence is told from its author`(members: String, end: String) async {
+        let record = #"""
+            {"time":"2026-01-01T11:00:00Z","kind":"silence","createdBy":"day","comment":"work",\#(members)}
+            """#
+        let machine = FakeMachine { _, _, _ in (200, #"{"records":[\#(record)]}"#) }
+        #expect(await machine.run("history").out.contains(end))
+    }
+
+    @Test func `a partial delivery and a damaged history are pointed out`() async {
+        let record = #"{"time":"2026-01-01T11:00:00.000Z",\#(Self.sent),"unreached":"db@example.org"}"#
+        let machine = FakeMachine { _, _, _ in (200, #"{"records":[\#(record)],"warning":"damaged"}"#) }
+        let result = await machine.run("history")
+        #expect(result.out.contains("partly notified"))
+        #expect(result.out.contains("not reached: db@example.org"))
+        #expect(result.errors == "Warning: damaged\n")
+    }
+
     @Test func `a limit that cuts the list is pointed out`() async {
         let cut = await machine.run("history", "--limit=1", "-o", "json")
         #expect(

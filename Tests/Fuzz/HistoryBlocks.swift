@@ -17,12 +17,15 @@ enum HistoryBlocks {
         var query = HistoryQuery()
         query.matchers = [try? Matcher(name: "a", op: .notEqual, value: "b")].compactMap(\.self)
         var filter = HistoryFilter(query)
-        for kind in HistoryKind.allCases {
+        for kind in HistoryBlockKind.allCases {
             let block = row.bytes.withUnsafeBytes { HistoryBlock($0, kind: kind, id: 1) }
             guard let block else { return must(false, "a sealed block is opened") }
             filter.select(in: block) { position, fields in
                 _ = block.record(fields, at: position, maxAlerts: 2)
+                _ = block.listID(fields)
             }
+            var alerts = block.listedAlerts
+            _ = (filter.selects(list: block), block.alerts(&alerts, most: 2))
         }
     }
 }

@@ -137,11 +137,24 @@ package struct SilenceEvent: Sendable, Equatable {
         case expired
     }
 
+    /// Who made the change.
+    package enum Actor: Sendable, Equatable {
+        /// A request without a user, or a peer.
+        case unknown
+        case user(String)
+        /// The silence ended, changed or came back by its own rules.
+        case server
+
+        package init(user: String?) { self = user.map { .user($0) } ?? .unknown }
+    }
+
     package var action: Action
     package var silence: Silence
     package var isByPeer: Bool
+    package var actor: Actor
 
-    package init(_ action: Action, _ silence: Silence, isByPeer: Bool = false) {
+    package init(_ action: Action, _ silence: Silence, isByPeer: Bool = false, by actor: Actor = .unknown) {
+        self.actor = actor
         self.action = action
         self.silence = silence
         self.isByPeer = isByPeer

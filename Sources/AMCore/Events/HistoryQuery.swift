@@ -51,6 +51,8 @@ package struct HistoryQuery: Sendable {
     package var receiver: Regexp?
     package var groupKey: String?
     package var isDelivered: Bool?
+    /// Selects the delivered notifications that did not reach everybody.
+    package var isPartial = false
     /// Concerns only the records of alerts.
     package var isResolved: Bool?
     /// The most records of a page.
@@ -62,7 +64,7 @@ package struct HistoryQuery: Sendable {
 
     /// The wanted kinds whose records have what the conditions ask about.
     package var possibleKinds: [HistoryKind] {
-        if receiver != nil || groupKey != nil || isDelivered != nil {
+        if receiver != nil || groupKey != nil || isDelivered != nil || isPartial {
             return kinds.filter { $0 == .notification }
         }
         if fingerprint != nil { return kinds.filter { $0 == .notification || $0 == .alert } }
@@ -91,8 +93,15 @@ package struct HistoryPage: Sendable {
     package var records: [HistoryRecord] = []
     /// The `end` of the query for the next page; nil: this is the last one.
     package var next: HistoryPosition?
+    /// Between these times damage may have cost records that the query selects; nil: none is missing.
+    package private(set) var missing: ClosedRange<Timestamp>?
 
     package init() {}
+
+    package mutating func noteMissing(_ span: ClosedRange<Timestamp>) {
+        let known = missing ?? span
+        missing = min(known.lowerBound, span.lowerBound)...max(known.upperBound, span.upperBound)
+    }
 }
 
 /// Why the history cannot be read or written.
@@ -100,14 +109,4 @@ package struct HistoryFailure: Error, Sendable, Equatable {
     package var text: String
 
     package init(_ text: String) { self.text = text }
-}
-
-/// The numbers behind the history's metrics.
-package struct HistoryStats: Sendable {
-    package var isHealthy = true
-    package var bytes = 0
-    /// Records that found no room in the queue or could not be written.
-    package var dropped: UInt64 = 0
-
-    package init() {}
 }

@@ -25,7 +25,7 @@ extension Alertmanager {
             }
             changes.append(decision)
         }
-        guard let first = changes.compactMap({ store($0) }).first else {
+        guard let first = changes.compactMap({ store($0, by: .init(user: posted.user)) }).first else {
             return answer(request, .refused(Self.nothingToAcknowledge))
         }
         logWarning(draft.warning, about: first)
@@ -47,7 +47,8 @@ extension Alertmanager {
     }
 
     /// Returns: the silence as it is stored; nil: it was refused.
-    private mutating func store(_ decision: SilenceUpdate.Decision) -> Silence? {
+    private mutating func store(_ decision: SilenceUpdate.Decision, by actor: SilenceEvent.Actor) -> Silence?
+    {
         switch decision {
         case .refused: return nil
         case .update(var silence):
@@ -57,16 +58,16 @@ extension Alertmanager {
             }
             orderAfterKnown(&silence)
             replace(silence)
-            publish(silence, .updated)
+            publish(silence, .updated, by: actor)
             return silence
         case .create(let silence, let expired):
             if var expired {
                 orderAfterKnown(&expired)
                 replace(expired)
-                publish(expired, .expired)
+                publish(expired, .expired, by: actor)
             }
             add(silence)
-            publish(silence, .created)
+            publish(silence, .created, by: actor)
             return silence
         }
     }
@@ -93,7 +94,7 @@ extension Alertmanager {
     }
 
     /// Expires a silence.
-    mutating func expireSilence(id: String, _ request: RequestID) {
+    mutating func expireSilence(id: String, _ request: RequestID, user: String?) {
         if let journalFailure, silences[id]?.acknowledgesUpTo == nil {
             return answer(request, .notWritable(journalFailure))
         }
@@ -101,21 +102,23 @@ extension Alertmanager {
             answer(request, .notFound)
             return
         }
-        expire(silence)
+        expire(silence, by: .init(user: user))
         answer(request, journalFailure.map { .inMemory(id: id, failure: $0) } ?? .done)
     }
 
     /// Ends a silence now, unless it has ended.
-    mutating func expire(_ silence: Silence) {
+    mutating func expire(_ silence: Silence, by actor: SilenceEvent.Actor = .server) {
         if var expired = SilenceUpdate.expire(silence, now: now.wall, silenceRules) {
             orderAfterKnown(&expired)
             replace(expired)
-            publish(expired, .expired)
+            publish(expired, .expired, by: actor)
         }
     }
 
-    mutating func publish(_ silence: Silence, _ action: SilenceEvent.Action) {
-        emit(.silence(SilenceEvent(action, silence)))
+    mutating func publish(
+        _ silence: Silence, _ action: SilenceEvent.Action, by actor: SilenceEvent.Actor = .server
+    ) {
+        emit(.silence(SilenceEvent(action, silence, by: actor)))
         out.changes.append(.silence(silence))
         publishWhenWritten(.silence(silence))
         silenceChanged(silence)

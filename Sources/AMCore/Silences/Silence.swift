@@ -112,6 +112,8 @@ package struct SilenceDraft: Sendable {
     package var furtherParts: [SilenceDraft] = []
     /// A warning for the client and for the log; nil: none.
     package var warning: String?
+    /// The user of the request, for the history; nil: it has none.
+    package var user: String?
     package init(
         id: String = "", matchers: [DraftMatcher], startsAt: Timestamp, endsAt: Timestamp,
         createdBy: String = "",

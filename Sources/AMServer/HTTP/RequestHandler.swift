@@ -84,7 +84,8 @@ final class RequestHandler: @unchecked Sendable {
 
     private func admit(_ request: HTTPRequest, _ responder: HTTPResponder, _ security: WebSecurity) {
         let activeRequest = ActiveRequest(
-            route: parts.app.route(request), request: request, handler: self, spans: parts.delivery.spans)
+            route: parts.app.route(request, user: security.user(of: request)), request: request,
+            handler: self, spans: parts.delivery.spans)
         for line in activeRequest.route.log { parts.log(line) }
         let finish: @Sendable (HTTPResponse) -> Void = { [self] response in
             var response = activeRequest.finished(security.marked(response), within: parts.timeout)

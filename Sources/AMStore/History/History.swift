@@ -9,6 +9,8 @@ package struct HistoryOptions: Sendable {
     /// Zero: there is no history.
     package var retention = GoDuration.hours(30 * 24)
     package var maxBytes = 256 << 20
+    /// The name of SQLite's file layer (VFS); nil: the default one.
+    var fileLayer: String?
 
     package init() {}
 }
@@ -35,6 +37,7 @@ package final class History: Sendable {
     }
 
     private let state = ConditionLock(State())
+    private let log: @Sendable (LogLine) -> Void
 
     /// How long events are collected for one transaction.
     private static let delay = GoDuration.seconds(1)
@@ -49,6 +52,8 @@ package final class History: Sendable {
     package init(
         folder: String, node: String, _ options: HistoryOptions, log: @escaping @Sendable (LogLine) -> Void
     ) {
+        self.log = log
+        state.withLock { $0.stats.retention = options.retention }
         SystemThread.detached { [self] in
             SystemThread.blockSignals()
             run(HistoryStorage(folder: StorageFolder(folder), node: node, options: options, log: log))
@@ -78,23 +83,31 @@ package final class History: Sendable {
         }
         if let refusal { return .failure(refusal) }
         if let result = answer.wait(until: SystemClock.steady() + Self.patience, { $0 }) { return result }
-        return state.withLock { state in
+        let late: Result<HistoryPage, HistoryFailure>? = state.withLock { state in
             if let late = answer.withLock({ $0 }) { return late }
             state.isStuck = true
-            state.stats.isHealthy = false
-            return .failure(Self.stuck)
+            state.stats.failure = Self.stuck
+            return nil
         }
+        if late == nil { logStuck("The history cannot be read") }
+        return late ?? .failure(Self.stuck)
     }
 
     /// Writes what waits, and closes the file.
     package func close() {
         state.change { $0.work.isLast = true }
-        state.wait(until: SystemClock.steady() + Self.patience) { $0.isClosed ? () : nil }
+        let isClosed = state.wait(until: SystemClock.steady() + Self.patience) { $0.isClosed ? true : nil }
+        if isClosed == nil { logStuck("The history may lack its last records") }
+    }
+
+    private func logStuck(_ message: String) {
+        log(LogLine(.error, message, component: "history", [LogField("err", Self.stuck.text)]))
     }
 
     private func run(_ storage: consuming HistoryStorage) {
         while true {
             let work = nextWork()
+            storage.noteDropped(work.queue.dropped)
             // Without any work it is time to delete old records.
             if !work.queue.batches.isEmpty || work.queries.isEmpty {
                 let isWritten = storage.write(work.queue.batches)
@@ -102,10 +115,13 @@ package final class History: Sendable {
             }
             for (query, answer) in work.queries {
                 let result = storage.page(query, until: SystemClock.steady() + Self.readingTime)
+                // Before the answer for whoever reads the metrics next, and after it in case the query gave
+                // up.
+                publish(storage, dropped: 0)
                 answer.change { $0 = result }
                 publish(storage, dropped: 0)
             }
-            if work.isLast { return }
+            if work.isLast { return storage.close() }
         }
     }
 
@@ -121,11 +137,11 @@ package final class History: Sendable {
     }
 
     private func publish(_ storage: HistoryStorage, dropped: Int) {
+        var stats = storage.stats
         state.withLock { state in
             state.isStuck = false
-            state.stats.isHealthy = storage.failure == nil
-            state.stats.bytes = storage.bytes
-            state.stats.dropped += UInt64(dropped)
+            stats.dropped = state.stats.dropped + UInt64(dropped)
+            state.stats = stats
         }
     }
 }

@@ -3,15 +3,17 @@ import AMText
 
 /// A block that `HistoryBlockWriter` wrote, in memory of its own.
 final class HistoryBlock {
-    let kind: HistoryKind
+    let kind: HistoryBlockKind
+    let id: Int64
     let texts: UnsafeRawBufferPointer
     private let node: String
     private let records: UnsafeRawBufferPointer
     private let storage: UnsafeMutableRawBufferPointer
 
     /// nil: the bytes are damaged.
-    init?(_ bytes: UnsafeRawBufferPointer, kind: HistoryKind, id: Int64) {
+    init?(_ bytes: UnsafeRawBufferPointer, kind: HistoryBlockKind, id: Int64) {
         self.kind = kind
+        self.id = id
         storage = .allocate(byteCount: bytes.count, alignment: 1)
         storage.copyMemory(from: bytes)
         var row = RowReader(sealed: UnsafeRawBufferPointer(storage), RowSum(UInt64(bitPattern: id)))
@@ -34,6 +36,17 @@ final class HistoryBlock {
         }
     }
 
+    /// The alerts of a `HistoryAlertList`.
+    var listedAlerts: RowReader { RowReader(records) }
+
+    /// The id of the `HistoryAlertList` that a record refers to; nil: it has none.
+    func listID(_ fields: RowReader) -> Int64? {
+        guard kind == .failure else { return nil }
+        var fields = fields
+        _ = (fields.byte(), fields.number(), fields.number())
+        return Int64(bitPattern: fields.fixed())
+    }
+
     /// Reads a reference to a text or a label. Returns: its offset, at most the length of the texts.
     func offset(_ fields: inout RowReader) -> Int {
         let offset = fields.number()
@@ -44,7 +57,7 @@ final class HistoryBlock {
 
     func entry(at offset: Int) -> RowReader { RowReader(UnsafeRawBufferPointer(rebasing: texts[offset...])) }
 
-    /// Decodes a record; nil: it is damaged.
+    /// Decodes a record, without the alerts of a list that it refers to; nil: it is damaged.
     func record(_ fields: RowReader, at position: HistoryPosition, maxAlerts: Int) -> HistoryRecord? {
         var fields = fields
         guard let content = content(&fields, maxAlerts: maxAlerts), fields.isWhole else { return nil }
@@ -59,7 +72,8 @@ final class HistoryBlock {
 
     private func content(_ fields: inout RowReader, maxAlerts: Int) -> HistoryRecord.Content? {
         switch kind {
-        case .notification: return notification(&fields, maxAlerts: maxAlerts).map { .notification($0) }
+        case .notification, .failure:
+            return notification(&fields, maxAlerts: maxAlerts).map { .notification($0) }
         case .alert:
             let alert = alert(&fields)
             return .alert(alert, startsAt: fields.moment(), endsAt: alert.isResolved ? fields.moment() : nil)
@@ -74,19 +88,19 @@ final class HistoryBlock {
     func silence(_ fields: inout RowReader) -> SilenceEvent? {
         guard let action = SilenceEvent.Action(rawValue: text(&fields)) else { return nil }
         let (isByPeer, id) = (fields.byte() == 1, text(&fields))
-        return SilenceRowCodec.read(fields.piece(), id: id).map {
-            SilenceEvent(action, $0, isByPeer: isByPeer)
-        }
+        guard let silence = SilenceRowCodec.read(fields.piece(), id: id) else { return nil }
+        var change = SilenceEvent(action, silence, isByPeer: isByPeer)
+        guard fields.hasMore else { return change }
+        guard let actor = HistoryBlockWriter.Actor(rawValue: fields.byte()) else { return nil }
+        change.actor = actor == .user ? .user(text(&fields)) : .server
+        return change
     }
 
     private func notification(_ fields: inout RowReader, maxAlerts: Int) -> HistoryRecord.Notification? {
         guard let outcome = HistoryBlockWriter.Outcome(rawValue: fields.byte()) else { return nil }
         let (receiver, key) = (text(&fields), text(&fields))
         var alerts: [HistoryRecord.Alert] = []
-        for number in 0..<fields.count(ofSize: 10) {
-            if number < maxAlerts { alerts.append(alert(&fields)) } else { skipAlert(&fields) }
-        }
-        for _ in 0..<fields.count(ofSize: 8) { _ = fields.fixed() }
+        if kind == .failure { _ = fields.fixed() } else { alerts = self.alerts(&fields, most: maxAlerts) }
         var record = HistoryRecord.Notification(
             group: EventGroup(key: key, labels: labels(&fields), receiver: receiver),
             integration: "\(text(&fields))[\(fields.signed())]")
@@ -99,8 +113,19 @@ final class HistoryBlock {
             record.attempt = NotificationAttempt(
                 number: Int(clamping: fields.number()), reason: text(&fields),
                 seconds: Double(fields.number()) / 1e6, failure: outcome == .failed ? text(&fields) : nil)
+            if fields.hasMore { record.attempt?.unreached = text(&fields) }
         }
         return record
+    }
+
+    /// Reads the alerts of a notification to their end. Returns: the first of them.
+    func alerts(_ fields: inout RowReader, most: Int) -> [HistoryRecord.Alert] {
+        var alerts: [HistoryRecord.Alert] = []
+        for number in 0..<fields.count(ofSize: 10) {
+            if number < most { alerts.append(alert(&fields)) } else { skipAlert(&fields) }
+        }
+        for _ in 0..<fields.count(ofSize: 8) { _ = fields.fixed() }
+        return alerts
     }
 
     private func alert(_ fields: inout RowReader) -> HistoryRecord.Alert {

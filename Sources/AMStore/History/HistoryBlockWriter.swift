@@ -1,3 +1,4 @@
+import AMBytes
 import AMCore
 import AMText
 
@@ -7,9 +8,11 @@ import AMText
 /// it, and its length and fields. `HistoryBlock` reads it.
 final class HistoryBlockWriter {
     /// The first byte of a notification.
-    enum Outcome: UInt8 { case delivered, failed, deliveredByPeer }
+    enum Outcome: UInt8 { case delivered, failed, deliveredByPeer, partial }
+    /// Stands for `SilenceEvent.Actor`.
+    enum Actor: UInt8 { case user, server }
 
-    let kind: HistoryKind
+    let kind: HistoryBlockKind
     /// No record lies outside of these positions. The sequence of the lowest one identifies the block.
     private(set) var lowest: HistoryPosition
     private(set) var highest: HistoryPosition
@@ -19,26 +22,31 @@ final class HistoryBlockWriter {
     private var previous = HistoryPosition.first
     private var records = RowWriter()
     private var encoder = RecordEncoder()
+    /// The lists of alerts that its failed attempts refer to, and their size.
+    private var lists: Set<Int64> = []
+    private var listBytes = 0
 
     /// A block ends at this size, because it is written again with every new record. Unit: bytes.
     private static let size = 32 * 1024
     /// It also ends after this time, because it is deleted as a whole. Unit: milliseconds.
     private static let span: Int64 = 3_600_000
 
-    init(_ kind: HistoryKind, from position: HistoryPosition) {
+    init(_ kind: HistoryBlockKind, from position: HistoryPosition) {
         self.kind = kind
         (lowest, highest) = (position, position)
     }
 
-    func hasRoom(at position: HistoryPosition) -> Bool {
-        records.count + encoder.texts.bytes.count < Self.size
+    /// - Parameter room: That of the file. A block and its lists must be a small part of it.
+    func hasRoom(at position: HistoryPosition, of room: Int) -> Bool {
+        records.count + encoder.texts.bytes.count < Self.size && listBytes < room / 16
             && position.milliseconds - lowest.milliseconds < Self.span
             && highest.milliseconds - position.milliseconds < Self.span
     }
 
     /// Shape: call with ascending sequences.
-    func append(_ event: Event, at position: HistoryPosition) {
-        encoder.encode(event)
+    /// Returns: the list of alerts that the record refers to, if no other record of the block does.
+    func append(_ event: Event, at position: HistoryPosition) -> HistoryAlertList? {
+        let list = encoder.encode(event)
         records.signed(position.milliseconds - previous.milliseconds)
         records.signed(position.sequence - previous.sequence)
         records.piece(encoder.fields)
@@ -47,6 +55,9 @@ final class HistoryBlockWriter {
         highest.milliseconds = max(highest.milliseconds, position.milliseconds)
         highest.sequence = position.sequence
         isChanged = true
+        guard let list, lists.insert(list.id).inserted else { return nil }
+        listBytes += list.data.count
+        return list
     }
 
     func encoded(node: String) -> [UInt8] {
@@ -59,6 +70,29 @@ final class HistoryBlockWriter {
     }
 }
 
+/// The alerts of a failed attempt. They are stored apart from its record, so that all attempts with the same
+/// alerts share them.
+/// Shape: a block whose records are the alerts, as a delivered notification has them.
+struct HistoryAlertList {
+    /// The beginning of a digest of its content.
+    let id: Int64
+    let data: [UInt8]
+}
+
+extension HistoryAlertList {
+    init(_ alerts: [NotifiedAlert]) {
+        var encoder = RecordEncoder()
+        encoder.add(alerts)
+        var row = RowWriter(capacity: encoder.fields.count + encoder.texts.bytes.count + 32)
+        row.text("")
+        row.piece(encoder.texts.bytes)
+        row.piece(encoder.fields)
+        let key = row.read { Digest.sha256($0) }.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
+        row.seal(RowSum(key))
+        self.init(id: Int64(bitPattern: key), data: row.bytes)
+    }
+}
+
 /// Writes the fields of records. Those that queries ask about come first.
 private struct RecordEncoder {
     private(set) var texts = HistoryTexts()
@@ -66,17 +100,18 @@ private struct RecordEncoder {
     private(set) var fields = RowWriter()
     private var scratch = RowWriter()
 
-    /// Limit: the alerts of a delivered notification of which only the fingerprint is kept.
+    /// Limit: the alerts of a notification of which only the fingerprint is kept.
     private static let mostFingerprints = 10_000
-    /// Limit: the text of a failure. Unit: bytes.
-    private static let failureLength = 500
+    /// Limit: the text of a failure, that of who was not reached, and the name of a user. Unit: bytes.
+    private static let longestText = 500
 
-    mutating func encode(_ event: Event) {
+    /// Returns: the list of alerts that the fields refer to.
+    mutating func encode(_ event: Event) -> HistoryAlertList? {
         fields.clear()
         switch event {
         case .alertCreated(let alert), .alertFiredAgain(let alert): add(alert, isResolved: false)
         case .alertEnded(let alert): add(alert, isResolved: true)
-        case .notification(let notification): add(notification)
+        case .notification(let notification): return add(notification)
         case .silence(let change):
             add(change.action.rawValue)
             fields.byte(change.isByPeer ? 1 : 0)
@@ -84,6 +119,7 @@ private struct RecordEncoder {
             var row = RowWriter()
             SilenceRowCodec.write(change.silence, to: &row)
             fields.piece(row)
+            add(change.actor)
         case .configuration(let action): add(action.rawValue)
         case .member(let member):
             fields.byte(member.hasJoined ? 1 : 0)
@@ -91,6 +127,18 @@ private struct RecordEncoder {
             add(member.address)
         case .alertGrouped, .alertReleased, .alertSilenced, .alertInhibited:
             preconditionFailure("only events with a kind of record are encoded")
+        }
+        return nil
+    }
+
+    /// It ends the record, and is left out if it is not known.
+    private mutating func add(_ actor: SilenceEvent.Actor) {
+        switch actor {
+        case .unknown: break
+        case .server: fields.byte(HistoryBlockWriter.Actor.server.rawValue)
+        case .user(let name):
+            fields.byte(HistoryBlockWriter.Actor.user.rawValue)
+            add(Truncate.bytes(name, Self.longestText).text)
         }
     }
 
@@ -102,26 +150,18 @@ private struct RecordEncoder {
         if isResolved { fields.moment(alert.times.endsAt) }
     }
 
-    private mutating func add(_ event: NotificationEvent) {
+    private mutating func add(_ event: NotificationEvent) -> HistoryAlertList? {
         let outcome: HistoryBlockWriter.Outcome =
             switch event.origin {
-            case .own(let attempt): attempt.failure == nil ? .delivered : .failed
+            case .own(let attempt):
+                attempt.failure != nil ? .failed : attempt.unreached != nil ? .partial : .delivered
             case .peer: .deliveredByPeer
             }
         fields.byte(outcome.rawValue)
         add(event.group.receiver)
         add(event.group.key)
-        let listed = event.alerts.prefix(HistoryRecord.Notification.mostAlerts)
-        fields.number(UInt64(listed.count))
-        for alert in listed {
-            fields.fixed(alert.fingerprint.rawValue)
-            add(alert.labels)
-            fields.byte(alert.isResolved ? 1 : 0)
-        }
-        // The retries of a large group would fill the file.
-        let others = event.alerts[listed.endIndex...].prefix(outcome == .failed ? 0 : Self.mostFingerprints)
-        fields.number(UInt64(others.count))
-        for alert in others { fields.fixed(alert.fingerprint.rawValue) }
+        let list = outcome == .failed ? HistoryAlertList(event.alerts) : nil
+        if let list { fields.fixed(UInt64(bitPattern: list.id)) } else { add(event.alerts) }
         add(event.group.labels)
         add(event.integration.kind)
         fields.signed(Int64(event.integration.index))
@@ -138,12 +178,27 @@ private struct RecordEncoder {
             add(attempt.reason)
             fields.number(UInt64(exactly: (attempt.seconds * 1e6).rounded()) ?? 0)
             if let failure = attempt.failure { add(Self.kept(of: failure)) }
+            if let unreached = attempt.unreached { add(Self.kept(of: unreached)) }
         }
+        return list
+    }
+
+    mutating func add(_ alerts: [NotifiedAlert]) {
+        let listed = alerts.prefix(HistoryRecord.Notification.mostAlerts)
+        fields.number(UInt64(listed.count))
+        for alert in listed {
+            fields.fixed(alert.fingerprint.rawValue)
+            add(alert.labels)
+            fields.byte(alert.isResolved ? 1 : 0)
+        }
+        let others = alerts[listed.endIndex...].prefix(Self.mostFingerprints)
+        fields.number(UInt64(others.count))
+        for alert in others { fields.fixed(alert.fingerprint.rawValue) }
     }
 
     /// The beginning of an error text, without URLs.
     private static func kept(of failure: String) -> String {
-        Truncate.bytes(failure, failureLength).text.split(separator: " ", omittingEmptySubsequences: false)
+        Truncate.bytes(failure, longestText).text.split(separator: " ", omittingEmptySubsequences: false)
             .map { $0.contains("://") ? ($0.hasSuffix(":") ? "<url>:" : "<url>") : $0 }.joined(separator: " ")
     }
 

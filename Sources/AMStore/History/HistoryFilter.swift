@@ -30,9 +30,20 @@ struct HistoryFilter {
         requiredCount = conditions.count { $0.isRequired }
     }
 
-    /// Visits the records of a block that the query selects.
+    /// Whether the query has a condition on alerts.
+    var asksAboutAlerts: Bool { !conditions.isEmpty || query.fingerprint != nil }
+
+    /// Whether a `HistoryAlertList` has an alert that the query selects.
+    mutating func selects(list: HistoryBlock) -> Bool {
+        guard asksAboutAlerts else { return true }
+        var fields = list.listedAlerts
+        return (conditions.isEmpty || matchLabels(in: list.texts)) && matchesAnyAlert(&fields, list)
+    }
+
+    /// Visits the records of a block that the query selects, apart from the lists that they refer to.
     mutating func select(in block: HistoryBlock, _ visit: (HistoryPosition, RowReader) -> Void) {
-        if !conditions.isEmpty, block.kind != .silence, !matchLabels(in: block.texts) { return }
+        let hasAlerts = block.kind == .alert || block.kind == .notification
+        if !conditions.isEmpty, hasAlerts, !matchLabels(in: block.texts) { return }
         if query.receiver != nil { receivers = Array(repeating: .unknown, count: block.texts.count + 1) }
         block.forEachRecord { position, fields in
             if position >= query.start, position < query.end, matches(fields, block) {
@@ -44,7 +55,7 @@ struct HistoryFilter {
     private mutating func matches(_ fields: RowReader, _ block: HistoryBlock) -> Bool {
         var fields = fields
         switch block.kind {
-        case .notification: return matchesNotification(&fields, block)
+        case .notification, .failure: return matchesNotification(&fields, block)
         case .alert: return matchesAlert(&fields, block)
         case .silence:
             return conditions.isEmpty || block.silence(&fields).map { query.concerns($0.silence) } == true
@@ -53,13 +64,16 @@ struct HistoryFilter {
     }
 
     private mutating func matchesNotification(_ fields: inout RowReader, _ block: HistoryBlock) -> Bool {
-        let hasFailed = fields.byte() == HistoryBlockWriter.Outcome.failed.rawValue
-        guard query.isDelivered != hasFailed, matchesReceiver(at: block.offset(&fields), block) else {
-            return false
-        }
+        let outcome = HistoryBlockWriter.Outcome(rawValue: fields.byte())
+        guard query.isDelivered != (outcome == .failed), !query.isPartial || outcome == .partial,
+            matchesReceiver(at: block.offset(&fields), block)
+        else { return false }
         var key = block.entry(at: block.offset(&fields))
         if let groupKey, !groupKey.withUnsafeBytes({ $0.sameBytes(as: key.piece()) }) { return false }
-        if conditions.isEmpty, query.fingerprint == nil { return true }
+        return !asksAboutAlerts || block.kind == .failure || matchesAnyAlert(&fields, block)
+    }
+
+    private mutating func matchesAnyAlert(_ fields: inout RowReader, _ block: HistoryBlock) -> Bool {
         for _ in 0..<fields.count(ofSize: 10) where matchesAlert(&fields, block) { return true }
         guard conditions.isEmpty else { return false }
         return (0..<fields.count(ofSize: 8)).contains { _ in fields.fixed() == query.fingerprint?.rawValue }

@@ -1,39 +1,44 @@
 import AMCore
 
-/// Events that wait to be written. Alerts have a room of their own, so that a burst of them cannot displace
-/// the other records.
+/// Events that wait to be written. Each share has a room of its own, so that a burst of alerts or of failed
+/// attempts cannot displace the other records.
 struct HistoryQueue: Sendable {
-    /// Limit: the memory that waiting alerts hold, and that the other events hold. Unit: bytes.
+    /// Limit: the memory that the waiting events of one share hold. Unit: bytes.
     static let room = 32 << 20
 
     private(set) var batches: [EventBatch] = []
     private(set) var count = 0
-    private var alertBytes = 0
-    private var otherBytes = 0
+    /// The events that did not fit.
+    private(set) var dropped = 0
+    private var bytes = (alerts: 0, failures: 0, others: 0)
 
     /// Whether it is better to write now than to wait for more.
-    var isWorthWriting: Bool { alertBytes + otherBytes >= 1 << 20 }
+    var isWorthWriting: Bool { bytes.alerts + bytes.failures + bytes.others >= 1 << 20 }
 
     /// Adds the events that the history keeps. Returns: how many of them did not fit.
     mutating func add(_ batch: EventBatch) -> Int {
         var kept = batch
-        var dropped = 0
+        let before = dropped
         kept.events.removeAll { event in
-            guard let kind = event.historyKind(at: batch.time) else { return true }
-            guard (kind == .alert ? alertBytes : otherBytes) < Self.room else {
-                dropped += 1
-                return true
-            }
-            if kind == .alert {
-                alertBytes += Self.size(of: event)
-            } else {
-                otherBytes += Self.size(of: event)
-            }
-            return false
+            guard let share = event.blockKind(at: batch.time)?.share else { return true }
+            let fits =
+                switch share {
+                case .alerts: Self.admit(event, to: &bytes.alerts)
+                case .failures: Self.admit(event, to: &bytes.failures)
+                case .others: Self.admit(event, to: &bytes.others)
+                }
+            if !fits { dropped += 1 }
+            return !fits
         }
         if !kept.events.isEmpty { batches.append(kept) }
         count += kept.events.count
-        return dropped
+        return dropped - before
+    }
+
+    private static func admit(_ event: Event, to bytes: inout Int) -> Bool {
+        guard bytes < room else { return false }
+        bytes += size(of: event)
+        return true
     }
 
     /// An estimate. Unit: bytes.

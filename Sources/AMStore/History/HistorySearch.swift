@@ -1,27 +1,48 @@
 import AMCore
+import AMText
 
 /// Reads one page of a query. Blocks overlap in time, so they are read by their highest position, and a
-/// record is taken when no unread block can hold a later one.
+/// record is taken when no unread block can hold a later one. What is damaged is left out, and the page says
+/// so.
 struct HistorySearch {
+    private struct Candidate {
+        var position: HistoryPosition
+        var fields: RowReader
+        var block: HistoryBlock
+    }
+
+    private enum ListVerdict { case selected, rejected, damaged }
+
     private let query: HistoryQuery
+    private let database: Database
     private let isOutOfTime: () -> Bool
     private var filter: HistoryFilter
     /// Selected records that are not in the page yet. Shape: ascending.
-    private var found: [(position: HistoryPosition, fields: RowReader, block: HistoryBlock)] = []
+    private var found: [Candidate] = []
     private var page = HistoryPage()
+    /// The ids of the damaged blocks and lists that it has met.
+    private(set) var damaged: Set<Int64> = []
 
-    init(_ query: HistoryQuery, isOutOfTime: @escaping () -> Bool) {
+    /// Prepared at its first use: a file of format 1 has no lists.
+    private var listByID: Statement?
+    private var listVerdicts: [Int64: ListVerdict] = [:]
+    private var listAlerts: [Int64: [HistoryRecord.Alert]] = [:]
+
+    init(_ query: HistoryQuery, in database: Database, isOutOfTime: @escaping () -> Bool) {
         self.query = query
+        self.database = database
         self.isOutOfTime = isOutOfTime
         filter = HistoryFilter(query)
     }
 
-    mutating func run(in database: Database) throws(SQLiteFailure) -> HistoryPage {
-        let kinds = query.possibleKinds.map { "'\($0.rawValue)'" }.joined(separator: ",")
+    mutating func run() throws(SQLiteFailure) -> HistoryPage {
+        // A block of no known kind is read too: it may have been of any.
+        let others = HistoryBlockKind.allCases.filter { !$0.isWanted(by: query) }.map { "'\($0.rawValue)'" }
         let blocks = try database.prepare(
             """
-            SELECT newest, last, id, kind, data FROM blocks INDEXED BY blocks_by_time
-            WHERE newest >= ? AND (oldest, id) < (?, ?) AND kind IN (\(kinds)) ORDER BY newest DESC, last DESC
+            SELECT newest, last, id, kind, data, oldest FROM blocks INDEXED BY blocks_by_time
+            WHERE newest >= ? AND (oldest, id) < (?, ?) AND kind NOT IN (\(others.joined(separator: ",")))
+            ORDER BY newest DESC, last DESC
             """)
         blocks.bind(1, query.start.milliseconds)
         blocks.bind(2, query.end.milliseconds)
@@ -29,28 +50,91 @@ struct HistorySearch {
         while try blocks.step() {
             let above = HistoryPosition(milliseconds: blocks.integer(0), sequence: blocks.integer(1) &+ 1)
             guard try take(downTo: above), !endPage(at: above) else { return page }
-            guard let kind = HistoryKind(rawValue: blocks.text(3)),
-                let block = HistoryBlock(blocks.bytes(4), kind: kind, id: blocks.integer(2))
-            else { throw .damagedBlock }
-            var selected = found
-            filter.select(in: block) { selected.append(($0, $1, block)) }
-            found = selected.sorted { $0.position < $1.position }
+            let (id, data) = (blocks.integer(2), blocks.bytes(4))
+            if let kind = HistoryBlockKind(rawValue: blocks.text(3)),
+                let block = HistoryBlock(data, kind: kind, id: id)
+            {
+                try select(in: block)
+            } else {
+                // An empty block stands for one that a repair has already reported.
+                if !data.isEmpty { damaged.insert(id) }
+                noteMissing(from: blocks.integer(5), to: blocks.integer(0))
+            }
         }
         _ = try take(downTo: .first)
         return page
     }
 
+    private mutating func select(in block: HistoryBlock) throws(SQLiteFailure) {
+        var candidates: [Candidate] = []
+        filter.select(in: block) { candidates.append(Candidate(position: $0, fields: $1, block: block)) }
+        if candidates.isEmpty { return }
+        for candidate in candidates where try isSelectedByList(candidate) { found.append(candidate) }
+        found.sort { $0.position < $1.position }
+    }
+
     /// Moves records into the page. Returns: false if the page has ended.
     private mutating func take(downTo lowest: HistoryPosition) throws(SQLiteFailure) -> Bool {
-        while let (position, fields, block) = found.last, position >= lowest {
-            guard let record = block.record(fields, at: position, maxAlerts: query.maxAlerts) else {
-                throw .damagedBlock
-            }
-            page.records.append(record)
+        while let next = found.last, next.position >= lowest {
+            if let record = try record(next) { page.records.append(record) }
             found.removeLast()
-            if !found.isEmpty, endPage(at: position) { return false }
+            if !found.isEmpty, endPage(at: next.position) { return false }
         }
         return true
+    }
+
+    private mutating func record(_ candidate: Candidate) throws(SQLiteFailure) -> HistoryRecord? {
+        let (position, block) = (candidate.position, candidate.block)
+        guard var record = block.record(candidate.fields, at: position, maxAlerts: query.maxAlerts) else {
+            damaged.insert(block.id)
+            noteMissing(from: position.milliseconds, to: position.milliseconds)
+            return nil
+        }
+        guard query.maxAlerts > 0, let id = block.listID(candidate.fields),
+            case .notification(var notification) = record.content
+        else { return record }
+        if listAlerts[id] == nil, let list = try list(id) {
+            var fields = list.listedAlerts
+            listAlerts[id] = list.alerts(&fields, most: query.maxAlerts)
+        }
+        if listAlerts[id] == nil { noteMissing(from: position.milliseconds, to: position.milliseconds) }
+        notification.alerts = listAlerts[id] ?? []
+        record.content = .notification(notification)
+        return record
+    }
+
+    private mutating func isSelectedByList(_ candidate: Candidate) throws(SQLiteFailure) -> Bool {
+        guard filter.asksAboutAlerts, let id = candidate.block.listID(candidate.fields) else { return true }
+        if listVerdicts[id] == nil {
+            let verdict: ListVerdict =
+                if let list = try list(id) { filter.selects(list: list) ? .selected : .rejected } else {
+                    .damaged
+                }
+            listVerdicts[id] = verdict
+        }
+        let time = candidate.position.milliseconds
+        if listVerdicts[id] == .damaged { noteMissing(from: time, to: time) }
+        return listVerdicts[id] == .selected
+    }
+
+    /// nil: it is damaged or lost.
+    private mutating func list(_ id: Int64) throws(SQLiteFailure) -> HistoryBlock? {
+        let row = if let listByID { listByID } else { try database.prepare(HistorySchema.listByID) }
+        listByID = row
+        defer { row.reset() }
+        row.bind(1, id)
+        guard try row.step() else { return nil }
+        let list = HistoryBlock(row.bytes(0), kind: .notification, id: id)
+        if list == nil { damaged.insert(id) }
+        return list
+    }
+
+    /// Unit: milliseconds, which damage may have made any number.
+    private mutating func noteMissing(from oldest: Int64, to newest: Int64) {
+        let lastYear: Int64 = 253_402_300_799_999
+        let end = max(0, min(newest, query.end.milliseconds, lastYear))
+        let start = min(end, max(0, oldest, query.start.milliseconds))
+        page.noteMissing(HistoryPosition(milliseconds: start).time...HistoryPosition(milliseconds: end).time)
     }
 
     /// Ends the page if it is full or has taken too long, but only where the next one would begin further on.

@@ -2,36 +2,61 @@ import AMCore
 import AMSystem
 import AMText
 
-/// Keeps a usable history file: opens it again after a failure, and sets it aside if it is damaged.
+/// Keeps a usable history file: opens it again after a failure, repairs it if it is damaged, and logs what
+/// goes wrong.
 struct HistoryStorage {
-    let folder: StorageFolder
-    let node: String
-    let options: HistoryOptions
-    let log: @Sendable (LogLine) -> Void
-    private(set) var file: HistoryFile?
-    /// Why the latest records could not be written.
-    private(set) var failure: HistoryFailure?
+    private let folder: StorageFolder
+    private let node: String
+    private let options: HistoryOptions
+    private let log: @Sendable (LogLine) -> Void
+    private var file: HistoryFile?
+    private var known = HistoryStats()
+    /// The ids of the damaged blocks that were reported.
+    private var damaged: Set<Int64> = []
+    /// Why the last repair failed, and when the next one may be tried.
+    private var failedRepair: (failure: HistoryFailure, until: SteadyTime)?
+    /// Records that found no room in the queue and were not logged yet, and when that may be done.
+    private var unlogged = (count: 0, from: SteadyTime(nanoseconds: 0))
 
-    var bytes: Int { file?.bytes ?? folder.size(of: HistoryFile.name) ?? 0 }
+    /// The least time between two lines about dropped records, and after a repair that failed.
+    private static let pause = GoDuration.minutes(1)
+
+    init(
+        folder: StorageFolder, node: String, options: HistoryOptions,
+        log: @escaping @Sendable (LogLine) -> Void
+    ) {
+        self.folder = folder
+        self.node = node
+        self.options = options
+        self.log = log
+        known.retention = options.retention
+    }
+
+    /// Without the number of dropped records.
+    var stats: HistoryStats {
+        var stats = known
+        stats.bytes = file?.bounds.bytes ?? folder.size(of: HistoryFile.name) ?? 0
+        return stats
+    }
 
     /// Returns: whether the events were written.
     mutating func write(_ batches: [EventBatch]) -> Bool {
+        let evicted: [HistoryShare: Int]
         switch use({ (file) throws(SQLiteFailure) in try file.append(batches, at: SystemClock.wall()) }) {
-        case .success:
-            if !batches.isEmpty, failure.take() != nil {
-                log(LogLine(.info, "The history is written again", component: "history"))
-            }
-            return true
+        case .success(let bytes): evicted = bytes
         case .failure(let error):
-            if failure != error {
-                log(
-                    LogLine(
-                        .error, "The history cannot be written", component: "history",
-                        [LogField("err", error.text)]))
-            }
-            failure = error
+            fail(error)
             return false
         }
+        known.evictedBytes.merge(evicted.mapValues { UInt64($0) }, uniquingKeysWith: +)
+        do throws(SQLiteFailure) {
+            try file?.checkpointIfDue()
+            if !batches.isEmpty, known.failure.take() != nil { say(.info, "The history is written again") }
+        } catch {
+            file = nil
+            fail(failure(error))
+        }
+        return true
     }
 
     mutating func page(_ query: HistoryQuery, until end: SteadyTime) -> Result<HistoryPage, HistoryFailure> {
@@ -40,32 +65,97 @@ struct HistoryStorage {
         }
     }
 
+    /// Logs that records found no room in the queue.
+    mutating func noteDropped(_ count: Int, isLast: Bool = false) {
+        unlogged.count += count
+        guard unlogged.count > 0, isLast || SystemClock.isDue(unlogged.from) else { return }
+        let fields = [LogField("records", .int(unlogged.count))]
+        say(.warn, "Records came faster than the history can write, and were dropped", fields)
+        unlogged = (0, SystemClock.steady() + Self.pause)
+    }
+
+    mutating func close() {
+        noteDropped(0, isLast: true)
+        do throws(SQLiteFailure) { try file.take()?.close() } catch { fail(failure(error)) }
+    }
+
     private mutating func use<Value>(
-        mayStartOver: Bool = true, _ body: (HistoryFile) throws(SQLiteFailure) -> Value
+        _ body: (HistoryFile) throws(SQLiteFailure) -> Value
     ) -> Result<Value, HistoryFailure> {
-        if file?.isInPlace == false { file = nil }
+        var result = attempt(body)
+        // An error of reading may pass.
+        if case .failure(let error) = result, error.meansDamagedHistory { result = attempt(body) }
+        if case .failure(let error) = result, error.meansDamagedHistory {
+            if let failure = repair(error) { return .failure(failure) }
+            result = attempt(body)
+        }
+        return result.mapError { failure($0) }
+    }
+
+    private mutating func attempt<Value>(
+        _ body: (HistoryFile) throws(SQLiteFailure) -> Value
+    ) -> Result<Value, SQLiteFailure> {
+        if file?.isInPlace == false {
+            file = nil
+            say(.warn, "The history's file was moved or removed while in use")
+        }
         do throws(SQLiteFailure) {
+            if file == nil { try HistoryRepair(folder).finishInterrupted() }
             let open = if let file { file } else { try HistoryFile(folder: folder.path, node: node, options) }
             file = open
-            return .success(try body(open))
+            let value = try body(open)
+            known.oldestRecords = open.bounds.oldestRecords
+            report(damaged: open.damaged)
+            return .success(value)
         } catch {
             file = nil
-            if mayStartOver, error.meansDamage, setAside(error) { return use(mayStartOver: false, body) }
-            return .failure(HistoryFailure("\(folder.path)/\(HistoryFile.name): \(error.text)"))
+            return .failure(error)
         }
     }
 
-    private func setAside(_ damage: SQLiteFailure) -> Bool {
-        let name = AsideName.free(for: HistoryFile.name, at: SystemClock.wall(), isTaken: folder.has)
-        do throws(JournalFailure) {
-            for suffix in ["-wal", ""] where folder.has(HistoryFile.name + suffix) {
-                try folder.rename(HistoryFile.name + suffix, to: name + suffix)
-            }
+    private mutating func report(damaged ids: Set<Int64>) {
+        let new = ids.subtracting(damaged)
+        guard !new.isEmpty else { return }
+        damaged.formUnion(new)
+        known.damaged += new.count
+        let fields = [LogField("file", path), LogField("blocks", .int(new.count))]
+        say(.error, "The history has damaged blocks, whose records are lost", fields)
+    }
+
+    /// Returns: why the file is still damaged; nil: it was replaced.
+    private mutating func repair(_ damage: SQLiteFailure) -> HistoryFailure? {
+        if let failedRepair, !SystemClock.isDue(failedRepair.until) { return failedRepair.failure }
+        if failedRepair.take() == nil { known.damaged += 1 }
+        var fields = [LogField("file", path), LogField("err", damage.text)]
+        do throws(SQLiteFailure) {
+            let outcome = try HistoryRepair(folder).run(at: SystemClock.wall())
+            fields += [LogField("kept_blocks", .int(outcome.kept)), LogField("lost", .int(outcome.lost))]
+            if let name = outcome.aside { fields.append(LogField("kept_as", name)) }
+            say(.error, "The history was damaged; what can be read is kept", fields)
+            return nil
         } catch {
-            return false
+            fields.append(LogField("repair_err", error.text))
+            say(.error, "The history is damaged and cannot be repaired now", fields)
+            let failure = HistoryFailure("\(path): \(damage.text); repair: \(error.text)")
+            failedRepair = (failure, SystemClock.steady() + Self.pause)
+            return failure
         }
-        let fields = [LogField("err", damage.text), LogField("kept_as", name)]
-        log(LogLine(.error, "The history is damaged and begins anew", component: "history", fields))
-        return true
+    }
+
+    private var path: String { folder.path + "/" + HistoryFile.name }
+
+    private func failure(_ error: SQLiteFailure) -> HistoryFailure {
+        HistoryFailure("\(path): \(error.text)")
+    }
+
+    private mutating func fail(_ failure: HistoryFailure) {
+        if known.failure != failure {
+            say(.error, "The history cannot be written", [LogField("err", failure.text)])
+        }
+        known.failure = failure
+    }
+
+    private func say(_ level: LogLevel, _ message: String, _ fields: [LogField] = []) {
+        log(LogLine(level, message, component: "history", fields))
     }
 }

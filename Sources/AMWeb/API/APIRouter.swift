@@ -25,6 +25,8 @@ struct APIRouter {
     let target: RequestTarget
     /// Without the prefix, still escaped.
     let path: String
+    /// The user of basic authentication.
+    var basicUser: String?
 
     private static let root = "/api/v2/"
 
@@ -93,6 +95,9 @@ struct APIRouter {
         return answer
     }
 
+    /// Whom the history names for a change.
+    private var actor: String? { options.interface.user(of: request) ?? basicUser }
+
     private var revalidation: Revalidation { Revalidation(request, options) }
 
     private func perform(_ operation: Operation, _ reader: inout QueryReader) -> WebAction {
@@ -109,13 +114,14 @@ struct APIRouter {
                 return GroupsEndpoint(options: options).get(try reader.alerts(), muted: muted, revalidation)
             case (.silences, "GET"): return SilencesEndpoint.list(try reader.silences(), revalidation)
             case (.silences, _):
-                return SilencesEndpoint.post(request, user: options.interface.user(of: request))
+                return SilencesEndpoint.post(request, user: options.interface.user(of: request), by: actor)
             case (.silence(let id), let method):
                 guard UUIDForm.isValid(id) else {
                     let text = "silenceID in path must be of type uuid: \(Quote.quote(id))"
                     return .answer(Responses.framework(422, code: 601, text))
                 }
-                return method == "GET" ? SilencesEndpoint.get(id: id) : SilencesEndpoint.delete(id: id)
+                if method == "GET" { return SilencesEndpoint.get(id: id) }
+                return SilencesEndpoint.delete(id: id, by: actor)
             }
         } catch {
             return .answer(Responses.problem(400, error.text))

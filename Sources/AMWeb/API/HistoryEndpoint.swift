@@ -36,6 +36,11 @@ struct HistoryEndpoint {
         "the history cannot be read: " + failure.text
     }
 
+    private static func text(_ missing: ClosedRange<Timestamp>) -> String {
+        "the history is damaged: records from \(missing.lowerBound.apiText()) to "
+            + "\(missing.upperBound.apiText()) may be missing"
+    }
+
     private static func query(_ reader: inout QueryReader) throws(APIError) -> HistoryQuery {
         let alerts = try reader.alerts()
         let given = reader.query
@@ -51,9 +56,10 @@ struct HistoryEndpoint {
             query.end = min(query.end, cursor)
         }
         query.fingerprint = try given.fingerprint()
-        query.isDelivered = try given.value("outcome", "delivered or failed") {
-            ["delivered": true, "failed": false][$0]
+        query.isDelivered = try given.value("outcome", "delivered, partial or failed") {
+            ["delivered": true, "partial": true, "failed": false][$0]
         }
+        query.isPartial = given.last("outcome") == "partial"
         query.isResolved = try given.value("status", "firing or resolved") {
             ["firing": false, "resolved": true][$0]
         }
@@ -72,28 +78,42 @@ struct HistoryEndpoint {
         var out = JSONObject()
         out.objects("records", page.records.map(\.json))
         if let next = page.next { out.text("cursor", next.description) }
+        if let missing = page.missing { out.text("warning", text(missing)) }
         return Responses.json(200, out.body())
     }
 
+    private struct Export {
+        /// A page that was read and is not sent yet.
+        var ready: HistoryPage?
+        /// Where the next page ends; nil: the export is over.
+        var next: HistoryPosition?
+        var left: Int
+        /// Collects what the pages lack.
+        var all = HistoryPage()
+    }
+
     /// Sends a page and those after it, up to `total` records. Each is read when the client has taken the
-    /// last.
+    /// last. The status has been sent by then, so only a last line can say that the export is incomplete.
     private static func export(
         _ first: HistoryPage, of query: HistoryQuery, total: Int, _ source: @escaping HistorySource
     ) -> HTTPResponse {
-        let progress = Mutex<(ready: HistoryPage?, next: HistoryPosition?, left: Int)>(
-            (first, query.end, total))
+        let progress = Mutex(Export(ready: first, next: query.end, left: total))
         let body = HTTPBody.stream {
-            let (ready, next, left) = progress.withLock { $0 }
-            guard let next, left > 0 else { return nil }
+            var export = progress.withLock { $0 }
+            guard let next = export.next else { return nil }
+            defer { progress.withLock { [export] in $0 = export } }
             var rest = query
-            (rest.end, rest.limit) = (next, min(left, 2000))
-            switch ready.map(Result.success) ?? source(rest) {
+            (rest.end, rest.limit) = (next, min(export.left, 2000))
+            switch export.ready.take().map(Result.success) ?? source(rest) {
             case .success(let page):
-                progress.withLock { $0 = (nil, page.next, left - page.records.count) }
-                return page.records.flatMap { $0.json.body() }
+                export.left -= page.records.count
+                export.next = export.left > 0 ? page.next : nil
+                if let missing = page.missing { export.all.noteMissing(missing) }
+                let lines = page.records.flatMap { $0.json.body() }
+                guard export.next == nil, let missing = export.all.missing else { return lines }
+                return lines + JSONObject(sorting: [("error", text(missing))]).body()
             case .failure(let failure):
-                // The status has been sent, so only a line can say that the export is incomplete.
-                progress.withLock { $0.next = nil }
+                export.next = nil
                 return JSONObject(sorting: [("error", text(failure))]).body()
             }
         }

@@ -23,6 +23,8 @@ extension HistoryRecord {
             begin(.silence)
             out.boolIfTrue("byPeer", change.isByPeer)
             out.text("action", change.action.rawValue)
+            if case .user(let name) = change.actor { out.text("changedBy", name) }
+            out.boolIfTrue("byServer", change.actor == .server)
             out.add(change.silence)
         case .config(let action):
             begin(.config)
@@ -47,6 +49,7 @@ extension JSONObject {
         text("outcome", notification.attempt?.failure == nil ? "delivered" : "failed")
         if let attempt = notification.attempt {
             textIfAny("error", attempt.failure ?? "")
+            textIfAny("unreached", attempt.unreached ?? "")
             text("reason", attempt.reason)
             integer("attempt", attempt.number)
             number("seconds", attempt.seconds)

@@ -29,8 +29,8 @@ enum SilencesEndpoint {
     }
 
     /// DELETE /silence/{id}.
-    static func delete(id: String) -> WebAction {
-        .input({ .expireSilence(id: id, $0) }) { reply in
+    static func delete(id: String, by actor: String?) -> WebAction {
+        .input({ .expireSilence(id: id, $0, user: actor) }) { reply in
             switch reply {
             case .notFound: Responses.empty(404)
             case .refused(let text): Responses.problem(500, text)
@@ -43,7 +43,7 @@ enum SilencesEndpoint {
 
     /// POST /silences.
     /// - Parameter user: Replaces the posted author.
-    static func post(_ request: HTTPRequest, user: String?) -> WebAction {
+    static func post(_ request: HTTPRequest, user: String?, by actor: String?) -> WebAction {
         if let refusal = RequestBody.problem(request, name: "silence") { return .answer(refusal) }
         return .decode { context in
             do throws(BodyFault) {
@@ -51,6 +51,7 @@ enum SilencesEndpoint {
                 case .refused(let fault): return .answer(Responses.schema(fault))
                 case .draft(var draft):
                     draft.createdBy = user ?? draft.createdBy
+                    draft.user = actor
                     draft.warning = draft.contradiction
                     if let text = draft.requestError(now: context.now.wall) {
                         return .answer(Responses.problem(400, text))

@@ -33,7 +33,7 @@ struct StatusEndpoint {
             JSONText.append("revision", version.revision, to: &body)
             JSONText.append("version", version.version, to: &body)
             body.append(UInt8(ascii: "}"))
-            let ofStorage = options.journalWarnings()
+            let ofStorage = options.journalWarnings() + (options.historyStats()?.warnings ?? [])
             Self.append(warnings: (context.view.cluster?.warnings ?? []) + ofStorage, to: &body)
             body.append(contentsOf: "}\n".utf8)
             return Responses.json(200, body)

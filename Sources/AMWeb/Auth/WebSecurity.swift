@@ -81,6 +81,11 @@ package struct WebSecurity: Sendable, Equatable {
         return earlier.users[user] == hash
     }
 
+    /// The user of a request that `decide` has allowed; nil: no user is required, so none was checked.
+    package func user(of request: HTTPRequest) -> String? {
+        users.isEmpty ? nil : BasicCredentials.read(request)?.user
+    }
+
     private var unauthorized: HTTPResponse {
         var answer = Responses.error(401, "Unauthorized")
         answer.headers.add("WWW-Authenticate", "Basic")

@@ -38,6 +38,7 @@ struct ServerStateEndpoint {
             out.object("reload", reload(context))
             out.object("counts", counts(context.view, at: context.now.wall))
             out.object("storage", storage(context.view))
+            if let history = options.historyStats() { out.object("history", history.json) }
             out.object("flags", JSONObject(sorting: options.interface.flags.map { ($0.key, $0.value) }))
             return Responses.json(200, out.body())
         }

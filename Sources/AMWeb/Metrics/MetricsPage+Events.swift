@@ -1,4 +1,5 @@
 internal import AMCore
+internal import AMText
 
 /// The numbers behind the metrics of the event recorder.
 package struct EventRecorderStats: Sendable {
@@ -31,6 +32,15 @@ extension MetricCatalogue {
     static let historyBytes = gauge("amserver_history_bytes", "The size of history.db.")
     static let historyDropped = counter(
         "amserver_history_dropped_total", "Records that found no room in the queue or could not be written.")
+    static let historyDamaged = counter(
+        "amserver_history_damaged_total", "Damaged blocks and files of the history that were found.")
+    static let historyRetention = gauge(
+        "amserver_history_retention_seconds", "How long the history keeps records while it has room.")
+    static let historyOldest = gauge(
+        "amserver_history_oldest_record_timestamp_seconds", "The time to which the history reaches back.")
+    static let historyEvicted = counter(
+        "amserver_history_evicted_bytes_total", "Records that were deleted early because the history is full."
+    )
 
     static let eventsRecorded = counter("alertmanager_events_recorded_total", "Events handed to an output.")
     static let eventBytes = counter(
@@ -55,6 +65,14 @@ extension MetricsPage {
             page.add(MetricCatalogue.historyHealthy, history.isHealthy ? 1.0 : 0.0)
             page.add(MetricCatalogue.historyBytes, Double(history.bytes))
             page.add(MetricCatalogue.historyDropped, history.dropped)
+            page.add(MetricCatalogue.historyDamaged, Double(history.damaged))
+            page.add(MetricCatalogue.historyRetention, history.retention.inSeconds)
+            for share in HistoryShare.allCases {
+                let label = ("share", share.rawValue)
+                page.add(MetricCatalogue.historyEvicted, history.evictedBytes[share] ?? 0, label)
+                guard let oldest = history.oldestRecords[share] else { continue }
+                page.add(MetricCatalogue.historyOldest, Double(oldest.seconds), label)
+            }
         }
         page.add(MetricCatalogue.spansDropped, facts.server.droppedSpans)
         guard let recorder = facts.server.eventRecorder else { return }

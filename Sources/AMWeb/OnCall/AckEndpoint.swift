@@ -101,7 +101,9 @@ struct AckEndpoint {
                 by: author, from: page.now, until: page.now + duration,
                 sizeLimit: options.interface.maxSilenceBytes)
         else { throw APIError(text: "these alerts have neither a common label nor names") }
-        return draft
+        var named = draft
+        named.user = options.interface.user(of: request)
+        return named
     }
 }
 

@@ -164,6 +164,7 @@ interface ApiServerStatus {
   reload: { at: string; success: boolean; error?: string; loadedAt: string };
   counts: { groups: number; receivers: number };
   storage: { path: string; sizeBytes: number; retention: number; failure?: string };
+  history?: { failure?: string };
   flags: Record<string, string>;
 }
 
@@ -181,6 +182,7 @@ interface NotificationRecord {
   reason?: string;
   outcome: "delivered" | "failed";
   error?: string;
+  unreached?: string;
   seconds?: number;
   byPeer?: boolean;
   alerts: { fingerprint: string; labels: Labels }[];
@@ -201,6 +203,8 @@ interface SilenceRecord extends PostableSilence {
   time: string;
   action: "created" | "updated" | "expired";
   id: string;
+  changedBy?: string;
+  byServer?: boolean;
 }
 
 interface ServerRecord {

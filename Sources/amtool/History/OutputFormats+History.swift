@@ -34,7 +34,9 @@ extension OutputFormats {
         switch record.content {
         case .notification(let sent):
             let event: FittedTable.Cell =
-                sent.outcome == "failed" ? .init("not delivered", .red) : .init("notified")
+                sent.outcome == "failed"
+                ? .init("not delivered", .red)
+                : sent.unreached.isEmpty ? .init("notified") : .init("partly notified", .yellow)
             let names = Set(sent.alerts.map(\.name)).sorted().joined(separator: " ")
             let subject = Self.subject(sent.groupLabels, name: names)
             return (event, subject.isEmpty ? sent.groupKey : subject, details(of: sent))
@@ -53,7 +55,7 @@ extension OutputFormats {
             let times = action == "expired" ? "" : start + "until " + date(silence.endsAt, zone)
             return (
                 .init("\(kind) \(action)", .blue), matchers.joined(separator: " "),
-                [times, "\(silence.createdBy): \(silence.comment)", isExtended ? silence.id : ""]
+                [times] + Self.people(record, action, silence) + [isExtended ? silence.id : ""]
             )
         case .config("loaded"): return (.init("server started"), "", [])
         case .config("failed"): return (.init("reload failed", .red), "", [])
@@ -63,6 +65,16 @@ extension OutputFormats {
         }
     }
 
+    /// Who changed a silence, then its author and comment. The author must not seem to have ended it.
+    private static func people(
+        _ record: APIHistoryRecord, _ action: String, _ silence: PostableSilence
+    ) -> [String] {
+        let author = "\(silence.createdBy): \(silence.comment)"
+        let actor = record.isByServer ? "the server" : record.changedBy
+        if action != "expired", actor.isEmpty || actor == silence.createdBy { return [author] }
+        return [actor.isEmpty ? "" : "by " + actor, "author " + author]
+    }
+
     private func details(of sent: APIHistoryRecord.Notification) -> [String] {
         var details = ["\(sent.receiver)/\(sent.integration)"]
         if sent.firing > 0 { details.append("\(sent.firing) firing") }
@@ -70,6 +82,7 @@ extension OutputFormats {
         details.append(sent.reason)
         if sent.attempt > 1 { details.append("attempt \(sent.attempt)") }
         details.append(sent.error)
+        if !sent.unreached.isEmpty { details.append("not reached: " + sent.unreached) }
         guard output == .extended else { return details }
         if sent.attempt > 0 { details.append("took \((sent.seconds * 1000).rounded() / 1000)s") }
         return details + sent.alerts.map { "\($0.status) {\(Self.words($0.labels))}" }

@@ -38,7 +38,8 @@ extension ToolOptions {
             )
             .short("r"),
             .string(
-                "outcome", \.history.outcome, help: "Show notifications with this outcome: delivered, failed."
+                "outcome", \.history.outcome,
+                help: "Show notifications with this outcome: delivered, partial, failed."
             ),
             .string(
                 "fingerprint", \.history.fingerprint,
@@ -100,9 +101,13 @@ extension Tool {
     {
         let client = try await client()
         var query = query
+        var warnings: Set<String> = []
         do throws(ClientError) {
             repeat {
                 let page = try await client.history(query)
+                if let warning = page.warning, warnings.insert(warning).inserted {
+                    warn("Warning: " + warning)
+                }
                 query.cursor = take(page.records) ? page.cursor : nil
             } while query.cursor != nil
         } catch {

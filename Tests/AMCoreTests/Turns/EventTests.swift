@@ -86,6 +86,24 @@ import Testing
             first.events.isEmpty && second.events.flatMap(\.events).map(Self.words) == ["silence created"])
     }
 
+    @Test func `a change of a silence names its user, or the server`() {
+        var scene = Self.scene()
+        var draft = SilenceDraft("A", 0...9_000)
+        draft.user = "author"
+        let id = scene.set(draft, at: 0)
+        (draft.id, draft.user) = (id, "editor")
+        scene.set(draft, at: 0)
+        scene.turn([.expireSilence(id: id, scene.request(), user: "other")])
+        scene.set(SilenceDraft("B", 0...9_000, ["amserver_until_resolved": "1m"]), at: 1)
+        scene.fire("B", at: 10)
+        scene.resolve("B", at: 20)
+        scene.advance(to: 1_000)
+        let actors = scene.events.compactMap { event -> SilenceEvent.Actor? in
+            if case .silence(let change) = event { change.actor } else { nil }
+        }
+        #expect(actors == [.user("author"), .user("editor"), .user("other"), .unknown, .server, .server])
+    }
+
     @Test(arguments: [true, false]) func `a node reports what its peer did`(sendResolved: Bool) {
         var scene = ClusterScene(.simple(sendResolved: sendResolved), count: 2) { _, options in
             options.cluster?.settleTimeout = .zero

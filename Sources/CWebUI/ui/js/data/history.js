@@ -18,8 +18,9 @@ export const MOST_RECORDS = 5000;
 /**
  * The newest records, at most `most`; none if the server keeps no history.
  * @param {QueryValues} query
+ * @param {() => void} [onDamage] called if records may be missing because the history is damaged
  */
-export async function fetchRecords(query, most = MOST_RECORDS) {
+export async function fetchRecords(query, most = MOST_RECORDS, onDamage) {
   /** @type {HistoryRecord[]} */
   const records = [];
   if (!store.has("history")) return records;
@@ -28,6 +29,7 @@ export async function fetchRecords(query, most = MOST_RECORDS) {
   do {
     const page = await getJson(`${API_OWN}/history`, { ...query, limit: most, cursor });
     records.push(...page.records);
+    if (page.warning) onDamage?.();
     cursor = page.cursor;
   } while (cursor && records.length < most);
   return records.slice(0, most);

@@ -21,13 +21,20 @@ export function describeRecord(record) {
   const at = Date.parse(record.time);
   switch (record.kind) {
     case "notification": {
-      const { receiver, integration, error, reason, seconds, byPeer } = record;
+      const { receiver, integration, error, unreached, reason, seconds, byPeer } = record;
       const took = seconds !== undefined && `${formatNumber(Math.round(seconds * SECOND))}\u00a0ms`;
       if (record.outcome === "failed")
         return {
           at,
           title: `Notifying ${receiver} failed`,
           note: `${integration}: ${error}`,
+          tone: "failed",
+        };
+      if (unreached)
+        return {
+          at,
+          title: `${deliveryTitle(receiver, reason)} in part`,
+          note: `${integration} did not reach ${unreached}`,
           tone: "failed",
         };
       return {
@@ -44,7 +51,7 @@ export function describeRecord(record) {
     }
     case "silence": {
       const noun = record.annotations?.amserver_ack ? "Acknowledgement" : "Silence";
-      return { at, title: `${noun} ${record.action}`, note: `${record.createdBy}: ${record.comment}` };
+      return { at, title: `${noun} ${record.action}`, note: silenceNote(record) };
     }
     case "config":
       return {
@@ -55,6 +62,17 @@ export function describeRecord(record) {
     case "member":
       return { at, title: `Peer ${record.address} ${record.action}` };
   }
+}
+
+/**
+ * Who changed a silence, then its author and comment. The author must not seem to have ended it.
+ * @param {SilenceRecord} record
+ */
+function silenceNote({ action, changedBy, byServer, createdBy, comment }) {
+  const author = `${createdBy}: ${comment}`;
+  const actor = byServer ? "the server" : changedBy;
+  if (action !== "expired" && (!actor || actor === createdBy)) return author;
+  return joinPresent([actor && `by ${actor}`, `author ${author}`]);
 }
 
 /** @param {string} receiver */

@@ -68,6 +68,7 @@ export class HistoryPage {
         [
           notificationCounts(shown.records, period),
           answer.isCut && " There are more records than are shown: narrow the period or filter by a label. ",
+          answer.isDamaged && " The history is damaged, so records may be missing. ",
           this.#query.error,
         ],
         this.#rangeControls(),
@@ -128,13 +129,19 @@ function historyRequest({ from, to }) {
  * @param {ReturnType<typeof historyRequest>} request
  */
 async function fetchHistory({ start, end, filter }) {
+  let isDamaged = false;
+  /** @param {QueryValues} query */
+  const fetchKind = (query) =>
+    fetchRecords(query, MOST_RECORDS, () => {
+      isDamaged = true;
+    });
   const lists = await Promise.all([
     // Without an end: an alert that resolved later may have fired in the period.
-    fetchRecords({ kind: "alert", start, filter }),
-    fetchRecords({ kind: "notification", start, end, filter, maxAlerts: filter.length ? 100 : 10 }),
-    fetchRecords({ kind: "silence,config,member", start }),
+    fetchKind({ kind: "alert", start, filter }),
+    fetchKind({ kind: "notification", start, end, filter, maxAlerts: filter.length ? 100 : 10 }),
+    fetchKind({ kind: "silence,config,member", start }),
   ]);
-  return { records: lists.flat(), isCut: lists.some((list) => list.length === MOST_RECORDS) };
+  return { records: lists.flat(), isDamaged, isCut: lists.some((list) => list.length === MOST_RECORDS) };
 }
 
 /**

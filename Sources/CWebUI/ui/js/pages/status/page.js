@@ -89,6 +89,7 @@ function problemsOf(status, own) {
       !own.reload.success &&
       `The last reload failed, so the configuration of ${calendar.moment(own.reload.loadedAt)} is in force: ${own.reload.error}`,
     own?.storage.failure && `The storage fails: ${own.storage.failure}`,
+    own?.history?.failure && `The history cannot be written: ${own.history.failure}`,
     ...store.failures.map(
       ({ receiver, name, since, error }) =>
         `${receiver} (${name}) has been failing since ${calendar.moment(since)}: ${error}`,

@@ -1,0 +1,139 @@
+import AMCore
+import AMText
+
+/// Keeps `history.db` within its retention and its room.
+///
+/// A full file loses its oldest blocks. Those of alerts go first while they are more than half of it, and
+/// those of failed attempts while they are more than a quarter. So neither a burst of alerts nor a receiver
+/// that is down displaces the record of who was notified and who silenced what.
+struct HistoryBounds {
+    struct Deleted {
+        var blocks: Set<Int64> = []
+        /// What went for lack of room.
+        var evictedBytes: [HistoryShare: Int] = [:]
+    }
+
+    /// The file does not grow into the last part of the disk, which the journal needs. Unit: bytes.
+    static let reserve = 64 << 20
+
+    private let database: Database
+    private let options: HistoryOptions
+    /// The size of the file without its write-ahead log.
+    private(set) var bytes = 0
+    /// The size that the file may have now.
+    private(set) var room: Int
+    /// The largest size that it has had; it may keep that on a full disk.
+    private var largest = HistoryOptions.leastBytes
+    private(set) var oldestRecords: [HistoryShare: Timestamp] = [:]
+
+    init(_ database: Database, _ options: HistoryOptions) throws(SQLiteFailure) {
+        self.database = database
+        self.options = options
+        room = options.maxBytes
+        bytes = try usedBytes()
+        try findOldestRecords()
+    }
+
+    /// Call for each block that is written.
+    mutating func note(_ share: HistoryShare, from time: Timestamp) {
+        oldestRecords[share] = min(oldestRecords[share] ?? time, time)
+    }
+
+    mutating func measureRoom() {
+        // Deleting whole blocks leaves the file a little smaller than its room, which must not add up.
+        largest = max(largest, bytes)
+        let onVolume = FileCalls.freeBytes(at: database.path).map { max(largest, bytes + $0 - Self.reserve) }
+        room = min(options.maxBytes, onVolume ?? .max)
+    }
+
+    /// Deletes what is too old or has no room. Call inside a transaction.
+    mutating func enforce(at now: Timestamp) throws(SQLiteFailure) -> Deleted {
+        var deleted = Deleted()
+        let start = HistoryPosition(now - options.retention).milliseconds
+        _ = try delete(where: "newest < \(start)", noting: &deleted.blocks)
+        bytes = try usedBytes()
+        if bytes > room { try shrink(&deleted) }
+        if !deleted.blocks.isEmpty { try findOldestRecords() }
+        return deleted
+    }
+
+    private mutating func shrink(_ deleted: inout Deleted) throws(SQLiteFailure) {
+        var sizes: [HistoryShare: Int] = [.failures: try sum("SELECT sum(size) FROM lists")]
+        for share in HistoryShare.allCases {
+            sizes[share, default: 0] += try sum("SELECT sum(size) FROM blocks WHERE \(share.condition)")
+        }
+        while bytes > room {
+            let share = Self.excessive(sizes)
+            // Lists are released in the order in which their blocks were written.
+            let order = share == .failures ? "+id" : "newest, last"
+            let first = """
+                SELECT id FROM blocks INDEXED BY blocks_by_time WHERE \(share?.condition ?? "1")
+                ORDER BY \(order) LIMIT 1
+                """
+            let freed = try delete(where: "id = (\(first))", noting: &deleted.blocks)
+            if freed.isEmpty {
+                guard let share else { return }
+                sizes[share] = 0
+            }
+            sizes.merge(freed.mapValues { -$0 }, uniquingKeysWith: +)
+            deleted.evictedBytes.merge(freed, uniquingKeysWith: +)
+            bytes = try usedBytes()
+        }
+    }
+
+    /// The share that is furthest above its quota; nil: none is above it.
+    private static func excessive(_ sizes: [HistoryShare: Int]) -> HistoryShare? {
+        let (alerts, failures) = (2 * sizes[.alerts, default: 0], 4 * sizes[.failures, default: 0])
+        guard max(alerts, failures) > max(0, sizes.values.reduce(0, +)) else { return nil }
+        return alerts > failures ? .alerts : .failures
+    }
+
+    /// Deletes blocks, and the lists that only they refer to. Returns: the size of all that.
+    private func delete(
+        where condition: String, noting ids: inout Set<Int64>
+    ) throws(SQLiteFailure) -> [HistoryShare: Int] {
+        var freed: [HistoryShare: Int] = [:]
+        let blocks = try database.prepare("DELETE FROM blocks WHERE \(condition) RETURNING id, kind, size")
+        while try blocks.step() {
+            ids.insert(blocks.integer(0))
+            let share = HistoryBlockKind(rawValue: blocks.text(1))?.share ?? .others
+            freed[share, default: 0] += Int(UInt32(clamping: blocks.integer(2)))
+        }
+        guard freed[.failures] != nil else { return freed }
+        let first = try database.integer(
+            """
+            SELECT coalesce(min(+id), \(Int64.max)) FROM blocks INDEXED BY blocks_by_time
+            WHERE \(HistoryShare.failures.condition)
+            """)
+        let lists = try database.prepare("DELETE FROM lists WHERE block < \(first ?? .max) RETURNING size")
+        while try lists.step() { freed[.failures, default: 0] += Int(UInt32(clamping: lists.integer(0))) }
+        return freed
+    }
+
+    private mutating func findOldestRecords() throws(SQLiteFailure) {
+        for share in HistoryShare.allCases {
+            let time = try sum("SELECT min(oldest) FROM blocks WHERE \(share.condition) AND size > 0")
+            oldestRecords[share] = time > 0 ? HistoryPosition(milliseconds: Int64(time)).time : nil
+        }
+    }
+
+    /// A number that is safe to add up, whatever damage has done to it; 0 if there is none.
+    private func sum(_ sql: String) throws(SQLiteFailure) -> Int {
+        Int(min(max(0, try database.integer(sql) ?? 0), 1 << 47))
+    }
+
+    private func usedBytes() throws(SQLiteFailure) -> Int {
+        try (sum("PRAGMA page_count") - sum("PRAGMA freelist_count")) * sum("PRAGMA page_size")
+    }
+}
+
+extension HistoryShare {
+    /// Selects its blocks.
+    fileprivate var condition: String {
+        switch self {
+        case .alerts: "kind = 'alert'"
+        case .failures: "kind = 'failure'"
+        case .others: "kind NOT IN ('alert', 'failure')"
+        }
+    }
+}

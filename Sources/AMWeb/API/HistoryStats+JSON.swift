@@ -1,0 +1,23 @@
+internal import AMCore
+internal import AMText
+
+/// The history in the two status routes.
+extension HistoryStats {
+    var warnings: [String] {
+        damaged == 0 ? [] : ["The history was found damaged, and may lack records. Check the disk."]
+    }
+
+    var json: JSONObject {
+        var oldest = JSONObject()
+        for share in HistoryShare.allCases {
+            if let time = oldestRecords[share] { oldest.time(share.rawValue, time) }
+        }
+        var out = JSONObject()
+        out.integer("sizeBytes", bytes)
+        out.number("retention", retention.inSeconds)
+        out.object("oldest", oldest)
+        if damaged > 0 { out.integer("damaged", damaged) }
+        out.textIfAny("failure", failure?.text ?? "")
+        return out
+    }
+}
