@@ -13,7 +13,7 @@ mkdir -p docs/man
 .build/debug/amtool --help-man >docs/man/amtool.1
 {
     kept flags
-    for command in "" check-config test-receiver export-state; do
+    for command in "" check-config test-receiver export-state backup; do
         echo
         echo "## amserver${command:+ $command}"
         echo

@@ -18,6 +18,7 @@ enum Program {
         case "check-config": return checkConfig(program: name, Array(arguments.dropFirst(2)))
         case "test-receiver": return testReceiver(program: name, Array(arguments.dropFirst(2)))
         case "export-state": return exportState(program: name, Array(arguments.dropFirst(2)))
+        case "backup": return backup(program: name, Array(arguments.dropFirst(2)))
         default: break
         }
         Signals.block()
@@ -76,6 +77,23 @@ enum Program {
                 let command = ExportStateCommand(
                     options: options, isThere: { access($0, F_OK) == 0 }, now: SystemClock.now().wall)
                 return finish(command.run(), program)
+            }
+        } catch {
+            write("\(program): error: \(error.text), try --help\n", on: 2)
+            return 1
+        }
+    }
+
+    private static func backup(program: String, _ arguments: [String]) -> Int32 {
+        do throws(FlagError) {
+            switch try BackupCommand.flagSet(program: program).parse(arguments, readFile: argumentFile) {
+            case .print(let text):
+                write(text, on: 1)
+                return 0
+            case .run(let options, _):
+                let outcome = BackupCommand(options: options).run()
+                for line in outcome.lines { write("\(program): \(line)\n", on: 2) }
+                return outcome.code
             }
         } catch {
             write("\(program): error: \(error.text), try --help\n", on: 2)

@@ -72,8 +72,9 @@ extension ServerOptions {
             help: """
                 Receives alerts, groups and silences them, and sends notifications. With check-config as \
                 its first argument it checks configuration files, with test-receiver it sends a test \
-                notification, with export-state it writes the state for Alertmanager (see check-config \
-                --help, test-receiver --help, export-state --help).
+                notification, with export-state it writes the state for Alertmanager, with backup it copies \
+                the state and the history (see check-config --help, test-receiver --help, export-state \
+                --help, backup --help).
                 """)
         command.flags = stateFlags + historyFlags + webFlags + interfaceFlags + clusterFlags + logFlags
         if program == DebianFlags.program { command.flags = DebianFlags.adapt(command.flags) }

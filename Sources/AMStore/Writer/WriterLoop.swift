@@ -207,6 +207,8 @@ final class WriterLoop {
         // The log has started again.
         if frames < copiedFrames { copiedFrames = 0 }
         let grown = frames - copiedFrames
+        let isLong = frames >= min(options.checkpointFrames, options.longestLog)
+        if isLong, BackupHold.isInForce(in: journal.directory, for: SQLiteJournal.fileName) { return }
         if journal.lockingMode != .shared {
             // No second connection can open the file.
             if frames >= options.longestLog { finishLog() }

@@ -1,0 +1,83 @@
+import AMStore
+import AMText
+import Glibc
+
+/// `amserver backup`: copies the state and the history of a server, which may be running.
+struct BackupCommand {
+    struct Options {
+        var storagePath = ""
+        var target = ""
+        var writesArchive = false
+        var temporaryPath = ""
+    }
+
+    /// What to write on standard error, which is free whatever the target is, and the exit code.
+    struct Outcome: Equatable {
+        var lines: [String]
+        var code: Int32
+    }
+
+    let options: Options
+    /// Where an archive goes.
+    var output: Int32 = 1
+
+    static func flagSet(program: String) -> FlagSet<Options> {
+        var command = Command<Options>(
+            "\(program) backup",
+            help: """
+                Copies the journal and the history of a running or stopped server into a new folder, and \
+                checks the copy. A server can start on that folder.
+                """)
+        command.flags = [
+            .string("storage.path", \.storagePath, default: "data/", help: "The folder to back up."),
+            .toggle(
+                "stdout", \.writesArchive,
+                help: "Write the files to standard output as a .tar.gz, in place of a folder."),
+            .string(
+                "temp.path", \.temporaryPath,
+                help: """
+                    Where --stdout makes and checks its copy; by default $TMPDIR or /tmp, or else the \
+                    storage folder.
+                    """
+            ).placeholder("FOLDER"),
+        ]
+        command.arguments = [
+            .one("folder", \.target, isRequired: false, help: "The folder to create; it must not be there.")
+        ]
+        return FlagSet(command, version: Version.text, initial: Options())
+    }
+
+    func run() -> Outcome {
+        if let mistake { return Outcome(lines: ["error: " + mistake], code: 1) }
+        do throws(FileFailure) {
+            let backup = try Backup(of: options.storagePath)
+            let report =
+                try options.writesArchive
+                ? backup.write(toArchive: output, using: temporaryPlaces)
+                : backup.write(toFolder: options.target)
+            let summary = """
+                backed up \(report.alerts) alerts, \(report.silences) silences and \
+                \(report.hasHistory ? "the" : "no") history (\(report.bytes) bytes) to \
+                \(options.writesArchive ? "standard output" : options.target)
+                """
+            return Outcome(lines: report.warnings.map { "warning: " + $0 } + [summary], code: 0)
+        } catch {
+            return Outcome(lines: ["error: " + error.text], code: 1)
+        }
+    }
+
+    private var mistake: String? {
+        if options.target.isEmpty != options.writesArchive { return "give either a folder or --stdout" }
+        if !options.writesArchive {
+            return options.temporaryPath.isEmpty ? nil : "--temp.path is only for --stdout"
+        }
+        return isatty(output) == 1 ? "standard output is a terminal; redirect it, and use no -t" : nil
+    }
+
+    /// In a container only the storage folder may be writable.
+    private var temporaryPlaces: [String] {
+        guard options.temporaryPath.isEmpty else { return [options.temporaryPath] }
+        let usual = getenv("TMPDIR").map { String(cString: $0) } ?? ""
+        return [usual.isEmpty ? "/tmp" : usual, options.storagePath]
+    }
+}

@@ -1,0 +1,158 @@
+import AMSystem
+import AMText
+import Glibc
+
+/// A backup of a storage folder, whose server may be running. It is made and checked in a folder of its own,
+/// and only then gets its name or leaves as an archive.
+package struct Backup {
+    package struct Report: Equatable {
+        package var alerts = 0
+        package var silences = 0
+        package var hasHistory = false
+        /// The size of all files.
+        package var bytes = 0
+        package var warnings: [String] = []
+    }
+
+    /// The journal comes last, so that an archive that was cut unpacks to no journal that looks sound.
+    private static let names = [
+        HistoryFile.name, SnapshotFiles.entriesName, SnapshotFiles.silencesName, SQLiteJournal.fileName,
+    ]
+    private static let temporaryPrefix = BackupHold.name + "-"
+
+    private let source: StorageFolder
+    /// The status of the journal's file, whose owner the copies get.
+    private let journal: stat
+    /// Called with the path of a file after each piece of it was copied.
+    var progress: (String) -> Void = { _ in }
+
+    /// Throws: if the folder has no journal that this process can read.
+    package init(of storagePath: String) throws(FileFailure) {
+        source = StorageFolder(storagePath)
+        let path = source.path + "/" + SQLiteJournal.fileName
+        var file = try BackupFile.existing(path)
+        if file == nil { file = try BackupFile.existing(source.path + "/" + SQLiteJournal.newName) }
+        guard let file else { throw FileFailure("open", path, reason: ENOENT) }
+        journal = file.status
+    }
+
+    /// Writes a new folder on which a server can start.
+    package func write(toFolder given: String) throws(FileFailure) -> Report {
+        let target = StorageFolder(given).path
+        let parent = target.lastIndex(of: "/").map { String(target[...$0]) } ?? "."
+        try refuse(target, in: parent)
+        let copy = try Self.makeFolder(target + ".incomplete-")
+        defer { Self.remove(copy) }
+        var report = try make(in: copy)
+        if let failure = passOwnership(of: copy) { report.warnings.append(failure.text) }
+        try FileCalls.synchronize(folder: copy.path)
+        // It fails if a file or a folder with content has taken the name meanwhile.
+        try FileCalls.rename(copy.path, to: target)
+        do throws(FileFailure) { try FileCalls.synchronize(folder: parent) } catch {
+            Self.remove(StorageFolder(target))
+            throw error
+        }
+        return report
+    }
+
+    /// Writes the files of such a folder as a compressed tar archive.
+    /// - Parameter places: Folders for the copy. The first is taken that can be written and has room.
+    package func write(toArchive descriptor: CInt, using places: [String]) throws(FileFailure) -> Report {
+        var files: [(name: String, file: BackupFile)] = []
+        let report: Report
+        do {
+            let copy = try temporaryFolder(in: places)
+            // The open files stay readable, and nothing is left behind if the process ends while it sends
+            // them.
+            defer { Self.remove(copy) }
+            report = try make(in: copy)
+            for name in Self.names {
+                if let file = try BackupFile.existing(copy.path + "/" + name) { files.append((name, file)) }
+            }
+        }
+        var archive = BackupArchive(on: descriptor)
+        for (name, file) in files { try archive.add(file, named: name, like: journal) }
+        try archive.finish()
+        return report
+    }
+
+    private func make(in copy: StorageFolder) throws(FileFailure) -> Report {
+        try StorageCopy(from: source, to: copy, progress: progress).run()
+        var report = try BackupCheck(source: source, copy: copy).run()
+        report.hasHistory = copy.has(HistoryFile.name)
+        report.bytes = Self.names.reduce(0) { $0 + (copy.size(of: $1) ?? 0) }
+        return report
+    }
+
+    // MARK: The target
+
+    private func refuse(_ target: String, in parent: String) throws(FileFailure) {
+        guard let resolved = realpath(parent, nil) else { throw FileFailure("open", parent) }
+        defer { free(resolved) }
+        let parts = String(cString: resolved).split(separator: "/")
+        let above = (0...parts.count).map { "/" + parts.prefix($0).joined(separator: "/") }
+        if let storage = FileMark(source.path),
+            (above + [target]).contains(where: { FileMark($0)?.isSameFile(as: storage) == true })
+        {
+            throw FileFailure(
+                "\(target) is in the storage folder \(source.path); name a folder outside of it")
+        }
+        var status = stat()
+        if lstat(target, &status) == 0 {
+            throw FileFailure("\(target) exists already; a backup overwrites nothing, so name a new folder")
+        }
+    }
+
+    /// Gives what root has written to the user of the server, who could not start on it otherwise.
+    private func passOwnership(of copy: StorageFolder) -> FileFailure? {
+        guard geteuid() == 0, journal.st_uid != 0 else { return nil }
+        for path in Self.names.filter(copy.has).map({ copy.path + "/" + $0 }) + [copy.path] {
+            guard lchown(path, journal.st_uid, journal.st_gid) == 0 else { return FileFailure("chown", path) }
+        }
+        return nil
+    }
+
+    // MARK: The folder of the copy
+
+    private func temporaryFolder(in places: [String]) throws(FileFailure) -> StorageFolder {
+        let size = Self.names.flatMap { [$0, $0 + "-wal"] }.reduce(0) { $0 + (source.size(of: $1) ?? 0) }
+        // As much again stays free, for the logs, and for a server on the same volume.
+        let needed = 2 * size + 8 << 20
+        var causes: [String] = []
+        for place in places {
+            Self.removeAbandoned(in: place)
+            if let room = FileCalls.freeBytes(at: place), room < needed {
+                causes.append("\(place) has \(room >> 20) MiB free, and \(needed >> 20) MiB are needed")
+                continue
+            }
+            do throws(FileFailure) { return try Self.makeFolder(place + "/" + Self.temporaryPrefix) } catch {
+                causes.append(error.text)
+            }
+        }
+        throw FileFailure("there is no place for the temporary copy: " + causes.joined(separator: "; "))
+    }
+
+    /// Removes the copies of this user's backups that were killed an hour ago or earlier.
+    private static func removeAbandoned(in place: String) {
+        for name in FileCalls.names(in: place) where name.hasPrefix(temporaryPrefix) {
+            var status = stat()
+            guard lstat(place + "/" + name, &status) == 0, status.st_mode & S_IFMT == S_IFDIR,
+                status.st_uid == geteuid(), Int64(status.st_mtim.tv_sec) < SystemClock.wall().seconds - 3600
+            else { continue }
+            remove(StorageFolder(place + "/" + name))
+        }
+    }
+
+    /// A new folder that only this user can enter.
+    private static func makeFolder(_ prefix: String) throws(FileFailure) -> StorageFolder {
+        var template = Array((prefix + "XXXXXX").utf8CString)
+        guard mkdtemp(&template) != nil else { throw FileFailure("mkdir", prefix + "*") }
+        return StorageFolder(
+            String(decoding: template.dropLast().map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self))
+    }
+
+    private static func remove(_ copy: StorageFolder) {
+        copy.remove(FileCalls.names(in: copy.path))
+        rmdir(copy.path)
+    }
+}

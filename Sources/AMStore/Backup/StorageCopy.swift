@@ -1,0 +1,98 @@
+/// Copies the files of a storage folder, whether or not a server is writing them. It does not open them with
+/// SQLite and takes no lock, so the server cannot be disturbed, however it has locked them.
+///
+/// A database is copied first, and then its write-ahead log. A checkpoint may change the database meanwhile,
+/// but only by pages of the log, which keeps them until it starts again with another header. So if the header
+/// is the same before and after, the two copies are what a kill would have left, and SQLite recovers the
+/// state of one commit from them. Otherwise the copy is repeated. `BackupHold` sees to it that this ends.
+/// Source: SQLite's file format, section 4.4.
+final class StorageCopy {
+    /// A hold lets at most the checkpoint under way disturb a copy. More attempts are for a server without
+    /// one.
+    static let mostAttempts = 20
+
+    /// Identifies a database, and the run of its log since that last started again.
+    private struct Generation {
+        var file: FileMark?
+        /// Empty: there is no log, so any change of the file shows in its mark.
+        var logHeader: [UInt8]
+
+        func lasts(until later: Generation) -> Bool {
+            guard let file, let laterFile = later.file, logHeader == later.logHeader else { return false }
+            return logHeader.isEmpty ? file == laterFile : file.isSameFile(as: laterFile)
+        }
+    }
+
+    private let source: StorageFolder
+    private let target: StorageFolder
+    private let hold: BackupHold
+    private var holdFailure: FileFailure?
+    /// Called with the path of a file after each piece of it.
+    private let progress: (String) -> Void
+
+    init(from source: StorageFolder, to target: StorageFolder, progress: @escaping (String) -> Void) {
+        self.source = source
+        self.target = target
+        self.progress = progress
+        hold = BackupHold(in: source.path)
+    }
+
+    func run() throws(FileFailure) {
+        holdFailure = hold.renew()
+        defer { hold.release() }
+        // These are replaced as a whole. They come first, so that they are never newer than the journal.
+        for name in [SnapshotFiles.entriesName, SnapshotFiles.silencesName] {
+            try copyFile(name, as: name) { true }?.synchronize()
+        }
+        try copyDatabase(as: SQLiteJournal.fileName) {
+            source.has(SQLiteJournal.newName) ? SQLiteJournal.newName : SQLiteJournal.fileName
+        }
+        guard let history = try BackupFile.existing(source.path + "/" + HistoryFile.name), history.size > 0
+        else { return }
+        try copyDatabase(as: HistoryFile.name) { HistoryFile.name }
+    }
+
+    private func copyDatabase(as copy: String, currentName: () -> String) throws(FileFailure) {
+        for _ in 0..<Self.mostAttempts {
+            let name = currentName()
+            let first = try generation(of: name)
+            let isUndisturbed: () throws(FileFailure) -> Bool = { [self] () throws(FileFailure) in
+                first.lasts(until: try generation(of: name))
+            }
+            guard let file = try copyFile(name, as: copy, while: isUndisturbed) else { continue }
+            let log = try copyFile(name + "-wal", as: copy + "-wal", while: isUndisturbed)
+            // A journal that is being replaced loses its log first.
+            guard try isUndisturbed(), currentName() == name else { continue }
+            try file.synchronize()
+            try log?.synchronize()
+            return
+        }
+        let cause =
+            holdFailure.map { "the server cannot be asked to wait: \($0.text)" }
+            ?? "the server is of an older version, or its volume is nearly full"
+        throw FileFailure(
+            "\(source.path)/\(currentName()) changed during each of \(Self.mostAttempts) copies; \(cause)")
+    }
+
+    private func generation(of name: String) throws(FileFailure) -> Generation {
+        let path = source.path + "/" + name
+        let header = try BackupFile.existing(path + "-wal")?.read(32, at: 0) ?? []
+        return Generation(file: FileMark(path), logHeader: header)
+    }
+
+    /// Copies a file as long as that is of use. Returns: the copy; nil: there is no such file.
+    private func copyFile(
+        _ name: String, as copy: String, while isOfUse: () throws(FileFailure) -> Bool
+    ) throws(FileFailure) -> BackupFile? {
+        target.remove([copy])
+        guard let old = try BackupFile.existing(source.path + "/" + name) else { return nil }
+        let new = try BackupFile.new(target.path + "/" + copy)
+        try old.readPieces { (piece) throws(FileFailure) in
+            try new.append(piece)
+            holdFailure = hold.renew()
+            progress(old.path)
+            return try isOfUse()
+        }
+        return new
+    }
+}
