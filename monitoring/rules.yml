@@ -143,6 +143,68 @@ groups:
           description: >-
             {{ $labels.instance }} notifies as usual, but its history will have a gap. Check its disk.
 
+      - alert: AMServerHistoryDamaged
+        expr: amserver_history_damaged_total > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The history is damaged
+          description: >-
+            {{ $labels.instance }} may have lost records; its log says how many blocks. Check its disk. A
+            restart ends this alert.
+
+      - alert: AMServerHistoryDropping
+        expr: increase(amserver_history_dropped_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Records of the history are lost
+          description: >-
+            {{ $labels.instance }} cannot write its records, or not fast enough. Its log has the reason.
+
+      # Failed attempts are left out: during an outage they are meant to give way.
+      - alert: AMServerHistoryFull
+        expr: |
+          (
+            time() - amserver_history_oldest_record_timestamp_seconds{share!="failures"}
+            < ignoring (share) group_left amserver_history_retention_seconds / 4
+          )
+          and increase(amserver_history_evicted_bytes_total[1d]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The history reaches back less than a quarter of its retention
+          description: >-
+            {{ $labels.instance }} keeps its records ({{ $labels.share }}) for only {{ $value |
+            humanizeDuration }}. Raise --history.max-bytes, or free its disk.
+
+      # A series appears with its first loss, which `increase` does not see.
+      - alert: AMServerEventsDropped
+        expr: |
+          sum without (event_type) (
+            increase(alertmanager_events_dropped_total[15m]) > 0
+            or (alertmanager_events_dropped_total > 0 unless alertmanager_events_dropped_total offset 15m)
+          )
+          and up offset 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The event recorder drops events
+          description: >-
+            Events of {{ $labels.instance }} come faster than an output takes them. Its log names the output.
+
+      - alert: AMServerEventOutputFailing
+        expr: |
+          sum without (event_type, result, error_type) (
+            rate(alertmanager_events_recorded_total{result="error"}[15m])
+            or rate(alertmanager_event_output_drops_total[15m])
+            or rate(alertmanager_event_kafka_produce_errors_total[15m])
+          ) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: An output of the event recorder fails
+          description: >-
+            {{ $labels.output }} loses events of {{ $labels.instance }}. Its log has the reason.
+
       - alert: AMServerOverloaded
         expr: amserver_mailbox_depth > 1000
         for: 5m

@@ -16,6 +16,13 @@ ALERTS = {
 }
 FAILED = 'alertmanager_notifications_failed_total{integration="slack",reason="serverError"}'
 FAST_COMMITS = 'amserver_journal_commit_duration_seconds_bucket{le="0.1"}'
+OLDEST = 'amserver_history_oldest_record_timestamp_seconds{share="others"}'
+OLDEST_FAILURE = OLDEST.replace("others", "failures")
+EVICTED = 'amserver_history_evicted_bytes_total{share="others"}'
+DROPPED_EVENTS = 'alertmanager_events_dropped_total{event_type="notification"}'
+REFUSED_EVENTS = 'alertmanager_events_recorded_total{event_type="notification",output="o",result="error"}'
+OUTPUT_DROPS = 'alertmanager_event_output_drops_total{output="o"}'
+KAFKA_ERRORS = 'alertmanager_event_kafka_produce_errors_total{output="o",error_type="timeout"}'
 
 # Half an hour of a healthy member, in promtool's notation.
 HEALTHY = {
@@ -38,6 +45,20 @@ HEALTHY = {
     "amserver_journal_failures_total": "5x30",
     "amserver_journal_damaged_files": "0x30",
     "amserver_history_healthy": "1x30",
+    "amserver_history_damaged_total": "0x30",
+    "amserver_history_dropped_total": "5x30",
+    # A full history that reaches back far enough, and a young one of alerts.
+    "amserver_history_retention_seconds": "4000x30",
+    OLDEST: "-2000+60x30",
+    EVICTED: "0+1x30",
+    OLDEST_FAILURE: "-2000+60x30",
+    EVICTED.replace("others", "failures"): "0+1x30",
+    OLDEST.replace("others", "alerts"): "0+60x30",
+    EVICTED.replace("others", "alerts"): "0x30",
+    DROPPED_EVENTS: "5x30",
+    REFUSED_EVENTS: "5x30",
+    OUTPUT_DROPS: "5x30",
+    KAFKA_ERRORS: "5x30",
     "amserver_mailbox_depth": "10x30",
     "amserver_cluster_warnings": "0x30",
     "amserver_log_lines_dropped_total": "5x30",
@@ -63,6 +84,15 @@ FAULTS = [
     ("amserver_journal_failures_total", "0+1x30", 1, "AMServerJournalWritesFail"),
     ("amserver_journal_damaged_files", "1x30", 1, "AMServerStateDamaged"),
     ("amserver_history_healthy", "0x30", 1, "AMServerHistoryUnwritable"),
+    ("amserver_history_damaged_total", "1x30", 1, "AMServerHistoryDamaged"),
+    ("amserver_history_dropped_total", "0x25 7x4", 1, "AMServerHistoryDropping"),
+    (OLDEST, "-500+60x30", 1, "AMServerHistoryFull"),
+    (OLDEST_FAILURE, "-500+60x30", 1, ""),
+    (DROPPED_EVENTS, "0+1x30", 1, "AMServerEventsDropped"),
+    (DROPPED_EVENTS, "_x25 7x5", 1, "AMServerEventsDropped"),
+    (REFUSED_EVENTS, "0+1x30", 1, "AMServerEventOutputFailing"),
+    (OUTPUT_DROPS, "0+1x30", 1, "AMServerEventOutputFailing"),
+    (KAFKA_ERRORS, "0+1x30", 1, "AMServerEventOutputFailing"),
     ("amserver_mailbox_depth", "2000x30", 1, "AMServerOverloaded"),
     ("amserver_cluster_warnings", "1x30", 1, "AMServerClusterWarnings"),
     ("amserver_log_lines_dropped_total", "0+1x30", 1, "AMServerLogLinesDropped"),
@@ -132,7 +162,13 @@ class Monitoring(Case):
         run("sh", "-c", '"$0" check metrics <"$1"', PROMTOOL, work / "metrics")
 
         series = set(re.findall(r"\b(?:alertmanager|amserver|process)_\w+", " ".join(ALERTS.values())))
-        for expression in [*dashboard_queries(), *sorted(series)]:
+        # These appear only when an output of the event recorder loses events.
+        losses = {
+            name.partition("{")[0] for name in (DROPPED_EVENTS, REFUSED_EVENTS, OUTPUT_DROPS, KAFKA_ERRORS)
+        }
+        for name in sorted(losses):
+            self.assertIn(f"`{name}`", (ROOT / "docs/metrics.md").read_text())
+        for expression in [*dashboard_queries(), *sorted(series - losses)]:
             eventually(f"{expression} has a result", partial(query, expression))
         # The speed of the disk depends on what else the machine does.
         firing = {name for name, expression in ALERTS.items() if query(expression)}
