@@ -53,13 +53,25 @@ import Testing
         }
     }
 
-    /// The codes: out of order sequence, cluster authorization.
-    @Test(arguments: [45, 31] as [CInt]) func `a fatal error costs no event`(code: CInt) throws {
+    @Test func `a producer that may not begin is replaced, and its events arrive`() throws {
+        let kafka = try MockKafka(topic: "events")
+        let (clusterNotAuthorized, initProducerID): (CInt, Int16) = (31, 22)
+        try kafka.refuseNextRequest(code: clusterNotAuthorized, kind: initProducerID)
+        let output = try output(kafka.address) { $0.acks = "all" }
+        let sent = try send("first", to: output)
+        try drain(output)
+        try #require(lost == 0)
+        #expect(try kafka.next()?.value == sent)
+        #expect(log.messages.contains { $0.contains("The Kafka producer failed and is replaced") })
+    }
+
+    @Test func `a sequence that the broker has lost costs no event`() throws {
         let kafka = try MockKafka(topic: "events")
         let output = try output(kafka.address) { $0.acks = "all" }
         var sent = [try send("before", to: output)]
         try drain(output)
-        try kafka.refuseNextRequest(code: code)
+        let outOfOrderSequence: CInt = 45
+        try kafka.refuseNextRequest(code: outOfOrderSequence)
         for key in ["refused", "after"] {
             sent.append(try send(key, to: output))
             try drain(output)

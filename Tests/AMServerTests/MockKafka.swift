@@ -44,11 +44,11 @@ final class MockKafka {
     }
 
     /// - Parameter code: an error of Kafka's protocol.
-    func refuseNextRequest(code: CInt) throws {
+    /// - Parameter kind: the key of the request; the default is Produce.
+    func refuseNextRequest(code: CInt, kind: Int16 = 0) throws {
         let push: @convention(c) (Handle, Int16, Int, UnsafePointer<CInt>) -> Void = try library.function(
             "mock_push_request_errors_array")
-        let produce: Int16 = 0
-        push(cluster, produce, 1, [code])
+        push(cluster, kind, 1, [code])
     }
 
     /// The broker keeps its port and serves no connection.
