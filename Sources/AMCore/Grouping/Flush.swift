@@ -15,7 +15,7 @@ package struct Flush: Sendable {
         /// It is the route's receiver, or the member who is on call for it.
         case own
         /// An escalation step is due. It names this receiver, or an on-call one that stands for it.
-        indirect case step(named: String, since: Timestamp, NotifyReason)
+        indirect case step(named: String, since: Timestamp, dueAt: Timestamp, NotifyReason)
         /// It was one of these, and only waits for the end of its open alerts.
         case former
     }

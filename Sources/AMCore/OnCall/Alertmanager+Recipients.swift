@@ -28,7 +28,8 @@ extension Alertmanager {
         let steps = watches[at]?.escalation.running(route.route.escalation) ?? []
         var wanted: [(Receiver, Flush.Role)] = [(own, .own)]
         for due in steps where due.dueAt <= now.wall {
-            let role = Flush.Role.step(named: due.step.receiver, since: due.since, due.reason)
+            let role = Flush.Role.step(
+                named: due.step.receiver, since: due.since, dueAt: due.dueAt, due.reason)
             wanted.append((recipient(due.step.receiver, of: route, at: now.wall), role))
         }
         for receiver in route.recipients where waitsForEnd(receiver, flush.groupKey) {
@@ -85,6 +86,17 @@ extension Alertmanager {
         return now.steady < end && end < flush.deadline ? end : nil
     }
 
+    /// When it is this node's turn to send a step; nil: it has come. The integration may have had its turn for
+    /// a flush from before the step was due, and then the members ahead have not had their time.
+    func turnOfStep(_ flush: Flush, _ cursor: Int) -> SteadyTime? {
+        guard case .step(_, _, let dueAt, _) = flush.cursors[cursor].role,
+            flush.cursors[cursor].attempts == 0,
+            dueAt <= now.wall
+        else { return nil }
+        let turn = now.steady + (dueAt - now.wall) + turnWait
+        return now.steady < turn && turn < flush.deadline ? turn : nil
+    }
+
     private func waitsForEnd(_ receiver: Receiver, _ groupKey: String) -> Bool {
         receiver.integrations.contains {
             notificationLog[LogKey(groupKey, receiver, $0)]?.openAlerts.isEmpty == false
@@ -115,7 +127,7 @@ extension Alertmanager {
     func rotation(of cursor: Flush.Cursor, in at: UInt32) -> Rotation? {
         switch cursor.role {
         case .own: settings.rotation(named: routes.entries[groups[at].route].receiver.name)
-        case .step(let name, _, _): settings.rotation(named: name)
+        case .step(let name, _, _, _): settings.rotation(named: name)
         case .former: nil
         }
     }

@@ -171,8 +171,14 @@ extension Alertmanager {
             hasUnrecordedMute: survey.isInMuteTime || !survey.inhibitedAlerts.isEmpty, receiver: receiver,
             rotation: settings.rotation(named: route.receiver.name),
             sent: sent(about: at, to: receiver, searchesRemoved: watch.escalation.unacknowledgedSince == nil),
-            attempts: flush.map { attempts(of: $0, to: receiver) } ?? [], configuredAt: watches.configuredAt,
+            attempts: flush.map { attempts(of: $0, to: receiver) } ?? [], failedAlerts: failedAlerts(of: at),
+            configuredAt: watches.configuredAt,
             isFirst: watch.reviewedAt.isZero, now: now.wall)
+    }
+
+    private func failedAlerts(of at: UInt32) -> [UInt64] {
+        guard groups[at].hasFailed else { return [] }
+        return zip(groups[at].alerts, groups[at].states).filter { $1 == .active }.map { hash(of: $0.0) }
     }
 
     /// The log entries of a group.

@@ -39,6 +39,8 @@ struct EscalationReview {
     var rotation: Rotation?
     var sent: [Sent]
     var attempts: [Attempt]
+    /// Hashes of the alerts of the last flush, if that failed.
+    var failedAlerts: [UInt64]
     /// Older notifications that carry no escalation begin none: the route may have had no steps then.
     var configuredAt: Timestamp
     /// Whether this node reviews the group for the first time.
@@ -80,7 +82,7 @@ struct EscalationReview {
         let entries = sent.filter { $0.entry.timestamp >= since && ($0.escalation != nil || isOwn($0)) }
         let notified = Set(entries.flatMap(\.entry.openAlerts))
         guard otherAlerts.contains(where: notified.contains) else { return false }
-        let attempted = Set(attempts.flatMap(\.hashes))
+        let attempted = Set(attempts.flatMap(\.hashes) + failedAlerts)
         return !freeAlerts.contains { notified.contains($0.hash) || attempted.contains($0.hash) }
     }
 

@@ -65,6 +65,12 @@ struct OnCallDedup {
     var hasFreeAlerts: Bool { !freeHashes.isEmpty }
     private var notifiedAt: Timestamp { previous?.timestamp ?? .zero }
 
+    /// Whether the last notification is of a kind that a former receiver gets too. It does not replace a step.
+    private var wasNoPage: Bool {
+        [.acknowledged, .someAlertsResolved, .allAlertsResolved].contains(previous?.reason)
+            && reachedAt == notifiedAt
+    }
+
     /// The reason to notify; nil: there is none.
     /// - Parameter rotation: the on-call receiver for which the integration's receiver is notified.
     func reason(_ dedup: Dedup, rotation: Rotation?) -> NotifyReason? {
@@ -82,8 +88,8 @@ struct OnCallDedup {
     }
 
     private func firingReason(_ dedup: Dedup, _ rotation: Rotation?) -> NotifyReason? {
-        if case .step(_, let since, let reason) = cursor.role,
-            reachedAt < since || !hasOpenFiring && !hasOpenResolved
+        if case .step(_, let since, let dueAt, let reason) = cursor.role,
+            reachedAt < since || wasNoPage && reachedAt < dueAt || !hasOpenFiring && !hasOpenResolved
         {
             return reason
         }

@@ -48,6 +48,7 @@ extension Alertmanager {
             flush.cursors[cursor].isBetweenNotices = true
             return .hold(until: end)
         }
+        if reason.escalation != nil, let turn = turnOfStep(flush, cursor) { return .hold(until: turn) }
         flush.cursors[cursor].selected = current.selected
         if current.beginsEscalation { beginEscalation(flush.group) }
         if flush.cursors[cursor].attempts == 0, !flush.cursors[cursor].wasLate {

@@ -120,6 +120,36 @@ struct EscalationContinuityTests {
         #expect(Self.steps(&scene, until: 300).map { $0.prefix { $0 != " " } } == ["\(30 + after)"])
     }
 
+    @Test func `a member that already waits to notify a step's receiver takes a new turn for the step`() {
+        var scene = Self.cluster(Self.settings("team", steps: [.to("backup", after: 14)]), nodes: 2)
+        scene.deliveryTime = 2
+        scene.run(to: 80)
+        scene.silence("A", until: 90_000, at: 0)
+        scene.post(["alertname": "B"], until: 90_000, to: [0, 1])
+        scene.run(to: 500)
+        let steps = scene.notifications.filter { $0.notification.reason.escalation != nil }
+        #expect(steps.map(\.node) == [0, 0])
+    }
+
+    @Test func `the notice of an acknowledgement does not take the place of a step`() {
+        let settings = Settings.onCall(steps: [.to("backup", after: 30)]) { $0.notifyAcknowledged = true }
+        var scene = EngineScene(settings, firing: "A")
+        scene.fire("B", at: 50)
+        scene.acknowledge("A", 60...9_000)
+        let toBackup = scene.pages(until: 400).filter { $0.contains("backup") }
+        #expect(toBackup.suffix(2) == ["60 backup ~A acknowledged", "90 backup ~A+B not acknowledged"])
+    }
+
+    @Test func `an acknowledgement does not stop the count for an alert whose page was refused`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 50, if: .failed)]), firing: "A")
+        scene.fire("B", at: 50)
+        let refusal = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .clientError)
+        scene.answer = { $0.receiver == "team" ? refusal : .delivered(keep: nil) }
+        scene.acknowledge("A", 120...9_000)
+        let toBackup = scene.pages(until: 400).filter { $0.contains("backup") }
+        #expect(toBackup == ["160 backup ~A+B notification failed: team/webhook[0]"])
+    }
+
     @Test(arguments: [1, 3]) func `an attempt without an answer has failed after 20 seconds`(nodes: Int) {
         var scene = Self.cluster(
             Self.settings("team", steps: [.to("backup", after: 2, if: .failed)]), nodes: nodes)
