@@ -94,8 +94,8 @@ package struct Limits: Sendable {
     package var longestReviewPause: GoDuration = .minutes(1)
     /// How often inhibited alerts of routes with `notify_when_unmuted` are looked at.
     package var inhibitionReview: GoDuration = .seconds(5)
-    /// An attempt that has not ended after this time counts as failed for the steps with `if: failed`. It goes
-    /// on nevertheless.
+    /// An attempt that has not ended after this time counts as failed for the steps with `if: failed`. It
+    /// goes on nevertheless.
     package var unansweredAttempt: GoDuration = .seconds(20)
     /// The shortest time between two notices of acknowledgements to one integration about one group.
     package var noticePause: GoDuration = .seconds(10)

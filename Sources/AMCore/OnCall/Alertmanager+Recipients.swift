@@ -58,8 +58,8 @@ extension Alertmanager {
         }
     }
 
-    /// A receiver that was renamed is notified anew of free alerts. Of acknowledged ones it is not, so it takes
-    /// them over as open, and gets their end.
+    /// A receiver that was renamed is notified anew of free alerts. Of acknowledged ones it is not, so it
+    /// takes them over as open, and gets their end.
     private mutating func inheritOwedEnds(_ own: Receiver, _ flush: Flush) {
         let held = Set(
             zip(flush.snapshot, flush.alertMarks).filter { $1.endsQuietly || $1.acknowledgedBy != nil }.map(
@@ -76,8 +76,8 @@ extension Alertmanager {
         }
     }
 
-    /// Until when a notice of an acknowledgement waits because the last notification was one too, so that many
-    /// acknowledgements in a row make few notices; nil: it does not wait.
+    /// Until when a notice of an acknowledgement waits because the last notification was one too, so that
+    /// many acknowledgements in a row make few notices; nil: it does not wait.
     func endOfNoticePause(after previous: LogEntry?, _ flush: Flush, _ cursor: Int) -> SteadyTime? {
         guard let previous, previous.reason == .acknowledged, flush.cursors[cursor].attempts == 0 else {
             return nil
@@ -86,8 +86,8 @@ extension Alertmanager {
         return now.steady < end && end < flush.deadline ? end : nil
     }
 
-    /// When it is this node's turn to send a step; nil: it has come. The integration may have had its turn for
-    /// a flush from before the step was due, and then the members ahead have not had their time.
+    /// When it is this node's turn to send a step; nil: it has come. The integration may have had its turn
+    /// for a flush from before the step was due, and then the members ahead have not had their time.
     func turnOfStep(_ flush: Flush, _ cursor: Int) -> SteadyTime? {
         guard case .step(_, _, let dueAt, _) = flush.cursors[cursor].role,
             flush.cursors[cursor].attempts == 0,

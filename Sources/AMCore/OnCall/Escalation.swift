@@ -55,8 +55,8 @@ package struct Escalation: Sendable, Hashable {
     /// Whether an earlier escalation of the group has ended.
     package var hasEnded = false
     /// Ends of acknowledgements and log entries up to this time no longer change the count; zero: none. It is
-    /// the latest such end at which the count went on because other alerts were free, or the last entry before
-    /// an inhibition or a time interval stopped it.
+    /// the latest such end at which the count went on because other alerts were free, or the last entry
+    /// before an inhibition or a time interval stopped it.
     package var interruptedAt = Timestamp.zero
 
     package init() {}
@@ -117,7 +117,8 @@ extension AlertmanagerView {
 
 /// Escalations begin and end.
 extension Alertmanager {
-    /// Call when an attempt begins to notify the route's receiver of free alerts. The first one begins the count.
+    /// Call when an attempt begins to notify the route's receiver of free alerts. The first one begins the
+    /// count.
     mutating func beginEscalation(_ at: UInt32) {
         let steps = routes.entries[groups[at].route].route.escalation
         if steps.contains(where: { $0.condition == .failed }) {

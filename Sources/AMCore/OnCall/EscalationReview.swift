@@ -107,8 +107,8 @@ struct EscalationReview {
         }
     }
 
-    /// When an escalation begins of which no entry says; nil: the receiver has yet to be notified. Alerts that
-    /// are back after a short end or mute cause no notification, and must not escape the steps by that.
+    /// When an escalation begins of which no entry says; nil: the receiver has yet to be notified. Alerts
+    /// that are back after a short end or mute cause no notification, and must not escape the steps by that.
     private func beginning(after escalation: Escalation) -> Timestamp? {
         sent.filter(isOwn).compactMap { one -> Timestamp? in
             let sentAt = one.entry.timestamp

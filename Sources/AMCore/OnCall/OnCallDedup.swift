@@ -30,7 +30,8 @@ struct OnCallDedup {
     /// The latest events of the alerts.
     private var events = AlertMarks()
 
-    /// - Parameter isShared: Whether another route notifies the integration too, and writes the same log entry.
+    /// - Parameter isShared: Whether another route notifies the integration too, and writes the same log
+    ///   entry.
     init(
         _ alerts: [Flush.FlushAlert], of flush: Flush, _ cursor: Flush.Cursor, previous: LogEntry?,
         isShared: Bool
@@ -65,7 +66,8 @@ struct OnCallDedup {
     var hasFreeAlerts: Bool { !freeHashes.isEmpty }
     private var notifiedAt: Timestamp { previous?.timestamp ?? .zero }
 
-    /// Whether the last notification is of a kind that a former receiver gets too. It does not replace a step.
+    /// Whether the last notification is of a kind that a former receiver gets too. It does not replace a
+    /// step.
     private var wasNoPage: Bool {
         [.acknowledged, .someAlertsResolved, .allAlertsResolved].contains(previous?.reason)
             && reachedAt == notifiedAt

@@ -73,8 +73,8 @@ package struct WebSecurity: Sendable, Equatable {
         question.isKnownUser && isMatch ? .allowed : .denied(unauthorized)
     }
 
-    /// Whether a request that earlier settings have allowed is allowed by these too: its user still exists and
-    /// has the same password.
+    /// Whether a request that earlier settings have allowed is allowed by these too: its user still exists
+    /// and has the same password.
     package func stillAllows(_ request: HTTPRequest, allowedBy earlier: WebSecurity) -> Bool {
         if users.isEmpty { return true }
         guard let user = BasicCredentials.read(request)?.user, let hash = users[user] else { return false }
