@@ -41,7 +41,9 @@ final class FaultLayer: Sendable {
         typealias Watch = @Sendable (_ path: String, _ isOpen: Bool) -> Void
         let watch = ConditionLock<Watch?>(nil)
 
-        let interceptor = ConditionLock<Interceptor?>(nil)
+        /// A lock that held the function itself would wrap it in one more call at each access.
+        struct Interception: Sendable { var function: Interceptor? }
+        let interceptor = ConditionLock(Interception())
 
         /// Waits while opening is blocked.
         func enter() {
@@ -102,7 +104,7 @@ final class FaultLayer: Sendable {
                 return SQLITE_MISUSE
             }
             let control = Unmanaged<Control>.fromOpaque(context).takeUnretainedValue()
-            let interceptor = control.interceptor.withLock { $0 }
+            let interceptor = control.interceptor.withLock { $0 }.function
             return interceptor?(.delete, String(cString: path))
                 ?? usual.pointee.xDelete(usual, path, synchronizes)
         }
@@ -116,7 +118,7 @@ final class FaultLayer: Sendable {
         return options
     }
 
-    func intercept(_ interceptor: Interceptor?) { control.interceptor.withLock { $0 = interceptor } }
+    func intercept(_ interceptor: Interceptor?) { control.interceptor.withLock { $0.function = interceptor } }
 
     /// Lets `count` more writes and synchronizations succeed, and then none.
     func failWrites(after count: Int, with code: Int32 = SQLITE_IOERR | 3 << 8) {
@@ -159,7 +161,7 @@ final class FaultLayer: Sendable {
     private static func intercept(
         _ call: @autoclosure () -> Call, _ file: UnsafeMutablePointer<sqlite3_file>?
     ) -> Int32? {
-        guard let file, let interceptor = control(of: file)?.interceptor.withLock({ $0 }),
+        guard let file, let interceptor = control(of: file)?.interceptor.withLock({ $0 }).function,
             let path = UnsafeMutableRawPointer(file).load(fromByteOffset: 16, as: UnsafePointer<CChar>?.self)
         else { return nil }
         return interceptor(call(), String(cString: path))

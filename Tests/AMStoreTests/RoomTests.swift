@@ -99,13 +99,12 @@ import Testing
         #expect(journal.takeNotices().contains { $0.message.hasSuffix("deleted to make room") })
     }
 
-    @Test func `deleting alerts does not write their pages`() throws {
+    @Test func `deleted rows are not overwritten, whatever the build of SQLite does`() throws {
         let folder = TestFolder()
         let journal = try folder.open()
-        try journal.commit(Change.alerts(0..<3000))
-        try journal.checkpoint()
-        try journal.commit((0..<3000).map { .dropAlert(slot: $0) })
-        #expect(journal.logFrames < 50)
+        #expect(try journal.database.integer("PRAGMA secure_delete") == 0)
+        try journal.rewrite { _ in }
+        #expect(try journal.database.integer("PRAGMA secure_delete") == 0)
         withExtendedLifetime(folder) {}
     }
 

@@ -22,10 +22,18 @@ final class VolatileDisk: Sendable {
         func apply(to bytes: inout [UInt8]) {
             switch self {
             case .write(let new, let offset):
-                bytes += repeatElement(0, count: max(0, offset + new.count - bytes.count))
+                bytes += Self.zeros(offset + new.count - bytes.count)
                 bytes.replaceSubrange(offset..<offset + new.count, with: new)
             case .truncate(let size):
-                bytes = Array(bytes.prefix(size)) + repeatElement(0, count: max(0, size - bytes.count))
+                bytes = Array(bytes.prefix(size)) + Self.zeros(size - bytes.count)
+            }
+        }
+
+        /// `repeatElement` would take most of a test's time in a debug build.
+        private static func zeros(_ count: Int) -> [UInt8] {
+            Array(unsafeUninitializedCapacity: max(0, count)) { buffer, filled in
+                filled = max(0, count)
+                if let start = buffer.baseAddress { memset(start, 0, filled) }
             }
         }
     }
