@@ -55,7 +55,9 @@ extension Alertmanager {
         guard var before = watches[at], let due = watches.reviewTimes[at], due <= now.steady else { return }
         watches.reviewTimes[at] = nil
         guard regrouping == nil else { return scheduleReview(at, in: options.limits.slicePause) }
-        if review(at, groups[at].flush.flatMap { flushes[$0] }).hasEvent, groups[at].wasFlushed {
+        let hasEvent = review(at, groups[at].flush.flatMap { flushes[$0] }).hasEvent
+        // A new group waits for `group_wait`, unless it has taken over a running escalation.
+        if hasEvent, groups[at].wasFlushed || watches[at]?.escalation.unacknowledgedSince != nil {
             watches.urgentGroups.insert(at)
             schedule(at, in: .zero)
         }

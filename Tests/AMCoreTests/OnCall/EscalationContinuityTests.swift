@@ -150,6 +150,16 @@ struct EscalationContinuityTests {
         #expect(toBackup == ["160 backup ~A+B notification failed: team/webhook[0]"])
     }
 
+    @Test func `a step does not wait for group_wait after a reload that wraps the receiver`() {
+        var scene = EngineScene(Self.settings("team"), firing: "B", "A")
+        scene.resolve("B", at: 20)
+        scene.fire("B", at: 252)
+        scene.advance(to: 255)
+        scene.turn([.reload(Self.settings("wrapper"), generation: 1)])
+        let toBackup = scene.pages(until: 300).filter { $0.contains("backup") }
+        #expect(toBackup == ["260 backup +A+B not acknowledged"])
+    }
+
     @Test(arguments: [1, 3]) func `an attempt without an answer has failed after 20 seconds`(nodes: Int) {
         var scene = Self.cluster(
             Self.settings("team", steps: [.to("backup", after: 2, if: .failed)]), nodes: nodes)
