@@ -17,6 +17,7 @@ extension Alertmanager {
                 for: routes.entries[groups[at].route], labels: labels.texts.set(groups[at].labels))
         else { return }
         watch(at, from: former)
+        scheduleReview(at, in: .zero)
     }
 
     /// Whether the flush of a group must follow the on-call rules.
