@@ -86,31 +86,32 @@ final class Database {
     /// before it. Nil: there is no such page, or it cannot be read.
     /// Source: SQLite's file format, section 4.1.
     var logChecksum: UInt64? {
-        var file: UnsafeMutablePointer<sqlite3_file>?
-        guard logFrames > 0,
-            sqlite3_file_control(handle, "main", SQLITE_FCNTL_JOURNAL_POINTER, &file) == SQLITE_OK
-        else { return nil }
+        guard logFrames > 0, let file = file(SQLITE_FCNTL_JOURNAL_POINTER) else { return nil }
         let (logHeader, frameHeader, page) = (32, 24, 4096)
         let headerEnd = logHeader + logFrames * (frameHeader + page) - page
         var checksum: UInt64 = 0
-        let code = file?.pointee.pMethods?.pointee.xRead(file, &checksum, 8, Int64(headerEnd - 8))
+        let code = file.pointee.pMethods?.pointee.xRead(file, &checksum, 8, Int64(headerEnd - 8))
         return code == SQLITE_OK ? checksum : nil
     }
 
     /// A checksum of the first pages in the file itself, without the log; nil: they cannot be read. They are
     /// the roots of all tables, and so include the time at which the node last ran.
     var firstPagesChecksum: UInt64? {
-        var file: UnsafeMutablePointer<sqlite3_file>?
-        guard sqlite3_file_control(handle, "main", SQLITE_FCNTL_FILE_POINTER, &file) == SQLITE_OK else {
-            return nil
-        }
+        guard let file = file(SQLITE_FCNTL_FILE_POINTER) else { return nil }
         var pages = [UInt8](repeating: 0, count: 16 * 4096)
-        let code = file?.pointee.pMethods?.pointee.xRead(file, &pages, CInt(pages.count), 0)
+        let code = file.pointee.pMethods?.pointee.xRead(file, &pages, CInt(pages.count), 0)
         let shortRead = SQLITE_IOERR | 2 << 8
         guard code == SQLITE_OK || code == shortRead else { return nil }
         var digest = ContentDigest()
         pages.withUnsafeBytes { digest.add(bytes: $0) }
         return digest.value
+    }
+
+    /// The open file of the database or of its log; nil: the connection is closed, as it is after a failed
+    /// replacement of the file.
+    private func file(_ which: CInt) -> UnsafeMutablePointer<sqlite3_file>? {
+        var file: UnsafeMutablePointer<sqlite3_file>?
+        return isOpen && sqlite3_file_control(handle, "main", which, &file) == SQLITE_OK ? file : nil
     }
 
     /// Starts to count the pages of the write-ahead log. Setting `wal_autocheckpoint` ends this.
@@ -126,7 +127,7 @@ final class Database {
     }
 
     /// Whether no transaction is open.
-    var isIdle: Bool { sqlite3_get_autocommit(handle) != 0 }
+    var isIdle: Bool { !isOpen || sqlite3_get_autocommit(handle) != 0 }
 
     /// Ends a transaction that failed.
     func rollBack() {
@@ -137,11 +138,8 @@ final class Database {
     /// Gives back the room that a failed commit took at the end of the log. If that fails, the room stays
     /// taken until the file is replaced.
     func truncateLog(to bytes: Int) {
-        var file: UnsafeMutablePointer<sqlite3_file>?
-        guard sqlite3_file_control(handle, "main", SQLITE_FCNTL_JOURNAL_POINTER, &file) == SQLITE_OK else {
-            return
-        }
-        _ = file?.pointee.pMethods?.pointee.xTruncate(file, Int64(bytes))
+        guard let file = file(SQLITE_FCNTL_JOURNAL_POINTER) else { return }
+        _ = file.pointee.pMethods?.pointee.xTruncate(file, Int64(bytes))
     }
 
     /// Lets a connection that only reads use a file that is cut short, or whose schema is damaged in part.
@@ -151,7 +149,7 @@ final class Database {
     }
 
     /// Whether the file may only be read.
-    var isReadOnly: Bool { sqlite3_db_readonly(handle, "main") == 1 }
+    var isReadOnly: Bool { isOpen && sqlite3_db_readonly(handle, "main") == 1 }
 
     var isOpen: Bool { handle != nil }
 
@@ -219,11 +217,8 @@ final class Database {
 
     /// Waits until what checkpoints have copied into the file is on disk.
     func synchronizeFile() throws(SQLiteFailure) {
-        var file: UnsafeMutablePointer<sqlite3_file>?
-        var code = sqlite3_file_control(handle, "main", SQLITE_FCNTL_FILE_POINTER, &file)
-        if code == SQLITE_OK {
-            code = file?.pointee.pMethods?.pointee.xSync(file, SQLITE_SYNC_NORMAL) ?? code
-        }
+        guard let file = file(SQLITE_FCNTL_FILE_POINTER) else { throw failure(SQLITE_MISUSE) }
+        let code = file.pointee.pMethods?.pointee.xSync(file, SQLITE_SYNC_NORMAL) ?? SQLITE_OK
         let system = errno
         guard code == SQLITE_OK else {
             throw Self.failure(code, String(cString: sqlite3_errstr(code)), system: system)
