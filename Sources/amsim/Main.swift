@@ -3,59 +3,41 @@ import AMSystem
 import AMText
 import Glibc
 
-/// `amsim SEED HOURS|on-call [COUNT [trace]] [nodes=N]`: runs simulations and prints their errors. `trace`
-/// also prints all events, `nodes` sets the number of nodes. `amsim bench`: measures the engine.
+/// Runs simulations and prints their errors, or measures the engine.
 enum Program {
+    private static let usage = """
+        usage: amsim SEED HOURS|on-call|teams [COUNT [trace]] [nodes=N] [with=TROUBLE,...] | amsim bench
+        troubles of teams: \(Trouble.allCases.map(\.rawValue).joined(separator: ", "))
+        """
+
     static func run(_ arguments: [String]) -> Int32 {
-        var arguments = arguments
-        var nodes: Int?
-        if let last = arguments.last, last.hasPrefix("nodes="), let count = Int(last.dropFirst(6)), count > 0
-        {
-            nodes = count
-            arguments.removeLast()
-        }
-        if arguments.count == 2, arguments[1] == "bench" {
+        if arguments.dropFirst() == ["bench"] {
             var bench = EngineBenchmark(clock: nanoseconds, memory: residentBytes, say: say)
             bench.run()
             return 0
         }
-        guard arguments.count >= 3, let seed = UInt64(arguments[1]),
-            Double(arguments[2]) != nil || arguments[2] == "on-call"
-        else {
-            say("usage: amsim SEED HOURS|on-call [COUNT [trace]] [nodes=N] | amsim bench")
+        guard let request = Request(arguments.dropFirst()) else {
+            say(usage)
             return 2
         }
-        let count = arguments.count > 3 ? UInt64(arguments[3]) ?? 1 : 1
         var failed: Int32 = 0
-        for seed in seed..<(seed &+ count) {
-            let (report, trace) = simulate(
-                seed, hours: Double(arguments[2]), nodes: nodes, isTraced: arguments.count > 4)
-            for event in trace { say(event) }
-            var line =
-                "seed \(seed): \(report.notified) notifications, \(report.crossed) crossed, \(report.turns) turns, digest \(report.digest)"
-            if !report.faults.isEmpty {
+        for seed in request.seed..<(request.seed &+ request.count) {
+            let runs = request.simulate(seed)
+            for event in runs.flatMap(\.trace) { say(event) }
+            let reports = runs.map(\.report)
+            func total(_ count: (Report) -> Int) -> Int { reports.map(count).reduce(0, +) }
+            say(
+                "seed \(seed): \(total(\.notified)) notifications, \(total(\.crossed)) crossed, "
+                    + "\(total(\.turns)) turns, digest \(reports.map(\.digest).reduce(0, ^))")
+            for report in reports where !report.faults.isEmpty {
                 failed = 1
-                line +=
-                    "\n  \(report.faultPlan)\n  \(report.network)\n  \(report.cluster)\n  "
-                    + report.faults.joined(separator: "\n  ")
+                let plans =
+                    report.troubles.map { ["teams with=\($0.map(\.rawValue).joined(separator: ","))"] }
+                    ?? ["\(report.faultPlan)", "\(report.network)"]
+                for line in plans + ["\(report.cluster)"] + report.faults { say("  " + line) }
             }
-            say(line)
         }
         return failed
-    }
-
-    /// - Parameter hours: nil: an on-call run, which has a length of its own.
-    private static func simulate(_ seed: UInt64, hours: Double?, nodes: Int?, isTraced: Bool) -> (
-        Report, [String]
-    ) {
-        guard let hours else {
-            var run = OnCallRun(seed: seed, nodes: nodes)
-            run.world.isTraced = isTraced
-            return (run.run(), run.world.trace)
-        }
-        var world = World(seed: seed, hours: hours, nodes: nodes)
-        world.isTraced = isTraced
-        return (world.run(), world.trace)
     }
 
     private static func nanoseconds() -> Int64 { SystemClock.processorTime().nanoseconds }

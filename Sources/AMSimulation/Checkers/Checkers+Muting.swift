@@ -26,6 +26,8 @@ extension Checkers {
                 {
                     continue
                 }
+                let listed = silence.annotations["amserver_ack_alerts"]?.split(separator: ",")
+                if listed?.contains("\(alert.fingerprint)") == false { continue }
                 fault("a silenced alert was sent at \(second): \(alert.labels)")
             }
         }

@@ -2,7 +2,8 @@ import AMCore
 import AMText
 
 /// A process: the engine, and its changes that are on their way to the disk.
-struct Node {
+/// It is a class, because each read of a machine would otherwise copy the engine.
+final class Node {
     var value: Alertmanager
     /// The number of the process. Events for an earlier process are ignored.
     var life: Int
@@ -17,7 +18,7 @@ struct Node {
         self.life = life
     }
 
-    mutating func turn(_ inputs: [Input], at now: Now) -> Turn {
+    func turn(_ inputs: [Input], at now: Now) -> Turn {
         let turn = value.turn(inputs, at: now, durableUpTo: durableUpTo)
         if value.journalFailure != nil { writing = [] }
         var changes = turn.changes
@@ -27,7 +28,7 @@ struct Node {
     }
 
     /// Writes all changes up to those of a turn. The next turn releases the effects that wait for them.
-    mutating func commit(upTo turn: UInt64, _ disk: inout SimDisk) throws(JournalFailure) {
+    func commit(upTo turn: UInt64, _ disk: inout SimDisk) throws(JournalFailure) {
         while let first = writing.first, first.turn <= turn {
             try disk.commit(first.changes)
             durableUpTo = first.turn

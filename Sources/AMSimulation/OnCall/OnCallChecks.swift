@@ -202,8 +202,10 @@ struct OnCallChecks {
             let quiet = (end - period + 0.1)...max(end - period + 0.1, end - slack)
             require(!fires(in: quiet), "a silence ended itself too early", group.name, at: end)
         }
-        // A cluster waits for its senders, anew after a crash, and for peers that it has lost.
-        let latest = end - period - slack - (run.world.isCluster ? 3 * Limits().senderGrace.inSeconds : 0)
+        // An acknowledgement waits for the senders. A cluster does so for every silence, anew after a crash,
+        // and waits for peers that it has lost.
+        let waits: Double = run.world.isCluster ? 3 : isAcknowledgement ? 1 : 0
+        let latest = end - period - slack - waits * Limits().senderGrace.inSeconds
         let hasLostPeer =
             run.world.isCluster && (!run.world.names.left.isEmpty || run.world.plan.cluster.strangers > 0)
         guard !hasLostPeer, silence.span.lowerBound < latest, fires(in: silence.span.lowerBound...latest),

@@ -38,6 +38,8 @@ package struct Workload: Sendable {
     }
 
     package var timelines: [AlertTimeline] = []
+    /// The same alerts as the second sender sees them; nil: it agrees with the first.
+    var secondTimelines: [AlertTimeline]?
     package var silences: [PlannedSilence] = []
     /// The interval at which senders repeat firing alerts. Unit: seconds.
     package var resend: Double

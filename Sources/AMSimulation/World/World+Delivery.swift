@@ -29,6 +29,14 @@ extension World {
 
     private mutating func travel(_ notification: Notification, _ process: ProcessID, _ now: Now) {
         let latency = 0.001 + randomSource.fraction() * (haveFaultsEnded ? 0.2 : faultPlan.slowestAnswer)
+        if keepsNotifications {
+            attempts.append(
+                ReceivedNotification(second: second, machine: process.machine, notification: notification))
+        }
+        if let outage = outages.first(where: { $0.hits(notification.receiver, at: second) }) {
+            let delay = outage.kind == .hangs ? outage.span.upperBound - second : latency
+            return fail(notification, process, delay, retry: outage.kind != .refuses)
+        }
         let draw = haveFaultsEnded ? 1 : randomSource.fraction()
         var limit = faultPlan.serverErrors
         if draw < limit || isRefused(notification) {

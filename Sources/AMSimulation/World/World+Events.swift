@@ -111,7 +111,7 @@ extension World {
             recovered: machines[machine].disk.contents, randomSource: SeededRandom(seed: randomSource.next()),
             now: now)
         let isFirst = checkers.isNew(machine)
-        var node = Node(value: value, life: processCount)
+        let node = Node(value: value, life: processCount)
         node.forgetsMerges = injectedBug == .forgetsMerges && machine == 1
         machines[machine].node = node
         let (life, name, endpoint) = (processCount, machines[machine].name, machines[machine].endpoint)

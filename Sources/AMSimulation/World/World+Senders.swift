@@ -32,7 +32,8 @@ extension World {
         after(workload.resend, .post(sender: sender))
         if !isCluster, !haveFaultsEnded, randomSource.fraction() < faultPlan.lostPosts { return }
         var posted: [Posted] = []
-        for (timeline, body) in zip(workload.timelines, bodies) {
+        let timelines = (sender == 1 ? workload.secondTimelines : nil) ?? workload.timelines
+        for (timeline, body) in zip(timelines, bodies) {
             let end: Double
             if timeline.holds(at: second) {
                 end = second + 4 * workload.resend

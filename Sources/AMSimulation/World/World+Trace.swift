@@ -41,6 +41,10 @@ extension World {
         }
     }
 
+    private static func summary(_ alert: NotifiedAlert) -> String {
+        "\(alert.fingerprint) \(alert.isResolved ? "resolved" : alert.isFree ? "firing" : "held")"
+    }
+
     static func summary(_ effect: Effect) -> String {
         switch effect {
         case .reply(let id, let reply): "reply \(id.number) \(reply)"
@@ -48,7 +52,7 @@ extension World {
             "deliver \(notification.id.number) to \(notification.receiver)/\(notification.integration.index) "
                 + "\(notification.groupKey), "
                 + "\(notification.reason.rawValue), flushed at \(notification.flushedAt), attempt \(notification.attempt): "
-                + "\(notification.alerts.map { "\($0.fingerprint) \($0.isResolved ? "resolved" : "firing")" })"
+                + "\(notification.alerts.map(summary))"
         case .cancel(let id): "cancel \(id.number)"
         case .log(let line): "log \(line.level) \(line.message) \(line.fields.map { "\($0)" })"
         case .gossip(.send(let to, let bytes)): "send \(bytes.count) to \(to)"

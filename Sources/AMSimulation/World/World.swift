@@ -5,7 +5,7 @@ internal import AMText
 
 /// A simulation of nodes, clients, receivers, time and faults. The seed determines the whole run.
 package struct World {
-    enum Event {
+    indirect enum Event {
         case wake(ProcessID, at: SteadyTime)
         case commit(ProcessID, turn: UInt64)
         case probe(ProcessID)
@@ -81,7 +81,10 @@ package struct World {
     var turns = 0
     /// Accepted notifications, if `keepsNotifications`.
     package internal(set) var notifications: [ReceivedNotification] = []
+    /// All that nodes sent, accepted or not, if `keepsNotifications`. Shape: in order.
+    var attempts: [ReceivedNotification] = []
     package var keepsNotifications = false
+    var outages: [Outage] = []
     /// Notifications that always fail.
     var isRefused: (Notification) -> Bool = { _ in false }
     package var isTraced = false
@@ -232,10 +235,8 @@ package struct World {
 
     /// The changes of a turn. While the journal cannot write, there are none, and the whole state shows them.
     private func changes(of turn: Turn, _ machine: Int) -> [Change] {
-        guard let value = machines[machine].node?.value, value.journalFailure != nil else {
-            return turn.changes
-        }
-        return [.startOver] + value.wholeState()
+        guard let node = machines[machine].node, node.value.journalFailure != nil else { return turn.changes }
+        return [.startOver] + node.value.wholeState()
     }
 
     private mutating func plan(_ wakeAt: SteadyTime?, _ process: ProcessID) {
@@ -283,6 +284,8 @@ package struct Report: Sendable, Equatable {
     package var digest: UInt64
     /// The next random number after the run. Equal runs have used equally many.
     package var lastRandom: UInt64
+    /// Nil: it was no `TeamsRun`.
+    package var troubles: [Trouble]?
 }
 
 /// A notification that a receiver accepted.

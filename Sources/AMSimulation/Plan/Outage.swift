@@ -1,0 +1,20 @@
+/// A time in which the service behind some receivers accepts nothing.
+struct Outage: Sendable {
+    enum Kind: CaseIterable {
+        /// It answers with an error that allows another attempt.
+        case fails
+        /// It answers with an error that allows none.
+        case refuses
+        /// It does not answer, and resets its connections when it is back.
+        case hangs
+    }
+
+    var receivers: [String]
+    var kind: Kind
+    /// Unit: seconds of the run.
+    var span: Range<Double>
+
+    func hits(_ receiver: String, at second: Double) -> Bool {
+        span.contains(second) && receivers.contains(receiver)
+    }
+}

@@ -1,0 +1,241 @@
+internal import AMCore
+internal import AMText
+
+/// An unacknowledged page reaches each step, once, and not before the step's time.
+/// Unit of all times: seconds of the run.
+struct EscalationChecks {
+    /// After this time an attempt without an answer counts as failed.
+    private static let patience = 20.0
+
+    private(set) var faults: [String] = []
+    private let group: PagedGroup
+    /// When a count must run, and when one may: the first line was paged for an alert that is still free.
+    private var surelyCounted = RangeSet<Double>()
+    private var possiblyCounted = RangeSet<Double>()
+
+    init(_ group: PagedGroup) {
+        self.group = group
+        for firing in group.firings {
+            var paged = pagedTimes(firing.fingerprint)
+            // The message of an end need not stop the count of an alert that fires.
+            if let first = paged.intersection(RangeSet(firing.span)).ranges.first {
+                paged.insert(contentsOf: first.lowerBound..<firing.span.upperBound)
+            }
+            possiblyCounted.formUnion(firing.possiblyFree.intersection(paged))
+            for free in firing.surelyFree.ranges {
+                guard let page = pages(for: firing, in: free).first else { continue }
+                surelyCounted.insert(contentsOf: page.second..<free.upperBound)
+            }
+        }
+        continueCounts()
+        for step in group.team.route.escalation {
+            for firing in group.firings {
+                for free in firing.surelyFree.ranges { checkReached(step, by: firing, in: free) }
+            }
+            let sent = messages(of: step)
+            for message in sent { checkDue(step, message) }
+            for (first, second) in zip(sent, sent.dropFirst()) { checkOnce(step, first, second) }
+        }
+    }
+
+    /// When a paged alert ends, its count goes on for the alerts that still wait for their first page.
+    private mutating func continueCounts() {
+        for ended in group.firings.sorted(by: { $0.span.upperBound < $1.span.upperBound }) {
+            let end = ended.span.upperBound
+            guard let last = ended.possiblyFree.ranges.last, last.upperBound > end,
+                possiblyCounted.contains(max(end, last.lowerBound))
+            else { continue }
+            for free in group.firings.flatMap(\.possiblyFree.ranges)
+            where free.overlaps(end..<last.upperBound) {
+                possiblyCounted.insert(contentsOf: max(end, free.lowerBound)..<free.upperBound)
+            }
+        }
+    }
+
+    /// Whether an empty node started while no delivered notification could tell it of a count.
+    private func isUnknownToNewNode(_ step: EscalationStep, from start: Double, until end: Double) -> Bool {
+        let failedNode = group.pages.last { $0.second <= start && group.outage(of: $0) != nil }?.machine
+        let told = group.messages.first { message in
+            let sent = message.notification
+            guard sent.receiver != group.team.sibling?.receiver || sent.reason.escalation != nil else {
+                return false
+            }
+            return step.condition == .failed
+                ? message.second > start + 0.5 && message.machine == failedNode : message.second > start - 1
+        }
+        let knownFrom = (told?.second ?? .infinity) + group.raceWindow
+        return group.record.restarts.contains {
+            $0.isEmpty && $0.span.overlaps(start..<end) && $0.span.lowerBound < knownFrom
+        }
+    }
+
+    private func messages(of step: EscalationStep) -> [ReceivedNotification] {
+        group.messages.filter {
+            $0.notification.receiver == step.receiver && $0.notification.reason.escalation == step.condition
+        }
+    }
+
+    private func pages(for firing: PagedGroup.Firing, in span: Range<Double>) -> [ReceivedNotification] {
+        group.pages.filter { span.contains($0.second) && firing.alert(in: $0)?.isFree == true }
+    }
+
+    /// The times from each attempt to page for an alert until the receiver got its end.
+    private func pagedTimes(_ alert: Fingerprint) -> RangeSet<Double> {
+        func says(_ message: ReceivedNotification, isResolved: Bool) -> Bool {
+            message.notification.alerts.contains { $0.fingerprint == alert && $0.isResolved == isResolved }
+        }
+        var times = RangeSet<Double>()
+        for page in group.pages where says(page, isResolved: false) {
+            let end = group.deliveredPages(in: page.second...Double.infinity).first {
+                says($0, isResolved: true)
+            }
+            // The count begins when the node decides to send, which is before its disk allows it.
+            times.insert(contentsOf: (page.second - 0.1)..<(end?.second ?? .infinity) + group.raceWindow + 1)
+        }
+        return times
+    }
+
+    /// By when receivers must have what is due: after the turns of all members, after a node that restarts
+    /// has joined, and at the first flush after an outage of their service.
+    private func deadline(_ due: Double, for receivers: [String]) -> Double {
+        let (interval, cluster) = (group.team.route.groupInterval.inSeconds, group.plan.cluster)
+        // After a failure the members also take turns in slots.
+        let slots = group.plan.outages.isEmpty ? 0 : Double(cluster.nodes) * Limits().retrySlot.inSeconds
+        var latest = due + group.turns + (cluster.nodes > 1 ? slots : 0) + 3
+        for outage in group.plan.outages where outage.receivers.contains(where: receivers.contains) {
+            let recovered = outage.span.upperBound + interval + 2 * group.turns + 10
+            if outage.span.lowerBound < latest { latest = max(latest, recovered) }
+        }
+        for restart in group.record.restarts where restart.span.lowerBound < latest {
+            let joined = restart.span.upperBound + TeamsPlan.resend + cluster.peerTimeout
+            if due < joined + cluster.settleTimeout { latest = max(latest, joined) + group.turns }
+        }
+        return latest
+    }
+
+    /// When the count for a step has begun at the latest, if an alert is free in a span; nil: it need not.
+    private func latestStart(of step: EscalationStep, _ firing: PagedGroup.Firing, in free: Range<Double>)
+        -> Double?
+    {
+        let attempts = pages(for: firing, in: free)
+        guard step.condition == .failed else {
+            let route = group.team.route
+            let flush = free.lowerBound + TeamsPlan.resend + (route.groupWait + route.groupInterval).inSeconds
+            return min(attempts.first?.second ?? .infinity, deadline(flush, for: group.team.firstLine))
+        }
+        return attempts.lazy.compactMap(failure).first
+    }
+
+    /// When an attempt counts as failed; nil: it does not, or a restart or a reload may have cancelled it before.
+    private func failure(of attempt: ReceivedNotification) -> Double? {
+        guard let outage = group.outage(of: attempt) else { return nil }
+        let end = attempt.second + (outage.kind == .hangs ? Self.patience : 0)
+        let stops = group.record.restarts.filter { $0.machine == attempt.machine }.map(\.span.lowerBound)
+        // Nodes reload within 3 seconds.
+        let mayBeCancelled =
+            stops.contains(where: (attempt.second...end + 0.3).contains)
+            || group.record.reloads.contains(where: (attempt.second - 3...end + 0.3).contains)
+        return mayBeCancelled ? nil : end
+    }
+
+    private mutating func checkReached(
+        _ step: EscalationStep, by firing: PagedGroup.Firing, in free: Range<Double>
+    ) {
+        guard let start = latestStart(of: step, firing, in: free) else { return }
+        let latest = deadline(start + step.after.inSeconds, for: [step.receiver])
+        guard latest < free.upperBound, !isUnknownToNewNode(step, from: start, until: latest) else { return }
+        if step.condition == .failed, hasRecovered(in: (start - Self.patience)...latest) { return }
+        let since = possiblyCounted.ranges.first { $0.contains(latest) }?.lowerBound ?? free.lowerBound
+        let text = "\(firing.name), free since \(free.lowerBound.shown), counted since \(start.shown)"
+        guard messages(of: step).contains(where: { (since...latest).contains($0.second) }) else {
+            return faults.append("\(name(of: step)) was not sent by \(latest.shown): \(text)")
+        }
+        // An alert that comes after the step goes with the next flush, which may be that of a sibling route.
+        let interval = max(group.team.route.groupInterval, group.team.sibling?.groupInterval ?? .zero)
+        let flushed = deadline(latest + interval.inSeconds, for: [step.receiver] + group.team.firstLine)
+        if step.condition == .failed, hasRecovered(in: latest...flushed) { return }
+        let hasAlert = group.messages.contains { message in
+            message.notification.receiver == step.receiver && message.second <= flushed
+                && message.notification.alerts.contains {
+                    $0.fingerprint == firing.fingerprint && !$0.isResolved
+                }
+        }
+        if flushed < free.upperBound, !hasAlert {
+            faults.append("\(name(of: step)) lacked an alert until \(flushed.shown): \(text)")
+        }
+    }
+
+    /// Whether the first line delivered something, or a reload put another receiver in its place.
+    private func hasRecovered(in span: ClosedRange<Double>) -> Bool {
+        let before = group.pages.last { $0.second < span.lowerBound }
+        let tried = group.pages.filter { span.contains($0.second) } + [before].compactMap(\.self)
+        return !group.deliveredPages(in: span).isEmpty || Set(tried.map(\.notification.receiver)).count > 1
+    }
+
+    private mutating func checkDue(_ step: EscalationStep, _ message: ReceivedNotification) {
+        let decided = message.flushSecond
+        // A count may begin at the very time of an event, and these times are rounded.
+        let start = decided - step.after.inSeconds + 0.001
+        let hasFailed = group.pages.contains { attempt in
+            attempt.second <= start + 0.1 && group.outage(of: attempt) != nil
+                && !group.deliveredPages(in: attempt.second...Double.infinity).contains {
+                    $0.second < decided - group.raceWindow - 1
+                }
+        }
+        if !possiblyCounted.covers(start..<decided) || step.condition == .failed && !hasFailed {
+            faults.append(
+                "\(name(of: step)) was sent too early at \(message.second.shown) by node \(message.machine)")
+        }
+    }
+
+    private mutating func checkOnce(
+        _ step: EscalationStep, _ first: ReceivedNotification, _ second: ReceivedNotification
+    ) {
+        // The second needs a count of its own, which begins after the first one's has stopped.
+        let from = min(first.flushSecond, second.flushSecond) - group.raceWindow - 1
+        let span = from..<max(from + 0.1, second.flushSecond - step.after.inSeconds + 0.1)
+        guard surelyCounted.covers(span) else { return }
+        if step.condition == .failed, hasRecovered(in: from...second.second) { return }
+        // A node that stops between sending and telling the others leaves no trace of the first.
+        let wasLost = group.record.restarts.contains {
+            $0.machine == first.machine && abs($0.span.lowerBound - first.second) < group.raceWindow + 0.3
+        }
+        guard !wasLost, !hasNewAlert(second), !mayCross(step, first, second) else { return }
+        faults.append(
+            "\(name(of: step)) was sent twice: at \(first.second.shown) by node \(first.machine) "
+                + "and at \(second.second.shown) by node \(second.machine)")
+    }
+
+    /// Whether a message has a free alert that its receiver has not got before.
+    private func hasNewAlert(_ message: ReceivedNotification) -> Bool {
+        let before = group.messages.filter {
+            $0.second < message.second && $0.notification.receiver == message.notification.receiver
+        }
+        return group.firings.contains { firing in
+            firing.alert(in: message)?.isFree == true
+                && before.compactMap(firing.alert).last?.isResolved != false
+        }
+    }
+
+    /// Whether two nodes sent at the same time, after an outage or a restart has put them out of their order.
+    private func mayCross(
+        _ step: EscalationStep, _ first: ReceivedNotification, _ second: ReceivedNotification
+    ) -> Bool {
+        guard first.machine != second.machine, second.second - first.second < group.raceWindow else {
+            return false
+        }
+        let before = (first.second - (step.after + group.team.route.groupInterval).inSeconds)..<first.second
+        let receivers = group.team.firstLine + [step.receiver]
+        let outages = group.plan.outages.filter { $0.receivers.contains(where: receivers.contains) }
+        return (outages.map(\.span) + group.record.restarts.map(\.span)).contains { $0.overlaps(before) }
+    }
+
+    private func name(of step: EscalationStep) -> String {
+        "after \(step.after) \(step.condition), the step to \(step.receiver)"
+    }
+}
+
+extension ReceivedNotification {
+    /// When its flush began. Unit: seconds of the run.
+    fileprivate var flushSecond: Double { (notification.flushedAt - World.start).inSeconds }
+}

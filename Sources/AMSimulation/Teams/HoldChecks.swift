@@ -1,0 +1,40 @@
+internal import AMCore
+
+/// An acknowledgement holds what the person saw, and nothing else.
+struct HoldChecks {
+    private(set) var faults: [String] = []
+
+    init(_ group: PagedGroup) {
+        for firing in group.firings {
+            // Until the next post, a node may show the period before.
+            let sightings = (group.record.sightings[firing.fingerprint] ?? []).filter {
+                firing.span.contains($0.second) && $0.second > firing.span.lowerBound + TeamsPlan.resend + 1
+            }
+            let unseen = sightings.first {
+                $0.heldBy != nil && $0.second < firing.acknowledgedFrom ?? .infinity
+            }
+            if let unseen {
+                faults.append(
+                    "held, but nobody who pressed a link had seen it: \(firing.name) at \(unseen.second.shown) "
+                        + "on node \(unseen.machine), by \(unseen.heldBy ?? "")")
+            }
+            if let free = sightings.first(where: { $0.heldBy == nil && firing.surelyHeld.contains($0.second) }
+            ) {
+                faults.append(
+                    "acknowledged, but not held: \(firing.name) at \(free.second.shown) on node \(free.machine)"
+                )
+            }
+            checkEnd(of: firing, group)
+        }
+    }
+
+    /// However long an alert was held, the first line that was paged gets its end.
+    private mutating func checkEnd(of firing: PagedGroup.Firing, _ group: PagedGroup) {
+        let last = group.messages.last { message in
+            message.notification.receiver == group.lastFirstLine
+                && message.notification.alerts.contains { $0.fingerprint == firing.fingerprint }
+        }
+        guard let last, firing.alert(in: last)?.isResolved == false else { return }
+        faults.append("the end was never sent: \(firing.name), last sent at \(last.second.shown)")
+    }
+}

@@ -1,0 +1,142 @@
+internal import AMCore
+internal import AMText
+
+/// What really happened to the alerts of one team and name, from their senders' timelines, the messages and
+/// what people did, without the engine's state. News takes time to reach the nodes, so an alert has times in
+/// which it is surely free, and more in which a node may take it for free.
+/// Unit of all times: seconds of the run.
+struct PagedGroup {
+    /// One period in which an alert fires.
+    struct Firing {
+        let fingerprint: Fingerprint
+        let name: String
+        let span: Range<Double>
+        /// When all senders agree that it fires.
+        var undisputed = RangeSet<Double>()
+        /// From when somebody who got it in a message has pressed a link; nil: nobody has.
+        var acknowledgedFrom: Double?
+        var surelyHeld = RangeSet<Double>()
+        var surelyFree = RangeSet<Double>()
+        var possiblyFree = RangeSet<Double>()
+
+        /// The alert in a message, if that is about this period.
+        func alert(in message: ReceivedNotification) -> NotifiedAlert? {
+            message.notification.alerts.first {
+                $0.fingerprint == fingerprint && span.contains(($0.startsAt - World.start).inSeconds + 0.001)
+            }
+        }
+    }
+
+    let team: Team
+    let plan: TeamsPlan
+    let record: TeamsRecord
+    /// What the group's receivers accepted, and all attempts to notify the first line. Shape: in order.
+    let messages: [ReceivedNotification]
+    let pages: [ReceivedNotification]
+    /// The name of the first line at the end of the run.
+    let lastFirstLine: String?
+    /// The time that another node needs to learn of a notification or a silence.
+    let raceWindow: Double
+    private(set) var firings: [Firing] = []
+    private let presses: [TeamsRecord.Acknowledgement]
+    private let extensions: [TeamsRecord.Acknowledgement]
+
+    init(_ name: String, of team: Team, in run: TeamsRun) {
+        func isOurs(_ message: ReceivedNotification) -> Bool {
+            let labels = message.notification.alerts[0].labels
+            return labels["alertname"] == name && labels["team"] ?? "" == team.label
+        }
+        (self.team, plan, record) = (team, run.plan, run.record)
+        messages = run.world.notifications.filter(isOurs)
+        pages = run.world.attempts.filter { isOurs($0) && team.firstLine.contains($0.notification.receiver) }
+        lastFirstLine = run.plan.configurations.last?.receivers.map(\.name).first(
+            where: team.firstLine.contains)
+        raceWindow = run.world.isCluster ? run.world.raceWindow : 0
+        presses = run.record.presses.filter { isOurs($0.message) }
+        extensions = run.record.extensions.filter { isOurs($0.message) }
+        for (alert, doubts) in zip(plan.timelines, plan.doubts)
+        where alert.labels["alertname"] == name && alert.labels["team"] ?? "" == team.label {
+            for period in alert.firing {
+                var firing = Firing(
+                    fingerprint: Fingerprint(of: alert.labels),
+                    name: "instance \(alert.labels["instance"] ?? "")",
+                    span: period.lowerBound..<period.upperBound)
+                follow(&firing, doubts: doubts)
+                firings.append(firing)
+            }
+        }
+    }
+
+    /// The time for which the last member waits for the others.
+    var turns: Double { Double(plan.cluster.nodes - 1) * plan.cluster.peerTimeout }
+
+    func outage(of attempt: ReceivedNotification) -> Outage? {
+        plan.outages.first { $0.hits(attempt.notification.receiver, at: attempt.second) }
+    }
+
+    /// The messages that the first line accepted in a span.
+    func deliveredPages(in span: ClosedRange<Double>) -> [ReceivedNotification] {
+        messages.filter { span.contains($0.second) && team.firstLine.contains($0.notification.receiver) }
+    }
+
+    /// When all nodes have had a post that follows a change at a sender.
+    private func posted(after second: Double) -> Double {
+        let next = second + TeamsPlan.resend + 1
+        let away = record.restarts.last { $0.span.overlaps(second..<next) }
+        return away.map { $0.span.upperBound + TeamsPlan.resend + 1 } ?? next
+    }
+
+    /// When all nodes know a silence. One that is away or is joining gets it with an exchange of states.
+    private func spread(after second: Double) -> Double {
+        let isMissed = record.restarts.contains { $0.span.overlaps((second - 5)..<(second + 5)) }
+        return second + raceWindow + 1 + (isMissed ? plan.cluster.pushPullInterval : 0)
+    }
+
+    private func follow(_ firing: inout Firing, doubts: [Double]) {
+        let (begin, end) = (firing.span.lowerBound, firing.span.upperBound)
+        firing.undisputed = RangeSet(firing.span)
+        for doubt in doubts {
+            firing.undisputed.remove(contentsOf: doubt..<posted(after: doubt + TeamsPlan.resend))
+        }
+        firing.surelyFree = firing.undisputed
+        firing.possiblyFree = RangeSet(begin..<posted(after: end + TeamsPlan.longestLag))
+        var muted = RangeSet<Double>()
+        for mute in record.mutes where mute.alert == firing.fingerprint {
+            muted.insert(contentsOf: mute.span)
+            let known = min(spread(after: mute.span.lowerBound), mute.span.upperBound)
+            firing.possiblyFree.remove(contentsOf: known..<mute.span.upperBound)
+        }
+        firing.surelyFree.subtract(muted)
+        for press in presses {
+            let at = press.span.lowerBound
+            let got = messages.filter {
+                $0.second <= at && $0.notification.receiver == press.message.notification.receiver
+            }
+            guard got.contains(where: { firing.alert(in: $0)?.isResolved == false }) else { continue }
+            firing.acknowledgedFrom = firing.acknowledgedFrom ?? at
+            firing.surelyFree.remove(contentsOf: at..<latestEnd(of: press))
+            // The link holds the alerts of its message that the person still has as firing.
+            guard firing.alert(in: press.message)?.isResolved == false, !muted.contains(at),
+                firing.undisputed.contains(at), got.compactMap(firing.alert).last?.isResolved == false
+            else { continue }
+            firing.surelyHeld.insert(
+                contentsOf: min(spread(after: at), press.span.upperBound)..<press.span.upperBound)
+        }
+        firing.possiblyFree.subtract(firing.surelyHeld)
+    }
+
+    /// The end of an acknowledgement if every later press and extension in the group has extended it.
+    private func latestEnd(of press: TeamsRecord.Acknowledgement) -> Double {
+        let all = RangeSet((presses + extensions).map(\.span))
+        return all.ranges.first { $0.contains(press.span.lowerBound) }?.upperBound ?? press.span.upperBound
+    }
+}
+
+extension RangeSet<Double> {
+    func covers(_ span: Range<Double>) -> Bool { RangeSet(span).isSubset(of: self) }
+}
+
+extension Double {
+    /// A time for the text of a fault.
+    var shown: String { "\((self * 10).rounded() / 10)" }
+}

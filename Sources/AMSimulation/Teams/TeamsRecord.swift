@@ -1,0 +1,37 @@
+internal import AMCore
+
+/// What people, clients and operators did in a `TeamsRun`, and what they saw.
+/// Unit of all times: seconds of the run. Shape of all lists: in order.
+struct TeamsRecord {
+    /// A post that was answered with the id of a silence, and the time that it asked for.
+    struct Acknowledgement {
+        var id: String
+        /// The message whose link made the silence.
+        var message: ReceivedNotification
+        var span: Range<Double>
+    }
+    struct Mute {
+        var id: String
+        var alert: Fingerprint
+        var span: Range<Double>
+    }
+    struct Restart {
+        var machine: Int
+        var span: Range<Double>
+        var isEmpty = false
+    }
+    /// A firing alert as the API of a node showed it.
+    struct Sighting {
+        var second: Double
+        var machine: Int
+        /// A silence that suppresses it and is none of `mutes`.
+        var heldBy: String?
+    }
+
+    var presses: [Acknowledgement] = []
+    var extensions: [Acknowledgement] = []
+    var mutes: [Mute] = []
+    var restarts: [Restart] = []
+    var reloads: [Double] = []
+    var sightings: [Fingerprint: [Sighting]] = [:]
+}
