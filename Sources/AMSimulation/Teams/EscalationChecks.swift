@@ -19,7 +19,7 @@ struct EscalationChecks {
             var paged = pagedTimes(firing.fingerprint)
             // The message of an end need not stop the count of an alert that fires.
             if let first = paged.intersection(RangeSet(firing.span)).ranges.first {
-                paged.insert(contentsOf: first.lowerBound..<firing.span.upperBound)
+                paged.insert(contentsOf: first.lowerBound..<Double.infinity)
             }
             possiblyCounted.formUnion(firing.possiblyFree.intersection(paged))
             for free in firing.surelyFree.ranges {
@@ -38,16 +38,22 @@ struct EscalationChecks {
         }
     }
 
-    /// When a paged alert ends, its count goes on for the alerts that still wait for their first page.
+    /// A count goes on for the alerts that still wait for their first page if its own alert ends, or is muted
+    /// or held before the first line has got it.
     private mutating func continueCounts() {
-        for ended in group.firings.sorted(by: { $0.span.upperBound < $1.span.upperBound }) {
-            let end = ended.span.upperBound
-            guard let last = ended.possiblyFree.ranges.last, last.upperBound > end,
-                possiblyCounted.contains(max(end, last.lowerBound))
-            else { continue }
-            for free in group.firings.flatMap(\.possiblyFree.ranges)
-            where free.overlaps(end..<last.upperBound) {
-                possiblyCounted.insert(contentsOf: max(end, free.lowerBound)..<free.upperBound)
+        let exits = group.firings.flatMap { firing in
+            firing.possiblyFree.ranges.compactMap { free -> Range<Double>? in
+                let end = firing.span.upperBound
+                if free.upperBound > end { return max(end, free.lowerBound)..<free.upperBound }
+                let delivered = group.deliveredPages(in: free.lowerBound...free.upperBound)
+                let isKnown = delivered.contains { firing.alert(in: $0)?.isFree == true }
+                return isKnown ? nil : (free.upperBound - 0.001)..<free.upperBound
+            }
+        }
+        for exit in exits.sorted(by: { $0.lowerBound < $1.lowerBound })
+        where !possiblyCounted.isDisjoint(RangeSet(exit)) {
+            for free in group.firings.flatMap(\.possiblyFree.ranges) where free.overlaps(exit) {
+                possiblyCounted.insert(contentsOf: max(exit.lowerBound, free.lowerBound)..<free.upperBound)
             }
         }
     }
@@ -89,8 +95,8 @@ struct EscalationChecks {
             let end = group.deliveredPages(in: page.second...Double.infinity).first {
                 says($0, isResolved: true)
             }
-            // The count begins when the node decides to send, which is before its disk allows it.
-            times.insert(contentsOf: (page.second - 0.1)..<(end?.second ?? .infinity) + group.raceWindow + 1)
+            times.insert(
+                contentsOf: (page.flushSecond - 0.001)..<(end?.second ?? .infinity) + group.raceWindow + 1)
         }
         return times
     }
@@ -200,7 +206,11 @@ struct EscalationChecks {
         let wasLost = group.record.restarts.contains {
             $0.machine == first.machine && abs($0.span.lowerBound - first.second) < group.raceWindow + 0.3
         }
-        guard !wasLost, !hasNewAlert(second), !mayCross(step, first, second) else { return }
+        // A reload that replaces the group cancels the attempt, whose answer then counts for nothing.
+        let wasCancelled =
+            first.machine == second.machine
+            && group.record.reloads.contains(where: (first.second - 3.3...first.second + 0.3).contains)
+        guard !wasLost, !wasCancelled, !hasNewAlert(second), !mayCross(step, first, second) else { return }
         faults.append(
             "\(name(of: step)) was sent twice: at \(first.second.shown) by node \(first.machine) "
                 + "and at \(second.second.shown) by node \(second.machine)")

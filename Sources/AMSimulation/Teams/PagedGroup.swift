@@ -112,7 +112,13 @@ struct PagedGroup {
             let got = messages.filter {
                 $0.second <= at && $0.notification.receiver == press.message.notification.receiver
             }
-            guard got.contains(where: { firing.alert(in: $0)?.isResolved == false }) else { continue }
+            // Whoever was not told that the alert's last period ended has this one as firing too.
+            let lastWord = got.flatMap(\.notification.alerts).last { $0.fingerprint == firing.fingerprint }
+            let isOpen =
+                lastWord?.isResolved == false && firing.span.lowerBound < press.message.second && at < end
+            guard isOpen || got.contains(where: { firing.alert(in: $0)?.isResolved == false }) else {
+                continue
+            }
             firing.acknowledgedFrom = firing.acknowledgedFrom ?? at
             firing.surelyFree.remove(contentsOf: at..<latestEnd(of: press))
             // The link holds the alerts of its message that the person still has as firing.
