@@ -52,7 +52,7 @@ count_tests() {
 }
 
 # Runs simulations and adds their counts. For each seed, amsim prints a line "seed …" and indented errors.
-# $1: the first seed. $2: simulated hours, or on-call. $3: number of seeds.
+# $1: the first seed. $2: simulated hours, on-call or teams. $3: number of seeds.
 simulate() {
     local status worlds broken
     timeout 900 .build-sim/release/amsim "$1" "$2" "$3" >"$logs/sim" 2>&1 </dev/null
@@ -113,6 +113,8 @@ check_engine() {
     simulate "$first" "$hours" "$worlds"
     say "simulation: $worlds on-call seeds from $first"
     simulate "$first" on-call "$worlds"
+    say "simulation: the first $worlds seeds of teams"
+    simulate 1 teams "$worlds"
 
     # One on each line: SEED HOURS cause.
     say "simulation: seeds that failed once"

@@ -22,14 +22,12 @@ enum Program {
         }
         var failed: Int32 = 0
         for seed in request.seed..<(request.seed &+ request.count) {
-            let runs = request.simulate(seed)
-            for event in runs.flatMap(\.trace) { say(event) }
-            let reports = runs.map(\.report)
-            func total(_ count: (Report) -> Int) -> Int { reports.map(count).reduce(0, +) }
+            let (report, trace) = request.simulate(seed)
+            for event in trace { say(event) }
             say(
-                "seed \(seed): \(total(\.notified)) notifications, \(total(\.crossed)) crossed, "
-                    + "\(total(\.turns)) turns, digest \(reports.map(\.digest).reduce(0, ^))")
-            for report in reports where !report.faults.isEmpty {
+                "seed \(seed): \(report.notified) notifications, \(report.crossed) crossed, "
+                    + "\(report.turns) turns, digest \(report.digest)")
+            if !report.faults.isEmpty {
                 failed = 1
                 let plans =
                     report.troubles.map { ["teams with=\($0.map(\.rawValue).joined(separator: ","))"] }

@@ -4,7 +4,6 @@ import AMSimulation
 struct Request {
     private enum Kind {
         case hours(Double)
-        /// An `OnCallRun` and a `TeamsRun` for each seed.
         case onCall
         case teams
     }
@@ -41,23 +40,20 @@ struct Request {
         }
     }
 
-    func simulate(_ seed: UInt64) -> [(report: Report, trace: [String])] {
+    func simulate(_ seed: UInt64) -> (report: Report, trace: [String]) {
         switch kind {
         case .hours(let hours):
             var world = World(seed: seed, hours: hours, nodes: nodes)
             world.isTraced = isTraced
-            return [(world.run(), world.trace)]
+            return (world.run(), world.trace)
         case .onCall:
             var run = OnCallRun(seed: seed, nodes: nodes)
             run.world.isTraced = isTraced
-            return [(run.run(), run.world.trace), simulateTeams(seed)]
-        case .teams: return [simulateTeams(seed)]
+            return (run.run(), run.world.trace)
+        case .teams:
+            var run = TeamsRun(seed: seed, nodes: nodes, troubles: troubles)
+            run.world.isTraced = isTraced
+            return (run.run(), run.world.trace)
         }
-    }
-
-    private func simulateTeams(_ seed: UInt64) -> (report: Report, trace: [String]) {
-        var run = TeamsRun(seed: seed, nodes: nodes, troubles: troubles)
-        run.world.isTraced = isTraced
-        return (run.run(), run.world.trace)
     }
 }
