@@ -132,7 +132,7 @@ struct EscalationChecks {
         return attempts.lazy.compactMap(failure).first
     }
 
-    /// When an attempt counts as failed; nil: it does not, or a restart or a reload may have cancelled it before.
+    /// When an attempt counts as failed; nil: it does not, or a restart or reload may have cancelled it.
     private func failure(of attempt: ReceivedNotification) -> Double? {
         guard let outage = group.outage(of: attempt) else { return nil }
         let end = attempt.second + (outage.kind == .hangs ? Self.patience : 0)

@@ -7,10 +7,10 @@ struct HoldChecks {
     init(_ group: PagedGroup) {
         for firing in group.firings {
             // Until the next post, a node may show the period before.
-            let sightings = (group.record.sightings[firing.fingerprint] ?? []).filter {
+            let shown = (group.record.sightings[firing.fingerprint] ?? []).filter {
                 firing.span.contains($0.second) && $0.second > firing.span.lowerBound + TeamsPlan.resend + 1
             }
-            let unseen = sightings.first {
+            let unseen = shown.first {
                 $0.heldBy != nil && $0.second < firing.acknowledgedFrom ?? .infinity
             }
             if let unseen {
@@ -18,7 +18,7 @@ struct HoldChecks {
                     "held, but nobody who pressed a link had seen it: \(firing.name) at \(unseen.second.shown) "
                         + "on node \(unseen.machine), by \(unseen.heldBy ?? "")")
             }
-            if let free = sightings.first(where: { $0.heldBy == nil && firing.surelyHeld.contains($0.second) }
+            if let free = shown.first(where: { $0.heldBy == nil && firing.surelyHeld.contains($0.second) }
             ) {
                 faults.append(
                     "acknowledged, but not held: \(firing.name) at \(free.second.shown) on node \(free.machine)"
