@@ -20,7 +20,9 @@ def stripped(program: str) -> File:
         result = Path(folder, program)
         # These sections are hashes over the paths of the build, among other things.
         hashes = ["--remove-section=.swift_modhash", "--remove-section=.note.gnu.build-id"]
-        output("strip", *hashes, "-o", result, BUILD / "release" / program)
+        # GNU's strip drops the segment that makes lld's relocations read-only.
+        objcopy = output("clang", "-print-prog-name=llvm-objcopy").strip()
+        output(objcopy, "--strip-all", *hashes, BUILD / "release" / program, result)
         return read(result, 0o755)
 
 
