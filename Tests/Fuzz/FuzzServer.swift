@@ -55,14 +55,17 @@ struct FuzzServer: Sendable {
 
     /// Posts alerts and a silence. Returns: the link of the notification that follows.
     private static func fill(_ value: inout Alertmanager, _ app: WebApp, _ now: Now) -> AckLink {
-        let alerts = #"[{"labels":{"alertname":"A","a":"b"}},{"labels":{"alertname":"B","c":"de","e":""}}]"#
+        // A is silenced, B is inhibited, and C is free.
+        let alerts =
+            #"[{"labels":{"alertname":"A","a":"b"}},{"labels":{"alertname":"B","c":"de","e":""}},"#
+            + #"{"labels":{"alertname":"C"}}]"#
         let silence =
             #"{"matchers":[{"name":"a","value":"b","isRegex":false}],"comment":"c","createdBy":"d","#
             + #""startsAt":"2026-11-21T08:00:00Z","endsAt":"2027-11-21T08:00:00Z"}"#
         let effects = [("/api/v2/alerts", alerts), ("/api/v2/silences", silence)].flatMap { path, body in
             perform(app.route(request("POST", path, Array(body.utf8))).action, &value, now)
         }
-        for case .deliver(let sent) in effects where sent.groupLabels["alertname"] == "B" {
+        for case .deliver(let sent) in effects where sent.groupLabels["alertname"] == "C" {
             if let link = AckLink(sent, sentAt: now.wall) { return link }
         }
         preconditionFailure("without a group_wait, alerts are notified in the turn that takes them")
