@@ -79,7 +79,7 @@ extension Alertmanager {
         } else {
             let review = escalationReview(at, watch, survey, flush)
             review.update(&watch.escalation)
-            if let next = review.nextFailure { nextFailure = [next] }
+            if entry.route.hasFallback, let next = review.nextFailure { nextFailure = [next] }
         }
         let steps = watch.escalation.running(entry.route.escalation).map(\.dueAt)
         let latest = (steps.filter { $0 <= now.wall } + survey.freeAlerts.map(\.marks.freedAt)).max() ?? .zero

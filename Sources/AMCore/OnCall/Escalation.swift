@@ -21,6 +21,11 @@ package struct EscalationStep: Sendable, Hashable {
     }
 }
 
+extension Route {
+    /// Whether one of its steps follows a failure.
+    var hasFallback: Bool { escalation.contains { $0.condition == .failed } }
+}
+
 /// The times from which the escalation steps of a group are counted.
 package struct Escalation: Sendable, Hashable {
     /// An integration of the route's receiver that has delivered nothing since it failed.
@@ -120,11 +125,9 @@ extension Alertmanager {
     /// Call when an attempt begins to notify the route's receiver of free alerts. The first one begins the
     /// count.
     mutating func beginEscalation(_ at: UInt32) {
-        let steps = routes.entries[groups[at].route].route.escalation
-        if steps.contains(where: { $0.condition == .failed }) {
-            scheduleReview(at, in: options.limits.unansweredAttempt)
-        }
-        guard !steps.isEmpty, watches[at]?.escalation.unacknowledgedSince == nil else { return }
+        let route = routes.entries[groups[at].route].route
+        if route.hasFallback { scheduleReview(at, in: options.limits.unansweredAttempt) }
+        guard !route.escalation.isEmpty, watches[at]?.escalation.unacknowledgedSince == nil else { return }
         watches[at]?.escalation.unacknowledgedSince = now.wall
         scheduleReview(at, in: .zero)
     }

@@ -123,8 +123,7 @@ struct EscalationTests {
         var scene = EngineScene(Self.twoSteps, firing: "A")
         scene.advance(to: 50)
         scene.now.wall = scene.now.wall - .hours(1)
-        // The group is reviewed each minute, from second 30 on.
-        #expect(scene.pages(until: 400) == ["340 backup +A not acknowledged"])
+        #expect(scene.pages(until: 400) == ["320 backup +A not acknowledged"])
     }
 
     @Test func `without integrations the first flush counts, so only what lasts is paged`() {
