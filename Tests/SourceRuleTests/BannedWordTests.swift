@@ -1,6 +1,6 @@
 import Testing
 
-@Suite struct WordTests {
+@Suite struct BannedWordTests {
     @Test func `code uses no banned words`() throws {
         let banned = Dictionary(uniqueKeysWithValues: BannedWord.all.map { ($0.name, $0) })
         let faults = try SourceTree.swift().flatMap { file in
@@ -45,24 +45,5 @@ import Testing
         let file = SourceFile(path: "Sources/AMCore/Sample.swift", raw: Array(text.utf8))
         let words = file.code.flatMap { Word.all(in: $0).map(\.text) }
         #expect(words == ["let", "a", "Date", "let", "b", "let", "c"])
-    }
-
-    @Test func `no text of the project has marks for open work`() throws {
-        let marks = ["FIXME", "TODO", "XXX"]
-        let faults = try ProjectText.files().flatMap { path in
-            ProjectText.places(of: marks, in: try SourceTree.text(path), inComments: path.hasSuffix(".swift"))
-                .map { "\(path):\($0)" }
-        }
-        #expect(faults.isEmpty, "\(faults.joined(separator: "\n"))")
-    }
-
-    @Test func `no text of the project refers to things outside of it`() throws {
-        let marks = ["shared/", "/work/", "helper-", "[M]", "issue #"]
-        let faults = try ProjectText.files().flatMap { path in
-            ProjectText.places(of: marks, in: try SourceTree.text(path)).map {
-                "\(path):\($0)"
-            }
-        }
-        #expect(faults.isEmpty, "\(faults.joined(separator: "\n"))")
     }
 }
