@@ -1,4 +1,4 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 import PackageDescription
 
 let strict: [SwiftSetting] = [
@@ -9,15 +9,8 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
-/// `AM_TESTS=engine` leaves only the engine and its tests. `make test` builds those optimised: they simulate
-/// days.
-let isEngineOnly = Context.environment["AM_TESTS"] == "engine"
-
-/// `AM_TESTS=AMWebTests,AMNetTests` leaves out the tests of all other modules, and with them most of a build.
-let chosenTests = isEngineOnly ? nil : Context.environment["AM_TESTS"]?.split(separator: ",").map(String.init)
-
-/// `AM_NETWORK=0` leaves out the modules that need SwiftNIO: the others build in a minute.
-let includesNetwork = Context.environment["AM_NETWORK"] != "0" && !isEngineOnly
+/// `AM_TESTS=AMWebTests,amtool` leaves only these targets and what they depend on, which saves most of a build.
+let chosen = Context.environment["AM_TESTS"]?.split(separator: ",").map(String.init)
 
 /// `AM_FUZZ=1` builds the fuzzers (with their own --scratch-path); see Tests/Fuzz.
 let fuzzing = Context.environment["AM_FUZZ"] == "1"
@@ -146,39 +139,48 @@ let fuzzers: [Target] = [
         dependencies: [
             "AMWeb", "AMNotify", "AMNet", "AMConfig", "AMStore", "AMCore", "AMGossip", "AMTemplate", "AMText",
             "AMBytes",
-        ].filter { includesNetwork || $0 != "AMNet" }.map { Target.Dependency(stringLiteral: $0) },
+        ],
         path: "Tests/Fuzz",
-        exclude: ["seeds"] + (includesNetwork ? [] : ["Addresses.swift", "Replies.swift"]),
-        swiftSettings: strict + (includesNetwork ? [.define("AM_NETWORK")] : [])
-            + [.unsafeFlags(["-sanitize=fuzzer,address", "-parse-as-library"])],
+        exclude: ["seeds"],
+        swiftSettings: strict + [.unsafeFlags(["-sanitize=fuzzer,address", "-parse-as-library"])],
         linkerSettings: [.unsafeFlags(["-sanitize=fuzzer,address", "-use-ld=lld"])])
 ]
 
-/// What is left with `AM_TESTS=engine`.
-let engine: Set<String> = [
-    "AMBytes", "AMText", "AMSystem", "AMGossip", "AMCore", "AMSimulation", "amsim",
-    "AMTesting", "AMGossipTests", "AMCoreTests", "SimulationTests",
-]
+/// The targets with these names, and all that they depend on.
+func needed(for names: [String], among all: [Target]) -> [Target] {
+    var found = Set<String>()
+    func add(_ name: String) {
+        guard let target = all.first(where: { $0.name == name }) else {
+            preconditionFailure("AM_TESTS names \(name), which is no target")
+        }
+        guard found.insert(name).inserted else { return }
+        for case .byNameItem(let dependency, _) in target.dependencies { add(dependency) }
+    }
+    names.forEach(add)
+    return all.filter { found.contains($0.name) }
+}
 
-let targets =
-    systemLibraries + valueModules.filter { !isEngineOnly || engine.contains($0.name) }
-    + (includesNetwork ? networkModules : []) + (fuzzing ? fuzzers : [])
+let allTargets = systemLibraries + valueModules + networkModules + (fuzzing ? fuzzers : [])
+let targets = chosen.map { needed(for: $0, among: allTargets) } ?? allTargets
+let names = Set(targets.map(\.name))
+
+/// Each by the target that it is made of.
+let products: KeyValuePairs<String, Product> = [
+    "AMServer": .executable(name: "amserver", targets: ["AMServer"]),
+    "amtool": .executable(name: "amtool", targets: ["amtool"]),
+    "AMClient": .library(name: "AMClient", targets: ["AMClient"]),
+]
 
 let package = Package(
     name: "AMServer",
-    products: includesNetwork
-        ? [
-            .executable(name: "amserver", targets: ["AMServer"]),
-            .executable(name: "amtool", targets: ["amtool"]),
-            .library(name: "AMClient", targets: ["AMClient"]),
-        ] : [],
-    dependencies: includesNetwork
+    products: products.filter { names.contains($0.key) }.map(\.value),
+    dependencies: names.contains("AMNet")
         ? [
             .package(url: "https://github.com/apple/swift-nio.git", from: "2.101.2"),
             .package(url: "https://github.com/apple/swift-nio-http2.git", from: "1.46.0"),
             .package(url: "https://github.com/apple/swift-nio-ssl.git", from: "2.37.6"),
         ] : [],
-    targets: targets.filter { !$0.isTest || chosenTests?.contains($0.name) ?? true },
+    targets: targets,
     cLanguageStandard: .c17,
     cxxLanguageStandard: .cxx17
 )

@@ -8,15 +8,15 @@ kind=$1
 command=$2
 shift 2
 
-# Debug information slows a build down. AM_DEBUG_INFO=1 keeps it, for a debugger.
-options=(-Xswiftc -use-ld=lld)
+# An index and debug information slow a build down. AM_DEBUG_INFO=1 keeps the latter, for a debugger.
+options=(-Xswiftc -use-ld=lld --disable-index-store)
 [ "${AM_DEBUG_INFO:-}" = 1 ] || options+=(-debug-info-format none)
 
 case $kind in
 debug) ;;
 engine)
     # The engine, its tests and amsim, optimised: they simulate days.
-    export AM_TESTS=engine
+    export AM_TESTS=AMGossipTests,AMCoreTests,SimulationTests,amsim
     options+=(-c release --scratch-path .build-sim -Xswiftc -enable-testing)
     ;;
 release)

@@ -95,9 +95,12 @@ check_modules() {
         failed=$((failed + 1))
     fi
     must "lint of Python" scripts/lint-python.sh && passed=$((passed + 1))
-    must "build" scripts/swift.sh debug build --build-tests || return
+    # The tests of the engine are left to the other half.
+    AM_TESTS=$(basename --multiple Tests/*Tests | grep -vxE 'AMCoreTests|AMGossipTests|SimulationTests' | paste -sd,)
+    export AM_TESTS
+    must "build" scripts/swift.sh debug build --build-tests --explicit-target-dependency-import-check error || return
     say "tests"
-    run_tests debug --skip '^(AMCoreTests|AMGossipTests|SimulationTests)\.'
+    run_tests debug
 }
 
 # The tests of the engine simulate days, so they run optimised.
@@ -116,11 +119,10 @@ check_engine() {
     say "simulation: the first $worlds seeds of teams"
     simulate 1 teams "$worlds"
 
-    # One on each line: SEED HOURS cause.
-    say "simulation: seeds that failed once"
+    # One on each line: SEED HOURS cause. The tests have run those of the other kind.
+    say "simulation: seeds of on-call and teams that failed once"
     while read -r seed hours _; do
-        case "$seed" in '' | '#'*) continue ;; esac
-        simulate "$seed" "$hours" 1
+        if [[ $seed != "#"* && $hours =~ ^(on-call|teams)$ ]]; then simulate "$seed" "$hours" 1; fi
     done <Tests/SimulationTests/seeds.txt
 }
 

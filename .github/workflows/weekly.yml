@@ -37,6 +37,10 @@ jobs:
           make sim SEED=$first HOURS=2 COUNT=3000
           make sim SEED=$first HOURS=on-call COUNT=3000
 
+      - name: Build all targets, the benchmark included
+        if: matrix.check == 'simulation'
+        run: make build
+
       - name: Restore the inputs that earlier runs found useful
         if: matrix.check == 'fuzzers'
         uses: actions/cache@v4

@@ -15,20 +15,16 @@ struct FuzzTarget: Sendable {
 
     static let all = pure + network
 
-    #if AM_NETWORK
-        /// Targets that need AMNet.
-        private static let network: [FuzzTarget] = [
-            FuzzTarget(
-                name: "answer", summary: "HTTP responses of receivers and token endpoints",
-                body: Replies.http),
-            FuzzTarget(name: "smtp", summary: "replies of mail servers", body: Replies.mail),
-            FuzzTarget(
-                name: "target", summary: "URLs of receivers, redirects and NO_PROXY",
-                body: Addresses.target),
-        ]
-    #else
-        private static let network: [FuzzTarget] = []
-    #endif
+    /// Targets that need AMNet.
+    private static let network: [FuzzTarget] = [
+        FuzzTarget(
+            name: "answer", summary: "HTTP responses of receivers and token endpoints",
+            body: Replies.http),
+        FuzzTarget(name: "smtp", summary: "replies of mail servers", body: Replies.mail),
+        FuzzTarget(
+            name: "target", summary: "URLs of receivers, redirects and NO_PROXY",
+            body: Addresses.target),
+    ]
 
     private static let pure: [FuzzTarget] = [
         FuzzTarget(
