@@ -27,52 +27,57 @@ extension Alertmanager {
     /// The work done since the configuration was loaded.
     package var matchingWork: MatchingWork {
         MatchingWork(
-            routes: router.tried, inhibitionSides: inhibition.triedSides, silences: silences.tried)
+            routes: router.tried, inhibitionSides: tables.inhibition.triedSides,
+            silences: tables.silences.tried)
     }
 
     package var tableSizes: TableSizes {
         TableSizes(
-            alerts: alerts.count, groups: groups.count, flushes: flushes.count, deliveries: deliveries.count,
-            timers: timers.count, silences: silences.count, logEntries: notificationLog.count,
-            labels: labels.live)
+            alerts: tables.alerts.count, groups: tables.groups.count, flushes: tables.flushes.count,
+            deliveries: deliveries.count,
+            timers: timers.count, silences: tables.silences.count, logEntries: tables.notificationLog.count,
+            labels: tables.labels.live)
     }
 
     /// Descriptions of all broken invariants; empty if there are none. Slow: for tests.
     package func brokenInvariants() -> [String] {
         var faults: [String] = []
-        alerts.slots.forEach { slot, alert in
+        tables.alerts.slots.forEach { slot, alert in
             guard let alert else { return }
-            for at in alert.groups where groups.slots[Int(at)]?.alerts.contains(UInt32(slot)) != true {
+            for at in alert.groups where tables.groups.slots[Int(at)]?.alerts.contains(UInt32(slot)) != true {
                 faults.append("alert \(slot) names a group that does not hold it")
             }
             for element in alert.labels {
-                let entry = labels.texts.entries[Int(truncatingIfNeeded: element & 0xFFFF_FFFF)]
+                let entry = tables.labels.texts.entries[Int(truncatingIfNeeded: element & 0xFFFF_FFFF)]
                 if entry.users == 0 { faults.append("alert \(slot) has a label without users") }
                 if !entry.slots.contains(UInt32(slot)) {
                     faults.append("alert \(slot) is not listed at its label")
                 }
             }
-            if alerts.find(alert.fingerprint) != UInt32(slot) { faults.append("alert \(slot) is not found") }
+            if tables.alerts.find(alert.fingerprint) != UInt32(slot) {
+                faults.append("alert \(slot) is not found")
+            }
         }
-        groups.slots.forEach { at, group in
+        tables.groups.slots.forEach { at, group in
             guard let group else { return }
             if group.alerts.count != group.states.count { faults.append("group \(at) lacks states") }
-            if let flush = group.flush, flushes[flush] == nil {
+            if let flush = group.flush, tables.flushes[flush] == nil {
                 faults.append("group \(at) names a flush that does not exist")
             }
-            for slot in group.alerts where alerts.slots[Int(slot)]?.groups.contains(UInt32(at)) != true {
+            for slot in group.alerts where tables.alerts.slots[Int(slot)]?.groups.contains(UInt32(at)) != true
+            {
                 faults.append("group \(at) holds an alert that does not know it")
             }
-            if groups.find(route: group.route, labels: group.labels) != UInt32(at) {
+            if tables.groups.find(route: group.route, labels: group.labels) != UInt32(at) {
                 faults.append("group \(at) is not found")
             }
         }
         // any order, the faults are sorted at the end
-        for (_, flush) in flushes where groups.slots[Int(flush.group)]?.flush != flush.number {
+        for (_, flush) in tables.flushes where tables.groups.slots[Int(flush.group)]?.flush != flush.number {
             faults.append("flush \(flush.number) belongs to no group")
         }
         // any order, the faults are sorted at the end
-        for (id, delivery) in deliveries where flushes[delivery.flush] == nil {
+        for (id, delivery) in deliveries where tables.flushes[delivery.flush] == nil {
             faults.append("delivery \(id.number) belongs to no flush")
         }
         faults += brokenClusterInvariants()
@@ -86,17 +91,17 @@ extension Alertmanager {
     private func brokenClusterInvariants() -> [String] {
         var faults: [String] = []
         // any order, the faults are sorted at the end
-        for (_, flush) in flushes where flush.isHeld {
+        for (_, flush) in tables.flushes where flush.isHeld {
             if cluster?.isHoldingNotifications != true {
                 faults.append("flush \(flush.number) waits for nothing")
             }
-            if !flush.cursors.isEmpty { faults.append("flush \(flush.number) is held and has cursors") }
+            if !flush.deliveries.isEmpty { faults.append("flush \(flush.number) is held and has deliveries") }
         }
         // any order, the faults are sorted at the end
-        for (_, flush) in flushes {
-            for cursor in flush.cursors
-            where !cursor.isOutdated && (cursor.seen ?? flush.snapshot).count != flush.snapshot.count {
-                faults.append("a cursor of flush \(flush.number) lost alerts")
+        for (_, flush) in tables.flushes {
+            for delivery in flush.deliveries
+            where !delivery.isOutdated && (delivery.seen ?? flush.snapshot).count != flush.snapshot.count {
+                faults.append("a delivery of flush \(flush.number) lost alerts")
             }
         }
         if counters.turns > 0 { faults += cluster?.brokenInvariants() ?? [] }

@@ -6,10 +6,10 @@ extension Alertmanager {
     mutating func restore(_ contents: JournalContents) {
         restore(silences: Array(contents.silences.values))
         for entry in contents.logEntries.values.sorted(by: { $0.timestamp }, thenBy: { $0.key.text }) {
-            _ = notificationLog.put(entry)
+            _ = tables.notificationLog.put(entry)
         }
         stateFiles = contents.stateFiles
-        let positions = routes.positions
+        let positions = tables.routes.positions
         for row in contents.groups.values.sorted(by: { $0.number < $1.number }) { restore(row, positions) }
         for slot in contents.alerts.keys.sorted() {
             guard let row = contents.alerts[slot] else { continue }
@@ -20,29 +20,29 @@ extension Alertmanager {
 
     /// Restores all silences, given in any order.
     mutating func restore(silences stored: [Silence]) {
-        silences.reserveCapacity(stored.count)
+        tables.silences.reserveCapacity(stored.count)
         for silence in stored.sorted(by: { $0.updatedAt }, thenBy: { $0.id }) {
             // A damaged file may have two rows with one id.
-            if silences.number(silence.id) != nil {
-                _ = silences.replace(silence, &labels)
+            if tables.silences.number(silence.id) != nil {
+                _ = tables.silences.replace(silence, &tables.labels)
                 continue
             }
             guard !SilenceTable.isPastRetention(silence, now: now.wall, retention: options.retention) else {
-                silences.insertHidden(silence)
+                tables.silences.insertHidden(silence)
                 continue
             }
             if silence.isBroken { counters.silenceCompileErrors += 1 }
-            _ = silences.insert(silence, &labels)
-            silenceChanged(silence)
+            _ = tables.silences.insert(silence, &tables.labels)
+            tellOnCall(.silenceChanged(silence))
         }
-        silences.noteEnds(before: now.wall)
+        tables.silences.noteEnds(before: now.wall)
     }
 
     /// Call after all alerts are restored: drops the groups that hold none.
     mutating func endRestoring(aliveAt: Timestamp?) {
-        watches.handover = WatchHandover()
+        tellOnCall(.regrouped)
         if let aliveAt, now.wall - aliveAt > options.limits.senderGrace { downtime = (aliveAt, now.steady) }
-        for at in 0..<groups.slots.count where groups.slots[at]?.alerts.isEmpty == true {
+        for at in 0..<tables.groups.slots.count where tables.groups.slots[at]?.alerts.isEmpty == true {
             dropGroup(UInt32(at))
         }
     }
@@ -51,15 +51,15 @@ extension Alertmanager {
     /// - Parameter positions: Those of the routes, by their identity.
     mutating func restore(_ row: GroupRow, _ positions: [ByteKey: Int]) {
         // Numbers ascend, unless a damaged file repeats a row.
-        guard row.number >= groups.nextNumber else { return }
-        groups.nextNumber = row.number + 1
+        guard row.number >= tables.groups.nextNumber else { return }
+        tables.groups.nextNumber = row.number + 1
         guard let route = positions[ByteKey(row.route)] else {
-            if let watch = row.watch { watches.handover.add(watch, route: row.route, labels: row.labels) }
+            if let watch = row.watch { tellOnCall(.routeRemoved(row.route, row.labels, watch)) }
             return out.changes.append(.dropGroup(number: row.number))
         }
-        let options = routes.entries[route].route
-        let run = labels.retain(row.labels)
-        let at = groups.insert(
+        let options = tables.routes.entries[route].route
+        let run = tables.labels.retain(row.labels)
+        let at = tables.groups.insert(
             Group(
                 number: row.number, route: route, labels: run, alerts: [], states: [], dueAt: now.steady,
                 dueWall: row.dueAt, wasFlushed: row.wasFlushed, flush: nil, isOverdue: false, mutedBy: [],
@@ -68,16 +68,17 @@ extension Alertmanager {
         // down, so no group waits longer than its route allows.
         let longest = max(options.groupWait, options.groupInterval)
         let left = row.flush != nil ? .zero : min(max(row.dueAt - now.wall, .zero), longest)
-        groups[at].missed = row.missed
-        let key = GroupKey.text(routeKey: routes.entries[route].key, labels: row.labels)
-        groups[at].keyHash = NotificationLog.hash(key)
-        groups[at].lastNotifications = notificationLog.lastNotifications(
-            of: key, to: routes.entries[route].recipients)
-        schedule(at, in: left)
-        if let stored = row.watch {
-            watch(at, from: stored)
-            scheduleReview(at, in: .zero)
+        tables.groups[at].missed = row.missed.map { missed in
+            guard missed.receiver.isEmpty else { return missed }
+            let own = tables.ownRecipient(of: tables.routes.entries[route], at: now.wall)
+            return IntegrationID(receiver: own.name, kind: missed.kind, index: missed.index)
         }
+        let key = GroupKey.text(routeKey: tables.routes.entries[route].key, labels: row.labels)
+        tables.groups[at].keyHash = NotificationLog.hash(key)
+        tables.groups[at].lastNotifications = tables.notificationLog.lastNotifications(
+            of: key, to: tables.routes.entries[route].recipients)
+        schedule(at, in: left)
+        if let watch = row.watch { tellOnCall(.groupRestored(at, watch)) }
     }
 
     /// Restores an alert.
@@ -93,19 +94,20 @@ extension Alertmanager {
         if getsGrace {
             // The alert expired only because this node was down and missed its refreshes. Give the sender
             // time to post again.
-            times.endsAt = now.wall + settings.resolveTimeout
+            times.endsAt = now.wall + tables.settings.resolveTimeout
             times.isTimeout = true
         }
         let matched = store(row.body.fingerprint, row.body, times, at: slot).routes
-        sharing?.restore(alerts[slot], at: slot, written: row.times)
+        sharing?.restore(tables.alerts[slot], at: slot, written: row.times)
         if options.perAlertnameLimit > 0 {
-            let name = labels.texts.value(of: "alertname", in: probe.run)
-            _ = nameLimit.admits(alerts[slot].fingerprint, name: name, endsAt: times.endsAt, now: now.wall)
+            let name = tables.labels.texts.value(of: "alertname", in: probe.run)
+            _ = nameLimit.admits(
+                tables.alerts[slot].fingerprint, name: name, endsAt: times.endsAt, now: now.wall)
         }
         // If a resolved alert is in no group, its end was already reported.
         let needsNotification = !row.groups.isEmpty || !times.isResolved(at: now.wall)
         for route in matched {
-            if let known = probedGroup(of: route), row.groups.contains(groups[known].number) {
+            if let known = probedGroup(of: route), row.groups.contains(tables.groups[known].number) {
                 insert(slot, known)
             } else if needsNotification {
                 join(slot, route)

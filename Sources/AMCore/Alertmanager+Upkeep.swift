@@ -14,18 +14,18 @@ extension Alertmanager {
         counters.silenceMaintenance += 1
         counters.logMaintenance += 1
         collectSilences()
-        for key in notificationLog.collect(now: now.wall, except: keysInUse()) {
+        for key in tables.notificationLog.collect(now: now.wall, except: keysInUse()) {
             out.changes.append(.dropLogEntry(key: key))
         }
         if options.exportsFiles { pending.add(.effect(.export(snapshot()))) }
     }
 
     private func keysInUse() -> Set<UInt64> {
-        var keys = Set<UInt64>(minimumCapacity: groups.count)
-        groups.slots.forEach { _, group in
+        var keys = Set<UInt64>(minimumCapacity: tables.groups.count)
+        tables.groups.slots.forEach { _, group in
             if let group, group.keyHash != 0 { keys.insert(group.keyHash) }
         }
-        return keys
+        return keys.union(onCall.watches.keyHashes.values)
     }
 
     /// Notes that the journal fails, or works again. When it works again, the whole state is written anew
@@ -41,7 +41,8 @@ extension Alertmanager {
         for effect in pending.releaseAll() {
             switch effect {
             case .effect(.reply(_, .alerts)), .effect(.reply(_, .inMemory)): perform(effect)
-            case .effect(.reply(let request, .silence(let id))) where silences[id]?.acknowledgesUpTo != nil:
+            case .effect(.reply(let request, .silence(let id)))
+            where tables.silences[id]?.acknowledgesUpTo != nil:
                 out.effects.append(.reply(request, .inMemory(id: id, failure: failure)))
             case .effect(.reply(let request, _)): out.effects.append(.reply(request, .notWritable(failure)))
             default: perform(effect)
@@ -72,17 +73,17 @@ extension Alertmanager {
     /// The changes that build this state from an empty journal.
     package func wholeState() -> [Change] {
         var all: [Change] = []
-        for at in 0..<groups.slots.count where groups.slots[at] != nil {
+        for at in 0..<tables.groups.slots.count where tables.groups.slots[at] != nil {
             all.append(.group(row(of: UInt32(at))))
         }
-        alerts.slots.forEach { slot, alert in
+        tables.alerts.slots.forEach { slot, alert in
             guard let alert else { return }
             let row = AlertRow(
-                body: body(of: UInt32(slot)), times: alert.times, groups: groupNumbers(UInt32(slot)))
+                body: tables.body(of: UInt32(slot)), times: alert.times, groups: groupNumbers(UInt32(slot)))
             all.append(.alert(slot: UInt32(slot), row))
         }
-        for silence in silences.kept { all.append(.silence(silence)) }
-        for entry in notificationLog.all { all.append(.logEntry(entry)) }
+        for silence in tables.silences.kept { all.append(.silence(silence)) }
+        for entry in tables.notificationLog.all { all.append(.logEntry(entry)) }
         all.append(.stateFiles(stateFiles))
         return all
     }

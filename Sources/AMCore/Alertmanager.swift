@@ -10,39 +10,29 @@ package struct Alertmanager: Sendable {
     /// The options that the flags set.
     package let options: EngineOptions
     /// The configuration in force.
-    package internal(set) var settings: Settings
+    package var settings: Settings { tables.settings }
+    package var routes: RouteTable { tables.routes }
     /// The number of that configuration, as the caller gave it.
     package internal(set) var generation: Int
-    package internal(set) var routes: RouteTable
     package internal(set) var counters = Counters()
     /// Why the journal cannot write; nil: it can.
     package internal(set) var journalFailure: String?
     /// How the two snapshot files of Alertmanager looked when they were last read or written.
     package internal(set) var stateFiles = SnapshotFileStamps()
 
+    var tables: Tables
+    var onCall: OnCall
+    /// nil: no events are reported.
+    var events: EventReporter?
+    var tracer: Tracer
     var randomSource: SeededRandom
-    var labels: LabelTable
-    var alerts = AlertTable()
     var detailsEncoder = DetailsEncoder()
-    var groups = GroupTable()
-    var silences = SilenceTable()
-    var notificationLog = NotificationLog()
-    var watches = WatchTable()
-    /// The silences that end themselves or return, by number.
-    var silenceWatches: [UInt32: SilenceWatch] = [:]
-    /// Whether any silence since the start was an acknowledgement.
-    var hasAcknowledgements = false
     var router: Router
     /// When the node started, or when a reload last moved alerts to other routes.
     var routedAt: Timestamp
-    var routeSets = RouteSets()
-    var inhibition: InhibitionRules
     var timers = TimerQueue()
-    var flushes: [UInt64: Flush] = [:]
-    /// Deliveries under way: the flush and the position of its integration that waits for the outcome.
-    var deliveries: [DeliveryID: (flush: UInt64, cursor: Int)] = [:]
-    /// By group: the open spans of its flush, while tracing is on.
-    var flushTraces: [UInt32: FlushTrace] = [:]
+    /// Attempts under way: the flush, and the position of its delivery that waits for the outcome.
+    var deliveries: [DeliveryID: (flush: UInt64, position: Int)] = [:]
     var nextFlush: UInt64 = 1
     var nextDelivery: UInt64 = 1
     var nameLimit: AlertnameLimit
@@ -74,7 +64,6 @@ package struct Alertmanager: Sendable {
     var out = Turn()
     /// Effects that wait for the disk.
     var pending = PendingEffects()
-    var events = EventState()
 
     /// Creates the engine from the contents of a journal, or an empty one.
     package init(
@@ -88,23 +77,25 @@ package struct Alertmanager: Sendable {
     /// Creates an empty engine; the contents of a journal may still be restored.
     init(blank options: EngineOptions, settings: Settings, randomSource: SeededRandom, now: Now) {
         self.options = options
-        self.settings = settings
         self.randomSource = randomSource
         self.now = now
         generation = 0
         routedAt = now.wall
-        routes = RouteTable(settings)
-        labels = LabelTable(deadBeforeReuse: options.limits.labelsBeforeReuse)
+        let routes = RouteTable(settings)
+        var labels = LabelTable(deadBeforeReuse: options.limits.labelsBeforeReuse)
         router = Router(routes, labels: &labels)
-        inhibition = InhibitionRules(settings.inhibitRules, labels: &labels)
+        let inhibition = InhibitionRules(settings.inhibitRules, labels: &labels)
+        tables = Tables(settings: settings, routes: routes, labels: labels, inhibition: inhibition)
+        onCall = OnCall(options, at: now)
+        events = EventReporter(options.events)
+        tracer = Tracer(seededBy: randomSource, alertLimit: options.limits.tracedAlerts)
         nameLimit = AlertnameLimit(limit: options.perAlertnameLimit)
         cluster = options.cluster.map { Cluster($0, options.limits, at: now) }
         if let settings = options.cluster, settings.sharesAlerts {
             sharing = AlertSharing(
                 own: settings.gossip.name, limits: options.limits.sharing,
-                configuration: self.settings.contentHash, at: now)
+                configuration: tables.settings.contentHash, at: now)
         }
-        watches.configuredAt = now.wall
         timers.add(.alive, at: now.steady + options.limits.aliveInterval)
         timers.add(.collectAlerts, at: now.steady + options.alertGCInterval)
         timers.add(.maintain, at: now.steady + options.maintenanceInterval)
@@ -115,6 +106,7 @@ package struct Alertmanager: Sendable {
     ///   Without a journal nothing waits.
     package mutating func turn(_ inputs: [Input], at moment: Now, durableUpTo: UInt64 = .max) -> Turn {
         now = sharing?.begin(moment) ?? moment
+        if let rule = sharing?.endRule { tables.endRule = rule }
         counters.turns += 1
         out.number = counters.turns
         if out.number == 1 { pass(.start) }
@@ -133,10 +125,11 @@ package struct Alertmanager: Sendable {
             perform(item)
         }
         removeOutdatedTimers()
-        _ = labels.recycle()
+        _ = tables.labels.recycle()
         endTurn(durableUpTo: durableUpTo)
         let own = isStopping ? nil : earliest(timers.first, sharing?.wakeAt)
         out.wakeAt = earliest(own, cluster?.wakeAt)
+        out.spans = tracer.takeEnded()
         standstill.end(wakeAt: out.wakeAt)
         let turn = out
         out = Turn()
@@ -147,7 +140,9 @@ package struct Alertmanager: Sendable {
     private mutating func endTurn(durableUpTo: UInt64) {
         repeat {
             if journalFailure != nil { out.changes = [] }
-            queueEvents()
+            if let happened = events?.takeLatest() {
+                pending.add(.events(EventBatch(happened, at: now.wall, position: position ?? 0)))
+            }
             pending.endTurn(out.number, hasChanges: !out.changes.isEmpty)
         } while release(durableUpTo: durableUpTo)
         // The time tells a start which alerts ended while the node ran. Silences do not need it.
@@ -190,7 +185,7 @@ package struct Alertmanager: Sendable {
 
     /// Removes outdated timers when most of the queue consists of them.
     private mutating func removeOutdatedTimers() {
-        guard timers.needsCleanup(living: groups.count + 2 * flushes.count) else { return }
+        guard timers.needsCleanup(living: tables.groups.count + 2 * tables.flushes.count) else { return }
         var old = timers
         timers = TimerQueue()
         old.removeOutdated { isCurrent($0) }
@@ -201,11 +196,11 @@ package struct Alertmanager: Sendable {
     private func isCurrent(_ item: TimerQueue.Item) -> Bool {
         switch item {
         case .group(let index, let number, let timer):
-            groups.slots[Int(index)].map { $0.number == number && $0.timer == timer } ?? false
-        case .retry(let flush, _, _), .deadline(let flush): flushes[flush] != nil
+            tables.groups.slots[Int(index)].map { $0.number == number && $0.timer == timer } ?? false
+        case .retry(let flush, _, _), .deadline(let flush): tables.flushes[flush] != nil
         case .regroup: regrouping != nil
-        case .reviewGroup(let index): watches.reviewTimes[index] != nil
-        case .reviewSilence(let number): silenceWatches[number] != nil
+        case .reviewGroup(let index): onCall.awaitsReview(group: index)
+        case .reviewSilence(let number): onCall.awaitsReview(silence: number)
         case .writeRefreshes, .alive, .collectAlerts, .maintain:
             true
         }
@@ -216,10 +211,10 @@ package struct Alertmanager: Sendable {
         let group: UInt32? =
             switch item {
             case .group(let index, _, _), .reviewGroup(let index): index
-            case .retry(let flush, _, _), .deadline(let flush): flushes[flush]?.group
+            case .retry(let flush, _, _), .deadline(let flush): tables.flushes[flush]?.group
             default: nil
             }
-        return Self.itemWeight + (group.flatMap { groups.slots[Int($0)]?.alerts.count } ?? 0)
+        return Self.itemWeight + (group.flatMap { tables.groups.slots[Int($0)]?.alerts.count } ?? 0)
     }
 
     private static let itemWeight = 4
@@ -227,10 +222,10 @@ package struct Alertmanager: Sendable {
     private mutating func perform(_ item: TimerQueue.Item) {
         switch item {
         case .group(let index, let number, let timer): groupIsDue(index, number: number, timer: timer)
-        case .retry(let flush, let cursor, let attempt): retry(flush, cursor, attempt: attempt)
+        case .retry(let flush, let delivery, let attempt): retry(flush, delivery, attempt: attempt)
         case .deadline(let flush): deadlinePassed(flush)
-        case .reviewGroup(let index): reviewIsDue(index)
-        case .reviewSilence(let number): reviewIsDue(silence: number)
+        case .reviewGroup(let index): tellOnCall(.groupIsDue(index, isRegrouping: regrouping != nil))
+        case .reviewSilence(let number): tellOnCall(.silenceIsDue(number, nodeCondition))
         case .writeRefreshes: writeRefreshes()
         case .alive: stayAlive()
         case .regroup: regroup()
@@ -242,19 +237,16 @@ package struct Alertmanager: Sendable {
     /// A snapshot for readers, as of the last turn.
     package func view() -> AlertmanagerView {
         var counters = counters
-        counters.groups = groups.count
-        return view(counters)
-    }
-
-    private func view(_ counters: Counters) -> AlertmanagerView {
-        AlertmanagerView(
-            labels: labels.texts, alerts: alerts.slots, alertCount: alerts.count, groups: groups.slots,
-            watches: watches.slots,
-            silences: silences.slots, inhibition: inhibition.table, routeSets: routeSets,
-            settings: settings, generation: generation,
-            routes: routes, routedAt: routedAt, counters: counters, journalFailure: journalFailure,
+        counters.groups = tables.groups.count
+        return AlertmanagerView(
+            labels: tables.labels.texts, alerts: tables.alerts.slots, alertCount: tables.alerts.count,
+            groups: tables.groups.slots,
+            watches: onCall.watches.slots,
+            silences: tables.silences.slots, inhibition: tables.inhibition.table, routeSets: tables.routeSets,
+            settings: tables.settings, generation: generation,
+            routes: tables.routes, routedAt: routedAt, counters: counters, journalFailure: journalFailure,
             isDispatching: now.steady >= options.dispatchAt, takenAt: now,
-            logEntryCount: notificationLog.count, logEntries: notificationLog.slots,
+            logEntryCount: tables.notificationLog.count, logEntries: tables.notificationLog.slots,
             cluster: cluster?.view(at: now, warnings: sharing?.health.warnings ?? []))
     }
 

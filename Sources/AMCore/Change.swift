@@ -37,13 +37,14 @@ package struct GroupRow: Sendable, Hashable {
     package var dueAt: Timestamp
     package var wasFlushed: Bool
     package var flush: FlushRow?
-    /// Integrations that failed to report firing alerts and must report their end.
-    package var missed: [MissedNotification]
+    /// Integrations that failed to report firing alerts and must report their end. A row from before
+    /// format 4 has empty names of receivers, which stand for that of the route.
+    package var missed: [IntegrationID]
     package var watch: GroupWatch?
 
     package init(
         number: UInt64, route: String, labels: LabelSet, dueAt: Timestamp, wasFlushed: Bool,
-        flush: FlushRow? = nil, missed: [MissedNotification] = [], watch: GroupWatch? = nil
+        flush: FlushRow? = nil, missed: [IntegrationID] = [], watch: GroupWatch? = nil
     ) {
         self.missed = missed
         self.watch = watch

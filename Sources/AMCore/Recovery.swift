@@ -21,7 +21,7 @@ package struct Recovery: Sendable {
         case .alive(let moment): aliveAt = moment
         case .stateFiles(let files): engine.stateFiles = files
         case .silence(let silence): silences.append(silence)
-        case .logEntry(let entry): _ = engine.notificationLog.put(entry)
+        case .logEntry(let entry): _ = engine.tables.notificationLog.put(entry)
         case .group(let row): engine.restore(row, routePositions)
         case .alert(let slot, let row): engine.restore(row, slot: slot, aliveAt: aliveAt)
         case .refresh, .membership, .dropAlert, .dropGroup, .dropSilence, .dropLogEntry, .startOver:

@@ -95,7 +95,7 @@ struct RandomChanges {
         return GroupRow(
             number: UInt64(number(0...9)), route: text(), labels: labels(), dueAt: moment(),
             wasFlushed: number(0...1) == 1, flush: number(0...1) == 1 ? flush : nil,
-            missed: (0..<number(0...2)).map { MissedNotification(kind: text(), index: $0) },
+            missed: (0..<number(0...2)).map { IntegrationID(receiver: text(), kind: text(), index: $0) },
             watch: number(0...1) == 1 ? watch() : nil)
     }
 
@@ -103,7 +103,7 @@ struct RandomChanges {
         var watch = GroupWatch()
         if number(0...1) == 1 { watch.escalation.unacknowledgedSince = moment() }
         watch.escalation.failures = (0..<number(0...2)).map {
-            .init(receiver: text(), integration: .init(kind: "sns", index: $0), since: moment())
+            .init(integration: .init(receiver: text(), kind: "sns", index: $0), since: moment())
         }
         (watch.escalation.hasEnded, watch.wasInMuteTime) = (number(0...1) == 1, number(0...1) == 1)
         (watch.reviewedAt, watch.handledUpTo, watch.unmutedAt) = (moment(), moment(), moment())

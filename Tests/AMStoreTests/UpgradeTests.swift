@@ -21,11 +21,14 @@ struct UpgradeTests {
             contents.alerts.values.allSatisfy {
                 "\($0.times.endsAt) \($0.groups)" == "2099-01-01T00:00:00Z [1]"
             })
-        #expect(group.flush?.done == [0] && group.missed.map(\.index) == [1] && group.watch == nil)
+        #expect(group.flush?.done == [0])
+        #expect(group.missed == [IntegrationID(receiver: "", kind: "webhook", index: 1)])
+        #expect((group.watch != nil) == (version >= 3))
         #expect(entry.openAlerts == labels.map { AlertHash.hash(of: $0) })
         #expect(contents.silences.values.map(\.annotations) == [["ticket": "42"]])
 
         (group.watch, entry.stillOpen) = (GroupWatch(), [7])
+        group.missed.append(IntegrationID(receiver: "backup", kind: "sns", index: 0))
         let changes: [Change] = [.group(group), .logEntry(entry)]
         try journal.commit(changes)
         journal.close()

@@ -17,7 +17,7 @@ package struct AlertTable: Sendable {
 
     /// The alert in a slot. Fault: if the slot is free.
     package subscript(_ slot: UInt32) -> Alert {
-        @inline(__always) _read { yield slots[taken: Int(slot)] }
+        @inline(always) _read { yield slots[taken: Int(slot)] }
         _modify { yield &slots[taken: Int(slot)] }
     }
 

@@ -4,8 +4,8 @@ internal import AMText
 extension Alertmanager {
     /// Receives the alerts of one request, or of a piece of it, in order.
     mutating func take(_ batch: AlertBatch, _ request: RequestID) {
-        let firstNewGroup = groups.nextNumber
-        for posted in batch.alerts { alerts.prefetch(posted.fingerprint) }
+        let firstNewGroup = tables.groups.nextNumber
+        for posted in batch.alerts { tables.alerts.prefetch(posted.fingerprint) }
         if let correction = sharing?.time.correction, correction != .zero {
             for var posted in batch.alerts {
                 posted.times.move(by: correction)
@@ -14,7 +14,9 @@ extension Alertmanager {
         } else {
             for posted in batch.alerts { take(posted, batch) }
         }
-        trace(batch, firstNewGroup: firstNewGroup)
+        if batch.trace != nil {
+            tracer.alertsPosted(batch, firstNewGroup: firstNewGroup, tables, at: now.wall)
+        }
         guard !batch.isContinued else { return }
         counters.receivedFiring += UInt64(batch.firing)
         counters.receivedResolved += UInt64(batch.resolved)
@@ -27,9 +29,9 @@ extension Alertmanager {
         guard isAdmitted(posted, batch) else { return }
         counters.dispatched += 1
         counters.inhibitorFed += 1
-        if let slot = alerts.find(posted.fingerprint) {
+        if let slot = tables.alerts.find(posted.fingerprint) {
             receiveAgain(posted, batch, slot)
-            emitGrouped(slot)
+            if options.events == .all { events?.alertGrouped(slot, tables) }
         } else {
             receive(posted, batch.body(of: posted))
         }
@@ -54,7 +56,7 @@ extension Alertmanager {
     /// Receives an alert that is not in the table.
     private mutating func receive(_ posted: PostedAlert, _ body: AlertBody) {
         let slot = insert(posted.fingerprint, body, posted.times)
-        sharing?.add(alerts[slot], at: slot)
+        sharing?.add(tables.alerts[slot], at: slot)
     }
 
     /// Adds an alert that is not in the table, and adds it to its groups.
@@ -63,7 +65,8 @@ extension Alertmanager {
         for route in matched { join(slot, route) }
         out.changes.append(
             .alert(slot: slot, AlertRow(body: body, times: times, groups: groupNumbers(slot))))
-        emitCreated(slot, EventAlert(fingerprint, body, times))
+        events?.add(.alertCreated(EventAlert(fingerprint, body, times)))
+        if options.events == .all { events?.alertGrouped(slot, tables) }
         return slot
     }
 
@@ -72,33 +75,35 @@ extension Alertmanager {
     mutating func store(
         _ fingerprint: Fingerprint, _ body: AlertBody, _ times: AlertTimes, at former: UInt32? = nil
     ) -> (slot: UInt32, routes: [Int]) {
-        let content = content(body.bytes.withUnsafeBytes { labels.retain(body: $0) }, body.details)
+        let content = content(body.bytes.withUnsafeBytes { tables.labels.retain(body: $0) }, body.details)
         probe.load(content.labels)
-        let matched = router.match(probe, labels)
-        let slot = alerts.insert(
+        let matched = router.match(probe, tables.labels)
+        let slot = tables.alerts.insert(
             Alert(
-                fingerprint: fingerprint, content: content, times: times, routeSet: routeSets.number(matched),
-                silences: silences.matching(probe.run, fingerprint, times, labels)), at: former)
-        inhibition.add(&alerts[slot], slot: slot, probe, labels)
-        labels.addSlot(slot: slot, run: probe.run)
+                fingerprint: fingerprint, content: content, times: times,
+                routeSet: tables.routeSets.number(matched),
+                silences: tables.silences.matching(probe.run, fingerprint, times, tables.labels)), at: former)
+        tables.inhibition.add(&tables.alerts[slot], slot: slot, probe, tables.labels)
+        tables.labels.addSlot(slot: slot, run: probe.run)
         return (slot, matched)
     }
 
     /// Receives an alert that is already in the table.
     private mutating func receiveAgain(_ posted: PostedAlert, _ batch: AlertBatch, _ slot: UInt32) {
-        let old = alerts[slot].times
+        let old = tables.alerts[slot].times
         // An alert accepted later counts as the later one, even if the clocks of the threads that read them
         // disagree.
         var received = posted.times
         received.updatedAt = max(received.updatedAt, old.updatedAt)
-        if hasAcknowledgements, posted.times.hasMadeUpStart,
-            silences.hasAcknowledgement(among: alerts[slot].silences)
+        if onCall.hasAcknowledgements, posted.times.hasMadeUpStart,
+            tables.silences.hasAcknowledgement(among: tables.alerts[slot].silences)
         {
             received.settleStart(after: old, now: now.wall)
         }
         var (times, keepsNewDetails) = AlertMerge.received(received, over: old, now: now.wall)
         let details = batch.bytes[(posted.bodyStart + posted.detailsOffset)..<posted.bodyEnd]
-        let hasOthers = keepsNewDetails && !details.withUnsafeBytes { alerts[slot].content.has(details: $0) }
+        let hasOthers =
+            keepsNewDetails && !details.withUnsafeBytes { tables.alerts[slot].content.has(details: $0) }
         if let held = sharing?.post(
             slot, times, receivedAt: posted.times.updatedAt, details: hasOthers ? details : nil)
         {
@@ -121,21 +126,24 @@ extension Alertmanager {
     /// Sets new times. An alert that fires again returns to the groups that released it. Returns: whether
     /// there were such groups.
     mutating func setTimes(_ slot: UInt32, _ times: AlertTimes) -> Bool {
-        let wasResolved = alerts[slot].times.isResolved(at: now.wall)
-        if wasResolved || times.isResolved(at: now.wall) { emitChange(of: slot, to: times) }
-        alerts[slot].times = times
-        if wasResolved != times.isResolved(at: now.wall) { alertChanged(slot) }
-        if !alerts[slot].inhibits.isEmpty { inhibition.refresh(alerts[slot]) }
-        let routeCount = routeSets.lists[Int(alerts[slot].routeSet)].count
+        let wasResolved = tables.alerts[slot].times.isResolved(at: now.wall)
+        if wasResolved || times.isResolved(at: now.wall) {
+            events?.alertWillChange(slot, to: times, tables, at: now.wall)
+        }
+        tables.alerts[slot].times = times
+        if wasResolved != times.isResolved(at: now.wall) { tellOnCall(.alertChanged(slot)) }
+        if !tables.alerts[slot].inhibits.isEmpty { tables.inhibition.refresh(tables.alerts[slot]) }
+        let routeCount = tables.routeSets.lists[Int(tables.alerts[slot].routeSet)].count
         // A group that released the alert does not take it back when its end is only repeated.
-        return alerts[slot].groups.count < routeCount && !(wasResolved && times.isResolved(at: now.wall))
+        return tables.alerts[slot].groups.count < routeCount
+            && !(wasResolved && times.isResolved(at: now.wall))
             && rejoin(slot)
     }
 
     /// Writes the new times of an alert whose details did not change: in this turn, or later if it neither
     /// began to fire nor ended.
     mutating func writeTimes(_ slot: UInt32, old: AlertTimes, joins: Bool) {
-        let times = alerts[slot].times
+        let times = tables.alerts[slot].times
         if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
         if joins || old.isResolved(at: now.wall) != times.isResolved(at: now.wall) {
             out.changes.append(.refresh([Change.Refresh(slot: slot, times: times)]))
@@ -146,12 +154,12 @@ extension Alertmanager {
 
     /// Replaces the annotations and the generator URL of an alert.
     mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>) {
-        let content = content(Array(alerts[slot].labels), details)
-        alerts.setContent(content, of: slot)
+        let content = content(Array(tables.alerts[slot].labels), details)
+        tables.alerts.setContent(content, of: slot)
     }
 
     private mutating func content(_ run: [UInt64], _ details: ArraySlice<UInt8>) -> AlertContent {
-        let alertname = labels.texts.label(named: "alertname", in: run) ?? 0
+        let alertname = tables.labels.texts.label(named: "alertname", in: run) ?? 0
         return details.withUnsafeBytes {
             detailsEncoder.content(labels: run, details: $0, alertname: alertname)
         }
@@ -159,10 +167,10 @@ extension Alertmanager {
 
     /// Adds an alert to those groups of its routes that do not hold it. Returns: whether there were any.
     private mutating func rejoin(_ slot: UInt32) -> Bool {
-        probe.load(alerts[slot].labels)
+        probe.load(tables.alerts[slot].labels)
         var joined = false
-        for route in routeSets.lists[Int(alerts[slot].routeSet)] {
-            if let known = probedGroup(of: route), alerts[slot].groups.contains(known) { continue }
+        for route in tables.routeSets.lists[Int(tables.alerts[slot].routeSet)] {
+            if let known = probedGroup(of: route), tables.alerts[slot].groups.contains(known) { continue }
             join(slot, route)
             joined = true
         }
@@ -171,16 +179,16 @@ extension Alertmanager {
 
     /// Numbers of the groups that hold an alert. Shape: ascending.
     func groupNumbers(_ slot: UInt32) -> [UInt64] {
-        let held = alerts[slot].groups
-        if held.count == 1 { return [groups[held[0]].number] }
-        return held.map { groups[$0].number }.sorted()
+        let held = tables.alerts[slot].groups
+        if held.count == 1 { return [tables.groups[held[0]].number] }
+        return held.map { tables.groups[$0].number }.sorted()
     }
 
     /// Schedules an alert's times to be written, together with others.
     mutating func writeLater(_ slot: UInt32) {
         if Int(slot) >= unwrittenMarks.count {
             unwrittenMarks.append(
-                contentsOf: repeatElement(false, count: alerts.slots.count - unwrittenMarks.count))
+                contentsOf: repeatElement(false, count: tables.alerts.slots.count - unwrittenMarks.count))
         }
         guard !unwrittenMarks[Int(slot)] else { return }
         unwrittenMarks[Int(slot)] = true
@@ -194,7 +202,7 @@ extension Alertmanager {
         all.reserveCapacity(unwritten.count)
         for slot in unwritten {
             unwrittenMarks[Int(slot)] = false
-            guard let alert = alerts.slots[Int(slot)] else { continue }
+            guard let alert = tables.alerts.slots[Int(slot)] else { continue }
             all.append(Change.Refresh(slot: slot, times: alert.times))
         }
         unwritten.removeAll(keepingCapacity: true)
@@ -209,11 +217,11 @@ extension Alertmanager {
         }
         if collectFrom == 0 { nameLimit.sweep(now: now.wall) }
         var gone: [(slot: UInt32, alert: Alert)] = []
-        while collectFrom < alerts.slots.count, gone.count < slice {
+        while collectFrom < tables.alerts.slots.count, gone.count < slice {
             if let alert = resolvedAlone(UInt32(collectFrom)) { gone.append((UInt32(collectFrom), alert)) }
             collectFrom += 1
         }
-        let isComplete = collectFrom >= alerts.slots.count
+        let isComplete = collectFrom >= tables.alerts.slots.count
         if isComplete { collectFrom = 0 }
         timers.add(
             .collectAlerts,
@@ -222,11 +230,11 @@ extension Alertmanager {
         guard !gone.isEmpty else { return }
         // It would otherwise keep the details of rules that no longer fire.
         detailsEncoder = DetailsEncoder()
-        labels.removeSlots(gone.map(\.alert.labels), dropped: Set(gone.map(\.slot)))
+        tables.labels.removeSlots(gone.map(\.alert.labels), dropped: Set(gone.map(\.slot)))
         for (slot, alert) in gone {
-            inhibition.remove(alert)
-            labels.release(alert.labels)
-            alerts.remove(slot)
+            tables.inhibition.remove(alert)
+            tables.labels.release(alert.labels)
+            tables.alerts.remove(slot)
             sharing?.forget(slot)
             out.changes.append(.dropAlert(slot: slot))
         }
@@ -234,9 +242,9 @@ extension Alertmanager {
 
     /// The alert in a slot, if it is resolved and neither a group nor alert sharing needs it.
     private func resolvedAlone(_ slot: UInt32) -> Alert? {
-        guard alerts.slots[Int(slot)] != nil, alerts[slot].groups.isEmpty,
-            alerts[slot].times.isResolved(at: now.wall), sharing?.isNeeded(slot) != true
+        guard tables.alerts.slots[Int(slot)] != nil, tables.alerts[slot].groups.isEmpty,
+            tables.alerts[slot].times.isResolved(at: now.wall), sharing?.isNeeded(slot) != true
         else { return nil }
-        return alerts[slot]
+        return tables.alerts[slot]
     }
 }

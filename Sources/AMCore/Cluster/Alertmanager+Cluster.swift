@@ -18,7 +18,7 @@ extension Alertmanager {
         case .decodeState(let bytes, let isJoin): out.effects.append(.decodeState(bytes, isJoin: isJoin))
         case .merge(let message): merge(message)
         case .membersChanged:
-            emitMembers()
+            if let cluster { events?.membersChanged(cluster.peers, own: cluster.settings.gossip.name) }
             share(.peers(cluster?.metadata.filter(\.card.sharesAlerts).map(\.name) ?? []))
         case .missedAlerts: share(.compare)
         case .resume: resumeNotifications()

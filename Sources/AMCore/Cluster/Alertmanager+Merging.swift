@@ -5,7 +5,7 @@ internal import AMText
 extension Alertmanager {
     /// The silences and the notification log as they are now.
     func snapshot() -> ClusterSnapshot {
-        ClusterSnapshot(silences: silences.kept, entries: entriesForPeers())
+        ClusterSnapshot(silences: tables.silences.kept, entries: onCall.entriesForPeers(tables, at: now.wall))
     }
 
     /// Merges a message of another node. Its key says what it contains.
@@ -54,17 +54,17 @@ extension Alertmanager {
         var isChanged = false
         if let newest = records.map(\.updatedAt).max() { pass(.newest(newest)) }
         for record in records {
-            let changedAt = silences.lastChange(record.id)
+            let changedAt = tables.silences.lastChange(record.id)
             switch SilenceMerge.decide(record, knownSince: changedAt, now: now.wall) {
             case .expired, .known: continue
-            case .newer where silences[record.id] != nil: replace(record.silence())
+            case .newer where tables.silences[record.id] != nil: replace(record.silence())
             case .added, .newer: add(record.silence())
             }
-            if let silence = silences[record.id] {
+            if let silence = tables.silences[record.id] {
                 if silence.isBroken { counters.silenceCompileErrors += 1 }
                 out.changes.append(.silence(silence))
-                emitMerged(silence, isNew: changedAt == nil)
-                silenceChanged(silence)
+                events?.silenceMerged(silence, isNew: changedAt == nil)
+                tellOnCall(.silenceChanged(silence))
             }
             isChanged = true
         }
@@ -79,12 +79,14 @@ extension Alertmanager {
         if let newest = entries.map(\.timestamp).max() { pass(.newest(newest)) }
         for var entry in entries {
             checkCrossing(entry)
-            guard LogMerge.isNews(entry, known: notificationLog[entry.key], now: now.wall) else { continue }
-            carryOpenAlerts(into: &entry)
-            guard notificationLog.put(entry) else { continue }
-            for at in watches.groups(withKey: entry.key.groupKey) { scheduleReview(at, in: .zero) }
+            guard LogMerge.isNews(entry, known: tables.notificationLog[entry.key], now: now.wall) else {
+                continue
+            }
+            onCall.carryOpenAlerts(into: &entry, tables)
+            guard tables.notificationLog.put(entry) else { continue }
+            tellOnCall(.entryMerged(entry.key))
             out.changes.append(.logEntry(entry))
-            emitMerged(entry)
+            events?.entryMerged(entry, tables)
             isChanged = true
         }
         if isChanged {

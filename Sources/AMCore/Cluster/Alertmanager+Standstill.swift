@@ -28,16 +28,16 @@ extension Alertmanager {
         guard let downtime, now.steady - downtime.end < options.limits.senderGrace,
             let cluster, cluster.peers.count > 1
         else { return false }
-        return groups[at].alerts.contains { alerts[$0].times.isResolved(at: downtime.begin) }
+        return tables.groups[at].alerts.contains { tables.alerts[$0].times.isResolved(at: downtime.begin) }
     }
 
     private func hasEndInStandstill(_ at: UInt32) -> Bool {
         guard let gap = standstill.gap, now.steady - gap.noticedAt < options.limits.senderGrace
         else { return false }
-        return groups[at].alerts.contains { slot in
-            let times = alerts[slot].times
+        return tables.groups[at].alerts.contains { slot in
+            let times = tables.alerts[slot].times
             return times.endsAt > times.updatedAt && times.endsAt >= gap.begin
-                && isResolved(slot, at: now.wall)
+                && tables.isResolved(slot, at: now.wall)
         }
     }
 }

@@ -54,7 +54,7 @@ struct AlertOrder {
     }
 
     /// Compares two different values of one name.
-    @inline(__always)
+    @inline(always)
     private func isBefore(_ a: Value, _ b: Value) -> Bool {
         a.head == b.head ? texts.compare(a.label, b.label) < 0 : a.head < b.head
     }

@@ -24,7 +24,7 @@ extension Alertmanager {
         while at < all.count, isWhole || at - start < slice {
             let slot = all[at].slot
             let before = groupNumbers(slot)
-            probe.load(alerts[slot].labels)
+            probe.load(tables.alerts[slot].labels)
             while at < all.count, all[at].slot == slot {
                 if let route = all[at].route {
                     joinUnlessHeld(slot, route)
@@ -36,38 +36,40 @@ extension Alertmanager {
             let after = groupNumbers(slot)
             if before != after { out.changes.append(.membership(slot: slot, groups: after)) }
         }
-        for (group, gone) in leaving.sorted(by: { $0.key < $1.key }) { groups[group].release(gone) }
+        for (group, gone) in leaving.sorted(by: { $0.key < $1.key }) { tables.groups[group].release(gone) }
         guard at == all.count else {
             regrouping?.done = at
             timers.add(.regroup, at: now.steady + options.limits.slicePause)
             return
         }
         regrouping = nil
-        watches.handover = WatchHandover()
-        for at in 0..<groups.slots.count {
-            guard let group = groups.slots[at], group.alerts.isEmpty, group.flush == nil else { continue }
+        tellOnCall(.regrouped)
+        for at in 0..<tables.groups.slots.count {
+            guard let group = tables.groups.slots[at], group.alerts.isEmpty, group.flush == nil else {
+                continue
+            }
             dropGroup(UInt32(at))
         }
     }
 
     /// How many alerts one turn moves or removes. The number grows with the table, because each such turn
     /// also walks through the lists that hold the alerts.
-    var slice: Int { max(options.limits.slice, alerts.count / 64) }
+    var slice: Int { max(options.limits.slice, tables.alerts.count / 64) }
 
     /// Notes that an alert leaves the groups of routes that it no longer matches. A group releases all such
     /// alerts in one pass, because each pass walks through the whole group.
     private mutating func leaveGroups(_ slot: UInt32, _ leaving: inout [UInt32: Set<UInt32>]) {
-        let matched = ContiguousArray(routeSets.lists[Int(alerts[slot].routeSet)])
-        for at in alerts[slot].groups where !matched.hasSorted(groups[at].route) {
+        let matched = ContiguousArray(tables.routeSets.lists[Int(tables.alerts[slot].routeSet)])
+        for at in tables.alerts[slot].groups where !matched.hasSorted(tables.groups[at].route) {
             leaving[at, default: []].insert(slot)
-            alerts[slot].groups.removeAll { $0 == at }
+            tables.alerts[slot].groups.removeAll { $0 == at }
         }
     }
 
     /// Adds an alert to its group of a route, unless it was received again meanwhile and is already there.
     /// `probe` must hold the alert's labels.
     private mutating func joinUnlessHeld(_ slot: UInt32, _ route: Int) {
-        if let known = probedGroup(of: route), alerts[slot].groups.contains(known) { return }
+        if let known = probedGroup(of: route), tables.alerts[slot].groups.contains(known) { return }
         join(slot, route)
     }
 }

@@ -38,24 +38,10 @@ package struct Group: Sendable {
     package var keyHash: UInt64 = 0
     /// Integrations that failed to notify about firing alerts, have sent nothing since, and want to report
     /// these alerts later (`notifyMissed`). Shape: each once.
-    package var missed: [MissedNotification] = []
+    package var missed: [IntegrationID] = []
     /// The integrations whose failed attempts reached some recipients, each with the time of its log entry
     /// then; zero: it had none. Until there is a newer entry, the log does not say what they know.
     var partlyNotified: [LogKey: Timestamp] = [:]
     /// The last results of its integrations. Shape: each once.
     package var lastNotifications: [LastNotification] = []
-}
-
-/// An integration that has yet to report alerts about which it could not notify.
-package struct MissedNotification: Sendable, Hashable {
-    /// The integration's kind, and its index among those of its kind in the receiver.
-    package var kind: String
-    package var index: Int
-    package init(kind: String, index: Int) {
-        self.kind = kind
-        self.index = index
-    }
-    package init(_ integration: IntegrationRef) {
-        self.init(kind: integration.kind, index: integration.index)
-    }
 }

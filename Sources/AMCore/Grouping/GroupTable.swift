@@ -27,7 +27,7 @@ package struct GroupTable: Sendable {
 
     /// The group at an index. Fault: if the index is free.
     package subscript(_ at: UInt32) -> Group {
-        @inline(__always) _read { yield slots[taken: Int(at)] }
+        @inline(always) _read { yield slots[taken: Int(at)] }
         _modify { yield &slots[taken: Int(at)] }
     }
 

@@ -22,64 +22,68 @@ package struct LastNotification: Sendable, Hashable {
         package var since: Timestamp
     }
 
-    /// The integration's receiver; it is a member or a step's if the route has such.
-    package var receiver: String
-    /// The integration's kind, and its index among those of its kind in the receiver.
-    package var kind: String
-    package var index: Int
+    /// Its receiver is a member or a step's if the route has such.
+    package var integration: IntegrationID
     /// The last notification; nil: none for this group yet.
     package var success: Success?
     /// The last attempt, if it failed.
     package var failure: Failure?
-
-    /// Whether it belongs to an integration.
-    package func isOf(_ integration: IntegrationRef, _ receiver: Receiver) -> Bool {
-        kind == integration.kind && index == integration.index && self.receiver.sameBytes(as: receiver.name)
-    }
 }
 
-extension Alertmanager {
-    /// Records a notification that arrived.
-    mutating func noteNotified(_ flush: borrowing Flush, _ cursor: Int) {
-        let sendsResolved = flush.cursors[cursor].integration.sendResolved
+/// A group remembers how its notifications ended.
+extension Group {
+    /// Limit: how much of a failure's text is kept. Unit: characters.
+    private static var failureLength: Int { 500 }
+
+    mutating func noteSuccess(of flush: borrowing Flush, _ i: Int, at now: Timestamp) {
+        let sendsResolved = flush.deliveries[i].integration.sendResolved
         var success = LastNotification.Success(
-            at: now.wall, reason: flush.cursors[cursor].reason, firing: 0, resolved: 0)
-        let alerts = flush.alerts(of: cursor)
-        for i in flush.positions(of: cursor) {
-            if !alerts[i].isResolved {
+            at: now, reason: flush.deliveries[i].reason, firing: 0, resolved: 0)
+        let reported = flush.alerts(of: i)
+        for position in flush.positions(of: i) {
+            if !reported[position].isResolved {
                 success.firing += 1
             } else if sendsResolved {
                 success.resolved += 1
             }
         }
-        groups[flush.group].note(flush.cursors[cursor]) { last in
-            last.success = success
-            last.failure = nil
-        }
-        noteForEscalation(flush, cursor, hasFailed: false)
+        change(flush.deliveries[i].id) { ($0.success, $0.failure) = (success, nil) }
     }
 
     /// Records the notification of a log entry if it is newer than the last known one: a peer sent it.
-    mutating func noteLogged(_ entry: LogEntry, _ flush: borrowing Flush, _ cursor: Int) {
-        guard let success = LastNotification.Success(entry, of: flush.cursors[cursor].integration) else {
-            return
-        }
-        groups[flush.group].note(flush.cursors[cursor]) { last in
+    mutating func note(_ entry: LogEntry, of delivery: Delivery) {
+        guard let success = LastNotification.Success(entry, of: delivery.integration) else { return }
+        change(delivery.id) { last in
             if last.success?.at ?? .zero < success.at { last.success = success }
             if let failure = last.failure, failure.at < success.at { last.failure = nil }
         }
     }
 
-    /// Limit: how much of a failure's text is kept. Unit: characters.
-    private static var failureLength: Int { 500 }
-
-    /// Records an attempt that failed.
-    mutating func noteFailed(_ flush: borrowing Flush, _ cursor: Int, _ text: String) {
-        let (at, text) = (now.wall, String(text.prefix(Self.failureLength)))
-        groups[flush.group].note(flush.cursors[cursor]) {
-            $0.failure = LastNotification.Failure(at: at, text: text, since: $0.failure?.since ?? at)
+    mutating func noteFailure(of integration: IntegrationID, _ text: String, at now: Timestamp) {
+        let text = String(text.prefix(Self.failureLength))
+        change(integration) {
+            $0.failure = LastNotification.Failure(at: now, text: text, since: $0.failure?.since ?? now)
         }
-        noteForEscalation(flush, cursor, hasFailed: true)
+    }
+
+    /// Remembers that a delivery failed to report firing alerts, until its integration's next success. A
+    /// former receiver knows its alerts already.
+    mutating func noteMissed(of flush: Flush, _ i: Int) {
+        let delivery = flush.deliveries[i]
+        guard delivery.integration.notifyMissed, delivery.integration.sendResolved, delivery.role != .former,
+            !missed.contains(delivery.id), !flush.hashes(i, resolved: false).isEmpty
+        else { return }
+        missed.append(delivery.id)
+    }
+
+    private mutating func change(_ integration: IntegrationID, _ change: (inout LastNotification) -> Void) {
+        if let at = lastNotifications.firstIndex(where: { $0.integration == integration }) {
+            change(&lastNotifications[at])
+        } else {
+            var last = LastNotification(integration: integration)
+            change(&last)
+            lastNotifications.append(last)
+        }
     }
 }
 
@@ -89,13 +93,11 @@ extension NotificationLog {
         var found: [LastNotification] = []
         for receiver in receivers {
             for integration in receiver.integrations {
-                guard let entry = self[LogKey(key, receiver, integration)],
+                let id = IntegrationID(integration, of: receiver)
+                guard let entry = self[LogKey(key, id)],
                     let success = LastNotification.Success(entry, of: integration)
                 else { continue }
-                found.append(
-                    LastNotification(
-                        receiver: receiver.name, kind: integration.kind, index: integration.index,
-                        success: success))
+                found.append(LastNotification(integration: id, success: success))
             }
         }
         return found
@@ -108,19 +110,5 @@ extension LastNotification.Success {
         let resolved = integration.sendResolved ? entry.resolved.count : 0
         guard entry.firing.count + resolved > 0 else { return nil }
         self.init(at: entry.timestamp, reason: entry.reason, firing: entry.firing.count, resolved: resolved)
-    }
-}
-
-extension Group {
-    fileprivate mutating func note(_ cursor: Flush.Cursor, _ change: (inout LastNotification) -> Void) {
-        let integration = cursor.integration
-        if let at = lastNotifications.firstIndex(where: { $0.isOf(integration, cursor.receiver) }) {
-            change(&lastNotifications[at])
-        } else {
-            var last = LastNotification(
-                receiver: cursor.receiver.name, kind: integration.kind, index: integration.index)
-            change(&last)
-            lastNotifications.append(last)
-        }
     }
 }

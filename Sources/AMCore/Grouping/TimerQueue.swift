@@ -9,8 +9,8 @@ package struct TimerQueue: Sendable {
     package enum Item: Sendable, Hashable {
         /// A group's timer.
         case group(index: UInt32, number: UInt64, timer: UInt32)
-        /// Another attempt of a flush's integration.
-        case retry(flush: UInt64, cursor: Int, attempt: Int)
+        /// Another attempt of a flush's delivery.
+        case retry(flush: UInt64, delivery: Int, attempt: Int)
         /// The deadline of a flush.
         case deadline(flush: UInt64)
         /// Look at a watched group between its flushes.

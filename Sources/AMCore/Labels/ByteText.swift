@@ -16,7 +16,7 @@ extension String {
     }
 
     /// Calls `body` with the bytes, which it must not keep.
-    @inline(__always)
+    @inline(always)
     func withBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         var text = self
         return text.withUTF8 { body(UnsafeRawBufferPointer($0)) }
@@ -41,7 +41,7 @@ extension UnsafeRawBufferPointer {
         guard count >= 4 else {
             return isEmpty || self[0] == other[0] && self[count / 2] == other[count / 2] && last == other.last
         }
-        @inline(__always) func isSame<Word: BitwiseCopyable & Equatable>(_ word: Word.Type, at: Int) -> Bool {
+        @inline(always) func isSame<Word: BitwiseCopyable & Equatable>(_ word: Word.Type, at: Int) -> Bool {
             loadUnaligned(fromByteOffset: at, as: word) == other.loadUnaligned(fromByteOffset: at, as: word)
         }
         guard count >= 8 else { return isSame(UInt32.self, at: 0) && isSame(UInt32.self, at: count &- 4) }

@@ -20,7 +20,7 @@ struct LabelProbe {
     }
 
     /// The label of a name, if the alert has it.
-    @inline(__always)
+    @inline(always)
     subscript(_ name: UInt32) -> LabelID? {
         let at = Int(name)
         return at < labels.count && labels[at].stamp == stamp ? labels[at].label : nil

@@ -34,7 +34,7 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
 
     /// The labels, valid as long as the run lives. A loop over them counts no references.
     var unretained: Elements {
-        @inline(__always) get {
+        @inline(always) get {
             Elements(bytes: bytes.unretained, endIndex: endIndex, isWide: shape & 1 == 1)
         }
     }
@@ -49,7 +49,7 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
         var byteCount: Int { endIndex &* (isWide ? 8 : 5) }
 
         subscript(_ index: Int) -> UInt64 {
-            @inline(__always) get {
+            @inline(always) get {
                 precondition(index >= 0 && index < endIndex, "a run has no such label")
                 if isWide {
                     return bytes.loadUnaligned(fromByteOffset: 8 &* index, as: UInt64.self).littleEndian
@@ -61,7 +61,7 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
     }
 
     package subscript(_ index: Int) -> UInt64 {
-        @inline(__always) get { withExtendedLifetime(self) { unretained[index] } }
+        @inline(always) get { withExtendedLifetime(self) { unretained[index] } }
     }
 
     /// Calls `body` with each label. Unlike an iterator, it counts no reference to the bytes.
@@ -72,14 +72,14 @@ package struct LabelRun: Sendable, RandomAccessCollection, ExpressibleByArrayLit
     }
 
     /// The label with a name, if there is one.
-    @inline(__always)
+    @inline(always)
     func label(named name: UInt32?) -> LabelID? {
         for i in indices where UInt32(self[i] >> 32) == name { return LabelID(truncatingIfNeeded: self[i]) }
         return nil
     }
 
     /// Calls `body` with the bytes of the labels. Equal runs have equal bytes.
-    @inline(__always)
+    @inline(always)
     func read<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         bytes.read { body(UnsafeRawBufferPointer(rebasing: $0[..<unretained.byteCount])) }
     }

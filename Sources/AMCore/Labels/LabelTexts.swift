@@ -74,13 +74,13 @@ package struct LabelTexts: Sendable {
     package func value(_ element: UInt64) -> String { entries[Int(element & 0xFFFF_FFFF)].value }
 
     /// Calls `body` with the bytes of a name.
-    @inline(__always)
+    @inline(always)
     func withName<Result>(_ name: UInt32, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         withExtendedLifetime(self) { body(names[Int(name)].bytes.unretained) }
     }
 
     /// Calls `body` with the bytes of a label's value. Unlike `value`, it makes no string.
-    @inline(__always)
+    @inline(always)
     func withValue<Result>(_ label: LabelID, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         // The table holds the block. Counting one more reference would cost more than most uses of a value.
         withExtendedLifetime(self) { body(entries[Int(label)].packed.unretained) }
@@ -126,7 +126,7 @@ package struct LabelTexts: Sendable {
     }
 
     /// Whether the value of a label begins with some bytes.
-    @inline(__always)
+    @inline(always)
     func value(of label: LabelID, hasPrefix prefix: [UInt8]) -> Bool {
         withValue(label) { value in prefix.withUnsafeBytes { value.hasPrefix($0) } }
     }

@@ -15,7 +15,7 @@ package struct TextIndex: Sendable {
     package init() {}
 
     /// The number with this hash that `isSame` accepts.
-    @inline(__always)
+    @inline(always)
     package func find(hash: UInt64, _ isSame: (UInt32) -> Bool) -> UInt32? {
         position(hash: hash, isSame).map { entries[$0].id }
     }
@@ -52,7 +52,7 @@ package struct TextIndex: Sendable {
         used -= 1
     }
 
-    @inline(__always)
+    @inline(always)
     private func position(hash: UInt64, _ isSame: (UInt32) -> Bool) -> Int? {
         let tag = Self.tag(hash)
         var at = home(tag)

@@ -58,7 +58,7 @@ struct CompiledMatcher {
     }
 
     /// Whether the probed labels satisfy the matcher; nil: `evaluate` must decide by its regular expression.
-    @inline(__always)
+    @inline(always)
     func matches(_ probe: borrowing LabelProbe) -> Bool? {
         guard let label = probe[name] else { return matchesMissing }
         guard let listed else { return nil }
@@ -87,7 +87,7 @@ extension [CompiledMatcher] {
     }
 
     /// Whether all of them match; an empty list always does.
-    @inline(__always)
+    @inline(always)
     mutating func allMatch(_ probe: borrowing LabelProbe, _ table: borrowing LabelTable) -> Bool {
         for i in indices {
             // Only regular expressions cache results, so `evaluate` changes the list only for them.

@@ -16,11 +16,15 @@ package struct LogKey: Sendable, Hashable {
         self.index = index
     }
 
-    init(_ groupKey: String, _ receiver: Receiver, _ integration: IntegrationRef) {
-        self.init(
-            groupKey: groupKey, receiver: receiver.name, integration: integration.kind,
-            index: integration.index)
+    init(_ groupKey: String, _ id: IntegrationID) {
+        self.init(groupKey: groupKey, receiver: id.receiver, integration: id.kind, index: id.index)
     }
+
+    init(_ groupKey: String, _ receiver: Receiver, _ integration: IntegrationRef) {
+        self.init(groupKey, IntegrationID(integration, of: receiver))
+    }
+
+    var integrationID: IntegrationID { IntegrationID(receiver: receiver, kind: integration, index: index) }
 
     /// Compared byte by byte: Swift's own comparison of texts takes composed and decomposed characters for
     /// equal.

@@ -16,7 +16,7 @@ struct EscalationReview {
 
     /// An attempt to notify the receiver that has begun and has delivered nothing.
     struct Attempt {
-        var integration: MissedNotification
+        var integration: IntegrationID
         var hashes: [UInt64]
         /// When it began, and when it counts as failed; nil: it has ended.
         var unanswered: (since: Timestamp, failsAt: Timestamp)?
@@ -124,8 +124,7 @@ struct EscalationReview {
     private func updateFailures(_ escalation: inout Escalation) {
         for attempt in attempts {
             guard let (begunAt, failsAt) = attempt.unanswered, failsAt <= now else { continue }
-            var failure = Escalation.Failure(
-                receiver: receiver.name, integration: attempt.integration, since: begunAt)
+            var failure = Escalation.Failure(integration: attempt.integration, since: begunAt)
             // Another node may have delivered it meanwhile.
             guard stands(failure) else { continue }
             failure.since = max(failsAt, escalation.unacknowledgedSince ?? failsAt)
@@ -139,13 +138,10 @@ struct EscalationReview {
 
     /// Whether a failure is of an integration of the receiver that has delivered nothing since.
     private func stands(_ failure: Escalation.Failure) -> Bool {
-        guard failure.receiver.sameBytes(as: receiver.name),
-            receiver.integrations.contains(where: { failure.integration == .init($0) })
-        else { return false }
+        guard receiver.integration(failure.integration) != nil else { return false }
         return !sent.contains { one in
-            let key = one.entry.key
             let deliveredAt = one.escalation?.deliveredAt ?? one.entry.timestamp
-            return isOwn(one) && failure.integration == .init(kind: key.integration, index: key.index)
+            return one.entry.key.integrationID == failure.integration
                 && failure.since < deliveredAt && deliveredAt <= now
         }
     }

@@ -27,6 +27,8 @@ package struct WatchTable: Sendable {
     private(set) var slots: Chunked<GroupWatch?> = Chunked()
     /// The watched groups by the hash of their key. Routes with equal matchers share keys.
     private var byKeyHash: [UInt64: [UInt32]] = [:]
+    /// The hash of each watched group's key.
+    private(set) var keyHashes: [UInt32: UInt64] = [:]
     /// When each group is reviewed next.
     var reviewTimes: [UInt32: SteadyTime] = [:]
     /// Groups whose next flush does not wait for the running one.
@@ -48,11 +50,12 @@ package struct WatchTable: Sendable {
     mutating func insert(_ watch: GroupWatch, at: UInt32, keyHash: UInt64) {
         while slots.count <= Int(at) { slots.append(nil) }
         self[at] = watch
+        keyHashes[at] = keyHash
         byKeyHash[keyHash, default: []].append(at)
     }
 
-    mutating func remove(_ at: UInt32, keyHash: UInt64) {
-        guard self[at] != nil else { return }
+    mutating func remove(_ at: UInt32) {
+        guard let keyHash = keyHashes.removeValue(forKey: at) else { return }
         self[at] = nil
         byKeyHash[keyHash]?.removeAll { $0 == at }
         if byKeyHash[keyHash]?.isEmpty == true { byKeyHash[keyHash] = nil }

@@ -157,8 +157,7 @@ private struct LoggedAlerts {
 extension Silence {
     /// Whether it is a running acknowledgement for which an alert that it matches is old enough.
     fileprivate func holds(_ times: AlertTimes, at now: Timestamp) -> Bool {
-        guard let limit = acknowledgesUpTo else { return false }
-        return times.beganAt <= limit && shownState(at: now) == .active
+        effect(onAlertSince: times.beganAt) == .holds && shownState(at: now) == .active
     }
 }
 

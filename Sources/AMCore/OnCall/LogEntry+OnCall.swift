@@ -17,8 +17,8 @@ extension LoggedEscalation {
     fileprivate var text: String {
         let count = "\(route) \(deliveredAt.rfc3339Nano()) \(since.rfc3339Nano())"
         guard let failure else { return count }
-        let (kind, index) = (failure.integration.kind, failure.integration.index)
-        return "\(count) \(failure.since.rfc3339Nano()) \(kind) \(index) \(failure.receiver)"
+        let id = failure.integration
+        return "\(count) \(failure.since.rfc3339Nano()) \(id.kind) \(id.index) \(id.receiver)"
     }
 
     fileprivate init?(_ text: String) {
@@ -33,8 +33,7 @@ extension LoggedEscalation {
         guard words.count == 7, let failedAt = Timestamp(rfc3339: words[3]), let index = Int(words[5])
         else { return }
         failure = Escalation.Failure(
-            receiver: words[6], integration: MissedNotification(kind: words[4], index: index), since: failedAt
-        )
+            integration: IntegrationID(receiver: words[6], kind: words[4], index: index), since: failedAt)
     }
 }
 

@@ -11,16 +11,20 @@ internal import AMText
 /// | resolved, muted | with `notify_resolved_when_muted`, if it is open | when no open alert fires |
 ///
 /// An alert is open if it was reported as firing and not yet as resolved. A former receiver gets only its
-/// open alerts, and no reasons but their acknowledgement and the end of the last one.
+/// open alerts, and no reasons but their acknowledgement and the end of the last one. With `notify_missed` it
+/// also gets the end of alerts of which it could not be notified, when none fires any more.
 struct OnCallDedup {
-    /// Positions in the flush of the alerts of the message.
-    private(set) var selected: [Int] = []
-
-    private let cursor: Flush.Cursor
+    private let delivery: Delivery
+    private let dedup: Dedup
+    /// The on-call receiver for which the integration's receiver is notified.
+    private let rotation: Rotation?
     private let previous: LogEntry?
     private let now: Timestamp
     /// The last notification that counts as that of a step.
     private let reachedAt: Timestamp
+    private let getsOnlyOpen: Bool
+    /// Positions in the flush of the alerts of the message.
+    private var selected: [Int] = []
     private var freeHashes: [UInt64] = []
     /// Without those of muted alerts.
     private var resolvedHashes: [UInt64] = []
@@ -28,31 +32,39 @@ struct OnCallDedup {
     private var hasOpenFiring = false
     private var hasOpenResolved = false
     /// The latest events of the alerts.
-    private var events = AlertMarks()
+    private var events = (acknowledgedAt: Timestamp.zero, freedAt: Timestamp.zero, returnedAt: Timestamp.zero)
 
-    /// - Parameter isShared: Whether another route notifies the integration too, and writes the same log
-    ///   entry.
+    /// - Parameter marks: One for each of the alerts.
     init(
-        _ alerts: [Flush.FlushAlert], of flush: Flush, _ cursor: Flush.Cursor, previous: LogEntry?,
-        isShared: Bool
+        _ alerts: [Flush.FlushAlert], marks: [AlertMarks], of flush: Flush, _ i: Int, _ dedup: Dedup,
+        previous: LogEntry?, _ tables: Tables
     ) {
+        let (route, delivery) = (tables.route(of: flush.group), flush.deliveries[i])
+        (self.delivery, self.dedup, self.previous, now) = (delivery, dedup, previous, flush.startedAt.wall)
+        rotation =
+            switch delivery.role {
+            case .own: tables.settings.rotation(named: route.receiver.name)
+            case .step(let name, _, _, _): tables.settings.rotation(named: name)
+            case .former: nil
+            }
+        // Another route may notify the integration too, and write the same log entry.
+        let isShared = route.sharedReceivers.contains(ByteKey(delivery.receiver.name))
         reachedAt = (isShared ? previous?.stepSentAt : previous?.timestamp) ?? .zero
-        self.cursor = cursor
-        self.previous = previous
-        now = flush.startedAt.wall
+        let makesUp = dedup.mustReportMissed && flush.remaining.allSatisfy { alerts[$0].isResolved }
+        getsOnlyOpen = delivery.role == .former && !makesUp
         let reported = Set(previous?.openAlerts ?? [])
         let unmuted = Set(flush.remaining)
         for (i, one) in alerts.enumerated() {
-            let (marks, isOpen) = (flush.alertMarks[i], reported.contains(one.hash))
+            let (marks, isOpen) = (marks[i], reported.contains(one.hash))
             if isOpen, !one.isResolved { hasOpenFiring = true }
-            if !isOpen, cursor.role == .former || one.isResolved && marks.endsQuietly { continue }
+            if !isOpen, getsOnlyOpen || one.isResolved && marks.endsQuietly { continue }
             if !unmuted.contains(i) {
-                guard isOpen, one.isResolved, cursor.integration.notifyResolvedWhenMuted else { continue }
+                guard isOpen, one.isResolved, delivery.integration.notifyResolvedWhenMuted else { continue }
             } else if one.isResolved {
                 resolvedHashes.append(one.hash)
-            } else if marks.acknowledgedBy != nil {
+            } else if marks.muting.acknowledgedBy != nil {
                 hasHeld = true
-                if isOpen { events.acknowledgedAt = max(events.acknowledgedAt, marks.acknowledgedAt) }
+                if isOpen { events.acknowledgedAt = max(events.acknowledgedAt, marks.muting.acknowledgedAt) }
             } else {
                 freeHashes.append(one.hash)
                 events.freedAt = max(events.freedAt, marks.freedAt)
@@ -63,7 +75,7 @@ struct OnCallDedup {
         }
     }
 
-    var hasFreeAlerts: Bool { !freeHashes.isEmpty }
+    private var hasFreeAlerts: Bool { !freeHashes.isEmpty }
     private var notifiedAt: Timestamp { previous?.timestamp ?? .zero }
 
     /// Whether the last notification is of a kind that a former receiver gets too. It does not replace a
@@ -73,24 +85,26 @@ struct OnCallDedup {
             && reachedAt == notifiedAt
     }
 
-    /// The reason to notify; nil: there is none.
-    /// - Parameter rotation: the on-call receiver for which the integration's receiver is notified.
-    func reason(_ dedup: Dedup, rotation: Rotation?) -> NotifyReason? {
-        if cursor.role != .former,
-            let reason = hasFreeAlerts ? firingReason(dedup, rotation) : endReason(dedup)
-        {
-            return reason
+    /// nil: there is no reason to notify.
+    var message: FlushPlan.Message? {
+        reason.map {
+            FlushPlan.Message(
+                reason: $0, selected: selected, beginsEscalation: hasFreeAlerts && delivery.role == .own)
         }
+    }
+
+    private var reason: NotifyReason? {
+        if !getsOnlyOpen, let reason = hasFreeAlerts ? firingReason : endReason { return reason }
         if hasOpenResolved, !hasOpenFiring {
             if !hasHeld { return .allAlertsResolved }
             if dedup.sendResolved { return .someAlertsResolved }
         }
-        return cursor.integration.notifyAcknowledged && events.acknowledgedAt > notifiedAt
+        return delivery.integration.notifyAcknowledged && events.acknowledgedAt > notifiedAt
             ? .acknowledged : nil
     }
 
-    private func firingReason(_ dedup: Dedup, _ rotation: Rotation?) -> NotifyReason? {
-        if case .step(_, let since, let dueAt, let reason) = cursor.role,
+    private var firingReason: NotifyReason? {
+        if case .step(_, let since, let dueAt, let reason) = delivery.role,
             reachedAt < since || wasNoPage && reachedAt < dueAt || !hasOpenFiring && !hasOpenResolved
         {
             return reason
@@ -104,7 +118,7 @@ struct OnCallDedup {
         return usual != .firstNotification && events.returnedAt > notifiedAt ? .newAlertsAdded : usual
     }
 
-    private func endReason(_ dedup: Dedup) -> NotifyReason? {
+    private var endReason: NotifyReason? {
         guard !resolvedHashes.isEmpty else { return nil }
         guard hasHeld else {
             return dedup.reason(previous: previous, firing: [], resolved: resolvedHashes, now: now)

@@ -44,73 +44,74 @@ extension SilenceError {
     }
 }
 
-extension Alertmanager {
-    package static let nothingToAcknowledge = "no firing alert matches, so there is nothing to acknowledge"
-
+extension SilenceDraft {
     /// Checks the annotations of a posted silence, and fills in what the server decides.
-    func completeAnnotations(_ draft: inout SilenceDraft) throws(SilenceError) {
-        guard !draft.annotations.isEmpty else { return }
-        if draft.isAcknowledgement { draft.startsAt = now.wall }
-        let matchers = try draft.checked(options.dialect)
-        let known = silences[draft.id]
-        if known == nil, !draft.id.isEmpty { throw .notFound }
-        if known != nil, draft.annotations[SilenceAnnotation.acknowledgement] == "true" {
-            draft.annotations.set(SilenceAnnotation.alerts, to: nil)
+    mutating func completeAnnotations(_ tables: Tables, _ options: EngineOptions, at now: Timestamp)
+        throws(SilenceError)
+    {
+        guard !annotations.isEmpty else { return }
+        if isAcknowledgement { startsAt = now }
+        let compiled = try checked(options.dialect)
+        let known = tables.silences[id]
+        if known == nil, !id.isEmpty { throw .notFound }
+        if known != nil, annotations[SilenceAnnotation.acknowledgement] == "true" {
+            annotations.set(SilenceAnnotation.alerts, to: nil)
         }
         var posted = Silence(
-            id: draft.id, matcherSets: [matchers], startsAt: draft.startsAt, endsAt: draft.endsAt,
-            updatedAt: now.wall, annotations: draft.annotations, expiresAt: .zero)
-        if let value = draft.annotations[SilenceAnnotation.acknowledgement] {
-            let running = known?.state(at: now.wall) == .active ? known : nil
+            id: id, matcherSets: [compiled], startsAt: startsAt, endsAt: endsAt,
+            updatedAt: now, annotations: annotations, expiresAt: .zero)
+        if let value = annotations[SilenceAnnotation.acknowledgement] {
+            let running = known?.state(at: now) == .active ? known : nil
             try posted.checkAcknowledgement(value)
-            let limit = try latestStart(Timestamp(rfc3339: value), of: posted, changing: running)
-            draft.annotations.set(SilenceAnnotation.acknowledgement, to: limit.rfc3339Nano())
-            draft.startsAt = running?.startsAt ?? now.wall
+            let limit = try latestStart(
+                Timestamp(rfc3339: value), of: posted, changing: running, tables, at: now)
+            annotations.set(SilenceAnnotation.acknowledgement, to: limit.rfc3339Nano())
+            startsAt = running?.startsAt ?? now
             return
         }
-        if let value = draft.annotations[SilenceAnnotation.untilResolved], posted.terms.quietPeriod == nil {
+        if let value = annotations[SilenceAnnotation.untilResolved], posted.terms.quietPeriod == nil {
             throw .annotation(
                 SilenceAnnotation.untilResolved, "\(Quote.quote(value)) is not a duration such as 10m")
         }
-        let edited = known.flatMap { SilenceUpdate.canUpdate($0, to: posted, now: now.wall) ? $0 : nil }
+        let edited = known.flatMap { SilenceUpdate.canUpdate($0, to: posted, now: now) ? $0 : nil }
         let keepsTimes = edited?.startsAt == posted.startsAt && edited?.endsAt == posted.endsAt
         posted.annotations.set(SilenceAnnotation.matched, to: edited?.annotations[SilenceAnnotation.matched])
         posted.annotations.set(
             SilenceAnnotation.usualTimes,
             to: keepsTimes ? edited?.annotations[SilenceAnnotation.usualTimes] : nil)
-        if let value = draft.annotations[SilenceAnnotation.repetition] {
-            if let next = edited.map({ Repetition.id(after: $0.id) }), silences.lastChange(next) != nil {
+        if let value = annotations[SilenceAnnotation.repetition] {
+            if let next = edited.map({ Repetition.id(after: $0.id) }), tables.silences.lastChange(next) != nil
+            {
                 throw .annotation(
                     SilenceAnnotation.repetition, "it has moved to the next occurrence, \(next)")
             }
-            try Repetition(value, zones: options.zones).prepare(
-                &posted, now: edited == nil ? now.wall : .zero)
+            try Repetition(value, zones: options.zones).prepare(&posted, now: edited == nil ? now : .zero)
         }
-        draft.annotations = posted.annotations
+        annotations = posted.annotations
     }
 
     /// The latest start of the alerts that a posted acknowledgement holds.
     /// - Parameter limit: The posted one; nil: it takes in all that fires.
-    private func latestStart(_ limit: Timestamp?, of posted: Silence, changing running: Silence?)
-        throws(SilenceError) -> Timestamp
-    {
+    private func latestStart(
+        _ limit: Timestamp?, of posted: Silence, changing running: Silence?, _ tables: Tables,
+        at now: Timestamp
+    ) throws(SilenceError) -> Timestamp {
         let before = running?.acknowledgesUpTo.map { min($0, limit ?? $0) }
-        let starts = SilencedSlots.find(posted, labels, alerts).compactMap { slot -> Timestamp? in
-            let times = alerts[slot].times
-            if isResolved(slot, at: now.wall) || times.beganAt > limit ?? times.beganAt { return nil }
+        let matched = SilencedSlots.find(posted, tables.labels, tables.alerts)
+        let starts = matched.compactMap { slot -> Timestamp? in
+            let times = tables.alerts[slot].times
+            if tables.isResolved(slot, at: now) || times.beganAt > limit ?? times.beganAt { return nil }
             // Other nodes got the same post a moment later.
-            return times.hasMovingStart ? max(times.beganAt, min(now.wall, limit ?? now.wall)) : times.beganAt
+            return times.hasMovingStart ? max(times.beganAt, min(now, limit ?? now)) : times.beganAt
         }
         if let latest = starts.max() { return max(latest, before ?? latest) }
         // It can be extended while one of two senders calls its alerts resolved.
         guard let before, limit != nil, running?.matcherSets == posted.matcherSets else {
-            throw .invalid(Self.nothingToAcknowledge)
+            throw .invalid(Alertmanager.nothingToAcknowledge)
         }
         return before
     }
-}
 
-extension SilenceDraft {
     var isAcknowledgement: Bool { annotations[SilenceAnnotation.acknowledgement] != nil }
 
     /// The draft with the annotations that it keeps of the silence that it changes.

@@ -52,12 +52,26 @@ enum AlertList {
 }
 
 extension Silence {
+    /// What a silence is for.
+    enum Purpose: Sendable, Equatable {
+        case mute
+        /// It holds the alerts that began no later.
+        case acknowledgement(upTo: Timestamp)
+    }
+
+    var purpose: Purpose {
+        switch terms.latestStart {
+        case .at(let start)?: .acknowledgement(upTo: start)
+        case .startOfSilence?: .acknowledgement(upTo: startsAt)
+        case nil: .mute
+        }
+    }
+
     /// The latest start of the alerts that this acknowledgement holds; nil: it is an ordinary silence.
     package var acknowledgesUpTo: Timestamp? {
-        switch terms.latestStart {
-        case .at(let start)?: start
-        case .startOfSilence?: startsAt
-        case nil: nil
+        switch purpose {
+        case .mute: nil
+        case .acknowledgement(let limit): limit
         }
     }
 

@@ -23,19 +23,19 @@ extension Alertmanager {
         return cluster.settings.peerTimeout * Int64(cluster.position)
     }
 
-    /// Holds an integration until the members before this node had their turns.
-    mutating func waitForTurn(_ flush: inout Flush, _ cursor: Int) -> StageResult {
+    /// Holds a delivery until the members before this node had their turns.
+    mutating func waitForTurn(_ flush: inout Flush, _ i: Int) -> StageResult {
         if cluster?.catchUp != nil {
-            let attempts = flush.cursors[cursor].attempts
-            postponed.append(.retry(flush: flush.number, cursor: cursor, attempt: attempts))
+            let attempts = flush.deliveries[i].attempts
+            postponed.append(.retry(flush: flush.number, delivery: i, attempt: attempts))
             return .hold(until: nil)
         }
-        guard let cluster, !flush.cursors[cursor].hadTurn else { return .pass }
-        flush.cursors[cursor].hadTurn = true
+        guard let cluster, !flush.deliveries[i].hadTurn else { return .pass }
+        flush.deliveries[i].hadTurn = true
         var turn = now.steady + turnWait
-        flush.cursors[cursor].othersFrom = cluster.position == 0 ? turn + cluster.settings.peerTimeout : turn
+        flush.deliveries[i].othersFrom = cluster.position == 0 ? turn + cluster.settings.peerTimeout : turn
         // If the last notification failed, all members will retry, so use slots.
-        if groups[flush.group].hasFailed {
+        if tables.groups[flush.group].hasFailed {
             let slot = ownSlot(from: turn, notBefore: turn)
             if slot + options.limits.retryWindow < flush.deadline { turn = slot }
         }
@@ -66,11 +66,11 @@ extension Alertmanager {
         postponed = []
         guard !isStopping else { return }
         // any order, it is sorted right here
-        let held = flushes.values.filter(\.isHeld).map(\.number).sorted()
+        let held = tables.flushes.values.filter(\.isHeld).map(\.number).sorted()
         for number in held {
-            guard var flush = flushes.removeValue(forKey: number) else { continue }
+            guard var flush = tables.flushes.removeValue(forKey: number) else { continue }
             if waitsForSenders(flush.group) {
-                groups[flush.group].flush = nil
+                tables.groups[flush.group].flush = nil
                 beginFlush(flush.group)
                 continue
             }
@@ -84,19 +84,13 @@ extension Alertmanager {
         }
     }
 
-    /// Ends the wait of a held flush whose deadline passed.
-    mutating func giveUpWaiting(_ flush: inout Flush) {
-        flush.isHeld = false
-        flush.heldFailure = Self.deadlineExceeded
-    }
-
-    /// Updates the alerts of an integration that waited, so that it does not report alerts as firing that
+    /// Updates the alerts of a delivery that waited, so that it does not report alerts as firing that
     /// others have reported as resolved.
-    mutating func updateAlerts(_ flush: inout Flush, _ cursor: Int) {
+    mutating func updateAlerts(_ flush: inout Flush, _ i: Int) {
         guard cluster != nil || stoodStill(since: flush.startedAt.steady),
-            let current = currentAlerts(flush.alerts(of: cursor))
+            let current = currentAlerts(flush.alerts(of: i))
         else { return }
-        flush.cursors[cursor].seen = current
+        flush.deliveries[i].seen = current
     }
 
     /// The current state of a flush's alerts; nil: unchanged.
@@ -105,10 +99,11 @@ extension Alertmanager {
         for (i, one) in old.enumerated() {
             // A reload may have moved the alert to another group meanwhile, and its slot may hold another
             // alert by now.
-            guard let alert = alerts.slots[Int(one.slot)], alert.fingerprint == one.alert.fingerprint else {
+            guard let alert = tables.alerts.slots[Int(one.slot)], alert.fingerprint == one.alert.fingerprint
+            else {
                 continue
             }
-            let isResolved = isResolved(one.slot, at: now.wall)
+            let isResolved = tables.isResolved(one.slot, at: now.wall)
             guard isResolved != one.isResolved || alert.times != one.alert.times else { continue }
             if current == nil { current = old }
             current?[i].alert = alert

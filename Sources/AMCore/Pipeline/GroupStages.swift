@@ -5,85 +5,48 @@ extension Alertmanager {
     /// Removes alerts that a firing alert inhibits.
     mutating func dropInhibited(_ flush: inout Flush) -> StageResult {
         let moment = flush.startedAt.wall
-        return suppress(&flush, .inhibition) { state, one in
-            state.inhibition.table.source(of: state.alerts[one.slot], at: moment) != nil
-        }
+        let kept = flush.remaining.filter { tables.inhibitor(of: flush.snapshot[$0].slot, at: moment) == nil }
+        return keep(kept, of: &flush, suppressing: .inhibition)
     }
 
     /// Removes all alerts while none of the route's active time intervals applies.
     mutating func dropOutsideActiveTime(_ flush: inout Flush) -> StageResult {
-        groups[flush.group].mutedBy = []
-        guard !flush.activeTimeIntervals.isEmpty else { return .pass }
-        if flush.activeTimeIntervals.contains(where: { isActive($0, flush.startedAt.wall) }) { return .pass }
-        groups[flush.group].mutedBy = flush.activeTimeIntervals
-        counters.suppressed[.activeTimeInterval, default: 0] += UInt64(flush.remaining.count)
-        flush.remaining = []
-        return .drop
+        let isOutside = tables.settings.isOutside(flush.activeTimeIntervals, at: flush.startedAt.wall)
+        tables.groups[flush.group].mutedBy = isOutside ? flush.activeTimeIntervals : []
+        return isOutside ? keep([], of: &flush, suppressing: .activeTimeInterval) : .pass
     }
 
     /// Removes all alerts while one of the route's mute time intervals applies.
     mutating func dropInMuteTime(_ flush: inout Flush) -> StageResult {
-        let muting = flush.muteTimeIntervals.flatMap { name in
-            elements(name).filter { $0.contains(flush.startedAt.wall) }.map { _ in name }
-        }
+        let muting = tables.settings.applyingElements(of: flush.muteTimeIntervals, at: flush.startedAt.wall)
         guard !muting.isEmpty else { return .pass }
-        groups[flush.group].mutedBy = muting
-        counters.suppressed[.muteTimeInterval, default: 0] += UInt64(flush.remaining.count)
-        flush.remaining = []
-        return .drop
+        tables.groups[flush.group].mutedBy = muting
+        return keep([], of: &flush, suppressing: .muteTimeInterval)
     }
 
-    /// Removes alerts that an active silence matches. Acknowledged ones stay in the message.
+    /// Removes alerts that a silence mutes. Acknowledged ones stay in the message.
     mutating func dropSilenced(_ flush: inout Flush) -> StageResult {
         counters.silenceQueries += UInt64(flush.remaining.count)
         for i in flush.remaining {
-            counters.silencesScanned += UInt64(alerts[flush.snapshot[i].slot].silences.count)
+            counters.silencesScanned += UInt64(tables.alerts[flush.snapshot[i].slot].silences.count)
         }
-        let moment = flush.startedAt.wall
-        // Such a route is flushed at the very end of a silence, which otherwise still belongs to it.
-        let flushesAtEnd = routes.entries[groups[flush.group].route].route.notifyWhenUnmuted
-        return suppress(&flush, .silence) { state, one in
-            state.alerts[one.slot].silences.contains { number in
-                guard let silence = state.silences.slots[Int(number)] else { return false }
-                return silence.state(at: moment) == .active && silence.acknowledgesUpTo == nil
-                    && !(flushesAtEnd && silence.endsAt == moment)
-            }
-        }
+        let kept = flush.remaining.filter { !flush.muting(at: $0, tables).isSilenced }
+        return keep(kept, of: &flush, suppressing: .silence)
     }
 
-    private mutating func suppress(
-        _ flush: inout Flush, _ why: Counters.Suppression, _ isMuted: (Alertmanager, Flush.FlushAlert) -> Bool
-    ) -> StageResult {
-        let kept = flush.remaining.filter { !isMuted(self, flush.snapshot[$0]) }
-        let gone = flush.remaining.count - kept.count
-        if gone > 0 { counters.suppressed[why, default: 0] += UInt64(gone) }
-        emitMuted(flush, kept: kept, why)
+    /// Gives the flush a delivery for each integration of its recipients, and runs their stages.
+    mutating func beginDeliveries(_ flush: inout Flush) -> StageResult {
+        for i in flush.addressRecipients(tables, at: now.steady) { advance(&flush, i) }
+        return .pass
+    }
+
+    private mutating func keep(_ kept: [Int], of flush: inout Flush, suppressing why: Counters.Suppression)
+        -> StageResult
+    {
+        guard kept.count < flush.remaining.count else { return .pass }
+        counters.suppressed[why, default: 0] += UInt64(flush.remaining.count - kept.count)
+        events?.alertsMuted(flush, kept: kept, why, tables)
         flush.remaining = kept
         return kept.isEmpty ? .drop : .pass
-    }
-
-    func elements(_ name: String) -> [TimeInterval] {
-        settings.timeIntervals.first { $0.name.sameBytes(as: name) }?.elements ?? []
-    }
-
-    private func isActive(_ name: String, _ moment: Timestamp) -> Bool {
-        elements(name).contains { $0.contains(moment) }
-    }
-
-    /// Stores for each alert of the group whether it is suppressed or active.
-    mutating func noteStates(_ flush: Flush, active: [Int]) {
-        if active.count == flush.snapshot.count {
-            groups[flush.group].noteStates { _ in true }
-            return
-        }
-        var slots = Set<UInt32>()
-        for i in active { slots.insert(flush.snapshot[i].slot) }
-        groups[flush.group].noteStates { slots.contains($0) }
-    }
-}
-
-extension Group {
-    fileprivate mutating func noteStates(_ isActive: (UInt32) -> Bool) {
-        for i in alerts.indices { states[i] = isActive(alerts[i]) ? .active : .suppressed }
     }
 }

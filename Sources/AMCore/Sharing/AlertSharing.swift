@@ -137,18 +137,14 @@ struct AlertSharing: Sendable {
         return entry.registers.all.contains { $0.times.endsAt > now.wall }
     }
 
-    /// Whether an alert counts as resolved in a notification.
+    /// When an alert counts as resolved in a notification. It changes with `begin` and `handle`.
     ///
     /// A client may post to any node, and the others receive the refresh from that node. So the end that this
     /// node knows may pass while a refresh is on its way. Refreshes are sent when half of the time is left,
     /// so this happens only when a node that may know more cannot be reached. In that case an expired alert
-    /// is given a little more time. An alert that its sender resolved is over at once.
-    func isResolved(_ times: AlertTimes, at moment: Timestamp) -> Bool {
-        // The clock that decides is never ahead of this node's.
-        let decisionTime = moment + time.behind
-        guard times.isResolved(at: decisionTime) else { return false }
-        guard times.endsAt > times.updatedAt else { return true }
-        return decisionTime - times.endsAt >= limits.lapseGrace || !hasUnreachablePeer
+    /// is given a little more time.
+    var endRule: EndRule {
+        EndRule(behind: time.behind, grace: hasUnreachablePeer ? limits.lapseGrace : .zero)
     }
 
     // MARK: Peers

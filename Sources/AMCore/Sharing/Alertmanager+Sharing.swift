@@ -7,9 +7,10 @@ extension Alertmanager {
     mutating func share(_ input: SharingInput) {
         guard
             let actions = sharing?.handle(
-                input, AlertReader(alerts: alerts, labels: labels.texts), using: &randomSource)
+                input, AlertReader(alerts: tables.alerts, labels: tables.labels.texts), using: &randomSource)
         else { return }
         now = sharing?.now ?? now
+        if let rule = sharing?.endRule { tables.endRule = rule }
         for action in actions { perform(action) }
     }
 
@@ -48,15 +49,9 @@ extension Alertmanager {
         }
     }
 
-    /// Whether a flush treats an alert as resolved.
-    func isResolved(_ slot: UInt32, at moment: Timestamp) -> Bool {
-        let times = alerts[slot].times
-        return times.isResolved(at: moment) && sharing?.isResolved(times, at: moment) != false
-    }
-
     /// Merges what another node knows of one alert.
     private mutating func merge(_ record: PeerMessage.Record, origins: [UInt16?]) {
-        if let slot = alerts.find(record.fingerprint) {
+        if let slot = tables.alerts.find(record.fingerprint) {
             if let change = sharing?.merge(record, origins: origins, into: slot) { store(change, slot) }
         } else if let body = record.body,
             let (entry, times) = sharing?.admit(record, body, origins: origins), isAdmissible(body, times)
@@ -80,19 +75,14 @@ extension Alertmanager {
         return nameLimit.admits(body.fingerprint, name: name, endsAt: times.endsAt, now: now.wall)
     }
 
-    /// Labels and details of an alert in encoded form.
-    func body(of slot: UInt32) -> AlertBody {
-        AlertReader(alerts: alerts, labels: labels.texts).body(of: slot)
-    }
-
     /// Stores the times and details that resulted from merging.
     private mutating func store(_ change: SharedAlertChange, _ slot: UInt32) {
         let times = change.times
-        let old = alerts[slot].times
+        let old = tables.alerts[slot].times
         let joins = setTimes(slot, times)
         if let details = change.details {
             setDetails(slot, details)
-            let row = AlertRow(body: body(of: slot), times: times, groups: groupNumbers(slot))
+            let row = AlertRow(body: tables.body(of: slot), times: times, groups: groupNumbers(slot))
             out.changes.append(.alert(slot: slot, row))
         } else {
             writeTimes(slot, old: old, joins: joins)

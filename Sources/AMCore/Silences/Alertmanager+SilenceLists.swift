@@ -4,51 +4,62 @@ internal import AMText
 extension Alertmanager {
     /// Adds a silence, and records it in the alerts that it matches.
     mutating func add(_ silence: Silence) {
-        let number = silences.insert(silence, &labels)
-        for slot in SilencedSlots.find(silence, labels, alerts) { alerts[slot].silences.append(number) }
+        let number = tables.silences.insert(silence, &tables.labels)
+        for slot in SilencedSlots.find(silence, tables.labels, tables.alerts) {
+            tables.alerts[slot].silences.append(number)
+        }
     }
 
     /// Replaces a silence by another version of it.
     mutating func replace(_ silence: Silence) {
-        guard let (number, before) = silences.replace(silence, &labels) else { return }
-        let matched = SilencedSlots.find(silence, labels, alerts)
-        for slot in Set(SilencedSlots.find(before, labels, alerts)).subtracting(matched).sorted() {
-            alerts[slot].silences.removeAll { $0 == number }
-            alertChanged(slot)
+        guard let (number, before) = tables.silences.replace(silence, &tables.labels) else { return }
+        let matched = SilencedSlots.find(silence, tables.labels, tables.alerts)
+        for slot in Set(SilencedSlots.find(before, tables.labels, tables.alerts)).subtracting(matched)
+            .sorted()
+        {
+            tables.alerts[slot].silences.removeAll { $0 == number }
+            tellOnCall(.alertChanged(slot))
         }
-        for slot in matched { alerts[slot].note(silence: number) }
+        for slot in matched { tables.alerts[slot].note(silence: number) }
     }
 
     /// Takes the silences that have ended out of the lists, so that they cost nothing from now on. If the
     /// clock was set back, it puts in again those that have not ended after all.
     mutating func followEndsOfSilences() {
-        if now.wall <= silences.endedUpTo {
-            for (number, silence) in silences.takeBackEnds(from: now.wall) {
-                for slot in SilencedSlots.find(silence, labels, alerts) { alerts[slot].note(silence: number) }
+        if now.wall <= tables.silences.endedUpTo {
+            for (number, silence) in tables.silences.takeBackEnds(from: now.wall) {
+                for slot in SilencedSlots.find(silence, tables.labels, tables.alerts) {
+                    tables.alerts[slot].note(silence: number)
+                }
             }
         }
         // A flush that waits for the cluster asks for the silences of the time at which it began.
-        guard silences.hasUnnotedEnd(before: now.wall - options.limits.reviewDelay),
+        guard tables.silences.hasUnnotedEnd(before: now.wall - options.limits.reviewDelay),
             cluster?.isHoldingNotifications != true
         else { return }
-        silences.noteEnds(before: now.wall)
-        for slot in 0..<UInt32(alerts.slots.count) where alerts.slots[Int(slot)]?.silences.isEmpty == false {
-            if let shorter = silences.shortened(alerts[slot].silences, alerts[slot].times) {
-                alerts[slot].silences = shorter
+        tables.silences.noteEnds(before: now.wall)
+        for slot in 0..<UInt32(tables.alerts.slots.count)
+        where tables.alerts.slots[Int(slot)]?.silences.isEmpty == false {
+            if let shorter = tables.silences.shortened(
+                tables.alerts[slot].silences, tables.alerts[slot].times)
+            {
+                tables.alerts[slot].silences = shorter
             }
         }
     }
 
     /// Forgets the silences whose retention is over.
     mutating func collectSilences() {
-        let (deleted, numbers) = silences.collect(now: now.wall, retention: options.retention, &labels)
+        let (deleted, numbers) = tables.silences.collect(
+            now: now.wall, retention: options.retention, &tables.labels)
         for id in deleted { out.changes.append(.dropSilence(id: id)) }
         guard let numbers else { return }
-        for slot in 0..<UInt32(alerts.slots.count) where alerts.slots[Int(slot)]?.silences.isEmpty == false {
-            let list = ContiguousArray(alerts[slot].silences.compactMap { numbers[Int($0)] })
-            if list != alerts[slot].silences { alerts[slot].silences = list }
+        for slot in 0..<UInt32(tables.alerts.slots.count)
+        where tables.alerts.slots[Int(slot)]?.silences.isEmpty == false {
+            let list = ContiguousArray(tables.alerts[slot].silences.compactMap { numbers[Int($0)] })
+            if list != tables.alerts[slot].silences { tables.alerts[slot].silences = list }
         }
-        renumberSilenceWatches(numbers)
+        tellOnCall(.silencesRenumbered(numbers))
     }
 }
 

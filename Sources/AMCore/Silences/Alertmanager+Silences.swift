@@ -5,14 +5,14 @@ extension Alertmanager {
     /// Creates or changes a silence. Only acknowledgements are taken while the journal cannot write: pages
     /// and escalation go on meanwhile, and somebody must be able to stop them.
     mutating func setSilence(_ posted: SilenceDraft, _ request: RequestID) {
-        let known = silences[posted.id]
+        let known = tables.silences[posted.id]
         let draft = posted.withKeptAnnotations(of: known)
         let replacesSilence = known != nil && known?.acknowledgesUpTo == nil
         if let journalFailure, !draft.isAcknowledgement || replacesSilence {
             return answer(request, .notWritable(journalFailure))
         }
         var changes: [SilenceUpdate.Decision] = []
-        var count = silences.count
+        var count = tables.silences.count
         for part in [draft] + draft.furtherParts {
             let decision = decide(part, count: count)
             switch decision {
@@ -36,13 +36,14 @@ extension Alertmanager {
     private mutating func decide(_ posted: SilenceDraft, count: Int) -> SilenceUpdate.Decision {
         var draft = posted
         do throws(SilenceError) {
-            try completeAnnotations(&draft)
+            try draft.completeAnnotations(tables, options, at: now.wall)
         } catch {
             return .refused(error)
         }
         return SilenceUpdate.decide(
             draft,
-            known: SilenceUpdate.Known(existing: draft.id.isEmpty ? nil : silences[draft.id], count: count),
+            known: SilenceUpdate.Known(
+                existing: draft.id.isEmpty ? nil : tables.silences[draft.id], count: count),
             rules: silenceRules, now: now.wall, newID: UUIDText.make(using: &randomSource))
     }
 
@@ -53,7 +54,7 @@ extension Alertmanager {
         case .refused: return nil
         case .update(var silence):
             // An acknowledgement that takes in more alerts begins anew, so that this is announced.
-            if let known = silences[silence.id], silence.acknowledgesMore(than: known) {
+            if let known = tables.silences[silence.id], silence.acknowledgesMore(than: known) {
                 silence.startsAt = now.wall
             }
             orderAfterKnown(&silence)
@@ -80,9 +81,9 @@ extension Alertmanager {
 
     /// If the clock stepped back, a change must still count as later than the previous one.
     private func orderAfterKnown(_ silence: inout Silence) {
-        guard let known = silences[silence.id], known.updatedAt >= silence.updatedAt else { return }
+        guard let known = tables.silences[silence.id], known.updatedAt >= silence.updatedAt else { return }
         // Peers with different versions of the same time would each keep their own. So the step differs from
-        // node to node, and is longer than those of `amend`.
+        // node to node, and is longer than those of `OnCallAction.amend`.
         let step = cluster == nil ? 1 : 1000 + Int64(now.wall.nanoseconds) % 499_979
         silence.updatedAt = known.updatedAt + GoDuration(nanoseconds: step)
     }
@@ -95,10 +96,10 @@ extension Alertmanager {
 
     /// Expires a silence.
     mutating func expireSilence(id: String, _ request: RequestID, user: String?) {
-        if let journalFailure, silences[id]?.acknowledgesUpTo == nil {
+        if let journalFailure, tables.silences[id]?.acknowledgesUpTo == nil {
             return answer(request, .notWritable(journalFailure))
         }
-        guard let silence = silences[id] else {
+        guard let silence = tables.silences[id] else {
             answer(request, .notFound)
             return
         }
@@ -118,10 +119,10 @@ extension Alertmanager {
     mutating func publish(
         _ silence: Silence, _ action: SilenceEvent.Action, by actor: SilenceEvent.Actor = .server
     ) {
-        emit(.silence(SilenceEvent(action, silence, by: actor)))
+        events?.add(.silence(SilenceEvent(action, silence, by: actor)))
         out.changes.append(.silence(silence))
         publishWhenWritten(.silence(silence))
-        silenceChanged(silence)
+        tellOnCall(.silenceChanged(silence))
         if options.logSilences {
             let message =
                 switch action {

@@ -1,5 +1,5 @@
 /// How many bytes at their starts are the same; compared eight at a time.
-@inline(__always)
+@inline(always)
 func commonPrefix(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> Int {
     let shared = min(a.count, b.count)
     var at = 0
@@ -15,7 +15,7 @@ func commonPrefix(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> I
 }
 
 /// Compares bytes as Go compares strings. Returns: a negative number, zero or a positive number.
-@inline(__always)
+@inline(always)
 func compareBytes(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> Int {
     let at = commonPrefix(a, b)
     return at < min(a.count, b.count) ? Int(a[at]) - Int(b[at]) : a.count - b.count

@@ -15,12 +15,12 @@ package struct Chunked<Element: Sendable>: Sendable {
     @inlinable
     package subscript(_ index: Int) -> Element {
         // In place: a getter would count a reference to the chunk, and to each array of the element.
-        @inline(__always) unsafeAddress { address(of: index) }
+        @inline(always) unsafeAddress { address(of: index) }
         _modify { yield &chunks[index >> 6][index & 63] }
     }
 
     /// Valid until the next change. It does not touch the memory of the chunk.
-    @inlinable @inline(__always)
+    @inlinable @inline(always)
     func address(of index: Int) -> UnsafePointer<Element> {
         precondition(index >= 0 && index < count, "a table has no such slot")
         let start = chunks.withUnsafeBufferPointer {
@@ -55,7 +55,7 @@ extension Chunked {
     /// The element of a slot. Fault: if the slot is free.
     package subscript<Wrapped>(taken index: Int) -> Wrapped where Element == Wrapped? {
         // In place, too. An optional begins with its value.
-        @inline(__always) unsafeAddress {
+        @inline(always) unsafeAddress {
             let element = address(of: index)
             precondition(element.pointee != nil, "a slot is free")
             return UnsafeRawPointer(element).assumingMemoryBound(to: Wrapped.self)

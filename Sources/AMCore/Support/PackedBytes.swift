@@ -17,14 +17,14 @@ struct PackedBytes: Sendable {
     var count: Int { length == .max ? block.count : Int(length) }
 
     /// Calls `body` with the bytes, which it must not keep.
-    @inline(__always)
+    @inline(always)
     func read<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         withExtendedLifetime(block) { body(unretained) }
     }
 
     /// The bytes, valid as long as something holds the block. They do not move, because it never changes.
     var unretained: UnsafeRawBufferPointer {
-        @inline(__always) get {
+        @inline(always) get {
             let base = block.withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress) }
             return UnsafeRawBufferPointer(start: base?.advanced(by: Int(start)), count: count)
         }
@@ -50,8 +50,8 @@ extension Packable {
 
 extension Optional: Packable where Wrapped: Packable {
     var packed: PackedBytes {
-        @inline(__always) get { self?.packed ?? PackedBytes() }
-        @inline(__always) set { self?.packed = newValue }
+        @inline(always) get { self?.packed ?? PackedBytes() }
+        @inline(always) set { self?.packed = newValue }
     }
 
     @inline(always)

@@ -3,7 +3,7 @@ internal import CXXHash
 // Asking for memory before it is read lets cache misses overlap. It changes no result.
 
 /// Asks the processor for up to 128 bytes.
-@inline(__always)
+@inline(always)
 func prefetchBytes(of base: UnsafeRawPointer?, at offset: Int, count: Int) {
     am_prefetch(base, offset)
     am_prefetch(base, offset &+ count / 2)
@@ -11,13 +11,13 @@ func prefetchBytes(of base: UnsafeRawPointer?, at offset: Int, count: Int) {
 }
 
 extension Chunked {
-    @inline(__always)
+    @inline(always)
     func prefetch(_ index: Int) {
         prefetchBytes(of: address(of: index), at: 0, count: MemoryLayout<Element>.stride)
     }
 }
 
 extension UnsafeRawBufferPointer {
-    @inline(__always)
+    @inline(always)
     func prefetch() { prefetchBytes(of: baseAddress, at: 0, count: count) }
 }

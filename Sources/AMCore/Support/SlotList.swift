@@ -22,7 +22,7 @@ package struct SlotList: Sendable, Hashable, RandomAccessCollection, Expressible
     }
 
     /// Asks the processor for the count, which an array keeps before its elements and `append` will need.
-    @inline(__always)
+    @inline(always)
     func prefetch() { prefetchBytes(of: rest.withUnsafeBufferPointer { $0.baseAddress }, at: -24, count: 16) }
 
     package mutating func append(_ element: UInt32) {

@@ -7,7 +7,7 @@ package struct AlertStatus: Sendable, Equatable {
     package var silencedBy: [String] = []
     /// The alert that inhibits it.
     package var inhibitedBy: Fingerprint?
-    /// The author of the last acknowledgement that holds it.
+    /// The author of the acknowledgement that began last among those that hold it.
     package var acknowledgedBy: String?
     /// Whether an ordinary silence is among `silencedBy`.
     package var isSilenced = false
@@ -28,9 +28,6 @@ package struct AlertStatus: Sendable, Equatable {
 package struct StatusReader {
     private let view: AlertmanagerView
     private let now: Timestamp
-    private typealias ActiveSilence = (id: String, acknowledgesUpTo: Timestamp?)
-    /// By silence number; nil if the silence is not active.
-    private var silences: [UInt32: ActiveSilence?] = [:]
 
     package init(_ view: AlertmanagerView, at now: Timestamp) {
         self.view = view
@@ -40,35 +37,15 @@ package struct StatusReader {
     /// The status of the alert in a slot; active if the slot is free.
     package mutating func status(of slot: UInt32) -> AlertStatus {
         var status = AlertStatus()
-        for number in view.alerts[Int(slot)]?.silences ?? [] {
-            guard let silence = activeSilence(number) else { continue }
-            if let limit = silence.acknowledgesUpTo {
-                guard view.alerts[taken: Int(slot)].times.beganAt <= limit else { continue }
-                status.acknowledgedBy = view.silences[Int(number)]?.createdBy
-            } else {
-                status.isSilenced = true
-            }
+        guard view.alerts[Int(slot)] != nil else { return status }
+        let muting = view.silences.muting(of: view.alerts[taken: Int(slot)], at: now) { silence, _ in
             status.silencedBy.append(silence.id)
         }
-        if let source = source(of: slot) { status.inhibitedBy = view.alerts[Int(source)]?.fingerprint }
+        (status.isSilenced, status.acknowledgedBy) = (muting.isSilenced, muting.acknowledgedBy)
+        if let source = view.inhibition.source(of: view.alerts[taken: Int(slot)], at: now) {
+            status.inhibitedBy = view.alerts[Int(source)]?.fingerprint
+        }
         return status
-    }
-
-    private mutating func activeSilence(_ number: UInt32) -> ActiveSilence? {
-        if let known = silences[number] { return known }
-        var found: ActiveSilence?
-        if let silence = view.silences[Int(number)], silence.state(at: now) == .active {
-            found = (silence.id, silence.acknowledgesUpTo)
-        }
-        silences[number] = .some(found)
-        return found
-    }
-
-    private func source(of slot: UInt32) -> UInt32? {
-        guard view.alerts[Int(slot)] != nil, view.alerts[taken: Int(slot)].inhibitedAs != 0 else {
-            return nil
-        }
-        return view.inhibition.source(of: view.alerts[taken: Int(slot)], at: now)
     }
 }
 

@@ -51,7 +51,6 @@ package struct Counters: Sendable {
     /// Alerts passed on, as Alertmanager's dispatcher and inhibitor would have counted them.
     package var dispatched: UInt64 = 0
     package var inhibitorFed: UInt64 = 0
-    package var processing = Tally()
     /// The number of groups; set when a view is taken.
     package var groups = 0
     package var notifications: [Target: NotificationCounts] = [:]
@@ -60,17 +59,35 @@ package struct Counters: Sendable {
     package var escalations: [EscalationStep.Condition: UInt64] = [:]
     package var silenceQueries: UInt64 = 0
     package var silencesScanned: UInt64 = 0
-    package var silencesSkipped: UInt64 = 0
     package var silenceMaintenance: UInt64 = 0
     package var silenceCompileErrors: UInt64 = 0
-    package var silenceGC = Tally()
     package var logQueries: UInt64 = 0
     package var logQueryMisses: UInt64 = 0
     package var logMaintenance: UInt64 = 0
-    package var logGC = Tally()
     /// Turns, and inputs handled by them.
     package var turns: UInt64 = 0
     package var inputs: UInt64 = 0
 
     package init() {}
+
+    /// The counters that an integration shares with the others of its kind in its receiver.
+    subscript(_ id: IntegrationID) -> NotificationCounts {
+        get { notifications[Target(integration: id.kind, receiver: id.receiver)] ?? NotificationCounts() }
+        _modify {
+            yield &notifications[
+                Target(integration: id.kind, receiver: id.receiver), default: NotificationCounts()]
+        }
+    }
+
+    mutating func count(_ attempt: Attempt, at now: Timestamp) {
+        let id = attempt.integration
+        self[id].requests += 1
+        self[id].latency.observe(attempt.outcome.seconds)
+        switch attempt.outcome.result {
+        case .failed: self[id].requestsFailed += 1
+        case .delivered:
+            self[id].lastSuccess = now
+            if let condition = attempt.reason.escalation { escalations[condition, default: 0] += 1 }
+        }
+    }
 }

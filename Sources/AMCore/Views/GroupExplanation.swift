@@ -47,25 +47,10 @@ extension AlertmanagerView {
             mutedBy: settings.intervals(muting: entry.route, at: now),
             dueAt: group.flush == nil ? group.dueWall : nil,
             lastNotifications: own.integrations.map { integration in
-                group.lastNotifications.first { $0.isOf(integration, own) }
-                    ?? LastNotification(receiver: own.name, kind: integration.kind, index: integration.index)
-            } + group.lastNotifications.filter { !$0.receiver.sameBytes(as: own.name) },
+                let id = IntegrationID(integration, of: own)
+                return group.lastNotifications.first { $0.integration == id }
+                    ?? LastNotification(integration: id)
+            } + group.lastNotifications.filter { !$0.integration.receiver.sameBytes(as: own.name) },
             onCall: member, escalation: escalation(of: index, entry.route, at: now))
-    }
-}
-
-extension Settings {
-    /// Names of the time intervals that mute a route at a time: all its active intervals if none of them
-    /// applies, otherwise the mute intervals that apply.
-    package func intervals(muting route: Route, at moment: Timestamp) -> [String] {
-        let active = route.activeTimeIntervals
-        if !active.isEmpty, !active.contains(where: { applies($0, moment) }) { return active }
-        return route.muteTimeIntervals.filter { applies($0, moment) }
-    }
-
-    private func applies(_ name: String, _ moment: Timestamp) -> Bool {
-        timeIntervals.contains { interval in
-            interval.name.sameBytes(as: name) && interval.elements.contains { $0.contains(moment) }
-        }
     }
 }

@@ -45,6 +45,6 @@ extension AlertmanagerView {
         let recipients = ([route.receiver] + route.escalation.map(\.receiver)).map {
             settings.rotation(named: $0)?.member(at: due) ?? $0
         }
-        return recipients.contains(last.receiver) ? due : nil
+        return recipients.contains(last.integration.receiver) ? due : nil
     }
 }

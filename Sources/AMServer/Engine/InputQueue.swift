@@ -23,8 +23,6 @@ struct InputQueue {
     private(set) var handedOut: UInt64 = 0
 
     var count: Int { ofCluster.count + others.count + posts.count + (isClosing ? 1 : 0) }
-    /// Whether a large request is waiting or partly taken.
-    var hasPosts: Bool { !posts.isEmpty }
 
     /// Whether the next turn has inputs, with or without a part of a large request.
     func isReady(withPart: Bool) -> Bool {

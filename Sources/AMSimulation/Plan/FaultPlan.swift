@@ -57,10 +57,4 @@ package struct FaultPlan: Sendable, Equatable {
         slowestAnswer = random.fraction() < 0.8 ? 0.2 : 15
         lostPosts = maybe(0.2)
     }
-
-    /// Whether none of the faults can cause duplicate notifications.
-    package var isCalm: Bool {
-        crashes == 0 && diskFailures == 0 && clockJumps == 0 && standstills == 0 && lostAnswers == 0
-            && hangs == 0
-    }
 }

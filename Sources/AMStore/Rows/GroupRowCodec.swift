@@ -3,12 +3,14 @@ import AMText
 
 /// Encodes a group as a row; its number is the key.
 /// Shape: flags, route, labels, time of the next flush; of a running flush its start and the positions that
-/// are done; of missed notifications their kinds and indexes; of a watched group its watch; checksum.
+/// are done; the integrations that missed notifications; of a watched group its watch; checksum.
 enum GroupRowCodec {
     private static let flushed: UInt8 = 1
     private static let flushing: UInt8 = 2
-    private static let hasMissed: UInt8 = 4
+    /// Before format 4 such integrations were stored without their receivers.
+    private static let hasMissedByKind: UInt8 = 4
     private static let watched: UInt8 = 8
+    private static let hasMissed: UInt8 = 16
 
     static func write(_ group: GroupRow, to row: inout RowWriter) {
         row.byte(
@@ -24,10 +26,7 @@ enum GroupRowCodec {
         }
         if !group.missed.isEmpty {
             row.number(UInt64(group.missed.count))
-            for missed in group.missed {
-                row.text(missed.kind)
-                row.signed(Int64(missed.index))
-            }
+            for missed in group.missed { write(missed, to: &row) }
         }
         if let watch = group.watch { write(watch, to: &row) }
         row.seal(RowSum(group.number))
@@ -37,7 +36,7 @@ enum GroupRowCodec {
     static func read(_ bytes: UnsafeRawBufferPointer, number: UInt64) -> GroupRow? {
         var row = RowReader(sealed: bytes, RowSum(number))
         let flags = row.byte()
-        if flags & ~(flushed | flushing | hasMissed | watched) != 0 { row.reject() }
+        if flags & ~(flushed | flushing | hasMissedByKind | watched | hasMissed) != 0 { row.reject() }
         let route = row.text()
         let labels = row.labels()
         var group = GroupRow(
@@ -49,12 +48,24 @@ enum GroupRowCodec {
             group.flush = flush
         }
         if flags & hasMissed != 0 {
+            for _ in 0..<row.count(ofSize: 3) { group.missed.append(integration(&row)) }
+        } else if flags & hasMissedByKind != 0 {
             for _ in 0..<row.count(ofSize: 2) {
-                group.missed.append(MissedNotification(kind: row.text(), index: Int(row.signed())))
+                group.missed.append(IntegrationID(receiver: "", kind: row.text(), index: Int(row.signed())))
             }
         }
         if flags & watched != 0 { group.watch = watch(&row) }
         return row.isWhole ? group : nil
+    }
+
+    private static func write(_ integration: IntegrationID, to row: inout RowWriter) {
+        row.text(integration.receiver)
+        row.text(integration.kind)
+        row.signed(Int64(integration.index))
+    }
+
+    private static func integration(_ row: inout RowReader) -> IntegrationID {
+        IntegrationID(receiver: row.text(), kind: row.text(), index: Int(row.signed()))
     }
 
     private static func write(_ watch: GroupWatch, to row: inout RowWriter) {
@@ -63,9 +74,7 @@ enum GroupRowCodec {
         if let since { row.moment(since) }
         row.number(UInt64(watch.escalation.failures.count))
         for failure in watch.escalation.failures {
-            row.text(failure.receiver)
-            row.text(failure.integration.kind)
-            row.signed(Int64(failure.integration.index))
+            write(failure.integration, to: &row)
             row.moment(failure.since)
         }
         for moment in [watch.reviewedAt, watch.handledUpTo, watch.unmutedAt] { row.moment(moment) }
@@ -81,10 +90,7 @@ enum GroupRowCodec {
         if row.byte() != 0 { watch.escalation.unacknowledgedSince = row.moment() }
         for _ in 0..<row.count(ofSize: 5) {
             watch.escalation.failures.append(
-                Escalation.Failure(
-                    receiver: row.text(),
-                    integration: MissedNotification(kind: row.text(), index: Int(row.signed())),
-                    since: row.moment()))
+                Escalation.Failure(integration: integration(&row), since: row.moment()))
         }
         (watch.reviewedAt, watch.handledUpTo, watch.unmutedAt) = (row.moment(), row.moment(), row.moment())
         (watch.inhibitedAlerts, watch.keptAlerts) = (row.hashes(), row.hashes())

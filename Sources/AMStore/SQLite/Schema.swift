@@ -2,7 +2,7 @@
 enum Schema {
     /// Marks the file as a journal, in its header: "AMsv".
     static let applicationID: Int64 = 0x414D_7376
-    static let version: Int64 = 3
+    static let version: Int64 = 4
 
     /// Settings of the file itself; they must come before the first table.
     static let ofNewFile = "PRAGMA page_size = 4096; PRAGMA auto_vacuum = INCREMENTAL;"
@@ -38,7 +38,8 @@ enum Schema {
 
     /// Upgrades a file of an older version. Version 2 added the table for the stamps of Alertmanager's state
     /// files, and the unknown fields of silences and log entries. Version 3 added optional ends to the
-    /// rows of groups and log entries; older rows stay as they are.
+    /// rows of groups and log entries, and version 4 the receivers of missed notifications. Older rows stay
+    /// as they are.
     static let upgrade = """
         BEGIN IMMEDIATE;
         CREATE TABLE IF NOT EXISTS files(id INTEGER PRIMARY KEY, row BLOB);

@@ -79,9 +79,10 @@ extension ExplainEndpoint {
         _ notification: LastNotification, of receiver: String, _ repeatTime: RepeatTime
     ) -> JSONObject {
         var out = JSONObject()
-        out.text("name", notification.kind)
-        out.integer("index", Int64(notification.index))
-        if notification.receiver != receiver { out.text("receiver", notification.receiver) }
+        let id = notification.integration
+        out.text("name", id.kind)
+        out.integer("index", Int64(id.index))
+        if id.receiver != receiver { out.text("receiver", id.receiver) }
         if let success = notification.success {
             var sent = JSONObject()
             sent.text("at", success.at.apiText())

@@ -110,7 +110,7 @@ package final class LiveUpdates: Sendable {
         digest.add(view.generation)
         digest.add(context.configuration.failure?.at ?? .zero)
         digest.add(view.journalFailure ?? "")
-        digest.add(view.failingIntegrations().map(\.key))
+        digest.add(view.failingIntegrations().map(\.id.name))
         digest.add(view.settings.timeIntervals.filter { $0.contains(context.now.wall) }.map(\.name))
         if let cluster = view.cluster {
             digest.add(cluster.isReady ? 1 : 0)

@@ -37,9 +37,9 @@ enum NotificationsEndpoint {
         .read { context in
             ObjectList(context.view.failingIntegrations()) { integration in
                 var out = JSONObject()
-                out.text("receiver", integration.receiver)
-                out.text("name", integration.kind)
-                out.integer("index", integration.index)
+                out.text("receiver", integration.id.receiver)
+                out.text("name", integration.id.kind)
+                out.integer("index", integration.id.index)
                 out.time("since", integration.failure.since)
                 out.time("at", integration.failure.at)
                 out.text("error", integration.failure.text)

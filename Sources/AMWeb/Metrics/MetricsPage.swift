@@ -78,8 +78,7 @@ struct MetricsPage {
     private func addDispatcher(_ page: inout Exposition) {
         let counters = view.counters
         page.add(MetricCatalogue.groups, Double(counters.groups))
-        page.addSummary(
-            MetricCatalogue.processing, sum: counters.processing.sum, count: counters.processing.count)
+        page.addSummary(MetricCatalogue.processing, sum: 0, count: 0)
         page.add(MetricCatalogue.groupLimit, 0.0)
         page.add(MetricCatalogue.groupRetries, 0.0)
         page.add(MetricCatalogue.groupGivenUp, 0.0)
@@ -180,9 +179,8 @@ struct MetricsPage {
         page.add(MetricCatalogue.silenceQueryErrors, 0.0)
         addEmptyHistogram(&page, MetricCatalogue.silenceQueryDuration)
         page.add(MetricCatalogue.silencesScanned, counters.silencesScanned)
-        page.add(MetricCatalogue.silencesSkipped, counters.silencesSkipped)
-        page.addSummary(
-            MetricCatalogue.silenceGC, sum: counters.silenceGC.sum, count: counters.silenceGC.count)
+        page.add(MetricCatalogue.silencesSkipped, 0.0)
+        page.addSummary(MetricCatalogue.silenceGC, sum: 0, count: 0)
         page.add(MetricCatalogue.silenceGCErrors, 0.0)
         page.add(MetricCatalogue.silenceMaintenance, counters.silenceMaintenance)
         // Only silences from the journal may fail to compile: posted ones are checked first.
@@ -197,7 +195,7 @@ struct MetricsPage {
         page.add(MetricCatalogue.logQueries, counters.logQueries)
         page.add(MetricCatalogue.logQueryErrors, counters.logQueryMisses)
         addEmptyHistogram(&page, MetricCatalogue.logQueryDuration)
-        page.addSummary(MetricCatalogue.logGC, sum: counters.logGC.sum, count: counters.logGC.count)
+        page.addSummary(MetricCatalogue.logGC, sum: 0, count: 0)
         page.add(MetricCatalogue.logMaintenance, counters.logMaintenance)
         page.add(MetricCatalogue.logGossip, view.cluster?.counters.entriesPropagated ?? 0)
     }

@@ -114,7 +114,7 @@ struct OnCallClusterTests {
         scene.restart(0)
         for node in scene.nodes {
             let last = node.value.view().explain(0, at: scene.wall(250)).flatMap(\.lastNotifications)
-            #expect(last.map(\.receiver) == ["team", "backup"])
+            #expect(last.map(\.integration.receiver) == ["team", "backup"])
             #expect(last.map(\.success?.reason) == [.firstNotification, .notAcknowledged])
         }
     }

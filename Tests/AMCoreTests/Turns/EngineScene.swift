@@ -12,6 +12,7 @@ struct EngineScene {
     var replies: [RequestID: Reply] = [:]
     var logs: [LogLine] = []
     var events: [Event] = []
+    var spans: [TraceSpan] = []
     var cancelled: [DeliveryID] = []
     /// The result of sending a notification; nil: there is none.
     var answer: (Notification) -> DeliveryOutcome.Result? = { _ in .delivered(keep: nil) }
@@ -61,6 +62,7 @@ struct EngineScene {
         for change in turn.changes { disk.apply(change) }
         wakeAt = turn.wakeAt
         events += turn.events.flatMap(\.events)
+        spans += turn.spans
         var outcomes: [Input] = []
         for effect in turn.effects {
             switch effect {

@@ -42,6 +42,59 @@ import Testing
         #expect(sent.map { $0.split(separator: " ", maxSplits: 1).last } == ["+ -A all alerts resolved"])
     }
 
+    /// The pages after an outage of one receiver. It is down until second 600, and an alert fires until 450.
+    private static func outage(of receiver: String, _ settings: Settings, restarts: Bool) -> [String] {
+        var scene = EngineScene(settings, firing: "A")
+        scene.answer = { $0.receiver == receiver ? Self.failure : .delivered(keep: nil) }
+        scene.resolve("A", at: 450)
+        scene.advance(to: 600)
+        if restarts { scene.restart() }
+        scene.notifications = []
+        scene.answer = { _ in .delivered(keep: nil) }
+        scene.advance(to: 2_000)
+        #expect(scene.disk.groups.isEmpty)
+        return scene.notifications.map(\.notification.page)
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func `the receiver of a step gets the end of what it missed`(notifyMissed: Bool, restarts: Bool) {
+        let settings = Settings.onCall(
+            steps: [.to("backup", after: 50)], integration: { $0.notifyMissed = notifyMissed })
+        let pages = Self.outage(of: "backup", settings, restarts: restarts)
+        #expect(pages == (notifyMissed ? ["backup -A all alerts resolved"] : []))
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func `a member gets the end of what it missed, also after its shift`(notifyMissed: Bool, restarts: Bool) {
+        let settings = Settings.onCall(
+            integration: { $0.notifyMissed = notifyMissed }, route: { $0.receiver = "rota" })
+        let pages = Self.outage(of: "one", settings, restarts: restarts)
+        #expect(pages == (notifyMissed ? ["one -A all alerts resolved"] : []))
+    }
+
+    @Test func `the next member does not get the end of what another one missed`() {
+        let settings = Settings.onCall(
+            integration: { $0.notifyMissed = true }, route: { $0.receiver = "rota" })
+        var scene = EngineScene(settings, firing: "A")
+        scene.answer = { $0.receiver == "one" ? Self.failure : .delivered(keep: nil) }
+        scene.resolve("A", at: 250)
+        scene.advance(to: 1_000)
+        #expect(Set(scene.notifications.map(\.notification.receiver)) == ["one"])
+    }
+
+    @Test func `what an earlier format stored without a receiver is owed to that of the route`() {
+        var scene = EngineScene(Self.settings(notifyMissed: true))
+        scene.answer = { _ in Self.failure }
+        scene.post(["alertname": "A"], until: 12)
+        scene.advance(to: 30)
+        scene.disk.groups[1]?.missed = [IntegrationID(receiver: "", kind: "webhook", index: 0)]
+        scene.notifications = []
+        scene.answer = { _ in .delivered(keep: nil) }
+        scene.restart()
+        scene.advance(to: 200)
+        #expect(scene.notifications.map(\.notification.page) == ["team -A all alerts resolved"])
+    }
+
     @Test func `an alert that ended before its first notification is not missed`() {
         var scene = EngineScene(Self.settings(notifyMissed: true))
         scene.post(["alertname": "A"], until: 0.5)

@@ -6,7 +6,7 @@ import Testing
 @Suite struct GroupExplanationTests {
     /// The last notification of an integration as text.
     private static func text(_ notification: LastNotification, _ start: Timestamp) -> String {
-        var parts = ["\(notification.kind)[\(notification.index)]"]
+        var parts = ["\(notification.integration.kind)[\(notification.integration.index)]"]
         if let sent = notification.success {
             let reason = sent.reason?.rawValue ?? "unknown"
             parts.append("sent \((sent.at - start).inSeconds) +\(sent.firing) -\(sent.resolved) \(reason)")

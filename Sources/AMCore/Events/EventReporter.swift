@@ -1,0 +1,137 @@
+internal import AMText
+
+/// Turns what the engine does into events. It reads the tables, and no decision about a notification reads
+/// it.
+struct EventReporter: Sendable {
+    /// Whether it also reports what recurs with every post and every flush.
+    private let reportsAll: Bool
+    /// The events of this turn.
+    private var latest: [Event] = []
+    /// By slot: the end that was reported for an alert that timed out and is still in a group.
+    private var reportedEnds: [UInt32: Timestamp] = [:]
+    /// By index of a group: its number, and how often it was flushed.
+    private var flushCounts: [UInt32: (group: UInt64, count: UInt64)] = [:]
+    /// The other members of the cluster.
+    var members: [ClusterView.Peer] = []
+    /// Built when a peer first reports a notification.
+    var groupsByKey: GroupKeyIndex?
+
+    /// nil: events are off.
+    init?(_ scope: EventScope) {
+        guard scope != .off else { return nil }
+        reportsAll = scope == .all
+    }
+
+    mutating func add(_ event: Event) { latest.append(event) }
+
+    /// Removes and returns the events since the last call; nil: there are none.
+    mutating func takeLatest() -> [Event]? {
+        defer { latest = [] }
+        return latest.isEmpty ? nil : latest
+    }
+
+    // MARK: Alerts
+
+    /// Reports the groups of an alert that was received. Call only with `EventScope.all`.
+    mutating func alertGrouped(_ slot: UInt32, _ tables: Tables) {
+        let alert = tables.eventAlert(slot, tables.alerts[slot].times)
+        for at in tables.alerts[slot].groups { add(.alertGrouped(alert, tables.eventGroup(at))) }
+    }
+
+    /// Call before an alert gets new times, if it is resolved by the old or by the new ones.
+    mutating func alertWillChange(_ slot: UInt32, to times: AlertTimes, _ tables: Tables, at now: Timestamp) {
+        if !times.isResolved(at: now) {
+            guard isEndReported(slot, tables, at: now) || tables.isResolved(slot, at: now) else { return }
+            reportEnd(slot, tables.alerts[slot].times, tables, at: now)
+            reportedEnds[slot] = nil
+            add(.alertFiredAgain(tables.eventAlert(slot, times)))
+        } else if times.isEndedBySender || isEndReported(slot, tables, at: now) {
+            reportEnd(slot, times, tables, at: now)
+        }
+    }
+
+    /// Call while the alert still lists the group that releases it.
+    mutating func alertReleased(_ slot: UInt32, from group: UInt32, _ tables: Tables, at now: Timestamp) {
+        let times = tables.alerts[slot].times
+        reportEnd(slot, times, tables, at: now)
+        if tables.alerts[slot].groups.count == 1 { reportedEnds[slot] = nil }
+        if reportsAll { add(.alertReleased(tables.eventAlert(slot, times), tables.eventGroup(group))) }
+    }
+
+    /// Reports the end of an alert, once.
+    private mutating func reportEnd(_ slot: UInt32, _ times: AlertTimes, _ tables: Tables, at now: Timestamp)
+    {
+        if !isEndReported(slot, tables, at: now) { add(.alertEnded(tables.eventAlert(slot, times))) }
+        if !times.isEndedBySender { reportedEnds[slot] = times.endsAt }
+    }
+
+    /// An end that a sender posts is reported at once, a timeout by the next flush. So the answer mostly
+    /// follows from what the journal holds, and is the same after a restart.
+    private func isEndReported(_ slot: UInt32, _ tables: Tables, at now: Timestamp) -> Bool {
+        let times = tables.alerts[slot].times
+        return times.isResolved(at: now)
+            && (times.isEndedBySender || tables.alerts[slot].groups.isEmpty
+                || reportedEnds[slot] == times.endsAt)
+    }
+
+    // MARK: Flushes
+
+    /// Reports the alerts that have timed out since the last flush.
+    mutating func flushBegan(_ flush: Flush, _ tables: Tables, at now: Timestamp) {
+        for i in flush.snapshot.indices where flush.snapshot[i].isResolved {
+            let slot = flush.snapshot[i].slot
+            reportEnd(slot, tables.alerts[slot].times, tables, at: now)
+        }
+        guard reportsAll else { return }
+        let before = flushCounts[flush.group].flatMap { $0.group == flush.groupNumber ? $0.count : nil }
+        flushCounts[flush.group] = (flush.groupNumber, (before ?? 0) + 1)
+    }
+
+    /// Reports the silences and the alerts that mute those which a stage is about to remove.
+    mutating func alertsMuted(_ flush: Flush, kept: [Int], _ why: Counters.Suppression, _ tables: Tables) {
+        guard reportsAll, why == .silence || why == .inhibition else { return }
+        for i in Set(flush.remaining).subtracting(kept).sorted() {
+            let alert = tables.alerts[flush.snapshot[i].slot]
+            let labels = tables.labels.texts.set(alert.labels)
+            if why == .silence {
+                for silence in flush.silences(muting: i, tables) { add(.alertSilenced(labels, by: silence)) }
+            } else if let cause = tables.inhibition.table.cause(of: alert, at: flush.startedAt.wall) {
+                let rule = tables.settings.inhibitRules[Int(cause.rule)]
+                add(.alertInhibited(labels, by: tables.alerts[cause.slot].fingerprint, rule))
+            }
+        }
+    }
+
+    mutating func attemptEnded(_ attempt: Attempt, of flush: Flush, _ i: Int, _ tables: Tables) {
+        let (id, outcome) = (attempt.integration, attempt.outcome)
+        var own = NotificationAttempt(
+            number: attempt.number, reason: attempt.reason.rawValue, seconds: outcome.seconds)
+        own.unreached = outcome.unreached
+        if case .failed(let text, _, _) = outcome.result {
+            own.failure = text.isEmpty ? DeliveryOutcome.deadlineExceeded : text
+        }
+        var event = NotificationEvent(
+            group: EventGroup(key: flush.groupKey, labels: flush.groupLabels, receiver: id.receiver),
+            integration: (id.kind, id.index), alerts: attempt.alerts, origin: .own(own))
+        if reportsAll, own.failure == nil {
+            event.flush = NotificationEvent.FlushDetails(
+                groupNumber: flush.groupNumber, number: flushCounts[flush.group]?.count ?? 1,
+                matchers: tables.route(of: flush.group).route.matchers, repeatInterval: flush.repeatInterval,
+                firing: flush.hashes(i, resolved: false), resolved: flush.hashes(i, resolved: true),
+                muted: Set(flush.snapshot.indices).subtracting(flush.remaining).sorted().map {
+                    flush.snapshot[$0].hash
+                })
+        }
+        add(.notification(event))
+    }
+}
+
+extension Tables {
+    fileprivate func eventAlert(_ slot: UInt32, _ times: AlertTimes) -> EventAlert {
+        EventAlert(alerts[slot].fingerprint, body(of: slot), times)
+    }
+
+    fileprivate func eventGroup(_ at: UInt32) -> EventGroup {
+        EventGroup(key: key(of: at), labels: groupLabels(of: at), receiver: route(of: at).receiver.name)
+    }
+}

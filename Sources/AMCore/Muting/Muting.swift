@@ -1,0 +1,95 @@
+internal import AMText
+
+/// What the silences of an alert do to it at one time. Notifications, escalations, the API, events and traces
+/// all take their answer from here.
+struct Muting: Sendable {
+    /// Whether an ordinary silence mutes it.
+    private(set) var isSilenced = false
+    /// The author of the acknowledgement that began last among those that hold it; nil: none does.
+    private(set) var acknowledgedBy: String?
+    /// When that acknowledgement began; zero: there is none.
+    private(set) var acknowledgedAt = Timestamp.zero
+
+    /// Takes an active silence of the alert into account.
+    mutating func add(_ silence: Silence, _ effect: Silence.Effect) {
+        switch effect {
+        case .mutes: isSilenced = true
+        case .holds:
+            guard silence.startsAt >= acknowledgedAt else { return }
+            (acknowledgedBy, acknowledgedAt) = (silence.createdBy, silence.startsAt)
+        case .predates: break
+        }
+    }
+}
+
+extension Silence {
+    /// What a silence does, while it is active, to an alert that it matches.
+    enum Effect: Sendable {
+        case mutes
+        /// The alert is acknowledged: it stays in messages and causes none.
+        case holds
+        /// Nothing: the alert is too new for this acknowledgement.
+        case predates
+    }
+
+    /// - Parameter beganAt: `AlertTimes.beganAt` of the alert.
+    func effect(onAlertSince beganAt: Timestamp) -> Effect {
+        switch purpose {
+        case .mute: .mutes
+        case .acknowledgement(let limit): beganAt <= limit ? .holds : .predates
+        }
+    }
+}
+
+extension Chunked<Silence?> {
+    /// What these silences do to an alert.
+    /// - Parameters:
+    ///   - includesEnd: Whether the very end of a silence belongs to it, as in Alertmanager's pipeline.
+    ///   - applying: Called with each silence that mutes or holds the alert, in the order of creation.
+    func muting(
+        of alert: Alert, at moment: Timestamp, includesEnd: Bool = true,
+        applying: (Silence, Silence.Effect) -> Void = { _, _ in }
+    ) -> Muting {
+        var muting = Muting()
+        let beganAt = alert.times.beganAt
+        func consider(_ silence: Silence) {
+            let state = includesEnd ? silence.state(at: moment) : silence.shownState(at: moment)
+            guard state == .active else { return }
+            let effect = silence.effect(onAlertSince: beganAt)
+            muting.add(silence, effect)
+            if effect != .predates { applying(silence, effect) }
+        }
+        for number in alert.silences { consider(self[taken: Int(number)]) }
+        return muting
+    }
+}
+
+extension Tables {
+    /// The slot of a firing alert that inhibits the one in a slot.
+    func inhibitor(of slot: UInt32, at moment: Timestamp) -> UInt32? {
+        inhibition.table.source(of: alerts[slot], at: moment)
+    }
+}
+
+extension Flush {
+    /// What the silences do to the alert at a position of the snapshot, at the time of the flush.
+    func muting(at position: Int, _ tables: Tables, applying: (Silence, Silence.Effect) -> Void = { _, _ in })
+        -> Muting
+    {
+        let slot = snapshot[position].slot
+        guard !tables.alerts[slot].silences.isEmpty else { return Muting() }
+        // Such a route is flushed at the very end of a silence.
+        let flushesAtEnd = tables.route(of: group).route.notifyWhenUnmuted
+        return tables.silences.slots.muting(
+            of: tables.alerts[slot], at: startedAt.wall, includesEnd: !flushesAtEnd, applying: applying)
+    }
+
+    /// The silences for which the flush leaves out the alert at a position of the snapshot.
+    func silences(muting position: Int, _ tables: Tables) -> [Silence] {
+        var found: [Silence] = []
+        _ = muting(at: position, tables) { silence, effect in
+            if effect == .mutes { found.append(silence) }
+        }
+        return found
+    }
+}

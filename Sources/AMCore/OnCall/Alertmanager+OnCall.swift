@@ -1,0 +1,80 @@
+internal import AMText
+
+/// Passes inputs to on-call and performs its actions, and the stages that hold only for watched groups.
+extension Alertmanager {
+    package static let nothingToAcknowledge = "no firing alert matches, so there is nothing to acknowledge"
+
+    mutating func tellOnCall(_ input: OnCallInput) {
+        for action in onCall.handle(input, tables, at: now) { perform(action) }
+    }
+
+    private mutating func perform(_ action: OnCallAction) {
+        switch action {
+        case .reviewGroup(let at, let due): timers.add(.reviewGroup(index: at), at: due)
+        case .reviewSilence(let number, let due): timers.add(.reviewSilence(number: number), at: due)
+        case .flush(let at): schedule(at, in: .zero)
+        case .writeGroup(let at): writeGroup(at)
+        case .record(let entry): if tables.notificationLog.put(entry) { out.changes.append(.logEntry(entry)) }
+        case .create(let silence):
+            add(silence)
+            publish(silence, .created)
+        case .amend(var silence):
+            silence.updatedAt = silence.updatedAt + GoDuration(nanoseconds: 1)
+            replace(silence)
+            publish(silence, .updated)
+        case .expire(let silence): expire(silence)
+        case .log(let line): log(line)
+        }
+    }
+
+    var nodeCondition: NodeCondition {
+        NodeCondition(
+            mayChangeSilences: journalFailure == nil && cluster?.isHoldingNotifications != true,
+            gapNoticedAt: standstill.gap?.noticedAt,
+            isAlone: cluster.map { $0.peers.count + $0.failed.count <= 1 } ?? true,
+            hasFailedPeers: cluster?.failed.count ?? 0 > 0, sharesAlerts: sharing != nil)
+    }
+
+    // MARK: Stages
+
+    /// Marks the acknowledged alerts of a watched group, and chooses its recipients.
+    mutating func planOnCall(_ flush: inout Flush) -> StageResult {
+        let (plan, actions) = onCall.plan(flush, tables, at: now)
+        flush.plan = plan
+        for action in actions { perform(action) }
+        return .pass
+    }
+
+    /// Drops the notification of a step's or a former receiver if the group of another route sends it.
+    func dropIfLeftToOtherRoute(_ flush: Flush, _ i: Int) -> StageResult {
+        guard flush.deliveries[i].role != .own else { return .pass }
+        return flush.isLeftToOtherGroup(i, tables, at: now.wall) ? .drop : .pass
+    }
+
+    /// Holds the notice of an acknowledgement if the last notification was one too and is recent, so that
+    /// many acknowledgements in a row make few notices.
+    func pauseBetweenNotices(_ flush: inout Flush, _ i: Int) -> StageResult {
+        guard flush.deliveries[i].reason == .acknowledged, flush.deliveries[i].attempts == 0,
+            let previous = tables.notificationLog[flush.logKey(of: i)], previous.reason == .acknowledged,
+            let turn = turn(after: previous.timestamp + options.limits.noticePause, in: flush)
+        else { return .pass }
+        flush.deliveries[i].isBetweenNotices = true
+        return .hold(until: turn)
+    }
+
+    /// Holds a step until it is this node's turn to send it. The delivery may have had its turn for a flush
+    /// from before the step was due, and then the members ahead have not had their time.
+    func waitForTurnOfStep(_ flush: Flush, _ i: Int) -> StageResult {
+        guard case .step(_, _, let dueAt, _) = flush.deliveries[i].role, dueAt <= now.wall,
+            flush.deliveries[i].reason.escalation != nil, flush.deliveries[i].attempts == 0,
+            let turn = turn(after: dueAt, in: flush)
+        else { return .pass }
+        return .hold(until: turn)
+    }
+
+    /// This node's turn for something that is due at a time; nil: it has come, or the flush ends before it.
+    private func turn(after moment: Timestamp, in flush: Flush) -> SteadyTime? {
+        let turn = now.steady + (moment - now.wall) + turnWait
+        return now.steady < turn && turn < flush.deadline ? turn : nil
+    }
+}

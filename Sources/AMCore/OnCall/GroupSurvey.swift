@@ -1,0 +1,75 @@
+internal import AMText
+
+/// The firing alerts of a group at one moment. Each is muted, or else held by an acknowledgement, or free.
+struct GroupSurvey {
+    private(set) var freeAlerts: [(slot: UInt32, marks: AlertMarks)] = []
+    /// Fingerprints.
+    private(set) var inhibitedAlerts: [UInt64] = []
+    let isInMuteTime: Bool
+    /// When the latest acknowledgement of a held alert began.
+    private(set) var acknowledgedAt = Timestamp.zero
+    /// Times at which silences and time intervals begin or end.
+    private(set) var changeTimes: [Timestamp]
+
+    init(of group: UInt32, _ tables: Tables, at now: Timestamp) {
+        let route = tables.route(of: group).route
+        isInMuteTime = !tables.settings.intervals(muting: route, at: now).isEmpty
+        changeTimes = (route.muteTimeIntervals + route.activeTimeIntervals).flatMap(tables.settings.elements)
+            .map { $0.boundary(after: now) }
+        guard !isInMuteTime else { return }
+        var held: HeldAlert?
+        for slot in tables.groups[group].alerts where !tables.isResolved(slot, at: now) {
+            let marks: AlertMarks
+            if let held, held.isLike(tables.alerts[slot]) {
+                marks = held.marks
+            } else {
+                marks = AlertMarks(of: slot, notifiesUnmuted: route.notifyWhenUnmuted, tables, at: now)
+                if let next = marks.changesAt { changeTimes.append(next) }
+                if marks.muting.isSilenced || marks.muting.acknowledgedBy != nil {
+                    held = HeldAlert(slot, marks, tables, at: now)
+                }
+            }
+            if marks.muting.isSilenced { continue }
+            if tables.inhibitor(of: slot, at: now) != nil {
+                inhibitedAlerts.append(tables.alerts[slot].fingerprint.rawValue)
+            } else if marks.muting.acknowledgedBy != nil {
+                acknowledgedAt = max(acknowledgedAt, marks.muting.acknowledgedAt)
+            } else {
+                freeAlerts.append((slot, marks))
+            }
+        }
+    }
+}
+
+/// An alert that is silenced or acknowledged. The next ones of its group often have the same silences, which
+/// a survey then need not read again.
+private struct HeldAlert {
+    let marks: AlertMarks
+    private let silences: ContiguousArray<UInt32>
+    /// The starts that are on the same side of each acknowledgement's limit as its own.
+    private let starts: ClosedRange<Timestamp>
+
+    init(_ slot: UInt32, _ marks: AlertMarks, _ tables: Tables, at now: Timestamp) {
+        self.marks = marks
+        silences = tables.alerts[slot].silences
+        let began = tables.alerts[slot].times.beganAt
+        var (first, last) = (min(Timestamp.zero, began), max(now, began))
+        for number in silences {
+            switch tables.silences.slots[taken: Int(number)].purpose {
+            case .mute: break
+            case .acknowledgement(let limit) where limit < began:
+                first = max(first, limit + GoDuration(nanoseconds: 1))
+            case .acknowledgement(let limit): last = min(last, limit)
+            }
+        }
+        starts = first...last
+    }
+
+    /// Whether the silences that mute or hold it do the same for another alert.
+    func isLike(_ other: borrowing Alert) -> Bool {
+        guard starts.contains(other.times.beganAt) else { return false }
+        return other.silences.withUnsafeBytes { others in
+            silences.withUnsafeBytes { compareBytes(others, $0) == 0 }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+internal import AMText
+
+/// Escalations begin, count failures, and are compared with what the tables say.
+extension OnCall {
+    /// The first attempt to notify the route's receiver of free alerts begins the count.
+    mutating func beginEscalation(_ at: UInt32, _ tables: Tables) {
+        let route = tables.route(of: at).route
+        if route.hasFallback { scheduleReview(at, in: limits.unansweredAttempt) }
+        guard !route.escalation.isEmpty, watches[at]?.escalation.unacknowledgedSince == nil else { return }
+        watches[at]?.escalation.unacknowledgedSince = now.wall
+        scheduleReview(at, in: .zero)
+    }
+
+    /// Notes an attempt that failed, for the steps that follow a failure.
+    mutating func noteFailure(of delivery: Delivery, in at: UInt32, _ tables: Tables) {
+        guard delivery.role == .own, let escalation = watches[at]?.escalation,
+            escalation.unacknowledgedSince != nil,
+            !escalation.failures.contains(where: { $0.integration == delivery.id })
+        else { return }
+        // Another node may have delivered during the attempt.
+        let sentAt = tables.notificationLog[LogKey(tables.key(of: at), delivery.id)]?.timestamp
+        guard sentAt ?? .zero == delivery.comparedWith else { return }
+        let failure = Escalation.Failure(integration: delivery.id, since: now.wall)
+        watches[at]?.escalation.add(failure)
+        scheduleReview(at, in: .zero)
+    }
+
+    mutating func noteSuccess(of integration: IntegrationID, in at: UInt32) {
+        guard watches[at]?.escalation.failures.isEmpty == false else { return }
+        watches[at]?.escalation.failures.removeAll { $0.integration == integration }
+    }
+
+    /// Collects what decides about the escalation of a group.
+    /// - Parameter flush: The one that runs or begins, if any.
+    func escalationReview(
+        _ at: UInt32, _ watch: GroupWatch, _ survey: GroupSurvey, _ flush: Flush?, _ tables: Tables
+    ) -> EscalationReview {
+        let route = tables.route(of: at)
+        let receiver = tables.ownRecipient(of: route, at: now.wall)
+        let free = Set(survey.freeAlerts.map(\.slot))
+        let others = tables.groups[at].alerts.filter {
+            !free.contains($0) && !tables.isResolved($0, at: now.wall)
+        }
+        let freeAlerts = survey.freeAlerts.map { slot, known in
+            let startsAt = tables.alerts[slot].times.startsAt
+            let unsilencedAt = AlertMarks(of: slot, notifiesUnmuted: true, tables, at: now.wall).freedAt
+            return EscalationReview.FreeAlert(
+                hash: tables.hash(of: slot), freedAt: known.freedAt,
+                isNewsSince: max(known.freedAt, known.returnedAt, watch.unmutedAt),
+                freeSince: max(unsilencedAt, startsAt <= now.wall ? startsAt : .zero))
+        }
+        let isRunning = watch.escalation.unacknowledgedSince != nil
+        return EscalationReview(
+            freeAlerts: freeAlerts, otherAlerts: others.map(tables.hash),
+            hasUnrecordedMute: survey.isInMuteTime || !survey.inhibitedAlerts.isEmpty, receiver: receiver,
+            rotation: tables.settings.rotation(named: route.receiver.name),
+            sent: sent(about: at, to: receiver, searchesRemoved: !isRunning, tables),
+            attempts: flush.map { attempts(of: $0, to: receiver) } ?? [],
+            failedAlerts: failedAlerts(of: tables.groups[at], tables), configuredAt: watches.configuredAt,
+            isFirst: watch.reviewedAt.isZero, now: now.wall)
+    }
+
+    private func failedAlerts(of group: Group, _ tables: Tables) -> [UInt64] {
+        guard group.hasFailed else { return [] }
+        return zip(group.alerts, group.states).filter { $1 == .active }.map { tables.hash(of: $0.0) }
+    }
+
+    /// The log entries of a group.
+    /// - Parameter searchesRemoved: Whether to add those that the receiver may have under a former name.
+    private func sent(about at: UInt32, to own: Receiver, searchesRemoved: Bool, _ tables: Tables)
+        -> [EscalationReview.Sent]
+    {
+        let (route, groupKey) = (tables.route(of: at), tables.key(of: at))
+        var entries = route.recipients.flatMap { receiver in
+            receiver.integrations.compactMap { tables.notificationLog[LogKey(groupKey, receiver, $0)] }
+        }
+        for integration in own.integrations where searchesRemoved {
+            entries += entriesUnderFormerNames(LogKey(groupKey, own, integration), tables)
+        }
+        return entries.map { entry in
+            let logged = entry.escalation
+            return .init(entry: entry, escalation: logged?.route == route.escalationNumber ? logged : nil)
+        }
+    }
+
+    private func attempts(of flush: Flush, to own: Receiver) -> [EscalationReview.Attempt] {
+        flush.deliveries.indices.compactMap { i in
+            let delivery = flush.deliveries[i]
+            guard delivery.receiver.name.sameBytes(as: own.name) else { return nil }
+            var unanswered: (since: Timestamp, failsAt: Timestamp)?
+            switch delivery.state {
+            case .delivering:
+                let since = now.wall + (delivery.startedAt - now.steady)
+                unanswered = (since, since + limits.unansweredAttempt)
+            case .waiting, .failed: guard delivery.attempts > 0 else { return nil }
+            case .done: return nil
+            }
+            return EscalationReview.Attempt(
+                integration: delivery.id, hashes: flush.hashes(i, resolved: false), unanswered: unanswered)
+        }
+    }
+}

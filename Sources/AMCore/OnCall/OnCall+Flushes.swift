@@ -1,0 +1,112 @@
+internal import AMText
+
+/// The flush of a watched group goes to several receivers: the member who is on call, those of the escalation
+/// steps that are due, and those that only wait for the end.
+extension OnCall {
+    /// Reviews the group of a flush, marks its alerts and chooses its recipients.
+    mutating func planWatched(_ flush: Flush, _ tables: Tables) -> FlushPlan {
+        let at = flush.group
+        let own = tables.ownRecipient(of: tables.route(of: at), at: now.wall)
+        watch(at, tables)
+        watches.urgentGroups.remove(at)
+        if review(at, flush, tables).hasFreeAlerts, own.integrations.isEmpty { beginEscalation(at, tables) }
+        let marks = marks(of: flush, tables)
+        inheritOwedEnds(own, flush, marks, tables)
+        return .onCall(recipients: recipients(of: flush, own: own, tables), marks: marks)
+    }
+
+    private func marks(of flush: Flush, _ tables: Tables) -> [AlertMarks] {
+        let notifiesUnmuted = tables.route(of: flush.group).route.notifyWhenUnmuted
+        let unmutedAt = watches[flush.group]?.unmutedAt ?? .zero
+        let ended = Set(watches[flush.group]?.keptAlerts ?? [])
+        return flush.snapshot.map { one in
+            var marks = AlertMarks(of: one.slot, notifiesUnmuted: notifiesUnmuted, tables, at: now.wall)
+            marks.freedAt = max(marks.freedAt, unmutedAt)
+            if one.isResolved, ended.contains(one.hash) { marks.endsQuietly = true }
+            return marks
+        }
+    }
+
+    private func recipients(of flush: Flush, own: Receiver, _ tables: Tables) -> [FlushPlan.Recipient] {
+        let route = tables.route(of: flush.group)
+        var wanted = [FlushPlan.Recipient(receiver: own, role: .own)]
+        let steps = watches[flush.group]?.escalation.running(route.route.escalation) ?? []
+        for due in steps where due.dueAt <= now.wall {
+            let name = due.step.receiver
+            let role = Delivery.Role.step(named: name, since: due.since, dueAt: due.dueAt, due.reason)
+            wanted.append(.init(receiver: tables.recipient(name, of: route, at: now.wall), role: role))
+        }
+        for receiver in route.recipients where waitsForEnd(receiver, flush, tables) {
+            wanted.append(.init(receiver: receiver, role: .former))
+        }
+        var listed = Set<ByteKey>()
+        return wanted.filter { listed.insert(ByteKey($0.receiver.name)).inserted }
+    }
+
+    /// Whether one of a receiver's integrations has open alerts, or has missed a notification.
+    private func waitsForEnd(_ receiver: Receiver, _ flush: Flush, _ tables: Tables) -> Bool {
+        receiver.integrations.contains { integration in
+            let id = IntegrationID(integration, of: receiver)
+            return tables.notificationLog[LogKey(flush.groupKey, id)]?.openAlerts.isEmpty == false
+                || tables.groups[flush.group].missed.contains(id)
+        }
+    }
+
+    /// A receiver that was renamed is notified anew of free alerts. Of acknowledged ones it is not, so it
+    /// takes them over as open, and gets their end.
+    private mutating func inheritOwedEnds(
+        _ own: Receiver, _ flush: Flush, _ marks: [AlertMarks], _ tables: Tables
+    ) {
+        let held = Set(
+            zip(flush.snapshot, marks).filter { $1.endsQuietly || $1.muting.acknowledgedBy != nil }.map(
+                \.0.hash))
+        guard !held.isEmpty else { return }
+        for integration in own.integrations {
+            let key = LogKey(flush.groupKey, own, integration)
+            guard let former = entriesUnderFormerNames(key, tables).last else { continue }
+            let open = former.openAlerts.filter(held.contains)
+            let entry = LogEntry(
+                key: key, timestamp: former.timestamp, firing: open, resolved: [], expiresAt: former.expiresAt
+            )
+            if !open.isEmpty { actions.append(.record(entry)) }
+        }
+    }
+
+    /// Takes those out of the alerts that a group would release whose end an integration has yet to report.
+    mutating func keepOpenAlerts(of gone: inout Set<UInt32>, after flush: Flush, _ tables: Tables) {
+        guard case .onCall = flush.plan else { return }
+        let unmuted = flush.remaining.map { flush.snapshot[$0].hash }
+        var awaited = Set<UInt64>()
+        for delivery in flush.deliveries where delivery.integration.sendResolved && !gone.isEmpty {
+            let hashes = Set(tables.notificationLog[LogKey(flush.groupKey, delivery.id)]?.openAlerts ?? [])
+            awaited.formUnion(
+                delivery.integration.notifyResolvedWhenMuted ? hashes : hashes.intersection(unmuted))
+        }
+        let staying = flush.snapshot.filter { gone.contains($0.slot) && awaited.contains($0.hash) }
+        gone.subtract(staying.map(\.slot))
+        watches[flush.group]?.keptAlerts = staying.map(\.hash)
+    }
+}
+
+extension Flush {
+    /// Whether another group notifies a step's or a former receiver of the same alerts. The groups of routes
+    /// with equal matchers have one key, and so they share their log entries.
+    func isLeftToOtherGroup(_ i: Int, _ tables: Tables, at now: Timestamp) -> Bool {
+        let delivery = deliveries[i]
+        return Set(tables.groups[group].alerts.flatMap { tables.alerts[$0].groups }).contains { other in
+            guard other != group, tables.key(of: other).sameBytes(as: groupKey) else { return false }
+            let running = tables.flush(of: other)?.deliveries ?? []
+            if let same = running.first(where: { $0.id == delivery.id }), same.isDelivering {
+                // Only a step takes the place of a step.
+                return delivery.reason.escalation == nil || same.reason.escalation != nil
+            }
+            let route = tables.route(of: other)
+            let own = tables.ownRecipient(of: route, at: now)
+            guard delivery.role == .former, own.name.sameBytes(as: delivery.receiver.name) else {
+                return false
+            }
+            return delivery.integration.notifyResolvedWhenMuted
+                || tables.settings.intervals(muting: route.route, at: now).isEmpty
+        }
+    }
+}

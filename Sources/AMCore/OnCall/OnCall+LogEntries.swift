@@ -1,0 +1,62 @@
+internal import AMText
+
+/// The entries of the notification log carry what other nodes, and later flushes, need for on-call.
+extension OnCall {
+    /// Completes the log entry of a notification that this node has sent.
+    func complete(
+        _ entry: inout LogEntry, of flush: Flush, _ i: Int, replacing replaced: LogEntry?, _ tables: Tables,
+        at moment: Timestamp
+    ) {
+        let route = tables.route(of: flush.group)
+        if case .onCall = flush.plan {
+            entry.reason = flush.deliveries[i].reason
+            entry.escalation = watches[flush.group].flatMap { watch in
+                guard let since = watch.escalation.unacknowledgedSince else { return nil }
+                return LoggedEscalation(
+                    route: route.escalationNumber, deliveredAt: moment, since: since,
+                    failure: watch.escalation.failures.first { $0.integration != flush.deliveries[i].id })
+            }
+        }
+        carryOpenAlerts(into: &entry, tables)
+        if route.sharedReceivers.contains(ByteKey(entry.key.receiver)) {
+            entry.stepSentAt = replaced?.stepSentAt
+        }
+    }
+
+    /// Completes a new log entry, of this node or of a peer, with the alerts that stay open although it does
+    /// not name them. Limit: no others than its watched groups hold.
+    func carryOpenAlerts(into entry: inout LogEntry, _ tables: Tables) {
+        let watched = watches.groups(withKey: entry.key.groupKey)
+        guard !watched.isEmpty, let previous = tables.notificationLog[entry.key] else { return }
+        let unnamed = Set(previous.openAlerts).subtracting(entry.firing).subtracting(entry.resolved)
+        guard !unnamed.isEmpty else { return }
+        entry.stillOpen = unnamed.intersection(watched.flatMap { tables.groups[$0].alerts.map(tables.hash) })
+            .sorted()
+    }
+
+    /// The notification log for other nodes. They take no expired entry, but a group may be acknowledged for
+    /// longer than its entries live, and then its end is still owed.
+    func entriesForPeers(_ tables: Tables, at moment: Timestamp) -> [LogEntry] {
+        var entries = tables.notificationLog.stored
+        guard !watches.isEmpty else { return entries }
+        let soonest = moment + limits.owedEntryLife
+        for i in entries.indices where entries[i].expiresAt < soonest && !entries[i].firing.isEmpty {
+            if !watches.groups(withKey: entries[i].key.groupKey).isEmpty { entries[i].expiresAt = soonest }
+        }
+        return entries
+    }
+
+    /// What an integration that has no log entry may have under a former name of its receiver: the entries of
+    /// the same kind and index of receivers that the configuration lacks. Shape: the newest last.
+    func entriesUnderFormerNames(_ key: LogKey, _ tables: Tables) -> [LogEntry] {
+        guard tables.notificationLog[key] == nil else { return [] }
+        return tables.notificationLog.receivers.subtracting(tables.routes.receiverNames).compactMap { name in
+            var former = key
+            former.receiver = name.text
+            return tables.notificationLog[former]
+        }.sorted {
+            $0.timestamp == $1.timestamp
+                ? $0.key.receiver.precedesByBytes($1.key.receiver) : $0.timestamp < $1.timestamp
+        }
+    }
+}

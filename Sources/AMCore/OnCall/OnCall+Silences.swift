@@ -1,0 +1,166 @@
+internal import AMText
+
+/// What a node has seen of a silence that ends itself or returns. Shape: in memory only.
+struct SilenceWatch: Sendable {
+    var reviewAt: SteadyTime?
+    /// Whether this node knows that one of its alerts fired.
+    var hasSeenAlert = false
+    /// One of its alerts that fired at the last review. While it does, the others need no look.
+    var firingAlert: Fingerprint?
+    /// Since when none of its alerts fires, and when this node noticed that.
+    var quiet: (since: Timestamp, noticedAt: SteadyTime)?
+}
+
+/// How far a node can rely on what it knows of silences and alerts.
+struct NodeCondition {
+    /// False while its journal cannot write, or while the others may know later versions.
+    var mayChangeSilences: Bool
+    /// When it last noticed that it may have missed posts.
+    var gapNoticedAt: SteadyTime?
+    /// Whether it knows of no other member, alive or failed.
+    var isAlone: Bool
+    var hasFailedPeers: Bool
+    var sharesAlerts: Bool
+}
+
+/// Acknowledgements and silences end themselves when their alerts are over, and silences return.
+extension OnCall {
+    /// Reviews a new version of a silence at once, if it ends itself or returns.
+    mutating func watch(_ silence: Silence, _ tables: Tables) {
+        guard silence.terms.quietPeriod != nil || silence.annotations[SilenceAnnotation.repetition] != nil,
+            let number = tables.silences.number(silence.id)
+        else { return }
+        silenceWatches[number, default: SilenceWatch()].firingAlert = nil
+        scheduleReview(silence: number, in: .zero)
+    }
+
+    /// Has a watched silence reviewed after this time at the latest.
+    mutating func scheduleReview(silence number: UInt32, in delay: GoDuration) {
+        let due = now.steady + min(delay, limits.longestReviewPause)
+        guard let watch = silenceWatches[number], watch.reviewAt.map({ due < $0 }) ?? true else { return }
+        silenceWatches[number]?.reviewAt = due
+        actions.append(.reviewSilence(number, at: due))
+    }
+
+    /// - Parameter numbers: The new number of each silence; nil: it is gone.
+    mutating func renumberSilenceWatches(_ numbers: [UInt32?]) {
+        let before = silenceWatches.sorted { $0.key < $1.key }
+        silenceWatches = [:]
+        for (old, watch) in before {
+            guard let number = numbers[Int(old)] else { continue }
+            silenceWatches[number] = watch
+            if number != old, let due = watch.reviewAt { actions.append(.reviewSilence(number, at: due)) }
+        }
+    }
+
+    mutating func reviewIsDue(silence number: UInt32, _ node: NodeCondition, _ tables: Tables) {
+        guard let due = silenceWatches[number]?.reviewAt, due <= now.steady else { return }
+        silenceWatches[number]?.reviewAt = nil
+        if let delay = review(silence: number, node, tables) {
+            scheduleReview(silence: number, in: delay)
+        } else {
+            silenceWatches[number] = nil
+        }
+    }
+
+    /// Changes a silence at most once. The next review, which follows at once, finds the change in the
+    /// tables.
+    /// Returns: the time until the next review; nil: none is needed.
+    private mutating func review(silence number: UInt32, _ node: NodeCondition, _ tables: Tables)
+        -> GoDuration?
+    {
+        guard var silence = tables.silences.slots[Int(number)] else { return nil }
+        guard node.mayChangeSilences else { return limits.reviewDelay }
+        if now.wall < silence.startsAt { return silence.startsAt - now.wall }
+        if let days = silence.annotations[SilenceAnnotation.repetition], passOn(days, from: silence, tables) {
+            silence.annotations.set(SilenceAnnotation.repetition, to: nil)
+            silence.annotations.set(SilenceAnnotation.usualTimes, to: nil)
+            actions.append(.amend(silence))
+            return .zero
+        }
+        guard let period = silence.terms.quietPeriod, now.wall < silence.endsAt,
+            var watch = silenceWatches[number]
+        else { return nil }
+        let firesFor = observe(silence, &watch, tables)
+        silenceWatches[number] = watch
+        if silence.purpose == .mute, silence.annotations[SilenceAnnotation.matched] == nil {
+            guard watch.hasSeenAlert else { return max(period, limits.senderCheckInterval) }
+            silence.annotations.set(SilenceAnnotation.matched, to: "true")
+            actions.append(.amend(silence))
+            return .zero
+        }
+        guard let quiet = watch.quiet else { return max(firesFor, limits.reviewDelay) }
+        if now.wall < quiet.since + period { return quiet.since + period - now.wall }
+        guard knowsAllAlerts(of: silence, watch, since: quiet.noticedAt, node) else {
+            return limits.senderCheckInterval
+        }
+        actions.append(.expire(silence))
+        return nil
+    }
+
+    /// Looks at the alerts of a silence. Returns: for how long one of them fires without a refresh.
+    private func observe(_ silence: Silence, _ watch: inout SilenceWatch, _ tables: Tables) -> GoDuration {
+        func fires(_ slot: UInt32) -> Bool { !tables.isResolved(slot, at: now.wall) }
+        func counts(_ slot: UInt32) -> Bool {
+            let times = tables.alerts[slot].times
+            return silence.effect(onAlertSince: times.beganAt) != .predates
+                && (times.endsAt > silence.startsAt || fires(slot))
+        }
+        if let slot = watch.firingAlert.flatMap({ tables.alerts.find($0) }), counts(slot), fires(slot) {
+            return tables.alerts[slot].times.endsAt - now.wall
+        }
+        let slots = SilencedSlots.find(silence, tables.labels, tables.alerts).filter(counts)
+        let lastEnd = slots.map { tables.alerts[$0].times.endsAt }.max()
+        if !slots.isEmpty { watch.hasSeenAlert = true }
+        watch.firingAlert = slots.first(where: fires).map { tables.alerts[$0].fingerprint }
+        if watch.firingAlert != nil {
+            watch.quiet = nil
+        } else {
+            let since = [watch.quiet?.since, lastEnd].compactMap(\.self).max() ?? now.wall
+            watch.quiet = (min(since, now.wall), watch.quiet?.noticedAt ?? now.steady)
+        }
+        return (lastEnd ?? now.wall) - now.wall
+    }
+
+    /// Whether the alerts that are over here are over for their senders and for the other nodes too. If the
+    /// silence ended before that, they would be notified.
+    private func knowsAllAlerts(
+        of silence: Silence, _ watch: SilenceWatch, since: SteadyTime, _ node: NodeCondition
+    ) -> Bool {
+        let grace = limits.senderGrace
+        if let noticedAt = node.gapNoticedAt, now.steady - noticedAt < grace { return false }
+        let isAcknowledgement = silence.acknowledgesUpTo != nil
+        guard !node.isAlone else {
+            // Of two senders, one may call an alert resolved that the other is about to repeat.
+            return !isAcknowledgement || now.steady - since >= grace
+        }
+        if isAcknowledgement, node.hasFailedPeers { return false }
+        return now.steady - since >= grace && (watch.hasSeenAlert || node.sharesAlerts)
+    }
+
+    /// Creates the next occurrence of a silence that has begun, unless it exists.
+    /// Returns: whether the series goes on with that one.
+    private mutating func passOn(_ days: String, from silence: Silence, _ tables: Tables) -> Bool {
+        var nextID = Repetition.id(after: silence.id)
+        // One that was stored only after its posted end begins after that end. Its series goes on.
+        guard silence.startsAt != silence.endsAt else {
+            // It was ended while pending. A node that did not know that may have continued the series.
+            while let later = tables.silences[nextID] {
+                actions.append(.expire(later))
+                nextID = Repetition.id(after: nextID)
+            }
+            return false
+        }
+        guard tables.silences.lastChange(nextID) == nil else { return true }
+        do throws(SilenceError) {
+            let next = try Repetition(days, zones: zones)
+                .occurrence(after: silence, now: now.wall, retention: retention)
+            actions.append(.create(next))
+            return true
+        } catch {
+            let fields = [LogField("id", silence.id), LogField("err", error.text)]
+            actions.append(.log(LogLine(.warn, "Silence cannot be repeated", component: "silences", fields)))
+            return false
+        }
+    }
+}

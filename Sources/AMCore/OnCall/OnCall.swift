@@ -1,0 +1,146 @@
+internal import AMText
+
+/// What on-call reacts to. Groups are named by their index, alerts by their slot, silences by their number.
+enum OnCallInput {
+    /// An alert ended, began again, or lost a silence.
+    case alertChanged(UInt32)
+    /// A silence was created, changed, merged or restored.
+    case silenceChanged(Silence)
+    /// The new number of each silence; nil: it is gone.
+    case silencesRenumbered([UInt32?])
+    /// An entry of a peer was put into the notification log.
+    case entryMerged(LogKey)
+
+    case groupCreated(UInt32)
+    case groupRestored(UInt32, GroupWatch)
+    case groupDropped(UInt32)
+    /// There is a new configuration.
+    case reloaded
+    /// The route with this identity is gone, and with it the watched group with these labels.
+    case routeRemoved(String, LabelSet, GroupWatch)
+    /// After a reload or a start, all alerts are in their groups.
+    case regrouped
+
+    /// An attempt begins to notify the route's receiver of free alerts.
+    case pageBegins(group: UInt32)
+    case attemptFailed(Delivery, group: UInt32)
+    case delivered(IntegrationID, group: UInt32)
+
+    /// The time of `OnCallAction.reviewGroup` has come. No group is reviewed while alerts change groups.
+    case groupIsDue(UInt32, isRegrouping: Bool)
+    /// The time of `OnCallAction.reviewSilence` has come.
+    case silenceIsDue(UInt32, NodeCondition)
+}
+
+/// What on-call asks the engine to do, in order.
+enum OnCallAction {
+    case reviewGroup(UInt32, at: SteadyTime)
+    case reviewSilence(UInt32, at: SteadyTime)
+    /// Flush a group now, even if a flush of it is running.
+    case flush(UInt32)
+    /// Write a group's row, because its watch has changed.
+    case writeGroup(UInt32)
+    /// Put an entry into the notification log of this node alone.
+    case record(LogEntry)
+    case create(Silence)
+    /// Store a change that every node makes alike, and that loses against any change by a user.
+    case amend(Silence)
+    case expire(Silence)
+    case log(LogLine)
+}
+
+/// Acknowledgements, escalations, and silences that end themselves or return. It reads the tables and returns
+/// actions. Groups and silences that it does not watch cost it no memory.
+struct OnCall: Sendable {
+    let limits: Limits
+    /// What the next occurrence of a repeating silence needs.
+    let zones: ZoneDatabase
+    let retention: GoDuration
+
+    var watches = WatchTable()
+    /// The silences that end themselves or return, by number.
+    var silenceWatches: [UInt32: SilenceWatch] = [:]
+    /// Whether any silence since the start was an acknowledgement.
+    private(set) var hasAcknowledgements = false
+    /// The time of the current call.
+    private(set) var now: Now
+    /// What the current call returns so far.
+    var actions: [OnCallAction] = []
+
+    init(_ options: EngineOptions, at now: Now) {
+        (limits, zones, retention) = (options.limits, options.zones, options.retention)
+        self.now = now
+        watches.configuredAt = now.wall
+    }
+
+    mutating func handle(_ input: OnCallInput, _ tables: Tables, at moment: Now) -> [OnCallAction] {
+        now = moment
+        switch input {
+        case .alertChanged(let slot): alertChanged(slot, tables)
+        case .silenceChanged(let silence): silenceChanged(silence, tables)
+        case .silencesRenumbered(let numbers): renumberSilenceWatches(numbers)
+        case .entryMerged(let key):
+            for at in watches.groups(withKey: key.groupKey) { scheduleReview(at, in: .zero) }
+        case .groupCreated(let at): takeOverWatch(at, tables)
+        case .groupRestored(let at, let stored): resumeWatch(stored, of: at, tables)
+        case .groupDropped(let at): watches.remove(at)
+        case .reloaded: reviewAfterReload()
+        case .routeRemoved(let route, let labels, let watch):
+            watches.handover.add(watch, route: route, labels: labels)
+        case .regrouped: watches.handover = WatchHandover()
+        case .pageBegins(let at): beginEscalation(at, tables)
+        case .attemptFailed(let delivery, let at): noteFailure(of: delivery, in: at, tables)
+        case .delivered(let integration, let at): noteSuccess(of: integration, in: at)
+        case .groupIsDue(let at, let isRegrouping): reviewIsDue(at, isRegrouping: isRegrouping, tables)
+        case .silenceIsDue(let number, let node): reviewIsDue(silence: number, node, tables)
+        }
+        return takeActions()
+    }
+
+    /// Plans a flush whose muted alerts have been removed. The actions come before its deliveries.
+    mutating func plan(_ flush: Flush, _ tables: Tables, at moment: Now) -> (FlushPlan, [OnCallAction]) {
+        guard needsWatch(flush.group, tables) else { return (.ordinary, []) }
+        now = moment
+        let plan = planWatched(flush, tables)
+        return (plan, takeActions())
+    }
+
+    /// Whether the next flush of a group does not wait for the running one.
+    func isUrgent(group: UInt32) -> Bool { watches.urgentGroups.contains(group) }
+    func awaitsReview(group: UInt32) -> Bool { watches.reviewTimes[group] != nil }
+    func awaitsReview(silence number: UInt32) -> Bool { silenceWatches[number] != nil }
+
+    private mutating func takeActions() -> [OnCallAction] {
+        defer { actions = [] }
+        return actions
+    }
+
+    /// Whether the flush of a group must follow the on-call rules.
+    private func needsWatch(_ at: UInt32, _ tables: Tables) -> Bool {
+        if watches[at] != nil || tables.route(of: at).usesOnCall { return true }
+        return hasAcknowledgements
+            && tables.groups[at].alerts.contains {
+                tables.silences.hasAcknowledgement(among: tables.alerts[$0].silences)
+            }
+    }
+
+    private mutating func alertChanged(_ slot: UInt32, _ tables: Tables) {
+        guard !watches.isEmpty || !silenceWatches.isEmpty else { return }
+        for at in tables.alerts[slot].groups { scheduleReview(at, in: limits.reviewDelay) }
+        for number in tables.alerts[slot].silences { scheduleReview(silence: number, in: limits.reviewDelay) }
+    }
+
+    private mutating func silenceChanged(_ silence: Silence, _ tables: Tables) {
+        let isAcknowledgement = silence.acknowledgesUpTo != nil
+        if isAcknowledgement { hasAcknowledgements = true }
+        if isAcknowledgement || !watches.isEmpty {
+            for slot in SilencedSlots.find(silence, tables.labels, tables.alerts) {
+                for at in tables.alerts[slot].groups {
+                    if isAcknowledgement { watch(at, tables) }
+                    scheduleReview(at, in: .zero)
+                }
+            }
+        }
+        watch(silence, tables)
+    }
+}

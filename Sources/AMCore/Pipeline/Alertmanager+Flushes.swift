@@ -1,0 +1,154 @@
+internal import AMText
+
+/// Flushes begin, pass their stages, and end.
+extension Alertmanager {
+    /// Starts a flush of a group whose timer fired. While a reload is still moving alerts between groups, the
+    /// flush is postponed.
+    mutating func beginFlush(_ at: UInt32) {
+        guard regrouping == nil else { return schedule(at, in: options.limits.slicePause) }
+        let route = tables.route(of: at)
+        tables.groups[at].isOverdue = false
+        if waitsForSenders(at) { return schedule(at, in: options.limits.senderCheckInterval) }
+        tables.groups[at].wasFlushed = true
+        schedule(at, in: route.route.groupInterval)
+        guard !tables.groups[at].alerts.isEmpty else { return }
+        var flush = makeFlush(of: at, route)
+        if let running = tables.groups[at].flush.flatMap({ tables.flushes.removeValue(forKey: $0) }) {
+            flush.takeOver(running)
+        }
+        tables.groups[at].flush = flush.number
+        tables.groups[at].keyHash = NotificationLog.hash(flush.groupKey)
+        if options.logLevel <= .debug { log(flush.beginning(tables)) }
+        tracer.flushBegan(flush, tables, at: now.wall)
+        events?.flushBegan(flush, tables, at: now.wall)
+        passGroupStages(&flush)
+        if !flush.isOver { timers.add(.deadline(flush: flush.number), at: flush.deadline) }
+        settle(flush)
+    }
+
+    private mutating func makeFlush(of at: UInt32, _ route: RouteTable.Entry) -> Flush {
+        let group = tables.groups[at]
+        let deadline = max(route.route.groupInterval, options.limits.shortestFlush) + turnWait
+        var snapshot: [Flush.FlushAlert] = []
+        snapshot.reserveCapacity(group.alerts.count)
+        for slot in group.alerts {
+            snapshot.append(
+                Flush.FlushAlert(
+                    slot: slot, alert: tables.alerts[slot], isResolved: tables.isResolved(slot, at: now.wall),
+                    hash: tables.hash(of: slot)))
+        }
+        if snapshot.count > 1 { AlertOrder.sort(&snapshot, tables.labels) }
+        let groupLabels = tables.groupLabels(of: at)
+        let number = nextFlush
+        nextFlush += 1
+        return Flush(
+            number: number, group: at, groupNumber: group.number,
+            groupKey: GroupKey.text(routeKey: route.key, labels: groupLabels),
+            groupLabels: groupLabels, startedAt: now, deadline: now.steady + deadline,
+            repeatInterval: route.route.repeatInterval,
+            routeLabels: route.route.labels,
+            muteTimeIntervals: route.route.muteTimeIntervals,
+            activeTimeIntervals: route.route.activeTimeIntervals, snapshot: snapshot,
+            remaining: Array(snapshot.indices))
+    }
+
+    /// Runs the group stages, starting at the one that held the flush. The last one begins the deliveries.
+    mutating func passGroupStages(_ flush: inout Flush) {
+        var active = flush.remaining
+        for stage in Pipeline.perGroup[flush.stage...] {
+            if stage.suppresses == nil || !flush.remaining.isEmpty {
+                let before = flush.remaining
+                let result = stage.run(&self, &flush)
+                if let reason = stage.suppresses {
+                    tracer.stageEnded(reason, flush, before: before, tables, at: now.wall)
+                }
+                if case .hold = result {
+                    flush.isHeld = true
+                    return
+                }
+                if stage.decidesStates { active = flush.remaining }
+            }
+            flush.stage += 1
+        }
+        tables.groups[flush.group].noteStates(of: flush, unmuted: active)
+    }
+
+    /// Ends a flush at its deadline and cancels what is still under way.
+    mutating func deadlinePassed(_ number: UInt64) {
+        // A flush that took the place of another one has its number and a later deadline.
+        guard tables.flushes[number].map({ $0.deadline <= now.steady || $0.isOver }) == true,
+            var flush = tables.flushes.removeValue(forKey: number)
+        else { return }
+        if hadNoTime(flush), !flush.isDelivering {
+            // Its alerts may have changed, so the flush begins again.
+            tables.groups[flush.group].flush = nil
+            tables.groups[flush.group].isOverdue = false
+            return beginFlush(flush.group)
+        }
+        if flush.isHeld { (flush.isHeld, flush.heldFailure) = (false, DeliveryOutcome.deadlineExceeded) }
+        for i in flush.deliveries.indices where !flush.deliveries[i].isOver { giveUp(&flush, i) }
+        settle(flush)
+    }
+
+    /// Ends a flush that is not in `flushes` if all its deliveries are over. Otherwise puts it there, and
+    /// writes its progress to the journal.
+    mutating func settle(_ flush: Flush) {
+        if flush.isOver {
+            endFlush(flush)
+        } else {
+            tables.flushes[flush.number] = flush
+            writeGroup(flush.group, labels: flush.groupLabels)
+        }
+    }
+
+    /// Ends a flush. After a success the group releases the alerts whose end was reported; after a failure it
+    /// keeps them for the next flush.
+    private mutating func endFlush(_ flush: Flush) {
+        let at = flush.group
+        tables.groups[at].flush = nil
+        tables.groups[at].hasFailed = flush.failure != nil
+        tracer.flushEnded(of: at, hasFailed: tables.groups[at].hasFailed, at: now.wall)
+        if let failure = flush.failure {
+            log(flush.failing(failure))
+        } else {
+            var gone = reportedAsResolved(flush)
+            onCall.keepOpenAlerts(of: &gone, after: flush, tables)
+            releaseAlerts(gone, from: at)
+        }
+        if tables.groups[at].alerts.isEmpty {
+            dropGroup(at)
+            return
+        }
+        writeGroup(at, labels: flush.groupLabels)
+        if tables.groups[at].isOverdue { beginFlush(at) }
+    }
+
+    /// The alerts that every delivery saw as resolved and that have not changed since.
+    private func reportedAsResolved(_ flush: Flush) -> Set<UInt32> {
+        var gone = Set<UInt32>()
+        for i in flush.snapshot.indices where flush.everyView({ $0[i].isResolved }) {
+            let one = flush.snapshot[i]
+            // A reload may have moved the alert to another group meanwhile, and its slot may hold another
+            // alert by now.
+            guard let held = tables.alerts.slots[Int(one.slot)], held.fingerprint == one.alert.fingerprint,
+                held.groups.contains(flush.group)
+            else { continue }
+            if flush.everyView({ $0[i].alert.times == held.times }) { gone.insert(one.slot) }
+        }
+        return gone
+    }
+}
+
+extension Group {
+    /// Stores for each alert whether it is suppressed or active.
+    /// - Parameter unmuted: Positions in the flush of those that are neither silenced nor inhibited.
+    fileprivate mutating func noteStates(of flush: Flush, unmuted: [Int]) {
+        let active = unmuted.lazy.filter { flush.plan.acknowledgedBy($0) == nil }
+        guard active.count < flush.snapshot.count else {
+            for i in states.indices { states[i] = .active }
+            return
+        }
+        let slots = Set(active.map { flush.snapshot[$0].slot })
+        for i in alerts.indices { states[i] = slots.contains(alerts[i]) ? .active : .suppressed }
+    }
+}

@@ -1,0 +1,144 @@
+internal import AMText
+
+/// The progress of one integration in a flush.
+struct Delivery: Sendable {
+    /// Why its receiver takes part.
+    enum Role: Sendable, Equatable {
+        /// It is the route's receiver, or the member who is on call for it.
+        case own
+        /// An escalation step is due. It names this receiver, or an on-call one that stands for it.
+        indirect case step(named: String, since: Timestamp, dueAt: Timestamp, NotifyReason)
+        /// It was one of these, and only waits for the end of alerts that are open or that it has missed.
+        case former
+    }
+
+    enum State: Sendable, Hashable {
+        /// A stage holds it, or it waits for the time of another attempt.
+        case waiting
+        case delivering(DeliveryID)
+        /// It notified, or had nothing to send.
+        case done
+        case failed(String)
+    }
+
+    private(set) var receiver: Receiver
+    var role: Role
+    private(set) var integration: IntegrationRef
+    var state = State.waiting
+    /// When the current attempt began.
+    var startedAt: SteadyTime
+    /// How many attempts have ended.
+    private(set) var attempts = 0
+    /// The text of the last failure.
+    private(set) var lastFailure = ""
+    private(set) var lastReason = FailureReason.contextDeadlineExceeded
+    /// Whether it has waited for its turn among the members of the cluster.
+    var hadTurn = false
+    /// Whether a notification was not sent in time, so that the stages run again for it.
+    private(set) var wasLate = false
+    /// Whether it waits only because its last notice of an acknowledgement was just sent.
+    var isBetweenNotices = false
+    /// From this time on other members may try to send the same notification.
+    var othersFrom = SteadyTime(nanoseconds: .min)
+    /// The alerts as they were at its last check; nil: as in the flush's snapshot.
+    var seen: [Flush.FlushAlert]?
+    /// Whether the attempt under way has the alerts of a flush that this one replaced.
+    private(set) var isOutdated = false
+    /// Why it notifies.
+    private(set) var reason = NotifyReason.unknown
+    /// Positions of the alerts of its message; nil: all that remain in the flush.
+    private(set) var selected: [Int]?
+    /// Whether escalation steps are counted from its message.
+    private(set) var beginsEscalation = false
+    /// The time of the log entry that the alerts were compared with.
+    private(set) var comparedWith = Timestamp.zero
+    /// What the integration stored at its last success.
+    private(set) var receiverValues: [LogEntry.ReceiverPair] = []
+    /// The alerts of the latest attempt, for its event.
+    private var sentAlerts: [NotifiedAlert] = []
+
+    init(receiver: Receiver, role: Role, integration: IntegrationRef, startedAt: SteadyTime) {
+        self.receiver = receiver
+        self.role = role
+        self.integration = integration
+        self.startedAt = startedAt
+    }
+
+    var id: IntegrationID { IntegrationID(integration, of: receiver) }
+    /// Whether its receiver still has the integration. A reload may have removed it during an attempt.
+    var isConfigured: Bool { receiver.integration(id) != nil }
+    var isDelivering: Bool { if case .delivering = state { true } else { false } }
+
+    var isOver: Bool {
+        switch state {
+        case .done, .failed: true
+        case .waiting, .delivering: false
+        }
+    }
+
+    /// Notes what its next attempt sends.
+    mutating func prepare(_ message: FlushPlan.Message, after previous: LogEntry?) {
+        (reason, selected, beginsEscalation) = (message.reason, message.selected, message.beginsEscalation)
+        comparedWith = previous?.timestamp ?? .zero
+        let isFirst =
+            reason == .firstNotification || reason != .allAlertsResolved && previous?.firing.isEmpty == true
+        receiverValues = isFirst ? [] : previous?.receiverValues ?? []
+    }
+
+    /// - Parameter alerts: Those of the notification, if an event will need them.
+    mutating func begin(_ id: DeliveryID, alerts: [NotifiedAlert], at now: SteadyTime) {
+        (state, startedAt, sentAlerts) = (.delivering(id), now, alerts)
+    }
+
+    /// Counts the attempt under way. The caller decides what follows it.
+    mutating func end(_ outcome: DeliveryOutcome) -> Attempt {
+        attempts += 1
+        return Attempt(
+            integration: id, number: attempts, reason: reason, alerts: sentAlerts, outcome: outcome)
+    }
+
+    /// The outcome of an attempt that the engine gives up.
+    func cancellation(of id: DeliveryID, _ reason: FailureReason, at now: SteadyTime) -> DeliveryOutcome {
+        DeliveryOutcome(
+            id: id, result: .failed(text: "", retry: false, reason: reason),
+            seconds: (now - startedAt).inSeconds)
+    }
+
+    /// The notification did not leave in time, so it was no attempt.
+    mutating func takeBack() {
+        (state, wasLate) = (.waiting, true)
+        if isOutdated { forgetAlerts() }
+    }
+
+    mutating func awaitRetry(after failure: String, _ reason: FailureReason) {
+        (state, lastFailure, lastReason) = (.waiting, failure, reason)
+    }
+
+    mutating func fail(_ text: String) { state = .failed("\(id.name): \(text)") }
+
+    /// Takes the receiver of a new configuration. If that lacks the integration, no attempt follows.
+    mutating func reconfigure(_ new: Receiver) {
+        receiver = new
+        guard state == .waiting else { return }
+        if let same = new.integration(id) { integration = same } else { state = .done }
+    }
+
+    /// The attempt under way keeps the alerts of its flush, which another one replaces.
+    mutating func keepAlerts(_ alerts: [Flush.FlushAlert], selected: [Int]) {
+        (seen, self.selected, isOutdated) = (alerts, selected, true)
+    }
+
+    /// From now on it has the alerts of the flush.
+    mutating func forgetAlerts() { (seen, selected, isOutdated) = (nil, nil, false) }
+}
+
+/// An attempt to notify that has ended.
+struct Attempt: Sendable {
+    var integration: IntegrationID
+    /// Counted from 1.
+    var number: Int
+    var reason: NotifyReason
+    /// Empty unless events are on.
+    var alerts: [NotifiedAlert]
+    var outcome: DeliveryOutcome
+}

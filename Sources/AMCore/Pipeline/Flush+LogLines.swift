@@ -1,0 +1,50 @@
+internal import AMText
+
+/// The log messages of the pipeline.
+extension Flush {
+    func beginning(_ tables: Tables) -> LogLine {
+        let fields = [
+            LogField("aggrGroup", groupKey), LogField("numAlerts", .int(snapshot.count)), alertsField(tables),
+        ]
+        return LogLine(.debug, "flushing", component: "dispatcher", fields)
+    }
+
+    func retrying(_ i: Int, after failure: String) -> LogLine {
+        let fields = deliveryFields(i) + [LogField("err", failure)]
+        return LogLine(.warn, "Notify attempt failed, will retry later", component: "dispatcher", fields)
+    }
+
+    /// nil: its level is below the lowest that is logged.
+    func success(of i: Int, seconds: Double, _ tables: Tables, from lowest: LogLevel) -> LogLine? {
+        let isRetry = deliveries[i].attempts > 1
+        let level: LogLevel = isRetry ? .info : .debug
+        guard lowest <= level else { return nil }
+        let fields =
+            deliveryFields(i) + [
+                LogField("duration", .duration(GoDuration(nanoseconds: Int64(seconds * 1e9)))),
+                LogField("numAlerts", .int(positions(of: i).count)),
+            ] + (isRetry ? [] : [alertsField(tables)])
+        return LogLine(level, "Notify success", component: "dispatcher", fields)
+    }
+
+    func failing(_ failure: String) -> LogLine {
+        let fields = [
+            LogField("aggrGroup", groupKey), LogField("num_alerts", .int(snapshot.count)),
+            LogField("err", failure),
+        ]
+        return LogLine(.error, "Notify for alerts failed", component: "dispatcher", fields)
+    }
+
+    private func alertsField(_ tables: Tables) -> LogField {
+        let names = snapshot.map { tables.labels.texts.value(of: "alertname", in: $0.alert.labels) }
+        return LogField("alerts", AlertText.counts(of: names))
+    }
+
+    private func deliveryFields(_ i: Int) -> [LogField] {
+        let id = deliveries[i].id
+        return [
+            LogField("receiver", id.receiver), LogField("integration", "\(id.kind)[\(id.index)]"),
+            LogField("aggrGroup", groupKey), LogField("attempts", .int(deliveries[i].attempts)),
+        ]
+    }
+}

@@ -1,0 +1,123 @@
+internal import AMText
+
+/// One round of notifications about a group, with everything that its stages need, from the time its timer
+/// fired.
+struct Flush: Sendable {
+    /// An alert as it was when a stage looked at it.
+    struct FlushAlert: Sendable {
+        var slot: UInt32
+        var alert: Alert
+        var isResolved: Bool
+        var hash: UInt64
+    }
+
+    /// Counted from 1.
+    var number: UInt64
+    /// The group's index and number.
+    var group: UInt32
+    var groupNumber: UInt64
+    var groupKey: String
+    var groupLabels: LabelSet
+    var startedAt: Now
+    var deadline: SteadyTime
+    var repeatInterval: GoDuration
+    var routeLabels: LabelSet
+    var muteTimeIntervals: [String]
+    var activeTimeIntervals: [String]
+    /// Every alert of the group when the flush began. Shape: sorted by `AlertOrder`.
+    var snapshot: [FlushAlert]
+    /// Positions in the snapshot of the alerts that no stage removed.
+    var remaining: [Int]
+    var plan = FlushPlan.ordinary
+    /// Shape: one for each integration of its receivers; empty until the flush reaches them.
+    var deliveries: [Delivery] = []
+    /// How many of the stages for the whole group it has passed.
+    var stage = 0
+    /// Whether the next of these stages holds it.
+    var isHeld = false
+    /// Why it failed as a whole; nil: it did not.
+    var heldFailure: String?
+
+    /// The alerts as a delivery sees them. Shape: one for each of the snapshot, in its order.
+    func alerts(of i: Int) -> [FlushAlert] { deliveries[i].seen ?? snapshot }
+
+    /// Positions in `alerts(of:)` of those that a delivery reports.
+    func positions(of i: Int) -> [Int] { deliveries[i].selected ?? remaining }
+
+    /// Hashes of the alerts that a delivery reports as firing, or as resolved.
+    func hashes(_ i: Int, resolved: Bool) -> [UInt64] {
+        let alerts = alerts(of: i)
+        return positions(of: i).filter { alerts[$0].isResolved == resolved }.map { alerts[$0].hash }
+    }
+
+    /// Hashes of the remaining alerts that fire, or that are resolved, in one state of the snapshot.
+    func hashes(of alerts: [FlushAlert], resolved: Bool) -> [UInt64] {
+        remaining.filter { alerts[$0].isResolved == resolved }.map { alerts[$0].hash }
+    }
+
+    func logKey(of i: Int) -> LogKey { LogKey(groupKey, deliveries[i].id) }
+
+    /// Whether a condition holds for the alerts as every delivery sees them.
+    func everyView(_ holds: ([FlushAlert]) -> Bool) -> Bool {
+        deliveries.isEmpty ? holds(snapshot) : deliveries.allSatisfy { holds($0.seen ?? snapshot) }
+    }
+
+    var row: FlushRow {
+        FlushRow(startedAt: startedAt.wall, done: deliveries.indices.filter { deliveries[$0].state == .done })
+    }
+
+    /// Whether a delivery waits for this attempt, counted from 0. After the deadline there are no more
+    /// attempts.
+    func awaits(_ attempt: Int, of i: Int, at now: SteadyTime) -> Bool {
+        deadline > now && deliveries[i].state == .waiting && deliveries[i].attempts == attempt
+    }
+
+    var isDelivering: Bool { deliveries.contains(where: \.isDelivering) }
+    /// Whether no delivery has anything left to do.
+    var isOver: Bool { !isHeld && deliveries.allSatisfy(\.isOver) }
+
+    /// The failures, for the log. nil: none.
+    var failure: String? {
+        if let heldFailure { return heldFailure }
+        let texts = deliveries.compactMap { delivery -> String? in
+            if case .failed(let text) = delivery.state { text } else { nil }
+        }
+        return texts.isEmpty ? nil : texts.joined(separator: "\n")
+    }
+
+    /// Takes the place of a running flush. Its attempts and pauses go on, and what follows them uses the
+    /// alerts of this one.
+    mutating func takeOver(_ running: Flush) {
+        number = running.number
+        deliveries = running.deliveries
+        for i in deliveries.indices {
+            deliveries[i].role = .former
+            if deliveries[i].isDelivering {
+                deliveries[i].keepAlerts(running.alerts(of: i), selected: running.positions(of: i))
+            } else {
+                deliveries[i].forgetAlerts()
+            }
+        }
+    }
+
+    /// Adds a delivery for each integration of a receiver. One that was taken over and is still busy goes on
+    /// in its new role.
+    /// Returns: the positions of those whose stages are to run now.
+    mutating func address(_ receiver: Receiver, as role: Delivery.Role, at now: SteadyTime) -> [Int] {
+        let earlier = deliveries.indices
+        return receiver.integrations.compactMap { integration in
+            let new = Delivery(receiver: receiver, role: role, integration: integration, startedAt: now)
+            guard let known = earlier.first(where: { deliveries[$0].id == new.id }) else {
+                deliveries.append(new)
+                return deliveries.count - 1
+            }
+            guard deliveries[known].isOver else {
+                deliveries[known].role = role
+                // The pause between notices holds up nothing else.
+                return deliveries[known].isBetweenNotices ? known : nil
+            }
+            deliveries[known] = new
+            return known
+        }
+    }
+}

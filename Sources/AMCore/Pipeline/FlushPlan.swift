@@ -1,0 +1,57 @@
+internal import AMText
+
+/// Whom a flush notifies, and by which rules each of them gets which alerts.
+enum FlushPlan: Sendable {
+    /// As in Alertmanager: the route's receiver gets all alerts that are not muted, as `Dedup` decides.
+    case ordinary
+    /// The flush of a watched group, for which `OnCallDedup` decides.
+    /// Shape: each receiver once; marks for each alert of the snapshot.
+    case onCall(recipients: [Recipient], marks: [AlertMarks])
+
+    struct Recipient: Sendable {
+        var receiver: Receiver
+        var role: Delivery.Role
+    }
+
+    /// What an integration is to be sent.
+    struct Message {
+        var reason: NotifyReason
+        /// Positions of its alerts; nil: all that remain in the flush.
+        var selected: [Int]?
+        /// Whether it tells the route's receiver of free alerts, so that escalation steps are counted from
+        /// it.
+        var beginsEscalation = false
+    }
+
+    /// Who has acknowledged the alert at a position of the snapshot; nil: nobody.
+    func acknowledgedBy(_ position: Int) -> String? {
+        switch self {
+        case .ordinary: nil
+        case .onCall(_, let marks): marks[position].muting.acknowledgedBy
+        }
+    }
+}
+
+extension Flush {
+    /// Adds the deliveries of its plan. Returns: the positions of those whose stages are to run now.
+    mutating func addressRecipients(_ tables: Tables, at now: SteadyTime) -> [Int] {
+        switch plan {
+        case .ordinary: remaining.isEmpty ? [] : address(tables.route(of: group).receiver, as: .own, at: now)
+        case .onCall(let recipients, _): recipients.flatMap { address($0.receiver, as: $0.role, at: now) }
+        }
+    }
+
+    /// What a delivery would send of the alerts in this state; nil: there is nothing new.
+    func message(
+        of i: Int, about alerts: [FlushAlert], _ dedup: Dedup, after previous: LogEntry?, _ tables: Tables
+    ) -> FlushPlan.Message? {
+        switch plan {
+        case .ordinary:
+            let (firing, resolved) = (hashes(of: alerts, resolved: false), hashes(of: alerts, resolved: true))
+            return dedup.reason(previous: previous, firing: firing, resolved: resolved, now: startedAt.wall)
+                .map { FlushPlan.Message(reason: $0) }
+        case .onCall(_, let marks):
+            return OnCallDedup(alerts, marks: marks, of: self, i, dedup, previous: previous, tables).message
+        }
+    }
+}

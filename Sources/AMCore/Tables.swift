@@ -1,0 +1,58 @@
+internal import AMText
+
+/// What the engine knows: its configuration, and the alerts, groups, silences and notifications under it.
+///
+/// Only the engine writes them. A feature reads them and returns actions. It must not keep them, because a
+/// table that changes while a copy exists is copied.
+struct Tables: Sendable {
+    var settings: Settings
+    var routes: RouteTable
+    var routeSets = RouteSets()
+    var labels: LabelTable
+    var alerts = AlertTable()
+    var groups = GroupTable()
+    var silences = SilenceTable()
+    var inhibition: InhibitionRules
+    var notificationLog = NotificationLog()
+    /// The flushes under way, by number. One that the engine is working on is taken out meanwhile.
+    var flushes: [UInt64: Flush] = [:]
+    /// Set by alert sharing.
+    var endRule = EndRule()
+
+    /// Whether notifications treat an alert as resolved.
+    func isResolved(_ slot: UInt32, at moment: Timestamp) -> Bool {
+        endRule.isResolved(alerts[slot].times, at: moment)
+    }
+
+    /// The running flush of a group.
+    func flush(of group: UInt32) -> Flush? { groups[group].flush.flatMap { flushes[$0] } }
+
+    /// The route of a group.
+    func route(of group: UInt32) -> RouteTable.Entry { routes.entries[groups[group].route] }
+
+    /// The labels by which a group's alerts are grouped.
+    func groupLabels(of group: UInt32) -> LabelSet { labels.texts.set(groups[group].labels) }
+
+    /// The key of a group in the notification log and in messages.
+    func key(of group: UInt32) -> String {
+        GroupKey.text(routeKey: routes.entries[groups[group].route].key, labels: groupLabels(of: group))
+    }
+
+    /// The hash by which the notification log knows an alert.
+    func hash(of slot: UInt32) -> UInt64 { AlertHash.hash(of: alerts[slot].labels, labels.texts) }
+
+    /// Labels and details of an alert in encoded form.
+    func body(of slot: UInt32) -> AlertBody {
+        AlertReader(alerts: alerts, labels: labels.texts).body(of: slot)
+    }
+
+    /// The receiver that a name of a route stands for at a time.
+    func recipient(_ name: String, of route: RouteTable.Entry, at moment: Timestamp) -> Receiver {
+        route.recipient(named: settings.rotation(named: name)?.member(at: moment) ?? name)
+    }
+
+    /// The receiver of a route, or the member who is on call for it.
+    func ownRecipient(of route: RouteTable.Entry, at moment: Timestamp) -> Receiver {
+        recipient(route.receiver.name, of: route, at: moment)
+    }
+}
