@@ -61,7 +61,7 @@ let valueModules: [Target] = [
     module("AMBytes", ["CCrypto", "CCrypt", "CZlib"]),
     module("AMText", ["CArguments", "CRE2"]),
     module("AMTemplate", ["AMText"]),
-    module("AMSystem", ["AMText"]),
+    module("AMSystem", ["AMText", "AMBytes"]),
     module("AMGossip", ["AMBytes"]),
     module("AMCore", ["AMGossip", "AMText", "AMBytes", "CVersion", "CXXHash"]),
     module("AMConfig", ["AMCore", "AMTemplate", "AMText", "AMBytes", "CYAML"]),
@@ -72,8 +72,7 @@ let valueModules: [Target] = [
     .executableTarget(
         name: "amsim", dependencies: ["AMSimulation", "AMSystem", "AMText"], swiftSettings: strict),
 
-    .target(
-        name: "AMTesting", dependencies: ["AMCore", "AMText"], path: "Tests/Support", swiftSettings: strict),
+    .target(name: "AMTesting", dependencies: ["AMText"], path: "Tests/Support", swiftSettings: strict),
     tests("AMBytesTests", ["AMBytes"]),
     tests("AMTextTests", ["AMText"]),
     tests("AMTemplateTests", ["AMTemplate", "AMText"]),
@@ -91,20 +90,21 @@ let valueModules: [Target] = [
 
 /// Modules that use the network, and the programs.
 let networkModules: [Target] = [
-    module("AMNet", ["AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"] + nio),
+    module("AMHTTPClient", ["AMSystem", "AMText", "AMBytes", "CCurl"]),
+    module("AMNet", ["AMHTTPClient", "AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"] + nio),
     .executableTarget(
         name: "AMServer",
         dependencies: [
             "AMWeb", "AMNotify", "AMConfig", "AMStore", "AMNet", "AMCore", "AMGossip", "AMTemplate",
-            "AMSystem", "AMText", "AMBytes", "CMemory",
+            "AMHTTPClient", "AMSystem", "AMText", "AMBytes", "CMemory",
         ],
         swiftSettings: strict),
-    module("AMClient", ["AMNet", "AMText", "AMBytes"]),
+    module("AMClient", ["AMHTTPClient", "AMText", "AMBytes"]),
     .executableTarget(
         name: "amtool",
         dependencies: [
-            "AMClient", "AMNotify", "AMConfig", "AMNet", "AMCore", "AMTemplate", "AMSystem", "AMText",
-            "AMBytes",
+            "AMClient", "AMNotify", "AMConfig", "AMHTTPClient", "AMCore", "AMTemplate", "AMSystem",
+            "AMText", "AMBytes",
         ],
         swiftSettings: strict),
     .systemLibrary(name: "CEpoll", path: "Tests/CEpoll"),
@@ -116,14 +116,14 @@ let networkModules: [Target] = [
         ],
         path: "Tests/Bench", exclude: ["run.sh"],
         swiftSettings: strict),
-    tests("AMNetTests", ["AMNet", "AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"]),
+    tests("AMNetTests", ["AMNet", "AMHTTPClient", "AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"]),
     tests(
         "AMServerTests",
         [
             "AMServer", "AMNet", "AMStore", "AMConfig", "AMNotify", "AMWeb", "AMCore", "AMGossip",
-            "AMTemplate", "AMSystem", "AMText", "AMBytes", "CMemory",
+            "AMHTTPClient", "AMTemplate", "AMSystem", "AMText", "AMBytes", "CMemory",
         ]),
-    tests("AMClientTests", ["AMClient", "AMNet", "AMText", "AMBytes"]),
+    tests("AMClientTests", ["AMClient", "AMText", "AMBytes"]),
     tests(
         "AmtoolTests",
         [
@@ -137,8 +137,8 @@ let fuzzers: [Target] = [
     .executableTarget(
         name: "amfuzz",
         dependencies: [
-            "AMWeb", "AMNotify", "AMNet", "AMConfig", "AMStore", "AMCore", "AMGossip", "AMTemplate", "AMText",
-            "AMBytes",
+            "AMWeb", "AMNotify", "AMHTTPClient", "AMConfig", "AMStore", "AMCore", "AMGossip", "AMTemplate",
+            "AMText", "AMBytes",
         ],
         path: "Tests/Fuzz",
         exclude: ["seeds"],

@@ -1,5 +1,5 @@
 package import AMBytes
-import AMNet
+import AMHTTPClient
 import AMText
 
 /// A client of an Alertmanager's API, version 2.

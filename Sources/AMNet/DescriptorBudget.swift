@@ -1,3 +1,4 @@
+package import AMHTTPClient
 import Glibc
 
 /// Divides the file descriptors that the process may open. Each part has its own share, so clients that open

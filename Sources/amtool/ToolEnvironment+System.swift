@@ -1,7 +1,7 @@
 import AMBytes
 import AMClient
 import AMConfig
-import AMNet
+import AMHTTPClient
 import AMSystem
 import AMText
 import Glibc

@@ -1,3 +1,4 @@
+import AMHTTPClient
 import AMSystem
 import AMText
 import Testing

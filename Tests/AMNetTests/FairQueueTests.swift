@@ -1,7 +1,7 @@
 import AMTesting
 import Testing
 
-@testable import AMNet
+@testable import AMHTTPClient
 
 /// Which requests start while others hang.
 @Suite struct FairQueueTests {

@@ -1,4 +1,5 @@
 import AMBytes
+import AMHTTPClient
 import AMNet
 import AMSystem
 import Glibc

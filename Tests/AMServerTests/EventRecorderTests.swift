@@ -9,6 +9,7 @@ import Glibc
 import Testing
 
 @testable import AMConfig
+@testable import AMHTTPClient
 @testable import AMNet
 @testable import AMServer
 

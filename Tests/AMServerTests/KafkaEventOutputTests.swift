@@ -7,7 +7,7 @@ import Synchronization
 import Testing
 
 @testable import AMConfig
-@testable import AMNet
+@testable import AMHTTPClient
 @testable import AMServer
 
 /// The output is polled as its worker does it, but at times that the test chooses.

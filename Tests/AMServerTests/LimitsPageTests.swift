@@ -1,6 +1,7 @@
 import AMConfig
 import AMCore
 import AMGossip
+import AMHTTPClient
 import AMNet
 import AMStore
 import AMSystem

@@ -1,5 +1,5 @@
 import AMBytes
-import AMNet
+import AMHTTPClient
 import AMText
 import Glibc
 import Testing

@@ -1,5 +1,6 @@
 import AMBytes
 import AMCore
+import AMHTTPClient
 import AMNet
 import AMSystem
 import AMText

@@ -1,6 +1,6 @@
 import AMText
 
-@testable import AMNet
+@testable import AMHTTPClient
 
 /// URLs of receivers, redirects and NO_PROXY.
 enum Addresses {

@@ -15,7 +15,7 @@ struct FuzzTarget: Sendable {
 
     static let all = pure + network
 
-    /// Targets that need AMNet.
+    /// Targets for what the clients of HTTP and mail read.
     private static let network: [FuzzTarget] = [
         FuzzTarget(
             name: "answer", summary: "HTTP responses of receivers and token endpoints",

@@ -1,7 +1,7 @@
 import AMBytes
 import AMText
 
-@testable import AMNet
+@testable import AMHTTPClient
 @testable import AMNotify
 
 /// Responses of receivers, token endpoints and mail servers.

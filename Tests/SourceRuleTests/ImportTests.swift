@@ -5,8 +5,10 @@ import Testing
     /// The modules that may import each of them. The others cannot wait, lock, read a file or ask for the time.
     private static let allowed: [String: Set<String>] = [
         "Dispatch": ["AMNet"],
-        "Glibc": ["AMNet", "AMSystem", "AMStore", "AMServer", "amtool", "amsim"],
-        "Synchronization": ["AMConfig", "AMNet", "AMNotify", "AMStore", "AMWeb", "AMServer", "amtool"],
+        "Glibc": ["AMHTTPClient", "AMNet", "AMSystem", "AMStore", "AMServer", "amtool", "amsim"],
+        "Synchronization": [
+            "AMConfig", "AMHTTPClient", "AMNet", "AMNotify", "AMStore", "AMWeb", "AMServer", "amtool",
+        ],
     ]
 
     @Test func `only the modules that need it import the system`() throws {

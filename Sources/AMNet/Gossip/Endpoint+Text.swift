@@ -1,5 +1,6 @@
 import AMBytes
 import AMGossip
+import AMSystem
 import Glibc
 import NIOCore
 

@@ -1,5 +1,6 @@
 package import AMBytes
 import AMGossip
+import AMSystem
 import AMText
 
 /// Where a node listens for gossip, and the address that it advertises to its peers, from the flags.

@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 
 /// A set of networks.
 struct SpecialNetworks {

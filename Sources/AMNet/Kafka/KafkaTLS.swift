@@ -1,4 +1,5 @@
 import AMBytes
+import AMHTTPClient
 import AMSystem
 import CCurl
 import Glibc

@@ -1,4 +1,5 @@
 package import AMBytes
+package import AMHTTPClient
 import AMSystem
 import AMText
 import Glibc
@@ -133,7 +134,7 @@ package final class MailClient: Sendable {
             }
             contents.add(content, of: path)
         }
-        let material: ClientProfile.Material
+        let material: TLSMaterial
         do throws(SecretFiles.Unreadable) {
             material = try TLSMaterial.load(server.tls, from: contents)
         } catch {

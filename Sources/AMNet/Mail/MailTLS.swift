@@ -1,4 +1,5 @@
 import AMBytes
+import AMHTTPClient
 import NIOCore
 
 /// The TLS settings of a connection with a mail server.
@@ -9,7 +10,7 @@ struct MailTLS: Sendable {
 
     /// Throws: settings that cannot be used, in Alertmanager's words.
     init(
-        _ server: MailServer, material: ClientProfile.Material, roots: SystemRoots
+        _ server: MailServer, material: TLSMaterial, roots: SystemRoots
     ) throws(TransportFailure) {
         context = try ClientTLSContext(server.tls, material: material, roots: roots)
         name = server.tls.serverName.isEmpty ? server.host : server.tls.serverName

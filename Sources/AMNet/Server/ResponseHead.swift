@@ -1,4 +1,5 @@
 import AMBytes
+import AMHTTPClient
 import AMText
 
 /// The status line and header section of a response.

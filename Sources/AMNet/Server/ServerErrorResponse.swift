@@ -1,4 +1,5 @@
 import AMBytes
+import AMHTTPClient
 
 /// An error response of the server itself, with the text of Go's net/http.
 /// Source: Go net/http server.go, `badRequestError` and `statusError`.

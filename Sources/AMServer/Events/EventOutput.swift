@@ -1,4 +1,5 @@
 import AMConfig
+import AMHTTPClient
 import AMNet
 import AMNotify
 import AMText

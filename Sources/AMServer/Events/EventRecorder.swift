@@ -1,5 +1,6 @@
 import AMConfig
 import AMCore
+import AMHTTPClient
 import AMNet
 import AMNotify
 import AMSystem

@@ -5,6 +5,7 @@ import Glibc
 import Synchronization
 import Testing
 
+@testable import AMHTTPClient
 @testable import AMNet
 
 /// Services, files and names that hang concern only those who need them.

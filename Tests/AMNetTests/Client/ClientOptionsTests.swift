@@ -1,5 +1,5 @@
 import AMBytes
-import AMNet
+import AMHTTPClient
 import Testing
 
 /// Credentials, headers and proxies of `http_config`, as the server sees them.

@@ -2,7 +2,7 @@ import AMBytes
 import CCurl
 import Testing
 
-@testable import AMNet
+@testable import AMHTTPClient
 
 /// libcurl's failures with Go's error texts.
 @Suite struct ClientOutcomeTests {

@@ -1,5 +1,5 @@
 import AMBytes
-import AMNet
+import AMHTTPClient
 import Testing
 
 /// Go's rules for proxies.

@@ -1,7 +1,7 @@
 import AMBytes
 import Testing
 
-@testable import AMNet
+@testable import AMHTTPClient
 
 /// The parts of the client that need no connection.
 @Suite struct ClientRulesTests {

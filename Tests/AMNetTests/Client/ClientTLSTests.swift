@@ -1,5 +1,5 @@
 import AMBytes
-import AMNet
+import AMHTTPClient
 import Testing
 
 /// TLS against `openssl s_server`.

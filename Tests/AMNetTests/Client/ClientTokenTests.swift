@@ -3,7 +3,7 @@ import AMText
 import Synchronization
 import Testing
 
-@testable import AMNet
+@testable import AMHTTPClient
 
 /// OAuth 2.0 tokens, as seen by the token endpoint and by the server that requires them.
 @Suite struct ClientTokenTests {

@@ -2,6 +2,7 @@ import AMBytes
 import Glibc
 import Testing
 
+@testable import AMHTTPClient
 @testable import AMNet
 
 /// Which authorities are trusted, for both ways of verifying certificates.

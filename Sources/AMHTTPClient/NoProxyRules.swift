@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 
 /// The hosts that are reached without a proxy: names with their subdomains, IP addresses and CIDR blocks,
 /// each with an optional port, or `*` for all.

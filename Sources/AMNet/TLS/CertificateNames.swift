@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 import NIOCore
 import NIOSSL
 

@@ -1,8 +1,13 @@
 package import AMBytes
 internal import AMText
 
-/// Reads the certificates and keys of TLS options and checks them before libcurl gets them.
-package enum TLSMaterial {
+/// The certificates and the key of TLS options, read and checked. Requests with equal material may share
+/// connections.
+package struct TLSMaterial: Equatable, Sendable {
+    package private(set) var ca: [UInt8]?
+    package private(set) var certificate: [UInt8]?
+    package private(set) var key: [UInt8]?
+
     /// Why these TLS options cannot be used, in Alertmanager's words; nil if they can. Loading a
     /// configuration fails on a missing file or a text without a certificate.
     /// Source: prometheus/common config.NewTLSConfigWithContext.
@@ -16,10 +21,10 @@ package enum TLSMaterial {
     }
 
     /// The current CA, certificate and key.
-    static func load(
+    package static func load(
         _ tls: HTTPClientOptions.TLS, from files: FileContents
-    ) throws(SecretFiles.Unreadable) -> ClientProfile.Material {
-        var material = ClientProfile.Material()
+    ) throws(SecretFiles.Unreadable) -> TLSMaterial {
+        var material = TLSMaterial()
         if let ca = tls.ca {
             material.ca = try read(ca, as: "CA cert", from: files)
             guard hasBlock(material.ca ?? [], ending: "CERTIFICATE") else {

@@ -10,9 +10,9 @@ import AMSystem
 /// - Half of `total` is kept for lanes with nothing under way; see `ceiling`.
 ///
 /// Not safe for concurrent use.
-final class FairQueue<Item> {
+package final class FairQueue<Item> {
     /// One request from `add` to `remove`.
-    final class Ticket {
+    package final class Ticket {
         fileprivate let lane: Lane
         /// Nil after it has started.
         fileprivate var item: Item?
@@ -58,18 +58,18 @@ final class FairQueue<Item> {
     /// Lanes that wait for their turn: those with nothing under way, and the others.
     private var idleLanes: [Lane] = []
     private var busyLanes = FIFOQueue<Lane>()
-    private(set) var running = 0
+    package private(set) var running = 0
     private(set) var waiting = 0
 
     /// Beyond `mostWaiting` requests that wait, each owner may still have `perHost` of them.
-    init(total: Int, perHost: Int, mostWaiting: Int = .max) {
+    package init(total: Int, perHost: Int, mostWaiting: Int = .max) {
         self.total = max(total, 1)
         self.perHost = max(perHost, 1)
         self.mostWaiting = mostWaiting
     }
 
     /// Adds a request; `next` returns it when its turn has come. Returns: nil if too many wait.
-    func add(_ item: Item, owner: String, host: String) -> Ticket? {
+    package func add(_ item: Item, owner: String, host: String) -> Ticket? {
         guard waiting < mostWaiting || (owners[owner]?.waiting ?? 0) < perHost else { return nil }
         let lane = lane(Key(owner: owner, host: host))
         let ticket = Ticket(item, in: lane)
@@ -80,7 +80,7 @@ final class FairQueue<Item> {
     }
 
     /// A request that may start. It counts as under way until its ticket is removed.
-    func next() -> Item? {
+    package func next() -> Item? {
         guard let lane = nextIdleLane() ?? nextBusyLane() else { return nil }
         dropRemoved(of: lane)
         let item = lane.tickets.popFirst()?.item.take()
@@ -90,7 +90,7 @@ final class FairQueue<Item> {
     }
 
     /// Removes a request that waits or is under way. Does nothing the second time.
-    func remove(_ ticket: Ticket) {
+    package func remove(_ ticket: Ticket) {
         guard !ticket.isRemoved else { return }
         ticket.isRemoved = true
         let lane = ticket.lane

@@ -1,4 +1,4 @@
-import AMBytes
+package import AMBytes
 import Glibc
 import Synchronization
 
@@ -6,7 +6,7 @@ import Synchronization
 /// in each file of the folders, whose names may be hashes. They are read once, when the first connection
 /// needs them.
 /// Source: Go crypto/x509 root_unix.go (loadSystemRoots), root_linux.go.
-final class SystemRoots: Sendable {
+package final class SystemRoots: Sendable {
     /// Where to look for authorities.
     private struct Places: Sendable {
         /// Only the first bundle that can be read is used.
@@ -34,10 +34,10 @@ final class SystemRoots: Sendable {
 
     /// `environment` may name the places: SSL_CERT_FILE is one bundle, SSL_CERT_DIR a list of folders
     /// separated by `:`.
-    init(environment: [String: String]) { places = Places(environment) }
+    package init(environment: [String: String]) { places = Places(environment) }
 
     /// The authorities, prepared to verify certificates. The first call reads them, and may block.
-    var authorities: CertificateAuthorities {
+    package var authorities: CertificateAuthorities {
         ready.withLock { ready in
             let authorities = ready ?? CertificateAuthorities(certificates())
             ready = authorities
@@ -46,14 +46,14 @@ final class SystemRoots: Sendable {
     }
 
     /// The error text if reading them takes too long.
-    var lateText: String {
+    package var lateText: String {
         let paths = (places.bundles.prefix(1) + places.folders).joined(separator: ", ")
         return
             "unable to read the system's certificate authorities: \(SecretFiles.Unreadable.late(paths).text)"
     }
 
     /// Reads the authorities. Shape: DER.
-    func certificates() -> [[UInt8]] {
+    package func certificates() -> [[UInt8]] {
         var seen: Set<[UInt8]> = []
         var found: [[UInt8]] = []
         func take(_ text: [UInt8]) {

@@ -1,4 +1,6 @@
 import AMBytes
+import AMHTTPClient
+import AMSystem
 import NIOCore
 import NIOSSL
 
@@ -11,7 +13,7 @@ struct ClientTLSContext: Sendable {
     /// `roots` are trusted if the settings name no authorities.
     /// Throws: settings that cannot be used, in Alertmanager's words.
     init(
-        _ tls: HTTPClientOptions.TLS, material: ClientProfile.Material, roots: SystemRoots
+        _ tls: HTTPClientOptions.TLS, material: TLSMaterial, roots: SystemRoots
     ) throws(TransportFailure) {
         var settings = TLSConfiguration.makeClientConfiguration()
         settings.minimumTLSVersion = Self.version(tls.minVersion) ?? .tlsv12
@@ -65,7 +67,7 @@ struct ClientTLSContext: Sendable {
 final class ClientTLSSource {
     private let tls: HTTPClientOptions.TLS
     private let roots: SystemRoots
-    private var ready: (material: ClientProfile.Material, context: ClientTLSContext)?
+    private var ready: (material: TLSMaterial, context: ClientTLSContext)?
 
     /// `environment` has the process's variables: SSL_CERT_FILE and SSL_CERT_DIR name the authorities to
     /// trust.
@@ -75,7 +77,7 @@ final class ClientTLSSource {
     }
 
     func current() throws(TransportFailure) -> ClientTLSContext {
-        let material: ClientProfile.Material
+        let material: TLSMaterial
         do throws(SecretFiles.Unreadable) {
             material = try TLSMaterial.load(tls, from: FileContents(readingNow: tls.paths))
         } catch {

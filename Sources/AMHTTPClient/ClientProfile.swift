@@ -3,13 +3,6 @@ import AMBytes
 /// One set of options, prepared for requests: secrets read, proxy rules parsed, and the transfer handles that
 /// are set up for it. Used only on the client's thread.
 final class ClientProfile {
-    /// The contents of the TLS files and texts. Requests with equal material may share connections.
-    struct Material: Equatable {
-        var ca: [UInt8]?
-        var certificate: [UInt8]?
-        var key: [UInt8]?
-    }
-
     let options: HTTPClientOptions
     let proxy: ProxyChoice
     /// Why no request can be sent with these options at the moment, such as a file that cannot be read.
@@ -17,7 +10,7 @@ final class ClientProfile {
     private(set) var authorization: String?
     private(set) var fields: [HTTPFields.Field] = []
     private(set) var connectLines: [String] = []
-    private(set) var material = Material()
+    private(set) var material = TLSMaterial()
     /// The first counts changes of `authorization`, `fields` and `connectLines`, the second those of
     /// `material`.
     private(set) var headerGeneration = 0

@@ -1,9 +1,9 @@
-import AMBytes
+package import AMBytes
 import Glibc
 
 extension IPAddress {
     /// Reads `127.0.0.1` or `::1`; nil for names and for addresses with a zone. Source: Go net.ParseIP.
-    init?(literal text: String) {
+    package init?(literal text: String) {
         let isIPv6 = text.utf8.contains(UInt8(ascii: ":"))
         var bytes = [UInt8](repeating: 0, count: isIPv6 ? 16 : 4)
         guard inet_pton(isIPv6 ? AF_INET6 : AF_INET, text, &bytes) == 1 else { return nil }
@@ -11,5 +11,5 @@ extension IPAddress {
     }
 
     /// Reads an address and ignores its zone (`fe80::1%eth0`).
-    init?(_ text: some StringProtocol) { self.init(literal: String(text.prefix { $0 != "%" })) }
+    package init?(_ text: some StringProtocol) { self.init(literal: String(text.prefix { $0 != "%" })) }
 }

@@ -1,20 +1,20 @@
-import AMBytes
+package import AMBytes
 internal import AMText
 
 /// The files of a set of options as they were read for one request or connection.
-struct FileContents: Equatable {
+package struct FileContents: Equatable {
     private var contents: [String: SecretFiles.Content] = [:]
 
-    init() {}
+    package init() {}
 
     /// Reads files on the calling thread.
-    init(readingNow paths: [String]) {
+    package init(readingNow paths: [String]) {
         for path in paths where !has(path) { add(SecretFiles.readNow(path), of: path) }
     }
 
-    func has(_ path: String) -> Bool { contents[path] != nil }
+    package func has(_ path: String) -> Bool { contents[path] != nil }
 
-    mutating func add(_ content: SecretFiles.Content, of path: String) { contents[path] = content }
+    package mutating func add(_ content: SecretFiles.Content, of path: String) { contents[path] = content }
 
     func bytes(of path: String) throws(SecretFiles.Unreadable) -> [UInt8] {
         guard let content = contents[path] else { preconditionFailure("A file must be read before its use.") }
@@ -29,7 +29,7 @@ struct FileContents: Equatable {
 
 extension HTTPClientOptions.TLS {
     /// The files that these options name.
-    var paths: [String] {
+    package var paths: [String] {
         [ca, certificate, key].compactMap { pem -> String? in
             guard case .file(let path) = pem else { return nil }
             return path

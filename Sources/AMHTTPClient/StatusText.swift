@@ -1,8 +1,8 @@
 /// The reason phrases of HTTP status codes.
-enum StatusText {
+package enum StatusText {
     /// The phrase as Go writes it; for an unknown code, `status code N`.
     /// Source: Go net/http `StatusText`, server.go `writeStatusLine`.
-    static func of(_ status: Int) -> String { phrases[status] ?? "status code \(status)" }
+    package static func of(_ status: Int) -> String { phrases[status] ?? "status code \(status)" }
 
     private static let phrases: [Int: String] = [
         100: "Continue", 101: "Switching Protocols", 200: "OK", 201: "Created", 202: "Accepted",

@@ -1,10 +1,11 @@
 import AMBytes
+import AMSystem
 
 /// The error text for a certificate that is not valid for the expected name. Source: Go crypto/x509
 /// HostnameError.
-enum NameMismatch {
+package enum NameMismatch {
     /// `names` as OpenSSL lists them: `DNS:a.test, IP Address:127.0.0.1`.
-    static func words(_ names: String, expected: String) -> String {
+    package static func words(_ names: String, expected: String) -> String {
         var domains: [Substring] = []
         var addresses: [Substring] = []
         for piece in names.split(separator: ",") {
