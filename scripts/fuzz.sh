@@ -3,7 +3,7 @@
 # Inputs that reach new code are kept in .build-fuzz/corpus/TARGET, those that fail in .build-fuzz/found.
 set -eu
 cd "$(dirname "$0")/.."
-export AM_FUZZ=1
+export AM_FUZZ=1 AM_TESTS=amfuzz
 swift build --scratch-path .build-fuzz --product amfuzz
 fuzz=.build-fuzz/debug/amfuzz
 # The sanitizer reports crashes. Swift's own backtrace would wait for input from the pipe.

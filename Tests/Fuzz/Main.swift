@@ -9,6 +9,10 @@ private func runDriver(
     _ one: @convention(c) (UnsafePointer<UInt8>?, Int) -> CInt
 ) -> CInt
 
+/// The leak detector ignores what a thread allocates between these two calls.
+@_silgen_name("__lsan_disable") private func beginIgnoringLeaks()
+@_silgen_name("__lsan_enable") private func endIgnoringLeaks()
+
 /// libFuzzer calls the function with this name for each input.
 @_cdecl("LLVMFuzzerTestOneInput")
 func fuzzOne(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
@@ -26,6 +30,11 @@ enum Program {
     }()
 
     static func run() -> Int32 {
+        // The list of targets needs the server. Its configuration leaves objects in the catalogue of
+        // integrations for ever, behind tagged pointers, which the leak detector does not recognise.
+        beginIgnoringLeaks()
+        _ = FuzzServer.shared
+        endIgnoringLeaks()
         guard target != nil else {
             let list = FuzzTarget.all.map { "\($0.name): \($0.summary)\n" }.joined()
             let bytes = Array(list.utf8)
