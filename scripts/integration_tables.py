@@ -210,9 +210,6 @@ class Page:
         if heading not in SHARED.values() and "." not in heading:
             if not any(row.startswith("| `timeout` ") for row in rows):
                 rows.append("| `timeout` | duration | `0s` | [See above](#timeouts). |")
-            rows.append("| `notify_missed` | boolean | `false` | [See above](#missed-notifications). |")
-            for key, anchor in ("notify_acknowledged", "acknowledge"), ("notify_resolved_when_muted", "when-a-mute-ends"):
-                rows.append(f"| `{key}` | boolean | `false` | See [on-call](on-call.md#{anchor}). |")
         print(f"\n| `{heading}` | type | default | meaning |\n| --- | --- | --- | --- |")
         print("\n".join(rows))
         for type_name, anchor in inner.items():

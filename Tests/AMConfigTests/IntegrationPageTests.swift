@@ -45,7 +45,9 @@ struct IntegrationPageTests {
 
     @Test func `the page names exactly the keys of each integration`() throws {
         let tables = try Self.tables()
-        let wrong = Self.kinds.filter { tables["\($0.name)_configs"] != $0.keys() }.map(\.name)
+        let shared = try #require(tables["KIND_configs"])
+        let wrong = Self.kinds.filter { tables["\($0.name)_configs", default: []] + shared != $0.keys() }
+            .map(\.name)
         #expect(Self.kinds.count >= 18 && wrong.isEmpty, "run make docs for \(wrong)")
     }
 
