@@ -61,6 +61,7 @@ package final class Decoding {
 
     /// Decodes a node into a value. False: a type error was recorded.
     /// Throws: the first error about an invalid value.
+    @_semantics("optimize.sil.specialize.generic.never")
     package func decode<Value>(
         _ index: Int32, into value: inout Value, as type: FieldType<Value>
     ) throws(ConfigError) -> Bool {

@@ -1,5 +1,6 @@
 extension FieldType {
     /// A value that may be absent.
+    @_semantics("optimize.sil.specialize.generic.never")
     package static func optional<Wrapped: Sendable>(
         _ type: FieldType<Wrapped>
     ) -> FieldType where Value == Wrapped? {
@@ -16,12 +17,13 @@ extension FieldType {
     }
 
     /// A list; null and a missing key give the empty list.
+    @_semantics("optimize.sil.specialize.generic.never")
     package static func list<Element: Sendable>(
         _ type: FieldType<Element>, named name: String? = nil
     ) -> FieldType where Value == [Element] {
         let name = name ?? "[]" + type.name
         return FieldType(
-            name: name, zero: [], isEmpty: \.isEmpty, print: { .list($0.map(type.print)) },
+            name: name, zero: [], isEmpty: { $0.isEmpty }, print: { .list($0.map(type.print)) },
             decode: { (index, value, decoding) throws(ConfigError) in
                 let node = decoding.node(index)
                 switch node.kind {
@@ -46,6 +48,7 @@ extension FieldType {
     }
 
     /// A list that distinguishes empty from missing: null and a missing key give nil.
+    @_semantics("optimize.sil.specialize.generic.never")
     package static func nullableList<Element: Sendable>(
         _ type: FieldType<Element>, named name: String? = nil
     ) -> FieldType where Value == [Element]? {
@@ -67,12 +70,14 @@ extension FieldType {
     }
 
     /// A mapping with free keys. Keys are unique; values that are merged in count as set.
+    @_semantics("optimize.sil.specialize.generic.never")
     package static func map<Element: Sendable>(
         _ type: FieldType<Element>, key: FieldType<String> = .string, named name: String? = nil
     ) -> FieldType where Value == [String: Element] {
         let name = name ?? "map[string]" + type.name
         return FieldType(
-            name: name, zero: [:], isEmpty: \.isEmpty, print: { YAMLOutput.map($0.mapValues(type.print)) },
+            name: name, zero: [:], isEmpty: { $0.isEmpty },
+            print: { YAMLOutput.map($0.mapValues(type.print)) },
             decode: { (index, value, decoding) throws(ConfigError) in
                 let node = decoding.node(index)
                 guard node.kind == .mapping else {
@@ -102,6 +107,7 @@ extension FieldType {
 
 extension Decoding {
     /// Decodes a scalar in place of a collection: `NULL` and the like give the zero value, others an error.
+    @_semantics("optimize.sil.specialize.generic.never")
     func acceptLateNull<Value>(
         _ node: YAMLNode, _ value: inout Value, zero: Value, into name: String
     ) throws(ConfigError) -> Bool {

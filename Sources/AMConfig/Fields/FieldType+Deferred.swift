@@ -2,6 +2,7 @@
 /// reading most files.
 extension FieldType {
     /// The same as `type`, which is an optional one.
+    @_semantics("optimize.sil.specialize.generic.never")
     package static func deferred<Wrapped>(_ type: @autoclosure @escaping @Sendable () -> FieldType)
         -> FieldType
     where Value == Wrapped? {
@@ -9,6 +10,7 @@ extension FieldType {
     }
 
     /// The same as `type`, which is a list.
+    @_semantics("optimize.sil.specialize.generic.never")
     static func deferred<Element>(_ type: @autoclosure @escaping @Sendable () -> FieldType) -> FieldType
     where Value == [Element] {
         deferred(type, zero: [], printedZero: .list([])) { $0.isEmpty }

@@ -45,6 +45,8 @@ extension FieldType where Value == [String: WholeRegexp?] {
 }
 
 extension FieldType where Value == [Matcher] {
+    private static let texts = FieldType<[String]>.list(.string)
+
     /// `matchers` and similar keys: a list of texts, each with any number of matchers. Shape: sorted.
     /// Source: config/common/matchers.go Matchers.
     package static let matchers = FieldType(
@@ -52,7 +54,7 @@ extension FieldType where Value == [Matcher] {
     ) { (index, value, decoding) throws(ConfigError) in
         var lines: [String] = []
         let clean = try decoding.isClean { () throws(ConfigError) in
-            _ = try decoding.decode(index, into: &lines, as: .list(.string))
+            _ = try decoding.decode(index, into: &lines, as: texts)
         }
         guard clean else { return false }
         let parser = MatcherParser(dialect: decoding.environment.dialect)

@@ -1,4 +1,7 @@
 /// How values of one type are decoded, tested for emptiness and printed.
+///
+/// The generic functions of `FieldType`, `Field` and `Section` forbid specialising. Copies for each type of
+/// value would be almost half of the module's code, and a third of the time to compile it.
 package struct FieldType<Value: Sendable>: Sendable {
     /// Decodes a node that is neither an alias nor null into a value. False: a type error was recorded.
     package typealias Decode = @Sendable (Int32, inout Value, Decoding) throws(ConfigError) -> Bool
@@ -16,6 +19,7 @@ package struct FieldType<Value: Sendable>: Sendable {
 
     package typealias TemplateWalk = @Sendable (Value, inout ConfiguredTemplates) -> Void
 
+    @_semantics("optimize.sil.specialize.generic.never")
     package init(
         name: @autoclosure @escaping @Sendable () -> String, zero: Value,
         isEmpty: @escaping @Sendable (Value) -> Bool,
@@ -29,6 +33,7 @@ package struct FieldType<Value: Sendable>: Sendable {
     }
 
     /// The same type with a walk over the templates of its values.
+    @_semantics("optimize.sil.specialize.generic.never")
     package func walked(_ walk: TemplateWalk?) -> FieldType {
         var type = self
         type.templates = walk
@@ -36,12 +41,14 @@ package struct FieldType<Value: Sendable>: Sendable {
     }
 
     /// The same type, printed in another way.
+    @_semantics("optimize.sil.specialize.generic.never")
     func printed(_ print: @escaping @Sendable (Value) -> YAMLOutput) -> FieldType {
         FieldType(name: name, zero: zero, isEmpty: isEmpty, print: print, decode: decode).walked(templates)
     }
 
     /// The same type for sections that contain secrets. `basic_auth: PASSWORD` is a common mistake, and the
     /// error about it must not quote the password.
+    @_semantics("optimize.sil.specialize.generic.never")
     var ofSecrets: FieldType {
         FieldType(name: name, zero: zero, isEmpty: isEmpty, print: print) {
             (index, value, decoding) throws(ConfigError) in
@@ -51,6 +58,7 @@ package struct FieldType<Value: Sendable>: Sendable {
     }
 
     /// The template walk of a type that contains values of this one.
+    @_semantics("optimize.sil.specialize.generic.never")
     func lifted<Outer>(
         _ lift: @escaping @Sendable (Outer, inout ConfiguredTemplates, TemplateWalk) -> Void
     ) -> FieldType<Outer>.TemplateWalk? {
@@ -59,6 +67,7 @@ package struct FieldType<Value: Sendable>: Sendable {
     }
 
     /// A scalar type. `convert` returns nil for a scalar of the wrong type.
+    @_semantics("optimize.sil.specialize.generic.never")
     static func scalar(
         _ name: String, zero: Value, isEmpty: @escaping @Sendable (Value) -> Bool,
         print: @escaping @Sendable (Value) -> YAMLOutput,
@@ -84,6 +93,7 @@ package struct FieldType<Value: Sendable>: Sendable {
 
 extension FieldType {
     /// A type that is written as a string and parsed by `parse`.
+    @_semantics("optimize.sil.specialize.generic.never")
     package static func text(
         zero: Value, isEmpty: @escaping @Sendable (Value) -> Bool,
         print: @escaping @Sendable (Value) -> YAMLOutput,
@@ -102,6 +112,7 @@ extension FieldType {
     }
 
     /// Another type, looked up when it is needed; for types that contain themselves.
+    @_semantics("optimize.sil.specialize.generic.never")
     package static func lazy(
         zero: Value, _ type: @escaping @Sendable () -> FieldType
     ) -> FieldType {
@@ -116,6 +127,7 @@ extension FieldType {
 
 extension FieldType {
     /// Decodes as another type and then checks the whole value, unless type errors were recorded.
+    @_semantics("optimize.sil.specialize.generic.never")
     package static func checked(
         _ type: FieldType, _ check: @escaping @Sendable (inout Value, Decoding) throws(ConfigError) -> Void
     ) -> FieldType {

@@ -13,12 +13,15 @@ package struct Section<Value: Sendable>: Sendable {
     package let fields: [Field<Value>]
     private let index: [String: Int]
     private let keys: [String]
+    /// Whether the section also has the key with `_file`. Shape: as `fields`.
+    private let hasFileTwin: [Bool]
     private let defaults: Value?
     private let check: Check?
     /// Whether the section decodes itself as a whole, with its own defaults and check.
     private let isWhole: Bool
 
     /// A section that starts from `defaults` (nil: from the existing value) and ends with `check`.
+    @_semantics("optimize.sil.specialize.generic.never")
     package init(
         _ typeName: String, zero: Value, defaults: Value? = nil, fields: [Field<Value>], check: Check? = nil
     ) {
@@ -26,6 +29,7 @@ package struct Section<Value: Sendable>: Sendable {
     }
 
     /// A section that has fields only: no defaults and no check.
+    @_semantics("optimize.sil.specialize.generic.never")
     package static func bare(_ typeName: String, zero: Value, fields: [Field<Value>]) -> Section {
         Section(typeName, zero, nil, fields, nil, isWhole: false)
     }
@@ -40,14 +44,17 @@ package struct Section<Value: Sendable>: Sendable {
         self.fields = fields
         self.check = check
         self.isWhole = isWhole
-        index = Dictionary(uniqueKeysWithValues: fields.enumerated().map { ($1.key, $0) })
-        keys = fields.map(\.key)
+        keys = fields.map { $0.key }
+        let index = Dictionary(uniqueKeysWithValues: zip(keys, keys.indices))
+        self.index = index
+        hasFileTwin = keys.map { index[$0 + "_file"] != nil }
     }
 
     /// The same section as a part of a larger value, with more keys after its own.
     /// - Parameters:
     ///   - zero: The larger value that a null gives.
     ///   - path: Where the larger value holds the value of this section.
+    @_semantics("optimize.sil.specialize.generic.never")
     func extended<Outer>(
         _ zero: Outer, _ path: any WritableKeyPath<Outer, Value> & Sendable, by more: [Field<Outer>]
     ) -> Section<Outer> {
@@ -64,6 +71,7 @@ package struct Section<Value: Sendable>: Sendable {
     }
 
     /// The section as a field type.
+    @_semantics("optimize.sil.specialize.generic.never")
     package var type: FieldType<Value> {
         let fieldsAlone = FieldType<Value>(
             name: typeName, zero: zero, isEmpty: isEmpty, print: print,
@@ -135,29 +143,36 @@ package struct Section<Value: Sendable>: Sendable {
     }
 
     /// The templates of a value. Shape: in the order of the fields, with paths that begin with `path`.
+    @_semantics("optimize.sil.specialize.generic.never")
     package func templates(of value: Value, at path: ConfigPath = ConfigPath()) -> [ConfiguredTemplate] {
         var texts = ConfiguredTemplates(at: path)
         walkTemplates(value, &texts)
         return texts.found
     }
 
+    @_semantics("optimize.sil.specialize.generic.never")
     package func isEmpty(_ value: Value) -> Bool { fields.allSatisfy { $0.isEmpty(value) } }
 
     /// The printed section, with defaults and hidden secrets.
+    @_semantics("optimize.sil.specialize.generic.never")
     package func print(_ value: Value) -> YAMLOutput {
-        .fields(
-            fields.compactMap { field in
-                if !field.isAlwaysPrinted && field.isEmpty(value) { return nil }
-                return YAMLOutput.Entry(
-                    key: field.key, isFlow: field.isFlow, hasFileTwin: index[field.key + "_file"] != nil,
-                    value: field.print(value))
-            })
+        var entries: [YAMLOutput.Entry] = []
+        for place in keys.indices {
+            let field = fields[place]
+            guard field.isAlwaysPrinted || !field.isEmpty(value) else { continue }
+            entries.append(
+                YAMLOutput.Entry(
+                    key: field.key, isFlow: field.isFlow, hasFileTwin: hasFileTwin[place],
+                    value: field.print(value)))
+        }
+        return .fields(entries)
     }
 }
 
 extension Section {
     /// Reads a file that consists of this section alone. It starts from the value `start`.
     /// Throws: Alertmanager's error text.
+    @_semantics("optimize.sil.specialize.generic.never")
     package func read(
         _ bytes: [UInt8], onto start: Value? = nil, environment: DecodingEnvironment
     ) throws(ConfigError) -> Value {
@@ -192,6 +207,7 @@ package struct Field<Owner: Sendable>: Sendable {
     private(set) var templates: (@Sendable (Owner, inout ConfiguredTemplates) -> Void)?
 
     /// A field that is stored in a property.
+    @_semantics("optimize.sil.specialize.generic.never")
     package init<Value>(
         _ key: String, _ path: any WritableKeyPath<Owner, Value> & Sendable,
         _ type: FieldType<Value>,
@@ -209,6 +225,7 @@ package struct Field<Owner: Sendable>: Sendable {
     }
 
     /// The same field, as one that Alertmanager does not know: `check-config --compat` reports it.
+    @_semantics("optimize.sil.specialize.generic.never")
     package func own() -> Field {
         var field = self
         field.isOwn = true
@@ -216,6 +233,7 @@ package struct Field<Owner: Sendable>: Sendable {
     }
 
     /// The same field, with an engine for its templates that depends on the rest of the section.
+    @_semantics("optimize.sil.specialize.generic.never")
     package func executed(as engine: @escaping @Sendable (Owner) -> ConfiguredTemplate.Engine) -> Field {
         guard let walk = templates else { return self }
         var field = self
@@ -226,6 +244,7 @@ package struct Field<Owner: Sendable>: Sendable {
     }
 
     /// A field of a nested value, as a field of the section.
+    @_semantics("optimize.sil.specialize.generic.never")
     package init<Part>(_ field: Field<Part>, in path: any WritableKeyPath<Owner, Part> & Sendable) {
         key = field.key
         isAlwaysPrinted = field.isAlwaysPrinted
@@ -243,6 +262,7 @@ package struct Field<Owner: Sendable>: Sendable {
     }
 
     /// A field with its own decoding and printing; `print` returns nil when there is nothing to print.
+    @_semantics("optimize.sil.specialize.generic.never")
     package init(
         _ key: String,
         decode: @escaping @Sendable (Int32, inout Owner, Decoding) throws(ConfigError) -> Void,

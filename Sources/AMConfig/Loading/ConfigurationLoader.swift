@@ -1,3 +1,4 @@
+internal import AMBytes
 internal import AMCore
 package import AMText
 
@@ -5,7 +6,7 @@ package import AMText
 package struct ConfigurationLoader<Integration: Sendable>: Sendable {
     private let environment: DecodingEnvironment
     private let catalogue: IntegrationCatalogue<Integration>
-    private let section: Section<DocumentSettings>
+    @Indirect private var section: Section<DocumentSettings>
 
     package init(catalogue: IntegrationCatalogue<Integration>, environment: DecodingEnvironment) {
         self.catalogue = catalogue
