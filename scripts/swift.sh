@@ -12,8 +12,17 @@ shift 2
 options=(-Xswiftc -use-ld=lld --disable-index-store)
 [ "${AM_DEBUG_INFO:-}" = 1 ] || options+=(-debug-info-format none)
 
+# The arguments are those of precompile-headers.sh. A sanitizer or further options of clang would not fit its result.
+given=$*
+precompile_headers() {
+    [[ ! $given =~ --sanitize|-Xcc|-Xcxx ]] || return 0
+    local header
+    header=$(scripts/precompile-headers.sh "$@")
+    [ -z "$header" ] || options+=(-Xcxx -include-pch -Xcxx "$header")
+}
+
 case $kind in
-debug) ;;
+debug) precompile_headers .build -O0 ;;
 engine)
     # The engine, its tests and amsim, optimised: they simulate days.
     export AM_TESTS=AMGossipTests,AMCoreTests,SimulationTests,amsim
@@ -26,6 +35,7 @@ release)
         -Xcc "-ffile-prefix-map=$PWD=." -Xswiftc -file-prefix-map -Xswiftc "$PWD=."
         -Xcc -ffunction-sections -Xcc -fdata-sections
     )
+    precompile_headers .build-release -O2
     linking=$(scripts/link-options.sh)
     while read -r option; do options+=(-Xlinker "$option"); done <<<"$linking"
     ;;

@@ -75,7 +75,8 @@ class Files(Case):
         self.assertEqual([link for link in links if not (page.parent / link).exists()], [])
 
     def test_the_scripts_pass_their_linters(self) -> None:
-        scripts = [f"scripts/{name}.sh" for name in ("link-options", "release", "setup", "swift")]
+        names = ("link-options", "precompile-headers", "release", "setup", "swift")
+        scripts = [f"scripts/{name}.sh" for name in names]
         run("shellcheck", *scripts, *ROOT.glob("Tests/Release/*.sh"), *ROOT.glob("packaging/debian/p*"))
         folders = ["packaging/release", "Tests/Release"]
         options = ["--isolated", "--no-cache", "--line-length=110"]
@@ -115,3 +116,12 @@ class Files(Case):
         graph = run("swift", "package", *private, "show-dependencies", env=environment)
         self.assertIn("amserver.git@", graph)
         self.assertIn("swift-nio.git@2.999.0", graph)
+
+    def test_amclient_and_amtool_need_no_other_package(self) -> None:
+        work = self.folder()
+        options = [f"--package-path={ROOT}", *(f"--{name}-path={work}" for name in ("scratch", "cache"))]
+        chosen = os.environ | {"AM_TESTS": "AMClient,amtool"}
+        package = json.loads(run("swift", "package", *options, "dump-package", env=chosen))
+        self.assertIn("AMHTTPClient", [target["name"] for target in package["targets"]])
+        needs = [need for target in package["targets"] for need in target["dependencies"]]
+        self.assertEqual([need for need in needs if "byName" not in need], [])
