@@ -22,10 +22,16 @@ func module(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target 
 }
 
 /// The tests of a module.
-func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
+func tests(
+    _ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], settings: [SwiftSetting] = []
+) -> Target {
     .testTarget(
-        name: name, dependencies: dependencies + ["AMTesting"], exclude: exclude, swiftSettings: strict)
+        name: name, dependencies: dependencies + ["AMTesting"], exclude: exclude,
+        swiftSettings: strict + settings)
 }
+
+/// For the tests of an optimised module: to optimise them too takes far longer than it saves when they run.
+let unoptimised: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 let nio: [Target.Dependency] = [
     .product(name: "NIOCore", package: "swift-nio"),
@@ -76,8 +82,8 @@ let valueModules: [Target] = [
     tests("AMBytesTests", ["AMBytes"]),
     tests("AMTextTests", ["AMText"]),
     tests("AMTemplateTests", ["AMTemplate", "AMText"]),
-    tests("AMGossipTests", ["AMGossip", "AMText", "AMBytes"]),
-    tests("AMCoreTests", ["AMCore", "AMGossip", "AMText", "AMBytes"]),
+    tests("AMGossipTests", ["AMGossip", "AMText", "AMBytes"], settings: unoptimised),
+    tests("AMCoreTests", ["AMCore", "AMGossip", "AMText", "AMBytes"], settings: unoptimised),
     tests("AMConfigTests", ["AMTemplate", "AMConfig", "AMCore", "AMText", "AMNotify"]),
     tests("AMStoreTests", ["AMStore", "AMCore", "AMSystem", "AMText", "AMBytes", "CSQLite"]),
     tests("AMNotifyTests", ["AMTemplate", "AMNotify", "AMConfig", "AMCore", "AMText", "AMBytes"]),

@@ -48,7 +48,7 @@ import Testing
     }
 
     private func canonical(_ set: LabelSet) -> [UInt8] {
-        set.labels.flatMap { Array($0.name.utf8) + [0xFF] + Array($0.value.utf8) + [0xFF] }
+        set.labels.flatMap { [$0.name, $0.value] }.flatMap { Array($0.utf8) + [0xFF] }
     }
 
     @Test func `a label has the same hash in pieces and as a whole`() {
