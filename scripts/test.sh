@@ -74,15 +74,18 @@ simulate() {
     passed=$((passed + (worlds > broken ? worlds - broken : 0)))
 }
 
-# Runs tests and adds their counts. One after the other: on two cores, tests that compute would delay those that
-# wait for a response. $1: the kind of build. The rest: arguments of `swift test`.
+# Runs tests one after the other: in one process, those that compute would delay those that wait for a response.
+# `swift test` would lock the build folder against a second run.
+# $1: the name of the log. $2: the folder of the test program. The rest: its options.
 run_tests() {
-    local kind=$1 log="$logs/$1-tests" status
-    shift
-    timeout 1500 scripts/swift.sh "$kind" test --skip-build --no-parallel "$@" </dev/null 2>&1 | tee "$log" |
-        grep -vE ' (started|passed after)' | grep -vE '^(◇|↳|✔)' | tail -400
-    status=${PIPESTATUS[0]}
-    count_tests "$log" "$status"
+    timeout 1500 "$2/AMServerPackageTests.xctest" --testing-library swift-testing --no-parallel \
+        "${@:3}" </dev/null >"$logs/$1" 2>&1
+}
+
+# Prints what went wrong in a run of tests, and adds its counts. $1: the name of its log. $2: its exit status.
+report_tests() {
+    grep -vE ' (started|passed after)' "$logs/$1" | grep -vE '^(◇|↳|✔)' | tail -400
+    count_tests "$logs/$1" "$2"
     echo "tests: $passed passed, $failed failed"
 }
 
@@ -95,19 +98,27 @@ check_modules() {
         failed=$((failed + 1))
     fi
     must "lint of Python" scripts/lint-python.sh && passed=$((passed + 1))
-    # The tests of the engine are left to the other half.
+    # The tests of the engine are left to the other half. Those of the server also start amsim.
     AM_TESTS=$(basename --multiple Tests/*Tests | grep -vxE 'AMCoreTests|AMGossipTests|SimulationTests' | paste -sd,)
-    export AM_TESTS
+    export AM_TESTS+=,amsim
     must "build" scripts/swift.sh debug build --build-tests --explicit-target-dependency-import-check error || return
     say "tests"
-    run_tests debug
+    # Two processes, one for each core.
+    local network='^(AMNet|AMServer|AMClient)Tests\.' others
+    run_tests other-tests .build/debug --skip "$network" &
+    others=$!
+    run_tests network-tests .build/debug --filter "$network"
+    report_tests network-tests $?
+    wait "$others"
+    report_tests other-tests $?
 }
 
 # The tests of the engine simulate days, so they run optimised.
 check_engine() {
     must "build of the engine, optimised" scripts/swift.sh engine build --build-tests || return
     say "tests of the engine"
-    run_tests engine
+    run_tests engine-tests .build-sim/release
+    report_tests engine-tests $?
 
     # Each commit has seeds of its own, the same ones in each run.
     local first=${SIM_SEED:-$((16#$(git rev-parse --short=8 HEAD 2>/dev/null || printf '%08x' "$(date +%s)")))}
@@ -135,8 +146,9 @@ rm -f "$logs/engine-counts"
     check_engine
     echo "$passed $failed" >"$logs/engine-counts"
 ) >"$logs/engine" 2>&1 &
+engine=$!
 check_modules
-tail --lines=+1 --follow --pid=$! "$logs/engine"
+tail --lines=+1 --follow --pid="$engine" "$logs/engine"
 read -r good bad <"$logs/engine-counts" || { good=0 && bad=1; }
 passed=$((passed + good))
 failed=$((failed + bad))
