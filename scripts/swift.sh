@@ -8,8 +8,9 @@ kind=$1
 command=$2
 shift 2
 
-# An index and debug information slow a build down. AM_DEBUG_INFO=1 keeps the latter, for a debugger.
-options=(-Xswiftc -use-ld=lld --disable-index-store)
+# Debug information slows a build down. AM_DEBUG_INFO=1 keeps it, for a debugger. The index has to stay: SwiftPM
+# builds no test program without it.
+options=(-Xswiftc -use-ld=lld)
 [ "${AM_DEBUG_INFO:-}" = 1 ] || options+=(-debug-info-format none)
 
 # The arguments are those of precompile-headers.sh. A sanitizer or further options of clang would not fit its result.
