@@ -1,6 +1,6 @@
 #!/bin/bash
 # Precompiles the headers of the C++ library that BoringSSL uses, and prints the path of the result. Each of its 280
-# files would spend half of its time on them. The objects are the same either way.
+# files would spend half of its time on them.
 # $1: the build folder. $2: the level of optimisation, as SwiftPM passes it to clang.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
