@@ -1,18 +1,19 @@
 #!/bin/bash
-# Precompiles the headers of the C++ library that BoringSSL uses, and prints the path of the result. Each of its 280
-# files would spend half of its time on them.
+# Precompiles the headers of the C++ library that BoringSSL uses, and prints the path of the result. Each of
+# its 280 files would spend half of its time on them.
 # $1: the build folder. $2: the level of optimisation, as SwiftPM passes it to clang.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
 
-# Only the same clang with the same options can read the result. Other versions of SwiftPM may pass other options.
+# Only the same clang with the same options can read the result. Another SwiftPM may pass others.
 toolchain=$(swiftc -print-target-info)
 [[ $toolchain == *"Swift version 6.3"* && -z ${CC:-}${CXX:-} ]] || exit 0
 clang=$(sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1/bin/clang|p' <<<"$toolchain")
 [ -x "$clang" ] || exit 0
 options=("$2" -std=c++17 -fPIC -fblocks -x c++-header)
 
-source=$(printf '#include <%s>\n' algorithm array atomic iterator limits memory optional string_view utility variant)
+names=(algorithm array atomic iterator limits memory optional string_view utility variant)
+source=$(printf '#include <%s>\n' "${names[@]}")
 
 # The name changes with all that would make the result unusable.
 digest=$({ echo "$PWD $toolchain ${options[*]}" && "$clang" "${options[@]}" -E - <<<"$source"; } | sha256sum)

@@ -8,12 +8,12 @@ kind=$1
 command=$2
 shift 2
 
-# Debug information slows a build down. AM_DEBUG_INFO=1 keeps it, for a debugger. The index has to stay: SwiftPM
-# builds no test program without it.
+# Debug information slows a build down. AM_DEBUG_INFO=1 keeps it, for a debugger.
+# The index has to stay: SwiftPM builds no test program without it.
 options=(-Xswiftc -use-ld=lld)
 [ "${AM_DEBUG_INFO:-}" = 1 ] || options+=(-debug-info-format none)
 
-# The arguments are those of precompile-headers.sh. A sanitizer or further options of clang would not fit its result.
+# The arguments are those of precompile-headers.sh. Its result fits no sanitizer or further option of clang.
 given=$*
 precompile_headers() {
     [[ ! $given =~ --sanitize|-Xcc|-Xcxx ]] || return 0

@@ -74,8 +74,8 @@ simulate() {
     passed=$((passed + (worlds > broken ? worlds - broken : 0)))
 }
 
-# Runs tests one after the other: in one process, those that compute would delay those that wait for a response.
-# `swift test` would lock the build folder against a second run.
+# Runs tests one after the other: in one process, those that compute would delay those that wait for a
+# response. `swift test` would lock the build folder against a second run.
 # $1: the name of the log. $2: the folder of the test program. The rest: its options.
 run_tests() {
     timeout 1500 "$2/AMServerPackageTests.xctest" --testing-library swift-testing --no-parallel \
