@@ -80,7 +80,7 @@ struct EscapeTable: Sendable {
     }
 
     /// The end of the run of bytes from `from` on that need no escape.
-    @inline(__always)
+    @inline(always)
     private func plainEnd(_ bytes: Bytes, from: Int) -> Int {
         var i = from
         let keepsBeyond = beyond == .kept

@@ -106,7 +106,7 @@ extension HTMLEscape {
 
     /// Whether a byte needs no escape. Quotes and parentheses always do, so that the URL cannot end its
     /// quotes.
-    @inline(__always)
+    @inline(always)
     private static func isKept(_ bytes: Bytes, at: Int, keepsMarks: Bool) -> Bool {
         let byte = bytes[at]
         if HTMLNames.isLetter(byte) || HTMLNames.isDigit(byte) { return true }

@@ -100,34 +100,34 @@ enum HTMLNames {
         return GoUTF8.string(out)
     }
 
-    @inline(__always)
+    @inline(always)
     static func lower(_ byte: UInt8) -> UInt8 {
         byte >= UInt8(ascii: "A") && byte <= UInt8(ascii: "Z") ? byte | 0x20 : byte
     }
 
     /// Whether the bytes from `at` on are this lower-case word, without regard to case.
-    @inline(__always)
+    @inline(always)
     static func matches(_ bytes: Bytes, at: Int, _ word: StaticString) -> Bool {
         guard bytes.count - at >= word.utf8CodeUnitCount else { return false }
         for i in 0..<word.utf8CodeUnitCount where lower(bytes[at + i]) != word.utf8Start[i] { return false }
         return true
     }
 
-    @inline(__always)
+    @inline(always)
     static func isLetter(_ byte: UInt8) -> Bool {
         byte | 0x20 >= UInt8(ascii: "a") && byte | 0x20 <= UInt8(ascii: "z")
     }
 
-    @inline(__always)
+    @inline(always)
     static func isDigit(_ byte: UInt8) -> Bool { byte >= UInt8(ascii: "0") && byte <= UInt8(ascii: "9") }
 
-    @inline(__always)
+    @inline(always)
     static func isHexDigit(_ byte: UInt8) -> Bool {
         isDigit(byte) || (byte | 0x20 >= UInt8(ascii: "a") && byte | 0x20 <= UInt8(ascii: "f"))
     }
 
     /// Whether the byte is white space in HTML and CSS.
-    @inline(__always)
+    @inline(always)
     static func isSpace(_ byte: UInt8) -> Bool {
         byte == 0x20 || byte == 0x09 || byte == 0x0A || byte == 0x0C || byte == 0x0D
     }

@@ -47,7 +47,7 @@ extension HTMLTransition {
     }
 
     /// Whether an ASCII character may occur in a CSS name.
-    @inline(__always)
+    @inline(always)
     static func isNameCharacter(_ byte: UInt8) -> Bool {
         HTMLNames.isLetter(byte) || HTMLNames.isDigit(byte) || byte == UInt8(ascii: "-")
             || byte == UInt8(ascii: "_")

@@ -44,7 +44,7 @@ extension HTMLTransition {
         return (next, at + 1)
     }
 
-    @inline(__always)
+    @inline(always)
     private static func isScriptMark(_ byte: UInt8) -> Bool {
         switch Unicode.Scalar(byte) {
         case "\"", "`", "'", "/", "{", "}", "<", "-", "#": true
@@ -127,14 +127,14 @@ extension HTMLTransition {
     }
 
     /// Whether the byte may occur in a JavaScript name or number.
-    @inline(__always)
+    @inline(always)
     static func isIdentifierPart(_ byte: UInt8) -> Bool {
         HTMLNames.isLetter(byte) || HTMLNames.isDigit(byte) || byte == UInt8(ascii: "_")
             || byte == UInt8(ascii: "$")
     }
 
     /// Whether U+2028 or U+2029 begins at `at`.
-    @inline(__always)
+    @inline(always)
     static func isLineSeparator(_ bytes: Bytes, at: Int) -> Bool {
         bytes.count - at >= 3 && bytes[at] == 0xE2 && bytes[at + 1] == 0x80 && bytes[at + 2] & 0xFE == 0xA8
     }

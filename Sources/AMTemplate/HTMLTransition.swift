@@ -173,7 +173,7 @@ enum HTMLTransition {
     }
 
     /// Whether these characters are at `at`.
-    @inline(__always)
+    @inline(always)
     static func matches(_ bytes: Bytes, at: Int, _ word: StaticString) -> Bool {
         guard bytes.count - at >= word.utf8CodeUnitCount else { return false }
         for i in 0..<word.utf8CodeUnitCount where bytes[at + i] != word.utf8Start[i] { return false }

@@ -18,7 +18,7 @@ package struct TemplateParameters: Sendable {
     }
 
     /// The type of the argument at an index.
-    @inline(__always)
+    @inline(always)
     func type(at place: Int) -> TemplateType {
         place < types.count ? types[place] : types[types.count - 1]
     }

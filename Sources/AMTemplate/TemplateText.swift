@@ -13,7 +13,7 @@ package struct TemplateText: Sendable {
     let storage: Storage
 
     /// Creates a text from a string.
-    @inline(__always)
+    @inline(always)
     package init(_ string: String) { storage = .string(string) }
 
     /// Creates a text from bytes, which need not be UTF-8.

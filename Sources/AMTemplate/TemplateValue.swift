@@ -25,13 +25,13 @@ package enum TemplateValue: Sendable {
     case pointer(any TemplateObject)
 
     /// A plain `string`.
-    @inline(__always)
+    @inline(always)
     package static func text(_ text: String) -> TemplateValue { .string(TemplateText(text), .string) }
     /// A plain `string`.
-    @inline(__always)
+    @inline(always)
     package static func text(_ text: TemplateText) -> TemplateValue { .string(text, .string) }
     /// A plain `int`.
-    @inline(__always)
+    @inline(always)
     package static func integer(_ value: Int) -> TemplateValue { .int(Int64(value), .int) }
 
     /// The type; `interface {}` for a nil interface, nil for no value. For a pointer, the type of its target.

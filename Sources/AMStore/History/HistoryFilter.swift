@@ -89,7 +89,7 @@ struct HistoryFilter {
     }
 
     /// Reads an alert to its end.
-    @inline(__always)
+    @inline(always)
     private mutating func matchesAlert(_ fields: inout RowReader, _ block: HistoryBlock) -> Bool {
         let fingerprint = fields.fixed()
         var matches = fingerprint == query.fingerprint?.rawValue ?? fingerprint

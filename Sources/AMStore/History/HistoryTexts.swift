@@ -25,7 +25,7 @@ struct HistoryTexts {
     }
 
     /// Made for short texts: eight bytes at a time, the last ones overlapping. Its upper bits are the best.
-    @inline(__always)
+    @inline(always)
     private static func hash(_ text: UnsafeRawBufferPointer) -> UInt64 {
         func mix(_ hash: UInt64, _ word: UInt64) -> UInt64 {
             (hash ^ hash >> 32 ^ word) &* 0x9E37_79B9_7F4A_7C15

@@ -35,7 +35,7 @@ struct RowReader {
     /// Marks the row as damaged.
     mutating func reject() { isBroken = true }
 
-    @inline(__always)
+    @inline(always)
     mutating func byte() -> UInt8 {
         guard !isBroken, position < base.count else {
             isBroken = true
@@ -45,7 +45,7 @@ struct RowReader {
         return base[position]
     }
 
-    @inline(__always)
+    @inline(always)
     mutating func number() -> UInt64 {
         var value: UInt64 = 0
         var shift: UInt64 = 0
@@ -79,7 +79,7 @@ struct RowReader {
 
     /// The number of following elements, each of which takes at least `size` bytes. A number that cannot fit
     /// is an error.
-    @inline(__always)
+    @inline(always)
     mutating func count(ofSize size: Int) -> Int {
         let value = number()
         guard !isBroken, value <= UInt64((base.count - position) / size) else {
@@ -92,7 +92,7 @@ struct RowReader {
     mutating func hashes() -> [UInt64] { (0..<count(ofSize: 8)).map { _ in fixed() } }
 
     /// The bytes of a text, not copied.
-    @inline(__always)
+    @inline(always)
     mutating func piece() -> UnsafeRawBufferPointer {
         let length = count(ofSize: 1)
         defer { position += length }

@@ -28,7 +28,7 @@ package struct JSONReader {
     }
 
     /// The next byte that is not white space, without consuming it; nil at the end.
-    @inline(__always)
+    @inline(always)
     private mutating func peek() -> UInt8? {
         while position < bytes.count {
             let byte = bytes[position]
@@ -39,7 +39,7 @@ package struct JSONReader {
         return nil
     }
 
-    @inline(__always)
+    @inline(always)
     private mutating func need() throws(JSONError) -> UInt8 {
         guard let byte = peek() else { throw .end(at: bytes.count) }
         return byte

@@ -67,7 +67,7 @@ package enum JSONWriter {
     }
 
     /// Has top bits set if some byte of the word is zero.
-    @inline(__always)
+    @inline(always)
     private static func zeros(_ word: UInt64) -> UInt64 { (word &- ones) & ~word }
 
     private static func escape(_ byte: UInt8, isInvalid: Bool, last: UInt8, to out: inout [UInt8]) {

@@ -66,7 +66,7 @@ extension Timestamp {
     }
 
     /// The value of two digits; 255 or more if they are not digits.
-    @inline(__always)
+    @inline(always)
     private static func two(_ bytes: UnsafeRawBufferPointer, _ at: Int) -> Int {
         let high = bytes[at] &- UInt8(ascii: "0")
         let low = bytes[at + 1] &- UInt8(ascii: "0")
