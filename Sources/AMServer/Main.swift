@@ -153,7 +153,7 @@ enum Program {
             "(go=\(version.goVersion), platform=linux/\(version.architecture), user=, date=, tags=amserver)"
         sink.write(LogLine(.info, "Build context", [LogField("build_context", build)]))
         do throws(StartFailure) {
-            try Server.checkDescriptors(options)
+            try options.checkDescriptors()
             // Loading libcurl takes as long as reading the configuration.
             SystemThread.detached { _ = HTTPClient.libraryFailure }
             let server = try Server(options, features: features, sink: sink, zones: zones)

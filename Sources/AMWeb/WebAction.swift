@@ -87,6 +87,21 @@ package indirect enum WebAction: Sendable {
     }
 }
 
+/// The route of a request whose access is not checked yet. Query and body are read only after that check.
+package struct RouteMatch: Sendable {
+    package let access: Access
+    /// Takes the user of basic authentication.
+    package let route: @Sendable (_ user: String?) -> WebRoute
+
+    init(_ access: Access, route: @escaping @Sendable (_ user: String?) -> WebRoute) {
+        self.access = access
+        self.route = route
+    }
+
+    /// An error or a redirect of a router, for a request that reaches no endpoint.
+    init(_ route: WebRoute) { self.init(.user(.read)) { _ in route } }
+}
+
 /// What to do with a request, and how to count it.
 package struct WebRoute: Sendable {
     package var action: WebAction

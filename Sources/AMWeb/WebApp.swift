@@ -30,7 +30,7 @@ package struct VersionInfo: Sendable, Hashable {
     }
 }
 
-/// Options of the HTTP interface.
+/// What the flags say about the HTTP interface.
 package struct WebOptions: Sendable {
     /// Normalised: empty, or with one leading and no trailing slash.
     package let routePrefix: String
@@ -46,12 +46,8 @@ package struct WebOptions: Sendable {
     package var namesReceivers = false
     /// The feature `group-key-in-metrics`.
     package var namesGroups = false
-    /// nil: there is no history.
-    package var history: HistorySource?
-    package var historyStats: @Sendable () -> HistoryStats? = { nil }
     /// Whether `--web.ack-key-file` is given.
     package var hasAckLinks = false
-    package var journalWarnings: @Sendable () -> [String] = { [] }
     /// The feature `alert-names-in-metrics`.
     package var namesAlerts = false
     /// The value of `--alerts.per-alertname-limit`.
@@ -69,33 +65,49 @@ package struct WebOptions: Sendable {
     }
 }
 
+/// Reads what is in the storage folder, which a view of the engine does not show.
+package struct StorageReader: Sendable {
+    /// nil: there is no history.
+    package var history: HistorySource?
+    package var historyStats: @Sendable () -> HistoryStats? = { nil }
+    package var journalWarnings: @Sendable () -> [String] = { [] }
+    /// The size of all files. Unit: bytes.
+    package var size: @Sendable () -> Int = { 0 }
+
+    package init() {}
+}
+
 /// The HTTP interface: decides what to do with each request. It uses no socket and no clock.
 package struct WebApp: Sendable {
     package let options: WebOptions
     package let live: LiveUpdates
+    let storage: StorageReader
 
-    package init(_ options: WebOptions) {
+    package init(_ options: WebOptions, storage: StorageReader = StorageReader()) {
         self.options = options
+        self.storage = storage
         live = LiveUpdates(options)
     }
 
-    /// - Parameter user: The one of basic authentication. It does not count for links, which skip that check.
-    package func route(_ request: HTTPRequest, user: String? = nil) -> WebRoute {
+    /// Finds the route of a request by its method and path alone.
+    package func match(_ request: HTTPRequest) -> RouteMatch {
         guard let sent = RequestTarget(request.target) else {
-            return WebRoute(.answer(Responses.plain(400, "400 Bad Request")))
+            return RouteMatch(WebRoute(.answer(Responses.plain(400, "400 Bad Request"))))
         }
         // A redirect to the clean path would lose posted data: most clients follow with a GET or not at all.
         let target = sent.cleaned
-        if let link = AckEndpoint(request, target, options) { return link.route() }
+        if let link = LinkRouter.match(request, target, in: self) { return link }
         if target.path == options.routePrefix + "/api/v2" {
-            return WebRoute(
-                .answer(Responses.redirect(301, to: target.path + "/" + target.querySuffix, request.method)))
+            let location = target.path + "/" + target.querySuffix
+            return RouteMatch(WebRoute(.answer(Responses.redirect(301, to: location, request.method))))
         }
-        if target.path.hasPrefix(options.routePrefix + "/api/v2/") {
+        if target.path.hasPrefix(options.routePrefix + Endpoint.v2Root) {
             let path = String(target.path.dropFirst(options.routePrefix.count))
-            return APIRouter(options: options, request: request, target: target, path: path, basicUser: user)
-                .route()
+            return APIRouter(app: self, request: request, target: target, path: path).match()
         }
-        return PageRouter(options: options, live: live, request: request, target: target).route()
+        return PageRouter(app: self, request: request, target: target).match()
     }
+
+    /// What to do with a request that is allowed and has no user.
+    package func route(_ request: HTTPRequest) -> WebRoute { match(request).route(nil) }
 }

@@ -14,23 +14,19 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct EngineLoopTests {
     /// Starts an engine. Inputs that are in the inbox already are taken in its first turns.
     private static func start(_ inbox: Inbox, in folder: TestFolder) throws {
-        let now = SystemClock.now()
-        let settings = Settings(route: Route(receiver: "a"), receivers: [Receiver(name: "a")])
-        let value = Alertmanager(
-            options: EngineOptions(dispatchAt: now.steady), settings: settings,
-            randomSource: SeededRandom(seed: 3), now: now)
-        let views = ViewPublisher(value, inbox)
-        let exporter = SnapshotExporter(
-            SnapshotFiles(directory: folder.path), files: value.stateFiles, inbox, log: { _ in })
-        let journal = JournalMonitor(
-            try SQLiteJournal.open(directory: folder.path, at: now.wall), inbox, views, exporter,
-            retryInterval: .seconds(5), log: { _ in })
-        let loop = EngineLoop(
-            value,
-            EngineLoop.Parts(
-                inbox: inbox, views: views, journal: journal, exporter: exporter, deliver: { _ in },
-                cancel: { _ in }, log: { _ in }))
-        SystemThread.detached { loop.run() }
+        folder.write("alertmanager.yml", "route: {receiver: a}\nreceivers: [{name: a}]")
+        let options = try TestNode.options([
+            "--config.file=\(folder.path)/alertmanager.yml", "--storage.path=\(folder.path)/data",
+            "--cluster.listen-address=", "--history.retention=0s",
+        ])
+        let services = Services(
+            options, try FeatureFlags(options.features), TestLog().sink(), ZoneFiles.database(),
+            externalURL: "http://127.0.0.1", started: SystemClock.now())
+        // The receiver has no integrations.
+        services.clients.stop()
+        let file = ConfigurationFile(options, services.features, services.zones, log: services.log)
+        let configuration = try file.loadFirst()
+        _ = RunningEngine(services, inbox, try SQLiteJournal.start(options), nil, file, configuration)
     }
 
     @Test func `restoring state change by change gives the same engine as restoring it at once`() throws {

@@ -114,7 +114,7 @@ struct OnCallTests {
 
     @Test func `only the path of links needs no user`() {
         let targets = [link, "/ack/../api/v2/silences", "/ack/%2e%2e/metrics", "/acknowledge", "/?/ack/"]
-        #expect(targets.filter { server.app.isForAckLink(HTTPRequest("GET", $0)) } == [link])
+        #expect(targets.filter { server.app.match(HTTPRequest("GET", $0)).access.isSigned } == [link])
     }
 
     @Test(arguments: ["", "short", key + "\nshort", "# " + key, key + "\0"])

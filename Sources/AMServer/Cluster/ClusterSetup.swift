@@ -62,7 +62,7 @@ struct ClusterSetup {
     }
 
     private static func checkIntervals(_ options: ClusterOptions) throws(StartFailure) {
-        try Server.checkPositive(
+        try ServerOptions.checkPositive(
             [
                 ("PeerTimeout", "cluster.peer-timeout", options.peerTimeout),
                 ("PeersResolveTimeout", "cluster.peers-resolve-timeout", options.resolveTimeout),

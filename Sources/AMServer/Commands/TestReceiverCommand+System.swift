@@ -14,15 +14,10 @@ extension TestReceiverCommand.Environment {
         return TestReceiverCommand.Environment(
             files: .system, zones: zones, now: { SystemClock.now() },
             context: { externalURL in
-                let clients = NetworkClients(environment: Server.proxyEnvironment())
-                let fallbacks = TemplateFallbacks(log: log)
-                var context = Server.integrationContext(clients.http, externalURL, log)
-                context.localZone = local
-                context.noteTemplateFailure = { fallbacks.note($0, $1) }
-                let refusedRecipients = RefusedRecipients(log: log)
-                context.noteRefusedRecipient = { refusedRecipients.note($0, $1, $2) }
-                context.mail = clients.mailConnector(local)
-                return context
+                IntegrationContext(
+                    NetworkClients(environment: ProcessEnvironment.proxiesAndTrust),
+                    TemplateFallbacks(log: log),
+                    RefusedRecipients(log: log), externalURL: externalURL, zone: local, log: log)
             })
     }
 }

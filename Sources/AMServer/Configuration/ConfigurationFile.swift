@@ -3,32 +3,33 @@ import AMCore
 import AMNotify
 import AMTemplate
 import AMText
+import AMWeb
 
 /// The configuration file of the server. Loads it and logs what is wrong with it.
 struct ConfigurationFile: Sendable {
-    /// The flags that concern the file.
-    struct Options {
-        var path: String
-        var retention: GoDuration
-        /// Whether a template that cannot work is refused, instead of only logged.
-        var isStrictWithTemplates: Bool
-        var ackKeyFile = ""
-        /// Whether the server refuses acknowledgements, so that its messages must offer no link.
-        var isReadOnly = false
-    }
-
-    private let options: Options
+    private let options: ServerOptions
     private let loader: ConfigurationLoader<any Integration>
     private let templateLoading: TemplateLoading
     private let log: @Sendable (LogLine) -> Void
 
     init(
-        _ options: Options, environment: DecodingEnvironment, log: @escaping @Sendable (LogLine) -> Void
+        _ options: ServerOptions, _ features: FeatureFlags, _ zones: ZoneDatabase,
+        log: @escaping @Sendable (LogLine) -> Void
     ) {
         self.options = options
         self.log = log
-        loader = ConfigurationLoader(catalogue: .known, environment: environment)
-        templateLoading = TemplateLoading(zones: environment.zones)
+        loader = ConfigurationLoader(
+            catalogue: .known, environment: DecodingEnvironment(dialect: features.dialect, zones: zones))
+        templateLoading = TemplateLoading(zones: zones)
+    }
+
+    /// Loads the configuration with which the server starts.
+    func loadFirst() throws(StartFailure) -> LoadedConfiguration {
+        do throws(LoadFailure) {
+            return try load(isReload: false)
+        } catch {
+            throw error.asStartFailure
+        }
     }
 
     /// Reads the file and its templates, and creates the integrations.
@@ -48,7 +49,7 @@ struct ConfigurationFile: Sendable {
                 }
             // A start that cannot read its file logs the error when it exits.
             if isReload || error.step == .applying {
-                let fields = [LogField("file", options.path), LogField("err", error.text)]
+                let fields = [LogField("file", options.configFile), LogField("err", error.text)]
                 log(LogLine(.error, words, component: "configuration", fields))
             }
             throw error
@@ -69,9 +70,10 @@ struct ConfigurationFile: Sendable {
         let collector = try collector(configuration.tracing)
         let loaded: LoadedConfiguration
         do throws(LoadedConfiguration.ReceiverError) {
+            // A server that refuses acknowledgements must offer no link in its messages.
             loaded = try LoadedConfiguration(
                 configuration, IntegrationResources(files: .system, templates: templates),
-                collector: collector, ackKeys: options.isReadOnly ? nil : ackKeys)
+                collector: collector, ackKeys: options.interface.isReadOnly ? nil : ackKeys)
         } catch {
             throw LoadFailure(step: .applying, text: error.text)
         }
@@ -81,7 +83,7 @@ struct ConfigurationFile: Sendable {
 
     private func read() throws(LoadFailure) -> Configuration<any Integration> {
         do throws(ConfigError) {
-            return try loader.load(path: options.path, files: .system)
+            return try loader.load(path: options.configFile, files: .system)
         } catch {
             throw LoadFailure(step: .reading, text: error.text)
         }
@@ -140,7 +142,7 @@ struct ConfigurationFile: Sendable {
     }
 
     private func logProgress(_ words: String) {
-        log(LogLine(.info, words, component: "configuration", [LogField("file", options.path)]))
+        log(LogLine(.info, words, component: "configuration", [LogField("file", options.configFile)]))
     }
 }
 

@@ -51,9 +51,3 @@ struct FeatureFlags {
         dialect = isClassic ? .classic : isStrict ? .utf8 : .fallback
     }
 }
-
-/// The error of a failed start.
-struct StartFailure: Error {
-    var text: String
-    init(_ text: String) { self.text = text }
-}

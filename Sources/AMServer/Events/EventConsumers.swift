@@ -9,8 +9,23 @@ import AMText
 
 /// Where the engine's events go: to the history and to the event recorder, if they are on.
 struct EventConsumers: Sendable {
-    var history: History?
-    var recorder: EventRecorder?
+    private(set) var history: History?
+    private(set) var recorder: EventRecorder?
+
+    /// Starts the history and the event recorder, as far as the flags ask for them.
+    init(_ services: Services, _ cluster: ClusterSettings?, _ configuration: LoadedConfiguration) {
+        let options = services.options
+        if options.history.retention > .zero {
+            history = History(
+                folder: options.storagePath, node: cluster?.gossip.name.description ?? "", options.history,
+                log: services.log)
+        }
+        if services.features.recordsEvents {
+            recorder = EventRecorder(
+                configuration.eventRecorder, client: services.clients.http, log: services.log)
+        }
+        note(.loaded)
+    }
 
     /// The events that the engine has to report.
     var scope: EventScope { recorder != nil ? .all : history != nil ? .changes : .off }
@@ -33,27 +48,6 @@ struct EventConsumers: Sendable {
     func close() {
         history?.close()
         recorder?.close()
-    }
-}
-
-extension Server.Running {
-    /// Starts the history and the event recorder, as far as the flags ask for them.
-    func withEvents(
-        _ options: ServerOptions, _ features: FeatureFlags, _ cluster: ClusterSettings?,
-        _ configuration: LoadedConfiguration
-    ) -> Self {
-        var running = self
-        if options.history.retention > .zero {
-            running.events.history = History(
-                folder: options.storagePath, node: cluster?.gossip.name.description ?? "", options.history,
-                log: log)
-        }
-        if features.recordsEvents {
-            running.events.recorder = EventRecorder(
-                configuration.eventRecorder, client: clients.http, log: log)
-        }
-        running.events.note(.loaded)
-        return running
     }
 }
 

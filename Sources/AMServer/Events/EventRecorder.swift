@@ -34,9 +34,10 @@ final class EventRecorder: Sendable {
 
     init(_ settings: EventRecorderSettings, client: HTTPClient, log: @escaping @Sendable (LogLine) -> Void) {
         self.log = log
+        var system = SystemRandomNumberGenerator()
         context = OutputContext(
-            schema: EventSchema(instance: ExternalURL.hostName(), seed: Server.seed()), client: client,
-            environment: Server.trustEnvironment())
+            schema: EventSchema(instance: ExternalURL.hostName(), seed: system.next()), client: client,
+            environment: ProcessEnvironment.trust)
         let workers = OutputSettings.all(in: settings).map(start)
         let startup = QueuedEvent(.alertmanagerStartupEvent, at: SystemClock.wall(), position: 0)
         for worker in workers { worker.submit([startup]) }

@@ -3,7 +3,6 @@ import AMCore
 import AMSystem
 import AMText
 import AMWeb
-import Glibc
 import Synchronization
 
 extension ServerOptions {
@@ -71,7 +70,6 @@ final class InterfaceSetup: Sendable {
         options.peerTimeout = server.cluster.peerTimeout
         options.retention = server.retention
         options.storagePath = server.storagePath
-        options.storageBytes = { [self] in storageBytes }
         return options
     }
 
@@ -90,12 +88,5 @@ final class InterfaceSetup: Sendable {
         let loaded = try InterfaceDefaults.read(
             path: server.interfaceDefaultsFile, files: .system, zones: zones)
         defaults.withLock { $0 = loaded }
-    }
-
-    private var storageBytes: Int {
-        ProcessReader.names(in: server.storagePath).reduce(0) { sum, name in
-            var status = stat()
-            return stat(server.storagePath + "/" + name, &status) == 0 ? sum + status.st_size : sum
-        }
     }
 }

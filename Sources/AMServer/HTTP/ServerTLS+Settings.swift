@@ -6,7 +6,7 @@ extension ServerTLS {
     init(_ settings: ServerTLSSettings, _ material: ServerTLSSettings.Material) {
         self.init(certificate: material.certificate, key: material.key)
         clientCA = material.clientCA
-        environment = Server.trustEnvironment()
+        environment = ProcessEnvironment.trust
         clientAuth =
             switch material.policy {
             case .none: .noClientCert

@@ -56,6 +56,18 @@ final class WebAccessControl: @unchecked Sendable {
         adopt(configuration)
     }
 
+    /// The access control that the flags ask for.
+    static func start(
+        _ options: ServerOptions, log: @escaping @Sendable (LogLine) -> Void
+    ) throws(StartFailure) -> WebAccessControl {
+        do throws(ConfigError) {
+            return try WebAccessControl(path: options.webConfigFile, log: log)
+        } catch {
+            log(LogLine(.error, "Listen error", [LogField("err", error.text)]))
+            throw StartFailure("alertmanager: HTTP listener failed: \(error.text)")
+        }
+    }
+
     /// Whether TLS is configured. Fixed at the start, as the sockets are.
     var usesTLS: Bool {
         lock.inside {
@@ -64,8 +76,22 @@ final class WebAccessControl: @unchecked Sendable {
         }
     }
 
-    /// The log line about the rate limit, if there is one.
-    var rateLimitLine: LogLine? {
+    /// The log lines of a server that has begun to listen.
+    func startLines(addresses: [String]) -> [LogLine] {
+        let usesTLS = usesTLS
+        let offersHTTP2 = usesTLS && (try? tls().get().offersHTTP2) == true
+        var lines = rateLimitLine.map { [$0] } ?? []
+        for address in addresses {
+            lines.append(LogLine(.info, "Listening on", [LogField("address", address)]))
+            lines.append(
+                LogLine(
+                    .info, usesTLS ? "TLS is enabled." : "TLS is disabled.",
+                    [LogField("http2", .bool(offersHTTP2)), LogField("address", address)]))
+        }
+        return lines
+    }
+
+    private var rateLimitLine: LogLine? {
         lock.inside {
             guard let limit = security.rateLimit, limit.interval > .zero else { return nil }
             return LogLine(
@@ -109,8 +135,7 @@ final class WebAccessControl: @unchecked Sendable {
     }
 
     /// Whether a request is allowed.
-    /// - Parameter isSigned: Whether its handler checks a signature, so that it needs no user.
-    func decide(_ request: HTTPRequest, isSigned: Bool = false, at now: SteadyTime) -> Decision {
+    func decide(_ request: HTTPRequest, needing access: Access, at now: SteadyTime) -> Decision {
         guard !path.isEmpty else { return .allowed(WebSecurity()) }
         return lock.inside {
             refresh()
@@ -119,7 +144,7 @@ final class WebAccessControl: @unchecked Sendable {
                 return .denied(ServerResponses.misconfigured)
             }
             if bucket?.allow(at: now) == false { return .denied(WebSecurity.tooManyRequests) }
-            if isSigned { return .allowed(security) }
+            if access.isSigned { return .allowed(security) }
             switch security.decide(request, cache) {
             case .allowed: return .allowed(security)
             case .denied(let answer): return .denied(answer)

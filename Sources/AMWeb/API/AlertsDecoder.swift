@@ -274,10 +274,10 @@ extension AlertsDecoder {
     }
 
     private var byte: UInt8 {
-        @inline(__always) get { base.load(fromByteOffset: at, as: UInt8.self) }
+        @inline(always) get { base.load(fromByteOffset: at, as: UInt8.self) }
     }
 
-    @inline(__always)
+    @inline(always)
     private mutating func skipSpace() {
         while at < count {
             let byte = byte
@@ -288,7 +288,7 @@ extension AlertsDecoder {
     }
 
     /// Reads a key and its colon.
-    @inline(__always)
+    @inline(always)
     private mutating func key() throws(BodyFault) -> UnsafeRawBufferPointer {
         skipSpace()
         guard at < count else { throw Self.end }
@@ -304,7 +304,7 @@ extension AlertsDecoder {
     }
 
     /// Reads the comma or brace after a member.
-    @inline(__always)
+    @inline(always)
     private mutating func isLastMember() throws(BodyFault) -> Bool {
         skipSpace()
         guard at < count else { throw Self.end }
@@ -316,7 +316,7 @@ extension AlertsDecoder {
     }
 
     /// Reads a string and decodes it; its bytes stay valid until the alert ends.
-    @inline(__always)
+    @inline(always)
     private mutating func string() throws(BodyFault) -> UnsafeRawBufferPointer {
         let start = at + 1
         var i = start
@@ -387,7 +387,7 @@ extension AlertsDecoder {
     }
 
     /// The field of a key, as Go's encoding/json matches it: ASCII letters in any case.
-    @inline(__always)
+    @inline(always)
     private static func field(_ key: UnsafeRawBufferPointer) -> Field? {
         switch key.count {
         case 6:
@@ -404,7 +404,7 @@ extension AlertsDecoder {
 /// Matches keys of JSON objects.
 enum JSONKey {
     /// Whether a key has the letters of a field's name, in any case.
-    @inline(__always)
+    @inline(always)
     static func matches(_ key: UnsafeRawBufferPointer, _ name: StaticString) -> Bool {
         guard key.count == name.utf8CodeUnitCount else { return false }
         for i in 0..<key.count {

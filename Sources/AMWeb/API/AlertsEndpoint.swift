@@ -3,11 +3,10 @@ internal import AMCore
 internal import AMText
 
 /// GET /alerts.
-struct AlertsEndpoint {
-    let options: WebOptions
-
-    func get(_ query: AlertQuery, _ revalidation: Revalidation) -> WebAction {
-        let zone = options.localZone
+enum AlertsEndpoint {
+    static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let query = try call.reader.alerts()
+        let (zone, revalidation) = (call.options.localZone, call.revalidation)
         return .read { context in
             let (view, now) = (context.view, context.now.wall)
             let slots = view.select(query, at: now)

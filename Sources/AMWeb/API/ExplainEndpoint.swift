@@ -4,11 +4,10 @@ internal import AMText
 
 /// GET /api/amserver/v1/explain: alerts with everything that is known about their groups.
 /// Shape: a list of `{"alert":…,"groups":[…]}`, the alert as in GET /api/v2/alerts, by fingerprint.
-struct ExplainEndpoint {
-    let options: WebOptions
-
-    func get(_ query: AlertQuery) -> WebAction {
-        .read { [zone = options.localZone] context in
+enum ExplainEndpoint {
+    static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let query = try call.reader.alerts()
+        return .read { [zone = call.options.localZone] context in
             let slots = context.view.select(query, at: context.now.wall)
             return StreamedBody.answer(ExplanationList(context, slots, zone: zone))
         }

@@ -3,11 +3,10 @@ internal import AMCore
 internal import AMText
 
 /// GET /alerts/groups.
-struct GroupsEndpoint {
-    let options: WebOptions
-
-    func get(_ query: AlertQuery, muted: Bool, _ revalidation: Revalidation) -> WebAction {
-        let zone = options.localZone
+enum GroupsEndpoint {
+    static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let (query, muted) = (try call.reader.alerts(), call.query.bool("muted", default: true))
+        let (zone, revalidation) = (call.options.localZone, call.revalidation)
         return .read { context in
             let (view, now) = (context.view, context.now.wall)
             let groups = view.groups(query, muted: muted, at: now)

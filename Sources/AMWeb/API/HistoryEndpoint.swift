@@ -7,22 +7,20 @@ internal import Synchronization
 package typealias HistorySource = @Sendable (HistoryQuery) -> Result<HistoryPage, HistoryFailure>
 
 /// GET /api/amserver/v1/history: one page of records, or all of them as lines.
-struct HistoryEndpoint {
+enum HistoryEndpoint {
     private static let exportType = "application/x-ndjson"
     /// Limit: the records of a page.
     private static let mostRecords = 10_000
 
-    let options: WebOptions
-
-    func get(_ request: HTTPRequest, _ reader: inout QueryReader) throws(APIError) -> WebAction {
-        guard let source = options.history else {
+    static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        guard let source = call.app.storage.history else {
             return .answer(Responses.problem(503, "the history is off: --history.retention is 0"))
         }
-        let query = try Self.query(&reader)
+        let query = try Self.query(&call.reader)
         let isExport =
-            try reader.query.value("format", "json or ndjson") { ["json": false, "ndjson": true][$0] }
-            ?? request.headers.values("Accept").contains { $0.lowercased().contains(Self.exportType) }
-        let total = reader.query.last("limit") == nil ? Int.max : query.limit
+            try call.query.value("format", "json or ndjson") { ["json": false, "ndjson": true][$0] }
+            ?? call.request.headers.values("Accept").contains { $0.lowercased().contains(Self.exportType) }
+        let total = call.query.last("limit") == nil ? Int.max : query.limit
         return .read { _ in
             switch source(query) {
             case .failure(let failure): Responses.problem(503, Self.text(failure))

@@ -3,12 +3,10 @@ internal import AMCore
 internal import AMText
 
 /// POST /alerts.
-struct PostAlerts {
-    let options: WebOptions
-
-    func post(_ request: HTTPRequest) -> WebAction {
+enum PostAlerts {
+    static func post(_ call: inout EndpointCall) -> WebAction {
+        let (request, options) = (call.request, call.options)
         if let refusal = RequestBody.problem(request, name: "alerts") { return .answer(refusal) }
-        let options = options
         return .decode { context in Self.take(request.body, options, context) }
     }
 

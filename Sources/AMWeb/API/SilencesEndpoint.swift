@@ -5,8 +5,16 @@ internal import AMText
 /// The operations on silences.
 enum SilencesEndpoint {
     /// GET /silences.
-    /// - Parameter warns: Whether silences that never have an effect get a member `warning`.
-    static func list(_ query: SilenceQuery, _ revalidation: Revalidation, warns: Bool = false) -> WebAction {
+    static func list(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        list(try call.reader.silences(), call.revalidation, warns: false)
+    }
+
+    /// GET /api/amserver/v1/silences: those that never have an effect get a member `warning`.
+    static func listWithWarnings(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        list(try call.reader.silences(), call.revalidation, warns: true)
+    }
+
+    private static func list(_ query: SilenceQuery, _ revalidation: Revalidation, warns: Bool) -> WebAction {
         .read { context in
             let found = context.view.silences(query, at: context.now.wall)
             if let odd = found.first(where: { $0.matcherSets.count > 1 }) { return tooManySets(odd) }
@@ -17,8 +25,10 @@ enum SilencesEndpoint {
     }
 
     /// GET /silence/{id}.
-    static func get(id: String) -> WebAction {
-        .read { context in
+    static func get(_ call: inout EndpointCall) -> WebAction {
+        let id = call.parameter
+        guard UUIDForm.isValid(id) else { return .answer(invalid(id: id)) }
+        return .read { context in
             guard let silence = context.view.silence(id: id) else { return Responses.empty(404) }
             if silence.matcherSets.count > 1 { return tooManySets(silence) }
             var body: [UInt8] = []
@@ -29,8 +39,10 @@ enum SilencesEndpoint {
     }
 
     /// DELETE /silence/{id}.
-    static func delete(id: String, by actor: String?) -> WebAction {
-        .input({ .expireSilence(id: id, $0, user: actor) }) { reply in
+    static func delete(_ call: inout EndpointCall) -> WebAction {
+        let (id, actor) = (call.parameter, call.actor)
+        guard UUIDForm.isValid(id) else { return .answer(invalid(id: id)) }
+        return .input({ .expireSilence(id: id, $0, user: actor) }) { reply in
             switch reply {
             case .notFound: Responses.empty(404)
             case .refused(let text): Responses.problem(500, text)
@@ -41,9 +53,10 @@ enum SilencesEndpoint {
         }
     }
 
-    /// POST /silences.
-    /// - Parameter user: Replaces the posted author.
-    static func post(_ request: HTTPRequest, user: String?, by actor: String?) -> WebAction {
+    /// POST /silences. A user whom the proxy names replaces the posted author.
+    static func post(_ call: inout EndpointCall) -> WebAction {
+        let (request, actor) = (call.request, call.actor)
+        let user = call.options.interface.user(of: request)
         if let refusal = RequestBody.problem(request, name: "silence") { return .answer(refusal) }
         return .decode { context in
             do throws(BodyFault) {
@@ -80,6 +93,10 @@ enum SilencesEndpoint {
         case .unavailable(let text): return Responses.problem(503, text)
         case .done, .alerts: return Responses.empty(200)
         }
+    }
+
+    private static func invalid(id: String) -> HTTPResponse {
+        Responses.framework(422, code: 601, "silenceID in path must be of type uuid: \(Quote.quote(id))")
     }
 
     private static func notKept(_ failure: String) -> String {

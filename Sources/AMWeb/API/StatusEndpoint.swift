@@ -4,11 +4,9 @@ internal import AMGossip
 internal import AMText
 
 /// GET /status.
-struct StatusEndpoint {
-    let options: WebOptions
-
-    func get() -> WebAction {
-        let options = options
+enum StatusEndpoint {
+    static func get(_ call: inout EndpointCall) -> WebAction {
+        let (options, storage) = (call.options, call.app.storage)
         return .read { context in
             var body = Array("{\"cluster\":{".utf8)
             Self.append(context.view.cluster, to: &body)
@@ -33,7 +31,7 @@ struct StatusEndpoint {
             JSONText.append("revision", version.revision, to: &body)
             JSONText.append("version", version.version, to: &body)
             body.append(UInt8(ascii: "}"))
-            let ofStorage = options.journalWarnings() + (options.historyStats()?.warnings ?? [])
+            let ofStorage = storage.journalWarnings() + (storage.historyStats()?.warnings ?? [])
             Self.append(warnings: (context.view.cluster?.warnings ?? []) + ofStorage, to: &body)
             body.append(contentsOf: "}\n".utf8)
             return Responses.json(200, body)
@@ -68,8 +66,9 @@ struct StatusEndpoint {
 /// GET /receivers.
 enum ReceiversEndpoint {
     /// All configured receivers whose labels satisfy the matchers, in the order of the file.
-    static func get(matchers: [Matcher]) -> WebAction {
-        .read { context in
+    static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let matchers = try call.reader.receiverMatchers()
+        return .read { context in
             var body: [UInt8] = [UInt8(ascii: "[")]
             for receiver in context.view.settings.receivers where receiver.satisfies(matchers) {
                 body.append(contentsOf: (body.count > 1 ? ",{\"labels\":" : "{\"labels\":").utf8)

@@ -3,19 +3,17 @@ internal import AMCore
 internal import AMText
 
 /// GET /api/amserver/v1/alerts: the alerts that have changed since a revision, or all of them.
-struct AlertChangesEndpoint {
-    let options: WebOptions
-    let live: LiveUpdates
-
-    func get(_ request: HTTPRequest, _ reader: inout QueryReader) throws(APIError) -> WebAction {
-        let query = try reader.alerts()
-        let since = reader.query.last("since").flatMap(live.number)
-        if query.selectsAll, let since, let until = reader.query.last("until").flatMap(live.number),
+enum AlertChangesEndpoint {
+    static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let (options, live) = (call.options, call.app.live)
+        let query = try call.reader.alerts()
+        let since = call.query.last("since").flatMap(live.number)
+        if query.selectsAll, let since, let until = call.query.last("until").flatMap(live.number),
             let prepared = live.preparedChanges(since: since, until: until)
         {
-            return .answer(Compression.isWanted(request) ? prepared.compressed : prepared.plain)
+            return .answer(Compression.isWanted(call.request) ? prepared.compressed : prepared.plain)
         }
-        return .read { [options, live] context in
+        return .read { context in
             let (revision, changes) = live.changes(since: since, context)
             return StreamedBody.answer(
                 RoutedAlertList(changes, matching: query, revision: live.text(revision), context, options))

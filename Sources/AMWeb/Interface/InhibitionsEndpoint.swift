@@ -4,7 +4,8 @@ internal import AMText
 
 /// GET /api/amserver/v1/inhibitions: the inhibition rules and the alerts that they inhibit now.
 enum InhibitionsEndpoint {
-    static func get(_ query: QueryParameters) throws(APIError) -> WebAction {
+    static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let query = call.query
         let fingerprint = try query.fingerprint()
         let limit = try query.value("limit", "a number that is not negative") { UInt32($0) } ?? 100
         return .read { context in

@@ -19,18 +19,11 @@ package struct InterfaceOptions: Sendable {
     package var peerTimeout = GoDuration.zero
     package var retention = GoDuration.zero
     package var storagePath = ""
-    /// The current size of the files in the storage folder.
-    package var storageBytes: @Sendable () -> Int = { 0 }
 
     package init() {}
 
     /// The user that the proxy has named. The last header counts: a proxy may add its own to the client's.
     package func user(of request: HTTPRequest) -> String? {
         request.headers.values(userHeader).last.flatMap { $0.isEmpty ? nil : $0 }
-    }
-
-    /// The response to a request that would change a silence; nil: such requests are allowed.
-    var readOnlyRefusal: HTTPResponse? {
-        isReadOnly ? Responses.problem(403, "this server is read-only (--web.read-only)") : nil
     }
 }

@@ -7,9 +7,9 @@ enum IntervalsEndpoint {
     /// The week in which daylight saving time ends has one more hour.
     private static let week = GoDuration.hours(7 * 24 + 1)
 
-    /// - Parameter from: When the calendar begins; nil: now.
-    static func get(from: Timestamp?) -> WebAction {
-        .read { context in
+    static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let from = try call.query.time("from")
+        return .read { context in
             let now = context.now.wall
             let start = from ?? now
             let muted = routeIDs(by: \.muteTimeIntervals, context.view)

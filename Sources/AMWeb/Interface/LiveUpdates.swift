@@ -55,7 +55,11 @@ package final class LiveUpdates: Sendable {
     package func pause() { announced.withLock { $0 = nil } }
 
     /// GET /api/amserver/v1/stream.
-    func openStream(_ context: ResponseContext) -> HTTPResponse {
+    static func stream(_ call: inout EndpointCall) -> WebAction {
+        .read { [live = call.app.live] in live.openStream($0) }
+    }
+
+    private func openStream(_ context: ResponseContext) -> HTTPResponse {
         guard let body = streams.open(at: context.now) else {
             let limit = options.interface.maxStreams
             return Responses.problem(503, "no more than \(limit) streams may be open (--web.max-streams)")

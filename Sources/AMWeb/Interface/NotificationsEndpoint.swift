@@ -5,8 +5,9 @@ internal import AMText
 /// What was sent, what has failed, and what comes next.
 enum NotificationsEndpoint {
     /// GET /api/amserver/v1/groups: groups as `explain` shows them, with what they wait for.
-    static func groups(_ reader: inout QueryReader, _ options: WebOptions) throws(APIError) -> WebAction {
-        let (query, fingerprint) = (try reader.alerts(), try reader.query.fingerprint())
+    static func groups(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let (query, fingerprint) = (try call.reader.alerts(), try call.query.fingerprint())
+        let peerTimeout = call.options.interface.peerTimeout
         return .read { context in
             let (view, now) = (context.view, context.now.wall)
             let indices =
@@ -20,7 +21,7 @@ enum NotificationsEndpoint {
                 view.groups[Int(index)].map { ($0, index, muting.muting(route: $0.route).until) }
             }
             return ObjectList(groups) { group, index, mutedUntil in
-                let wait = view.wait(of: group, peerTimeout: options.interface.peerTimeout, at: now)
+                let wait = view.wait(of: group, peerTimeout: peerTimeout, at: now)
                 var out = ExplainEndpoint.object(view.explain(group, index: index, at: now)) {
                     wait == .suppressed || wait == .timeInterval ? nil : view.repeatTime(of: $0, in: group)
                 }
@@ -33,7 +34,7 @@ enum NotificationsEndpoint {
     }
 
     /// GET /api/amserver/v1/failures.
-    static func failures() -> WebAction {
+    static func failures(_: inout EndpointCall) -> WebAction {
         .read { context in
             ObjectList(context.view.failingIntegrations()) { integration in
                 var out = JSONObject()

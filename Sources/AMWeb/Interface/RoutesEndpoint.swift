@@ -13,7 +13,7 @@ struct RoutesEndpoint {
     }
 
     /// GET /api/amserver/v1/routes.
-    static func tree() -> WebAction {
+    static func tree(_: inout EndpointCall) -> WebAction {
         .read { context in
             let (view, now) = (context.view, context.now.wall)
             var endpoint = RoutesEndpoint(view, at: now)
@@ -25,8 +25,8 @@ struct RoutesEndpoint {
     }
 
     /// POST /api/amserver/v1/routes/test.
-    static func test(_ request: HTTPRequest) -> WebAction {
-        PostedObject.read(request, name: "labels") { (body, context) throws(APIError) in
+    static func test(_ call: inout EndpointCall) -> WebAction {
+        PostedObject.read(call.request, name: "labels") { (body, context) throws(APIError) in
             let labels = try body.member("labels", "an object of strings", labelSet)
             let moment = try body.member("at", "an RFC 3339 time", default: context.now.wall) {
                 $0.string.flatMap { try? Timestamp.parseAPI($0).moment }

@@ -3,23 +3,14 @@ internal import AMCore
 internal import AMText
 
 /// What the web interface learns about the server itself.
-struct ServerStateEndpoint {
-    private static let features = [
-        "ack", "alerts", "explain", "failures", "groups", "inhibitions", "intervals", "preview", "routes",
-        "status", "stream",
-    ]
-
-    let options: WebOptions
-
+enum ServerStateEndpoint {
     /// GET /api/amserver/v1/bootstrap.
-    func bootstrap(_ request: HTTPRequest) -> WebAction {
-        let interface = options.interface
+    static func bootstrap(_ call: inout EndpointCall) -> WebAction {
+        let (app, request) = (call.app, call.request)
+        let interface = app.options.interface
         return .read { context in
-            var features = Self.features
-            if options.history != nil { features.append("history") }
-            if !context.view.settings.rotations.isEmpty { features.append("oncall") }
             var out = head(context)
-            out.texts("features", features.sorted())
+            out.texts("features", Endpoint.features(of: app, context.view))
             out.bool("readOnly", interface.isReadOnly)
             out.textIfAny("user", interface.user(of: request) ?? "")
             out.counts(
@@ -31,27 +22,28 @@ struct ServerStateEndpoint {
     }
 
     /// GET /api/amserver/v1/status.
-    func status() -> WebAction {
-        .read { context in
+    static func status(_ call: inout EndpointCall) -> WebAction {
+        let (options, files) = (call.options, call.app.storage)
+        return .read { context in
             var out = head(context)
             out.time("startedAt", options.startedAt)
             out.object("reload", reload(context))
             out.object("counts", counts(context.view, at: context.now.wall))
-            out.object("storage", storage(context.view))
-            if let history = options.historyStats() { out.object("history", history.json) }
+            out.object("storage", storage(context.view, options, bytes: files.size()))
+            if let history = files.historyStats() { out.object("history", history.json) }
             out.object("flags", JSONObject(sorting: options.interface.flags.map { ($0.key, $0.value) }))
             return Responses.json(200, out.body())
         }
     }
 
-    private func head(_ context: ResponseContext) -> JSONObject {
+    private static func head(_ context: ResponseContext) -> JSONObject {
         var out = JSONObject()
         out.text("version", ProgramVersion.own)
         out.time("now", context.now.wall)
         return out
     }
 
-    private func reload(_ context: ResponseContext) -> JSONObject {
+    private static func reload(_ context: ResponseContext) -> JSONObject {
         let configuration = context.configuration
         var out = JSONObject()
         out.time("at", configuration.failure?.at ?? configuration.loadedAt)
@@ -62,7 +54,7 @@ struct ServerStateEndpoint {
         return out
     }
 
-    private func counts(_ view: AlertmanagerView, at now: Timestamp) -> JSONObject {
+    private static func counts(_ view: AlertmanagerView, at now: Timestamp) -> JSONObject {
         let (active, expired, pending) = view.silenceCounts(at: now)
         var out = JSONObject()
         out.counts("alerts", view.suppressionCounts(of: view.select(AlertQuery(), at: now), at: now))
@@ -73,10 +65,10 @@ struct ServerStateEndpoint {
         return out
     }
 
-    private func storage(_ view: AlertmanagerView) -> JSONObject {
+    private static func storage(_ view: AlertmanagerView, _ options: WebOptions, bytes: Int) -> JSONObject {
         var out = JSONObject()
         out.text("path", options.interface.storagePath)
-        out.integer("sizeBytes", options.interface.storageBytes())
+        out.integer("sizeBytes", bytes)
         out.number("retention", options.interface.retention.inSeconds)
         out.textIfAny("failure", view.journalFailure ?? "")
         return out

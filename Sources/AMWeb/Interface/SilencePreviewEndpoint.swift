@@ -8,7 +8,11 @@ struct SilencePreviewEndpoint {
 
     let options: WebOptions
 
-    func post(_ request: HTTPRequest) -> WebAction {
+    static func post(_ call: inout EndpointCall) -> WebAction {
+        SilencePreviewEndpoint(options: call.options).preview(call.request)
+    }
+
+    private func preview(_ request: HTTPRequest) -> WebAction {
         PostedObject.read(request, name: "matchers") { (body, context) throws(APIError) in
             let (view, now) = (context.view, context.now.wall)
             let matchers = try matchers(body, at: now)

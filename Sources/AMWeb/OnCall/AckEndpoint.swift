@@ -1,4 +1,4 @@
-package import AMBytes
+internal import AMBytes
 internal import AMCore
 internal import AMText
 
@@ -13,28 +13,23 @@ struct AckEndpoint {
     private let request: HTTPRequest
     private let token: String
 
-    /// nil: the request is for another path.
-    init?(_ request: HTTPRequest, _ target: RequestTarget, _ options: WebOptions) {
-        guard options.hasAckLinks, target.path.hasPrefix(options.routePrefix + AckLink.path) else {
-            return nil
-        }
-        self.options = options
-        self.request = request
-        token = String(target.path.dropFirst(options.routePrefix.count + AckLink.path.count))
+    private init(_ call: EndpointCall) {
+        options = call.options
+        request = call.request
+        token = call.parameter
     }
 
-    func route() -> WebRoute { WebRoute(.decode { verify($0) }, handler: AckLink.path + ":token") }
+    static func get(_ call: inout EndpointCall) -> WebAction {
+        let endpoint = AckEndpoint(call)
+        return .decode { endpoint.verify($0, isPressed: false) }
+    }
 
-    private func verify(_ context: ResponseContext) -> WebAction {
-        guard ["GET", "HEAD", "POST"].contains(request.method) else {
-            var answer = AckPage.notice(405, "Method not allowed", "Open this link in a browser.")
-            answer.headers.add("Allow", "GET, HEAD, POST")
-            return .answer(answer)
-        }
-        if options.interface.isReadOnly {
-            return .answer(
-                AckPage.notice(403, "This server is read-only", "Alerts cannot be acknowledged here."))
-        }
+    static func post(_ call: inout EndpointCall) -> WebAction {
+        let endpoint = AckEndpoint(call)
+        return .decode { endpoint.verify($0, isPressed: true) }
+    }
+
+    private func verify(_ context: ResponseContext, isPressed: Bool) -> WebAction {
         guard let link = context.view.settings.ackKeys?.link(from: token) else {
             let advice =
                 "It may have been cut off, or the server's key has changed. Try the latest notification."
@@ -50,7 +45,6 @@ struct AckEndpoint {
                 linked: LinkedAlerts(link, in: context.view, at: now),
                 user: options.interface.user(of: request),
                 now: now)
-            let isPressed = request.method == "POST"
             if let absence = page.linked.absence {
                 return .answer(page.nothing(absence, isPressed: isPressed))
             }
@@ -104,13 +98,5 @@ struct AckEndpoint {
         var named = draft
         named.user = options.interface.user(of: request)
         return named
-    }
-}
-
-extension WebApp {
-    /// Whether a request is for a link, whose signature takes the place of a user and a password.
-    package func isForAckLink(_ request: HTTPRequest) -> Bool {
-        options.hasAckLinks
-            && RequestTarget(request.target).flatMap { AckEndpoint(request, $0.cleaned, options) } != nil
     }
 }

@@ -4,8 +4,9 @@ internal import AMText
 
 /// GET /api/amserver/v1/oncall: who is on call for each on-call receiver, now or in a range of time.
 enum OnCallEndpoint {
-    static func get(from start: Timestamp?, to end: Timestamp?) -> WebAction {
-        .read { context in
+    static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let (start, end) = (try call.query.time("start"), try call.query.time("end"))
+        return .read { context in
             let start = start ?? context.now.wall
             let end = end ?? start
             if let text = Rotation.rangeError(from: start, to: end) { return Responses.problem(400, text) }

@@ -2,7 +2,7 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// Routes everything that is not the API v2: pages, health, metrics, reload, the removed API v1.
+/// Routes all but the API v2 and links: pages, our own API, health, metrics, reload, the removed API v1.
 /// Source: julienschmidt/httprouter's rules under Go's ServeMux, as Alertmanager uses them.
 struct PageRouter {
     /// A known path with its methods.
@@ -15,23 +15,25 @@ struct PageRouter {
         let label: String
         /// Shape: sorted.
         let methods: [String]
-        var endpoint: ExtensionRouter.Endpoint?
+        /// Empty for pages and the API v1.
+        var endpoints: [Endpoint] = []
     }
 
-    private static let patterns =
-        fixedPatterns
-        + ExtensionRouter.Endpoint.allCases.map {
-            Pattern(path: $0.path, kind: .exact, label: $0.path, methods: [$0.method], endpoint: $0)
+    private static let patterns = fixedPatterns + tablePatterns
+
+    private static var tablePatterns: [Pattern] {
+        let byPath = Dictionary(grouping: Endpoint.ownAPI + Endpoint.management, by: \.path)
+        return byPath.sorted { $0.key < $1.key }.map { path, endpoints in
+            Pattern(
+                path: endpoints[0].stem, kind: endpoints[0].hasParameter ? .segment : .exact, label: path,
+                methods: endpoints.map(\.method).sorted(), endpoints: endpoints)
         }
+    }
 
     private static let fixedPatterns: [Pattern] = [
         Pattern(path: "/", kind: .exact, label: "/", methods: ["GET", "HEAD"]),
         Pattern(path: "/favicon.ico", kind: .exact, label: "/favicon.ico", methods: ["GET", "HEAD"]),
         Pattern(path: "/assets/", kind: .below, label: "/assets/*path", methods: ["GET", "HEAD"]),
-        Pattern(path: "/metrics", kind: .exact, label: "/metrics", methods: ["GET"]),
-        Pattern(path: "/-/healthy", kind: .exact, label: "/-/healthy", methods: ["GET", "HEAD"]),
-        Pattern(path: "/-/ready", kind: .exact, label: "/-/ready", methods: ["GET", "HEAD"]),
-        Pattern(path: "/-/reload", kind: .exact, label: "/-/reload", methods: ["POST"]),
         Pattern(path: "/ui/", kind: .below, label: "/ui/*path", methods: ["GET", "HEAD"]),
         Pattern(path: "/api/v1/status", kind: .exact, label: "/status", methods: ["GET"]),
         Pattern(path: "/api/v1/receivers", kind: .exact, label: "/receivers", methods: ["GET"]),
@@ -41,17 +43,32 @@ struct PageRouter {
             path: "/api/v1/silence/", kind: .segment, label: "/silence/:sid", methods: ["DELETE", "GET"]),
     ]
 
-    let options: WebOptions
-    let live: LiveUpdates
+    let app: WebApp
     let request: HTTPRequest
     let target: RequestTarget
 
-    func route() -> WebRoute {
+    private var options: WebOptions { app.options }
+
+    func match() -> RouteMatch {
         let path = target.decodedPath
         let prefix = options.routePrefix
-        if !prefix.isEmpty, path == "/" { return outerRoot(prefix) }
+        if !prefix.isEmpty, path == "/" { return RouteMatch(outerRoot(prefix)) }
         let known = Self.patterns.first { matches($0, path) } ?? filePattern(path)
-        if let known, known.methods.contains(request.method) { return serve(known, path) }
+        guard let known, known.methods.contains(request.method) else {
+            return RouteMatch(unmatched(path, known))
+        }
+        guard let endpoint = known.endpoints.first(where: { $0.method == request.method }) else {
+            return RouteMatch(.user(.read)) { _ in serve(known, path) }
+        }
+        let parameter = path.dropFirst(prefix.count + known.path.count).prefix { $0 != "/" }
+        return RouteMatch(endpoint.access) { user in
+            endpoint.route(EndpointCall(app, request, target, parameter: String(parameter), user: user))
+        }
+    }
+
+    /// A redirect or an error.
+    /// - Parameter known: The pattern that has the path, but not the method.
+    private func unmatched(_ path: String, _ known: Pattern?) -> WebRoute {
         if request.method != "CONNECT", path != "/", let fixed = fixedPath(path) {
             let status = request.method == "GET" ? 301 : 307
             return WebRoute(
@@ -126,10 +143,6 @@ struct PageRouter {
     }
 
     private func serve(_ pattern: Pattern, _ path: String) -> WebRoute {
-        if let endpoint = pattern.endpoint {
-            return ExtensionRouter(options: options, live: live, request: request, target: target).route(
-                endpoint)
-        }
         let pages = Pages(options: options, request: request)
         let action: WebAction
         switch pattern.label {
@@ -142,26 +155,6 @@ struct PageRouter {
         case "/ui/*path":
             let page = String(path.dropFirst(options.routePrefix.count + pattern.path.count))
             action = .answer(pages.redirect(toPage: page, target))
-        case "/metrics":
-            let isGzipWanted = Compression.isWanted(request)
-            let format = MetricsFormat(accept: request.headers["Accept"] ?? "")
-            action = .scrape { [options] context, facts in
-                let page = MetricsPage(options: options, context: context, facts: facts).response(format)
-                return isGzipWanted ? Compression.compress(page) : page
-            }
-        case "/-/healthy", "/-/ready":
-            let answer = request.method == "HEAD" ? Responses.empty(200) : Responses.plain(200, "OK")
-            var route = WebRoute(.answer(answer), handler: pattern.label)
-            // A probe that is refused because others read would have a healthy server restarted.
-            route.isQueued = true
-            return route
-        case "/-/reload":
-            action = .reload { outcome in
-                switch outcome {
-                case .done: Responses.empty(200)
-                case .failed(let text): Responses.error(500, "failed to reload config: " + text)
-                }
-            }
         default: return removed(pattern, path)
         }
         return WebRoute(action, handler: pattern.label)

@@ -1,0 +1,42 @@
+import AMNet
+import AMText
+
+/// Why the server does not start.
+struct StartFailure: Error {
+    var text: String
+    init(_ text: String) { self.text = text }
+}
+
+/// The checks of flags at a start.
+extension ServerOptions {
+    var hasCluster: Bool { !cluster.listenAddress.isEmpty }
+
+    /// Refuses a limit on open files that is too low to run or even to start.
+    func checkDescriptors() throws(StartFailure) {
+        let least = DescriptorBudget.least(hasPeers: hasCluster)
+        let allowed = DescriptorBudget.allowed
+        guard allowed < least else { return }
+        throw StartFailure("the limit on open files (ulimit -n) is \(allowed), and must be at least \(least)")
+    }
+
+    func checkIntervals() throws(StartFailure) {
+        try Self.checkPositive([
+            ("Retention", "data.retention", retention),
+            ("MaintenanceInterval", "data.maintenance-interval", maintenanceInterval),
+            ("AlertGCInterval", "alerts.gc-interval", alertGCInterval),
+            ("DispatchMaintenanceInterval", "dispatch.maintenance-interval", dispatchMaintenance),
+        ])
+    }
+
+    /// Refuses times that are not positive. Each has the name that Alertmanager uses in the error, and its
+    /// flag.
+    static func checkPositive(
+        _ times: [(name: String, flag: String, value: GoDuration)], _ condition: String = ""
+    ) throws(StartFailure) {
+        for time in times where time.value <= .zero {
+            throw StartFailure(
+                "alertmanager/app: Options.\(time.name) must be positive\(condition): "
+                    + "--\(time.flag) is \(time.value)")
+        }
+    }
+}

@@ -1,0 +1,47 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMNet
+import AMNotify
+import AMSystem
+import AMText
+
+extension IntegrationContext {
+    /// The context in which integrations run on this machine.
+    init(
+        _ clients: NetworkClients, _ fallbacks: TemplateFallbacks, _ refusedRecipients: RefusedRecipients,
+        externalURL: String, zone: Zone, log: @escaping @Sendable (LogLine) -> Void
+    ) {
+        let client = clients.http
+        self.init(
+            http: { request in
+                do throws(TransportFailure) {
+                    return .success(try await client.send(request))
+                } catch {
+                    return .failure(error)
+                }
+            },
+            readFile: { path in
+                await client.files.read(path).mapError { TextFailure($0.text, isTimeout: $0.isLate) }
+            },
+            externalURL: externalURL, userAgent: "Alertmanager/\(ProgramVersion.compatible)",
+            millisecondsLeft: { notification in
+                // A little longer than the flush itself: the engine decides when a flush ends.
+                let left = notification.deadline - SystemClock.now().steady
+                return max(1, Int(left.nanoseconds / 1_000_000)) + 250
+            },
+            log: log,
+            machine: IntegrationContext.Machine(
+                now: { SystemClock.now().wall },
+                variable: { ProcessEnvironment.variable($0) },
+                randomSource: {
+                    var generator = SecureRandom()
+                    return generator.next()
+                },
+                pause: { await Tasks.sleep(for: .milliseconds(Int64($0))) }))
+        localZone = zone
+        noteTemplateFailure = { fallbacks.note($0, $1) }
+        noteRefusedRecipient = { refusedRecipients.note($0, $1, $2) }
+        mail = clients.mailConnector(zone)
+    }
+}

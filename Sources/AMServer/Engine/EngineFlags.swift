@@ -1,0 +1,37 @@
+import AMCore
+import AMStore
+import AMSystem
+import AMText
+
+extension EngineOptions {
+    /// The options that the flags give.
+    init(_ services: Services, cluster: ClusterSettings?, events: EventScope) {
+        let options = services.options
+        self.init(dispatchAt: services.started.steady + options.dispatchDelay)
+        self.cluster = cluster
+        self.events = events
+        zones = services.zones
+        exportsFiles = true
+        retention = options.retention
+        maintenanceInterval = options.maintenanceInterval
+        alertGCInterval = options.alertGCInterval
+        perAlertnameLimit = max(0, options.perAlertnameLimit)
+        maxSilences = max(0, options.maxSilences)
+        maxSilenceSize = max(0, options.maxSilenceBytes)
+        logSilences = options.logsSilences
+        dialect = services.features.dialect
+        logLevel = options.logLevel
+    }
+}
+
+extension SQLiteJournal {
+    /// Opens the journal that the flags name, even if it cannot be written now.
+    static func start(_ options: ServerOptions) throws(StartFailure) -> sending SQLiteJournal {
+        do throws(JournalFailure) {
+            return try SQLiteJournal.start(
+                directory: options.storagePath, options: options.journal, at: SystemClock.now().wall)
+        } catch {
+            throw StartFailure("unable to create data directory: \(error.text)")
+        }
+    }
+}

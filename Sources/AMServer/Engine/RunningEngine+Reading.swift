@@ -1,0 +1,63 @@
+import AMCore
+import AMNotify
+import AMStore
+import AMSystem
+import AMText
+import AMWeb
+import Glibc
+
+/// What responses show of the engine.
+extension RunningEngine {
+    /// The context of a response now. The configuration is the one that the view was made with.
+    func context(of view: AlertmanagerView) -> ResponseContext {
+        let now = SystemClock.now()
+        return ResponseContext(
+            view: view, now: now, configuration: configurations.status(of: view.generation)
+        ) { [self] question in
+            let group = RouteLabels.Group(
+                receiver: question.route.receiver.name, groupLabels: question.groupLabels,
+                alerts: question.alerts, moment: now.wall)
+            // A failure is logged when the group is notified, not here.
+            return configurations.configuration(of: view.generation)?.rendered(
+                question.route.route.labels, for: group, in: integrationContext, note: { _, _ in })
+                ?? LabelSet()
+        }
+    }
+
+    var storage: StorageReader {
+        var reader = StorageReader()
+        reader.history = events.history?.page
+        reader.historyStats = { [history = events.history] in history?.stats }
+        reader.journalWarnings = { [journal] in journal.warnings }
+        reader.size = { [folder = services.options.storagePath] in
+            ProcessReader.names(in: folder).reduce(0) { sum, name in
+                var status = stat()
+                return stat(folder + "/" + name, &status) == 0 ? sum + status.st_size : sum
+            }
+        }
+        return reader
+    }
+
+    /// The numbers for the metrics that are counted outside of the value.
+    var snapshot: ServerSnapshot {
+        var server = ServerSnapshot()
+        server.waitingInputs = inbox.count
+        server.deliveriesInFlight = sender.count
+        server.templateFallbacks = fallbacks.counts
+        server.refusedRecipients = refusedRecipients.count
+        server.droppedLogLines = services.droppedLogLines()
+        server.droppedSpans = spans.lostCount
+        server.dials = services.clients.dials
+        (server.history, server.eventRecorder) = (events.history?.stats, events.recorder?.stats)
+        let written = exporter.tallies
+        (server.silenceSnapshots, server.entrySnapshots) = (written.silences, written.entries)
+        server.gossipTLS = cluster.flatMap { $0.gossipTLS }
+        let stats = journal.stats
+        server.commits = stats.commitSeconds
+        server.journalFailures = stats.failures
+        server.checkpointFailures = stats.checkpointFailures
+        server.damagedFiles = stats.damagedFiles
+        server.logFrames = stats.logFrames
+        return server
+    }
+}

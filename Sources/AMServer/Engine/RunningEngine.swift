@@ -1,0 +1,112 @@
+import AMCore
+import AMNet
+import AMNotify
+import AMStore
+import AMSystem
+import AMText
+import AMWeb
+
+/// What an engine has once: its configuration, its storage, and all that carries its inputs and effects. The
+/// value `Alertmanager` itself belongs to the `EngineLoop`.
+final class RunningEngine: Sendable {
+    let services: Services
+    let inbox: Inbox
+    let views: ViewPublisher
+    /// nil: the node runs alone.
+    let cluster: ClusterConnection?
+
+    private let file: ConfigurationFile
+    let configurations: ConfigurationStore
+
+    let journal: JournalMonitor
+    let exporter: SnapshotExporter
+
+    let sender: NotificationSender
+    /// The context in which integrations run and route labels are rendered.
+    let integrationContext: IntegrationContext
+    let fallbacks: TemplateFallbacks
+    let refusedRecipients: RefusedRecipients
+    let events: EventConsumers
+    let spans: SpanExporter
+
+    /// Restores the state from the storage folder, and starts the journal's writer, the cluster and the loop.
+    /// - Parameter configuration: What was loaded from `file`.
+    init(
+        _ services: Services, _ inbox: Inbox, _ database: sending SQLiteJournal, _ cluster: ClusterSetup?,
+        _ file: ConfigurationFile, _ configuration: LoadedConfiguration
+    ) {
+        let (log, clients) = (services.log, services.clients)
+        self.services = services
+        self.inbox = inbox
+        self.cluster = cluster?.connection
+        self.file = file
+        configurations = ConfigurationStore(configuration)
+
+        fallbacks = TemplateFallbacks(log: log)
+        refusedRecipients = RefusedRecipients(log: log)
+        integrationContext = IntegrationContext(
+            clients, fallbacks, refusedRecipients, externalURL: services.externalURL,
+            zone: services.zones.local, log: log)
+        spans = SpanExporter(send: { clients.http.send($0, completion: $1) }, log: log)
+        spans.use(configuration.collector)
+        sender = NotificationSender(configurations, in: integrationContext, spans: spans) {
+            inbox.submit(.delivered($0))
+        }
+        events = EventConsumers(services, cluster?.settings, configuration)
+
+        let options = EngineOptions(services, cluster: cluster?.settings, events: events.scope)
+        let value = Self.restore(options, configuration.settings, from: database, log: log)
+        exporter = SnapshotExporter(
+            SnapshotFiles(directory: database.directory), files: value.stateFiles, inbox, log: log)
+        for input in exporter.importFiles() { inbox.submit(input) }
+        views = ViewPublisher(value, inbox)
+        journal = JournalMonitor(
+            database, inbox, views, exporter, retryInterval: services.options.journalProbe, log: log)
+
+        let loop = EngineLoop(value, self)
+        // The first turn connects to peers, so the network must be running.
+        cluster?.connection.start()
+        SystemThread.detached { loop.run() }
+    }
+
+    /// Reads the journal and logs the result. Unreadable state does not stop the start: without a running
+    /// server there would be no notifications at all.
+    private static func restore(
+        _ options: EngineOptions, _ settings: Settings, from database: SQLiteJournal, log: (LogLine) -> Void
+    ) -> Alertmanager {
+        var system = SystemRandomNumberGenerator()
+        let recovery = Recovery(
+            options: options, settings: settings, randomSource: SeededRandom(seed: system.next()),
+            now: SystemClock.now())
+        let value = recovery.engine(from: database)
+        for line in database.takeNotices() { log(line) }
+        return value
+    }
+
+    /// Loads the file and returns when the new configuration is in force: the notifications of the generation
+    /// before it have all been started then. Nothing changes unless the whole configuration can be loaded.
+    /// Call it through a `Reloader`, which runs one reload at a time.
+    func reload() -> ReloadOutcome {
+        do throws(LoadFailure) {
+            let configuration = try file.load(isReload: true)
+            spans.use(configuration.collector)
+            let generation = configurations.add(configuration)
+            inbox.submitAndWait(.reload(configuration.settings, generation: generation))
+            // Tokens that were issued for an earlier configuration may not be valid for this one.
+            services.clients.http.forgetTokens()
+            events.reloaded(configuration)
+            return .done
+        } catch {
+            configurations.loadFailed(error.text)
+            events.note(.failed)
+            return .failed(error.text)
+        }
+    }
+
+    /// Returns when the engine has left the cluster, everything is written, and events and spans are sent.
+    func stop() {
+        inbox.stop()
+        events.close()
+        spans.stop()
+    }
+}

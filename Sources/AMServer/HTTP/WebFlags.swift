@@ -1,0 +1,96 @@
+import AMConfig
+import AMCore
+import AMNet
+import AMNotify
+import AMText
+import AMWeb
+import Glibc
+
+extension WebOptions {
+    /// The options that the flags give.
+    /// - Parameter externalPath: The path of the external URL, which is the default route prefix.
+    init(_ services: Services, externalPath: String) {
+        let (options, features) = (services.options, services.features)
+        self.init(
+            routePrefix: options.routePrefix.isEmpty ? externalPath : options.routePrefix,
+            version: Version.info, startedAt: services.started.wall)
+        dialect = features.dialect
+        hasAckLinks = !options.ackKeyFile.isEmpty
+        localZone = services.zones.local
+        integrations = IntegrationCatalogue.known.names
+        namesReceivers = features.namesReceivers
+        namesGroups = features.namesGroups
+        namesAlerts = features.namesAlerts
+        perAlertnameLimit = max(0, options.perAlertnameLimit)
+    }
+}
+
+extension HTTPServerConfiguration {
+    /// The addresses and limits that the flags give.
+    init(_ services: Services, _ accessControl: WebAccessControl) throws(StartFailure) {
+        let options = services.options
+        self.init(listen: options.listenAddresses.map(HTTPServerConfiguration.Listen.address))
+        if options.usesSystemdSocket {
+            do throws(HTTPServerError) {
+                listen = try SocketActivation.descriptors(
+                    listenPID: ProcessEnvironment.variable("LISTEN_PID"),
+                    listenFDs: ProcessEnvironment.variable("LISTEN_FDS"), ownPID: getpid()
+                ).map(HTTPServerConfiguration.Listen.descriptor)
+            } catch {
+                throw StartFailure("alertmanager/app: \(error.text)")
+            }
+        }
+        limits.connections = min(limits.connections, services.budget.clients)
+        // Without a limit of its own, a body may be as long as all bodies together.
+        let all = max(limits.allBodiesBytes, options.maxBodyBytes)
+        limits.allBodiesBytes = all
+        limits.bodyBytes = options.maxBodyBytes > 0 ? options.maxBodyBytes : all
+        if let timeout = RequestTimeout(options.webTimeout) {
+            let milliseconds = options.webTimeout.nanoseconds / 1_000_000
+            limits.answerMilliseconds = max(1, Int(milliseconds))
+            lateAnswer = { timeout.response }
+        }
+        if accessControl.usesTLS { tls = { accessControl.tls() } }
+        notice = { services.log($0.line) }
+    }
+}
+
+extension StartFailure {
+    /// The error of a failed start of the HTTP server. It names the address as it was given.
+    init(listening error: HTTPServerError, _ options: ServerOptions) {
+        guard error.kind == .bind || error.kind == .address, !options.usesSystemdSocket else {
+            self.init("alertmanager/app: \(error.text)")
+            return
+        }
+        // The text names the address, or only its port if the address is invalid.
+        let given = options.listenAddresses
+        let address =
+            given.first { error.text.hasPrefix("listen tcp \($0): ") }
+            ?? given.first { address in
+                guard let port = address.split(separator: ":").last else { return false }
+                return error.text.contains(":\(port): ") || error.text.contains("address \(port): ")
+                    || error.text.contains("address \(address): ") || error.text.contains("tcp/\(port): ")
+            } ?? given.first ?? ""
+        self.init("alertmanager/app: listen \(Quote.quote(address)): \(error.text)")
+    }
+}
+
+extension HTTPServerNotice {
+    fileprivate var line: LogLine {
+        switch self {
+        case .handshakeFailed(let remote, let text):
+            LogLine(
+                .debug, "TLS handshake failed", [LogField("remote", remote), LogField("err", text)])
+        case .tlsUnusable(let text):
+            LogLine(.error, "Unable to parse configuration", [LogField("err", text)])
+        case .acceptFailed(let text, let times):
+            LogLine(
+                .warn, "Connections could not be accepted",
+                [LogField("err", text), LogField("times", .int(times))])
+        case .connectionLimitReached(let limit, let times):
+            LogLine(
+                .warn, "All allowed connections are open; idle ones are closed for new ones",
+                [LogField("limit", .int(limit)), LogField("times", .int(times))])
+        }
+    }
+}

@@ -1,0 +1,42 @@
+import AMCore
+import AMNet
+import AMText
+
+/// What a process has once, and the engine and the web server both use.
+final class Services: Sendable {
+    let options: ServerOptions
+    let features: FeatureFlags
+    let zones: ZoneDatabase
+    /// The URL for links, without a slash at its end.
+    let externalURL: String
+    let started: Now
+    let log: @Sendable (LogLine) -> Void
+    /// The number of log lines that were dropped because their reader was too slow.
+    let droppedLogLines: @Sendable () -> UInt64
+    let budget: DescriptorBudget
+    let clients: NetworkClients
+
+    init(
+        _ options: ServerOptions, _ features: FeatureFlags, _ sink: LogSink, _ zones: ZoneDatabase,
+        externalURL: String, started: Now
+    ) {
+        self.options = options
+        self.features = features
+        self.zones = zones
+        self.externalURL = externalURL
+        self.started = started
+        log = { sink.write($0) }
+        droppedLogLines = sink.droppedLines
+        budget = DescriptorBudget.current(hasPeers: options.hasCluster)
+        clients = NetworkClients(environment: ProcessEnvironment.proxiesAndTrust, budget: budget)
+    }
+
+    /// Opens the descriptors that sending needs. Call this before the web server starts: from then on, its
+    /// clients may use all descriptors that their budget allows.
+    func prepare() {
+        clients.prepare()
+        if let cause = HTTPClient.libraryFailure {
+            log(LogLine(.error, "Notifications over HTTP will fail", [LogField("err", cause)]))
+        }
+    }
+}

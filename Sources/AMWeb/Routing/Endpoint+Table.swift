@@ -1,0 +1,80 @@
+internal import AMCore
+
+/// The table of routes. `api/openapi.yaml` describes each row, and a test compares the two. Only the files of
+/// the web interface and the removed API v1 are not here; `PageRouter` has them.
+extension Endpoint {
+    static let all = apiV2 + ownAPI + links + management
+
+    static let v2Root = "/api/v2/"
+    static let ownRoot = "/api/amserver/v1/"
+
+    /// `APIRouter` finds these.
+    static let apiV2 = [
+        Endpoint(.get, v2Root + "alerts", access: .user(.read), AlertsEndpoint.get),
+        Endpoint(.post, v2Root + "alerts", access: .user(.send), PostAlerts.post),
+        Endpoint(.get, v2Root + "alerts/groups", access: .user(.read), GroupsEndpoint.get),
+        Endpoint(.get, v2Root + "receivers", access: .user(.read), ReceiversEndpoint.get),
+        Endpoint(.get, v2Root + "silences", access: .user(.read), SilencesEndpoint.list),
+        // An acknowledgement is a silence with an annotation.
+        Endpoint(.post, v2Root + "silences", access: .user(.silence), feature: "ack", SilencesEndpoint.post),
+        Endpoint(.get, v2Root + "silence/{silenceID}", access: .user(.read), SilencesEndpoint.get),
+        Endpoint(.delete, v2Root + "silence/{silenceID}", access: .user(.silence), SilencesEndpoint.delete),
+        Endpoint(.get, v2Root + "status", access: .user(.read), StatusEndpoint.get),
+    ]
+
+    /// The API that Alertmanager does not have. `PageRouter` finds these.
+    static let ownAPI = [
+        Endpoint(.get, ownRoot + "alerts", access: .user(.read), feature: "alerts", AlertChangesEndpoint.get),
+        Endpoint(.get, ownRoot + "bootstrap", access: .user(.read), ServerStateEndpoint.bootstrap),
+        Endpoint(.get, ownRoot + "explain", access: .user(.read), feature: "explain", ExplainEndpoint.get),
+        Endpoint(
+            .get, ownRoot + "failures", access: .user(.read), feature: "failures",
+            NotificationsEndpoint.failures),
+        Endpoint(
+            .get, ownRoot + "groups", access: .user(.read), feature: "groups", NotificationsEndpoint.groups),
+        Endpoint(.get, ownRoot + "history", access: .user(.read), feature: .history, HistoryEndpoint.get),
+        Endpoint(
+            .get, ownRoot + "inhibitions", access: .user(.read), feature: "inhibitions",
+            InhibitionsEndpoint.get),
+        Endpoint(
+            .get, ownRoot + "intervals", access: .user(.read), feature: "intervals", IntervalsEndpoint.get),
+        Endpoint(.get, ownRoot + "oncall", access: .user(.read), feature: .onCall, OnCallEndpoint.get),
+        Endpoint(.get, ownRoot + "routes", access: .user(.read), feature: "routes", RoutesEndpoint.tree),
+        Endpoint(.post, ownRoot + "routes/test", access: .user(.read), RoutesEndpoint.test),
+        Endpoint(.get, ownRoot + "silences", access: .user(.read), SilencesEndpoint.listWithWarnings),
+        Endpoint(
+            .post, ownRoot + "silences/preview", access: .user(.read), feature: "preview",
+            SilencePreviewEndpoint.post),
+        Endpoint(
+            .get, ownRoot + "status", access: .user(.read), feature: "status", ServerStateEndpoint.status),
+        Endpoint(.get, ownRoot + "stream", access: .user(.read), feature: "stream", LiveUpdates.stream),
+    ]
+
+    /// `LinkRouter` finds these, if the server has keys for links. Opening a link changes nothing, but a
+    /// server that would refuse the button does not show it.
+    static let links = [
+        Endpoint(.get, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
+        Endpoint(.head, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
+        Endpoint(.post, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.post),
+    ]
+
+    /// `PageRouter` finds these.
+    static let management = [
+        Endpoint(.get, "/-/healthy", access: .user(.read), isProbe: true, ManagementEndpoint.probe),
+        Endpoint(.head, "/-/healthy", access: .user(.read), isProbe: true, ManagementEndpoint.probe),
+        Endpoint(.get, "/-/ready", access: .user(.read), isProbe: true, ManagementEndpoint.probe),
+        Endpoint(.head, "/-/ready", access: .user(.read), isProbe: true, ManagementEndpoint.probe),
+        Endpoint(.post, "/-/reload", access: .user(.reload), ManagementEndpoint.reload),
+        Endpoint(.get, "/metrics", access: .user(.read), ManagementEndpoint.metrics),
+    ]
+
+    /// Shape: sorted.
+    static func features(of app: WebApp, _ view: AlertmanagerView) -> [String] {
+        all.compactMap(\.feature).filter { $0.isOffered(app, view) }.map(\.name).sorted()
+    }
+}
+
+extension Endpoint.Feature {
+    fileprivate static let history = Self("history") { app, _ in app.storage.history != nil }
+    fileprivate static let onCall = Self("oncall") { _, view in !view.settings.rotations.isEmpty }
+}

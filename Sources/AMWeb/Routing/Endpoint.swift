@@ -1,0 +1,119 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// One method of one path, with all that the server must know to serve it. `Endpoint.all` is the table.
+struct Endpoint: Sendable {
+    enum Method: String {
+        case get = "GET"
+        case head = "HEAD"
+        case post = "POST"
+        case delete = "DELETE"
+    }
+
+    /// A name in `features` of the bootstrap response.
+    struct Feature: Sendable, ExpressibleByStringLiteral {
+        let name: String
+        let isOffered: @Sendable (WebApp, AlertmanagerView) -> Bool
+
+        init(_ name: String, if isOffered: @escaping @Sendable (WebApp, AlertmanagerView) -> Bool) {
+            self.name = name
+            self.isOffered = isOffered
+        }
+
+        init(stringLiteral name: String) { self.init(name) { _, _ in true } }
+    }
+
+    /// An error that it throws is answered with 400.
+    typealias Handler = @Sendable (inout EndpointCall) throws(APIError) -> WebAction
+
+    let method: String
+    /// Without the route prefix; also the `handler` label of the metrics. The last segment may be a
+    /// parameter: `:name` or `{name}`.
+    let path: String
+    /// The path up to its parameter.
+    let stem: String
+    let access: Access
+    let feature: Feature?
+    /// Whether requests wait for their turn, instead of being refused by the limit of concurrent requests.
+    let isQueued: Bool
+    private let isOfOwnAPI: Bool
+    private let handler: Handler
+
+    /// - Parameter isProbe: Whether it is a health check. One that is refused because others read would have
+    ///   a healthy server restarted.
+    init(
+        _ method: Method, _ path: String, access: Access, feature: Feature? = nil, isProbe: Bool = false,
+        _ handler: @escaping Handler
+    ) {
+        self.method = method.rawValue
+        self.path = path
+        self.access = access
+        self.feature = feature
+        self.handler = handler
+        stem = String(path.prefix { $0 != ":" && $0 != "{" })
+        isOfOwnAPI = path.hasPrefix(Self.ownRoot)
+        isQueued = isOfOwnAPI || isProbe
+    }
+
+    var hasParameter: Bool { stem != path }
+
+    /// What to do with a request that is allowed.
+    func route(_ call: EndpointCall) -> WebRoute {
+        var call = call
+        var action = perform(&call)
+        if isOfOwnAPI {
+            let isGzipWanted = Compression.isWanted(call.request)
+            action = action.mapAnswer { response in
+                var response = response
+                response.headers.add("Cache-Control", "no-store")
+                return isGzipWanted ? Compression.compress(response) : response
+            }
+        }
+        var route = WebRoute(action, handler: path, log: call.reader.log)
+        route.isQueued = isQueued
+        return route
+    }
+
+    private func perform(_ call: inout EndpointCall) -> WebAction {
+        if access.right == .silence, call.options.interface.isReadOnly { return .answer(readOnlyRefusal) }
+        do throws(APIError) {
+            if isOfOwnAPI { try call.reader.checkQuery() }
+            return try handler(&call)
+        } catch {
+            return .answer(Responses.problem(400, error.text))
+        }
+    }
+
+    private var readOnlyRefusal: HTTPResponse {
+        access.isSigned
+            ? AckPage.notice(403, "This server is read-only", "Alerts cannot be acknowledged here.")
+            : Responses.problem(403, "this server is read-only (--web.read-only)")
+    }
+}
+
+/// A request to an endpoint.
+struct EndpointCall {
+    let app: WebApp
+    let request: HTTPRequest
+    /// The value of the path's parameter; empty if it has none.
+    let parameter: String
+    /// The user of basic authentication, if one was checked.
+    let basicUser: String?
+    var reader: QueryReader
+
+    init(_ app: WebApp, _ request: HTTPRequest, _ target: RequestTarget, parameter: String, user: String?) {
+        self.app = app
+        self.request = request
+        self.parameter = parameter
+        basicUser = user
+        reader = QueryReader(dialect: app.options.dialect, query: QueryParameters(target.query))
+    }
+
+    var options: WebOptions { app.options }
+    var query: QueryParameters { reader.query }
+    var revalidation: Revalidation { Revalidation(request, options) }
+
+    /// Whom the history names for a change.
+    var actor: String? { options.interface.user(of: request) ?? basicUser }
+}

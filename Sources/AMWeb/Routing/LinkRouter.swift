@@ -1,0 +1,25 @@
+internal import AMBytes
+internal import AMText
+
+/// Routes signed links. People open them, so errors are pages.
+enum LinkRouter {
+    /// nil: the request is for another path.
+    static func match(_ request: HTTPRequest, _ target: RequestTarget, in app: WebApp) -> RouteMatch? {
+        guard app.options.hasAckLinks else { return nil }
+        let prefix = app.options.routePrefix
+        let endpoints = Endpoint.links.filter { target.path.hasPrefix(prefix + $0.stem) }
+        guard let first = endpoints.first else { return nil }
+        guard let endpoint = endpoints.first(where: { $0.method == request.method }) else {
+            return RouteMatch(first.access) { _ in
+                var answer = AckPage.notice(405, "Method not allowed", "Open this link in a browser.")
+                answer.headers.add("Allow", endpoints.map(\.method).sorted().joined(separator: ", "))
+                return WebRoute(.answer(answer), handler: first.path)
+            }
+        }
+        let token = String(target.path.dropFirst(prefix.count + endpoint.stem.count))
+        // No password is checked for a link, so a user that the request names does not count.
+        return RouteMatch(endpoint.access) { _ in
+            endpoint.route(EndpointCall(app, request, target, parameter: token, user: nil))
+        }
+    }
+}
