@@ -58,7 +58,7 @@ class Contents:
         self.completions = {
             shell: printed_by("amtool", f"--completion-script-{shell}") for shell in ("bash", "fish", "zsh")
         }
-        self.manual = tracked(":(glob)*.md", "docs", ":!docs/man", "examples", "monitoring")
+        self.manual = tracked(":(glob)*.md", "api", "docs", ":!docs/man", "examples", "monitoring")
         self.linked = linked()
 
     def bill_of_materials(self, components: list[Component]) -> File:

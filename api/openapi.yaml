@@ -1,0 +1,1641 @@
+openapi: 3.1.0
+info:
+  title: AMServer
+  version: "1"
+  license: {name: Apache-2.0, identifier: Apache-2.0}
+  description: |
+    The routes of AMServer: version 2 of Alertmanager's API, and AMServer's own. `docs/api.md` explains them
+    with examples. With `--web.route-prefix`, all paths are below that prefix.
+
+    Times are RFC 3339, and durations are seconds. The schemas list every member that this version sends.
+    Later versions may add members, so a client should ignore those that it does not know.
+
+    `x-right` says what an operation does: `read`, `send`, `silence` or `reload`. `--web.read-only` refuses
+    those with `silence`. `x-feature` is its name in `features` of `GET /api/amserver/v1/bootstrap`.
+
+    Not listed are the scripts, styles and icons of the web interface, and `/api/v1/`, which answers 410.
+servers:
+  - url: http://localhost:9093
+security:
+  - {}
+  - basic: []
+tags:
+  - {name: Alerts}
+  - {name: Silences}
+  - {name: Notifications}
+  - {name: On-call}
+  - {name: Configuration}
+  - {name: Server}
+  - {name: Pages}
+
+paths:
+  /api/v2/alerts:
+    get:
+      operationId: listAlerts
+      summary: List the alerts that have not ended, by fingerprint
+      tags: [Alerts]
+      x-right: read
+      parameters:
+        - $ref: "#/components/parameters/filter"
+        - $ref: "#/components/parameters/active"
+        - $ref: "#/components/parameters/silenced"
+        - $ref: "#/components/parameters/inhibited"
+        - $ref: "#/components/parameters/receiver"
+        - $ref: "#/components/parameters/receiverMatchers"
+        - $ref: "#/components/parameters/ifNoneMatch"
+      responses:
+        "200":
+          description: The selected alerts.
+          headers:
+            ETag: {$ref: "#/components/headers/ETag"}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/Alert"}}
+        "304": {$ref: "#/components/responses/NotModified"}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        default: {$ref: "#/components/responses/NotServed"}
+    post:
+      operationId: postAlerts
+      summary: Send alerts
+      description: If some alerts are invalid, the others are stored, and `Warning` names the invalid ones.
+      tags: [Alerts]
+      x-right: send
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: array, items: {$ref: "#/components/schemas/PostedAlert"}}
+      responses:
+        "200": {description: All alerts are stored.}
+        "400": {$ref: "#/components/responses/BadBody"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/v2/alerts/groups:
+    get:
+      operationId: listAlertGroups
+      summary: List alerts by group
+      description: The filters apply to the alerts. A group of which none is left is not listed.
+      tags: [Alerts]
+      x-right: read
+      parameters:
+        - $ref: "#/components/parameters/filter"
+        - $ref: "#/components/parameters/active"
+        - $ref: "#/components/parameters/silenced"
+        - $ref: "#/components/parameters/inhibited"
+        - $ref: "#/components/parameters/receiver"
+        - $ref: "#/components/parameters/receiverMatchers"
+        - $ref: "#/components/parameters/ifNoneMatch"
+        - name: muted
+          in: query
+          description: "`false` leaves out the groups that a time interval mutes."
+          schema: {type: boolean, default: true}
+      responses:
+        "200":
+          description: The groups with their selected alerts.
+          headers:
+            ETag: {$ref: "#/components/headers/ETag"}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/AlertGroup"}}
+        "304": {$ref: "#/components/responses/NotModified"}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/v2/receivers:
+    get:
+      operationId: listReceivers
+      summary: List the receivers, in the order of the configuration
+      tags: [Configuration]
+      x-right: read
+      parameters:
+        - $ref: "#/components/parameters/receiverMatchers"
+      responses:
+        "200":
+          description: The selected receivers.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/Receiver"}}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/v2/silences:
+    get:
+      operationId: listSilences
+      summary: List active silences, then pending and expired ones
+      tags: [Silences]
+      x-right: read
+      parameters:
+        - $ref: "#/components/parameters/silenceFilter"
+        - $ref: "#/components/parameters/activeSilences"
+        - $ref: "#/components/parameters/pendingSilences"
+        - $ref: "#/components/parameters/expiredSilences"
+        - $ref: "#/components/parameters/ifNoneMatch"
+      responses:
+        "200":
+          description: The selected silences.
+          headers:
+            ETag: {$ref: "#/components/headers/ETag"}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/Silence"}}
+        "304": {$ref: "#/components/responses/NotModified"}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "500": {$ref: "#/components/responses/SilenceFailure"}
+        default: {$ref: "#/components/responses/NotServed"}
+    post:
+      operationId: postSilence
+      summary: Create or change a silence or an acknowledgement
+      description: >-
+        With an `id` the request changes that silence. An expired silence, and an active one that gets other
+        matchers or another start, is replaced by one with a new ID.
+      tags: [Silences]
+      x-right: silence
+      x-feature: ack
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/PostedSilence"}
+      responses:
+        "200":
+          description: The silence is stored.
+          headers:
+            Warning: {$ref: "#/components/headers/Warning"}
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [silenceID]
+                properties:
+                  silenceID: {$ref: "#/components/schemas/SilenceID"}
+        "400": {$ref: "#/components/responses/BadBody"}
+        "403": {$ref: "#/components/responses/ReadOnly"}
+        "404":
+          description: No silence has the posted `id`.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Reason"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/v2/silence/{silenceID}:
+    parameters:
+      - {name: silenceID, in: path, required: true, schema: {$ref: "#/components/schemas/SilenceID"}}
+    get:
+      operationId: getSilence
+      summary: Read one silence
+      tags: [Silences]
+      x-right: read
+      responses:
+        "200":
+          description: The silence.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Silence"}
+        "404": {description: No silence has this ID.}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        "500": {$ref: "#/components/responses/SilenceFailure"}
+        default: {$ref: "#/components/responses/NotServed"}
+    delete:
+      operationId: expireSilence
+      summary: Expire a silence, or take an acknowledgement back
+      tags: [Silences]
+      x-right: silence
+      responses:
+        "200":
+          description: The silence has expired, now or earlier.
+          headers:
+            Warning: {$ref: "#/components/headers/Warning"}
+        "403": {$ref: "#/components/responses/ReadOnly"}
+        "404": {description: No silence has this ID.}
+        "422": {$ref: "#/components/responses/Invalid"}
+        "500": {$ref: "#/components/responses/SilenceFailure"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/v2/status:
+    get:
+      operationId: getStatus
+      summary: Read version, configuration and cluster
+      tags: [Server]
+      x-right: read
+      responses:
+        "200":
+          description: The status of this node.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Status"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/alerts:
+    get:
+      operationId: listAlertChanges
+      summary: List the alerts that have changed since a revision
+      tags: [Alerts]
+      x-right: read
+      x-feature: alerts
+      parameters:
+        - name: since
+          in: query
+          description: The revision of the last response. Without one that this process knows, all are listed.
+          schema: {type: string}
+        - name: until
+          in: query
+          description: The revision of the last event `alerts`. With it, a prepared response may be used.
+          schema: {type: string}
+        - $ref: "#/components/parameters/filter"
+        - $ref: "#/components/parameters/active"
+        - $ref: "#/components/parameters/silenced"
+        - $ref: "#/components/parameters/inhibited"
+        - $ref: "#/components/parameters/receiver"
+        - $ref: "#/components/parameters/receiverMatchers"
+      responses:
+        "200":
+          description: What to store and what to delete.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AlertChanges"}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/bootstrap:
+    get:
+      operationId: getBootstrap
+      summary: Read what the server offers to this client
+      tags: [Server]
+      x-right: read
+      responses:
+        "200":
+          description: Features, limits and defaults.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Bootstrap"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/explain:
+    get:
+      operationId: explainAlerts
+      summary: List alerts with their groups and notifications
+      tags: [Notifications]
+      x-right: read
+      x-feature: explain
+      parameters:
+        - $ref: "#/components/parameters/filter"
+        - $ref: "#/components/parameters/active"
+        - $ref: "#/components/parameters/silenced"
+        - $ref: "#/components/parameters/inhibited"
+        - $ref: "#/components/parameters/receiver"
+        - $ref: "#/components/parameters/receiverMatchers"
+      responses:
+        "200":
+          description: The selected alerts, by fingerprint.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/Explanation"}}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/failures:
+    get:
+      operationId: listFailures
+      summary: List the integrations whose last attempt failed
+      tags: [Notifications]
+      x-right: read
+      x-feature: failures
+      responses:
+        "200":
+          description: The failing integrations.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/FailingIntegration"}}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/groups:
+    get:
+      operationId: listGroups
+      summary: List groups with what they wait for
+      description: With `fingerprint`, the groups of that alert are listed, whatever the other filters say.
+      tags: [Notifications]
+      x-right: read
+      x-feature: groups
+      parameters:
+        - $ref: "#/components/parameters/fingerprint"
+        - $ref: "#/components/parameters/filter"
+        - $ref: "#/components/parameters/active"
+        - $ref: "#/components/parameters/silenced"
+        - $ref: "#/components/parameters/inhibited"
+        - $ref: "#/components/parameters/receiver"
+        - $ref: "#/components/parameters/receiverMatchers"
+      responses:
+        "200":
+          description: The selected groups.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/WaitingGroup"}}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/history:
+    get:
+      operationId: listHistory
+      summary: Search or export the history, the newest record first
+      description: While a page has a `cursor`, repeat the request with it. A page may be empty and have one.
+      tags: [Notifications]
+      x-right: read
+      x-feature: history
+      parameters:
+        - name: start
+          in: query
+          description: Records from this time on.
+          schema: {$ref: "#/components/schemas/Time"}
+        - name: end
+          in: query
+          description: Records before this time.
+          schema: {$ref: "#/components/schemas/Time"}
+        - name: kind
+          in: query
+          description: Records of these kinds.
+          schema: {type: array, items: {enum: [notification, alert, silence, config, member]}}
+        - name: filter
+          in: query
+          description: Matchers. They select alerts, and the notifications and silences of such alerts.
+          schema: {type: array, items: {type: string}}
+        - $ref: "#/components/parameters/fingerprint"
+        - name: receiver
+          in: query
+          description: Notifications to receivers whose whole name matches this regular expression.
+          schema: {type: string}
+        - name: groupKey
+          in: query
+          description: Notifications of this group.
+          schema: {type: string}
+        - name: outcome
+          in: query
+          description: Notifications that ended so. `partial` selects the delivered ones with `unreached`.
+          schema: {enum: [delivered, partial, failed]}
+        - name: status
+          in: query
+          description: Of the records of alerts, only these.
+          schema: {enum: [firing, resolved]}
+        - name: limit
+          in: query
+          description: The most records. An export without it has all.
+          schema: {type: integer, minimum: 1, maximum: 10000, default: 100}
+        - name: maxAlerts
+          in: query
+          description: The most listed alerts of each notification.
+          schema: {type: integer, minimum: 0, maximum: 100, default: 100}
+        - name: cursor
+          in: query
+          description: That of the page before.
+          schema: {type: string}
+        - name: format
+          in: query
+          description: "`ndjson` exports the records, as `Accept: application/x-ndjson` does."
+          schema: {enum: [json, ndjson]}
+      responses:
+        "200":
+          description: A page, or an export.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/HistoryPage"}
+            application/x-ndjson:
+              schema:
+                description: Each line. If the export lacks records, the last line says why.
+                oneOf:
+                  - $ref: "#/components/schemas/HistoryRecord"
+                  - $ref: "#/components/schemas/ExportError"
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/inhibitions:
+    get:
+      operationId: listInhibitions
+      summary: List the inhibition rules with the alerts that they inhibit now
+      description: An alert counts for the first rule that inhibits it. `fingerprint` selects that rule.
+      tags: [Configuration]
+      x-right: read
+      x-feature: inhibitions
+      parameters:
+        - $ref: "#/components/parameters/fingerprint"
+        - name: limit
+          in: query
+          description: The most listed alerts of each rule.
+          schema: {type: integer, minimum: 0, default: 100}
+      responses:
+        "200":
+          description: The rules, in the order of the configuration.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/Inhibition"}}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/intervals:
+    get:
+      operationId: listIntervals
+      summary: List the time intervals, each with a calendar of a week and an hour
+      tags: [Configuration]
+      x-right: read
+      x-feature: intervals
+      parameters:
+        - name: from
+          in: query
+          description: When the calendars begin; by default now.
+          schema: {$ref: "#/components/schemas/Time"}
+      responses:
+        "200":
+          description: The time intervals.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/TimeInterval"}}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/oncall:
+    get:
+      operationId: listOnCall
+      summary: List who is on call, now or in a range of at most 90 days
+      tags: [On-call]
+      x-right: read
+      x-feature: oncall
+      parameters:
+        - {name: start, in: query, description: By default now., schema: {$ref: "#/components/schemas/Time"}}
+        - name: end
+          in: query
+          description: By default `start`.
+          schema: {$ref: "#/components/schemas/Time"}
+      responses:
+        "200":
+          description: The on-call receivers with their turns.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/OnCall"}}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/routes:
+    get:
+      operationId: getRoutes
+      summary: Read the routing tree
+      tags: [Configuration]
+      x-right: read
+      x-feature: routes
+      responses:
+        "200":
+          description: The root route with all others below it.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [generation, route]
+                properties:
+                  generation: {$ref: "#/components/schemas/Generation"}
+                  route: {$ref: "#/components/schemas/Route"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/routes/test:
+    post:
+      operationId: testRoutes
+      summary: Show where an alert with these labels would go
+      tags: [Configuration]
+      x-right: read
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [labels]
+              properties:
+                labels: {$ref: "#/components/schemas/Labels"}
+                at: {$ref: "#/components/schemas/Time", description: By default now.}
+      responses:
+        "200":
+          description: The routes that are tried, and those that take the alert.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RouteTest"}
+        "400": {$ref: "#/components/responses/BadBody"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/silences:
+    get:
+      operationId: listSilencesWithWarnings
+      summary: List silences, and say which of them can match no alert
+      tags: [Silences]
+      x-right: read
+      parameters:
+        - $ref: "#/components/parameters/silenceFilter"
+        - $ref: "#/components/parameters/activeSilences"
+        - $ref: "#/components/parameters/pendingSilences"
+        - $ref: "#/components/parameters/expiredSilences"
+        - $ref: "#/components/parameters/ifNoneMatch"
+      responses:
+        "200":
+          description: The selected silences.
+          headers:
+            ETag: {$ref: "#/components/headers/ETag"}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/CheckedSilence"}}
+        "304": {$ref: "#/components/responses/NotModified"}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "500": {$ref: "#/components/responses/SilenceFailure"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/silences/preview:
+    post:
+      operationId: previewSilence
+      summary: Show what a silence would match now
+      tags: [Silences]
+      x-right: read
+      x-feature: preview
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [matchers]
+              properties:
+                matchers: {type: array, minItems: 1, items: {$ref: "#/components/schemas/PostedMatcher"}}
+                limit: {type: integer, minimum: 0, maximum: 1000, default: 10}
+                severityLabel: {type: string, default: severity}
+      responses:
+        "200":
+          description: The numbers of matching alerts, and the first `limit` of them.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SilencePreview"}
+        "400": {$ref: "#/components/responses/BadBody"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/status:
+    get:
+      operationId: getServerDetails
+      summary: Read the last reload, counts, storage and flags
+      tags: [Server]
+      x-right: read
+      x-feature: status
+      responses:
+        "200":
+          description: The details of this node.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ServerDetails"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/stream:
+    get:
+      operationId: openStream
+      summary: Receive server-sent events that say when to ask again
+      tags: [Server]
+      x-right: read
+      x-feature: stream
+      responses:
+        "200":
+          description: The stream. It begins with one event of each kind but `heartbeat`.
+          content:
+            text/event-stream:
+              schema: {$ref: "#/components/schemas/StreamEvent"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /ack/{token}:
+    parameters:
+      - name: token
+        in: path
+        required: true
+        description: >-
+          The end of a notification's link. Its signature takes the place of user and password. The path
+          exists only with `--web.ack-key-file`.
+        schema: {type: string}
+    get:
+      operationId: openLink
+      summary: Show the alerts of a link, and change nothing
+      tags: [On-call]
+      x-right: silence
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Page"}
+        "403": {$ref: "#/components/responses/LinkRefused"}
+        "410": {$ref: "#/components/responses/LinkExpired"}
+        default: {$ref: "#/components/responses/NotServed"}
+    head:
+      operationId: checkLink
+      summary: Check whether a link works
+      tags: [On-call]
+      x-right: silence
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Page"}
+        "403": {$ref: "#/components/responses/LinkRefused"}
+        "410": {$ref: "#/components/responses/LinkExpired"}
+        default: {$ref: "#/components/responses/NotServed"}
+    post:
+      operationId: acknowledgeByLink
+      summary: Acknowledge the alerts of a link
+      tags: [On-call]
+      x-right: silence
+      security: []
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              properties:
+                createdBy: {type: string, maxLength: 100, description: By default the receiver's name.}
+                duration: {type: string, default: 1h, description: At most `24h`.}
+      responses:
+        "200":
+          description: The alerts are acknowledged, or they have ended.
+          headers:
+            Warning: {$ref: "#/components/headers/Warning"}
+          content: {text/html: {}}
+        "400": {description: The form is wrong., content: {text/html: {}}}
+        "403": {$ref: "#/components/responses/LinkRefused"}
+        "409": {description: The link is out of date or its alerts are unknown., content: {text/html: {}}}
+        "410": {$ref: "#/components/responses/LinkExpired"}
+        "503": {description: The server cannot do this now., content: {text/html: {}, text/plain: {}}}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /-/healthy:
+    get:
+      operationId: getHealth
+      summary: Check that the server runs
+      tags: [Server]
+      x-right: read
+      responses:
+        "200": {$ref: "#/components/responses/OK"}
+        default: {$ref: "#/components/responses/NotServed"}
+    head:
+      operationId: checkHealth
+      summary: Check that the server runs, without a body
+      tags: [Server]
+      x-right: read
+      responses:
+        "200": {description: The server runs.}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /-/ready:
+    get:
+      operationId: getReadiness
+      summary: Check that the server takes requests; it does not wait for the cluster
+      tags: [Server]
+      x-right: read
+      responses:
+        "200": {$ref: "#/components/responses/OK"}
+        default: {$ref: "#/components/responses/NotServed"}
+    head:
+      operationId: checkReadiness
+      summary: Check that the server takes requests, without a body
+      tags: [Server]
+      x-right: read
+      responses:
+        "200": {description: The server runs.}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /-/reload:
+    post:
+      operationId: reload
+      summary: Load the configuration again
+      tags: [Configuration]
+      x-right: reload
+      responses:
+        "200": {description: The new configuration is in force.}
+        "500": {description: Why the old configuration stays in force., content: {text/plain: {}}}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /metrics:
+    get:
+      operationId: getMetrics
+      summary: Read the metrics
+      tags: [Server]
+      x-right: read
+      responses:
+        "200":
+          description: The metrics in one of the formats of Prometheus, as `Accept` asks.
+          content: {text/plain: {}, application/vnd.google.protobuf: {}}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /:
+    get:
+      operationId: openInterface
+      summary: Open the web interface
+      tags: [Pages]
+      x-right: read
+      responses:
+        "200": {$ref: "#/components/responses/Page"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /ui/{page}:
+    get:
+      operationId: openPage
+      summary: Go to a page of the web interface
+      tags: [Pages]
+      x-right: read
+      parameters:
+        - {name: page, in: path, required: true, schema: {type: string}}
+      responses:
+        "302":
+          description: A redirect to `/#/PAGE`.
+          headers:
+            Location: {required: true, schema: {type: string}}
+          content: {text/html: {}}
+        default: {$ref: "#/components/responses/NotServed"}
+
+components:
+  securitySchemes:
+    basic:
+      type: http
+      scheme: basic
+      description: Required if the file of `--web.config.file` has users.
+
+  parameters:
+    filter:
+      name: filter
+      in: query
+      description: Matchers such as `severity="critical"`, or selectors in braces. All must match the alert.
+      schema: {type: array, items: {type: string}}
+    active:
+      name: active
+      in: query
+      description: "`false` leaves out the alerts that are neither silenced nor inhibited."
+      schema: {type: boolean, default: true}
+    silenced:
+      name: silenced
+      in: query
+      description: "`false` leaves out silenced and acknowledged alerts."
+      schema: {type: boolean, default: true}
+    inhibited:
+      name: inhibited
+      in: query
+      description: "`false` leaves out inhibited alerts."
+      schema: {type: boolean, default: true}
+    receiver:
+      name: receiver
+      in: query
+      description: A regular expression that the whole name of one of the alert's receivers must match.
+      schema: {type: string}
+    receiverMatchers:
+      name: receiver_matchers
+      in: query
+      description: Matchers that the labels of a receiver must match. Its name is the label `name`.
+      schema: {type: array, items: {type: string}}
+    fingerprint:
+      name: fingerprint
+      in: query
+      description: Selects what concerns this alert.
+      schema: {$ref: "#/components/schemas/Fingerprint"}
+    silenceFilter:
+      name: filter
+      in: query
+      description: Matchers that the silence must have, with the same name, operator and value.
+      schema: {type: array, items: {type: string}}
+    activeSilences:
+      name: active
+      in: query
+      description: "`false` leaves out the silences that are in effect."
+      schema: {type: boolean, default: true}
+    pendingSilences:
+      name: pending
+      in: query
+      description: "`false` leaves out the silences that have not begun."
+      schema: {type: boolean, default: true}
+    expiredSilences:
+      name: expired
+      in: query
+      description: "`false` leaves out the silences that have ended."
+      schema: {type: boolean, default: true}
+    ifNoneMatch:
+      name: If-None-Match
+      in: header
+      description: The `ETag` of the last response. Begin with `"none"`.
+      schema: {type: string}
+
+  headers:
+    ETag:
+      description: Only if the request has `If-None-Match`.
+      schema: {type: string}
+    Warning:
+      description: A problem that the body does not mention, as `299 - "TEXT"`.
+      schema: {type: string, pattern: '^299 - ".*"$'}
+
+  responses:
+    OK:
+      description: The server runs.
+      content: {text/plain: {schema: {const: OK}}}
+    Page:
+      description: A page for people.
+      content: {text/html: {}}
+    NotModified:
+      description: The list is the same as before.
+      headers:
+        ETag: {$ref: "#/components/headers/ETag"}
+    BadQuery:
+      description: A parameter is wrong.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+    BadBody:
+      description: The body cannot be read, or what it asks for is refused.
+      headers:
+        Warning: {$ref: "#/components/headers/Warning"}
+      content:
+        application/json:
+          schema:
+            oneOf:
+              - $ref: "#/components/schemas/Reason"
+              - $ref: "#/components/schemas/Error"
+    ReadOnly:
+      description: The server runs with `--web.read-only`.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+    LinkRefused:
+      description: The signature is wrong, or the server runs with `--web.read-only`.
+      content: {text/html: {}}
+    LinkExpired:
+      description: The link is older than a day.
+      content: {text/html: {}}
+    NotAcceptable:
+      description: "`Accept` does not allow JSON."
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    TooLarge:
+      description: The body is larger than 1 MiB.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/Reason"}}
+        text/plain: {}
+    NotJSON:
+      description: "`Content-Type` is not `application/json`."
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    Invalid:
+      description: The body or one of its required members is missing, or a URL or an ID has the wrong form.
+      headers:
+        Warning: {$ref: "#/components/headers/Warning"}
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    SilenceFailure:
+      description: A silence cannot be changed, or a peer gave it several sets of matchers.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/Reason"}}
+        text/plain: {}
+    Unavailable:
+      description: The server cannot do this now, and says why.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/Reason"}}
+        text/plain: {}
+    NotServed:
+      description: >-
+        The request did not reach its route. 401: user or password is wrong. 413: the body is too large.
+        429: the rate limit is reached. 500: the web configuration file is invalid. 503: the server is
+        overloaded, or `--web.timeout` has passed.
+      content: {text/plain: {}}
+
+  # A schema whose name ends in "Members" is only a part of others.
+  schemas:
+    Reason: {type: string, minLength: 1, description: Why a request that was understood is refused.}
+    Error:
+      description: Why a request was not understood.
+      type: object
+      additionalProperties: false
+      required: [code, message]
+      properties:
+        code: {type: integer, description: "The status, or from 600 on the kind of mistake."}
+        message: {type: string}
+
+    Time: {type: string, format: date-time}
+    Seconds: {type: number, minimum: 0}
+    Count: {type: integer, minimum: 0}
+    Counts: {type: object, additionalProperties: {$ref: "#/components/schemas/Count"}}
+    Names: {type: array, items: {type: string}}
+    Labels: {type: object, additionalProperties: {type: string}}
+    Fingerprint: {type: string, pattern: "^[0-9a-f]{16}$", description: The hash of an alert's labels.}
+    SilenceID: {type: string, format: uuid}
+    SilenceIDs: {type: array, items: {$ref: "#/components/schemas/SilenceID"}}
+    Generation: {type: integer, minimum: 0, description: Each reload increases it.}
+    RouteID:
+      type: integer
+      minimum: 0
+      description: The place of a route in the configuration. It holds for one generation.
+    RouteIDs: {type: array, items: {$ref: "#/components/schemas/RouteID"}}
+    Matcher:
+      type: object
+      additionalProperties: false
+      required: [name, value, isRegex, isEqual]
+      properties:
+        name: {type: string}
+        value: {type: string}
+        isRegex: {type: boolean}
+        isEqual: {type: boolean, description: "`false` negates the matcher."}
+    Matchers: {type: array, items: {$ref: "#/components/schemas/Matcher"}}
+
+    # Alerts
+
+    PostedAlert:
+      type: object
+      required: [labels]
+      properties:
+        labels: {$ref: "#/components/schemas/Labels"}
+        annotations: {$ref: "#/components/schemas/Labels"}
+        startsAt: {$ref: "#/components/schemas/Time", description: "By default `endsAt`, or else now."}
+        endsAt:
+          $ref: "#/components/schemas/Time"
+          description: By default after `resolve_timeout`. A time in the past resolves the alert.
+        generatorURL: {type: string, description: A link to the source of the alert.}
+    AlertMembers:
+      type: object
+      required: [fingerprint, labels, annotations, startsAt, endsAt, updatedAt, receivers, status]
+      properties:
+        fingerprint: {$ref: "#/components/schemas/Fingerprint"}
+        labels: {$ref: "#/components/schemas/Labels"}
+        annotations: {$ref: "#/components/schemas/Labels"}
+        startsAt: {$ref: "#/components/schemas/Time"}
+        endsAt: {$ref: "#/components/schemas/Time"}
+        updatedAt: {$ref: "#/components/schemas/Time"}
+        generatorURL: {type: string, minLength: 1}
+        receivers: {type: array, items: {$ref: "#/components/schemas/ReceiverName"}}
+        status:
+          type: object
+          additionalProperties: false
+          required: [state, silencedBy, inhibitedBy, mutedBy]
+          properties:
+            state: {enum: [active, suppressed]}
+            silencedBy: {$ref: "#/components/schemas/SilenceIDs", description: Also acknowledgements.}
+            inhibitedBy: {type: array, maxItems: 1, items: {$ref: "#/components/schemas/Fingerprint"}}
+            mutedBy:
+              $ref: "#/components/schemas/Names"
+              description: Time intervals. Always empty in `GET /api/v2/alerts` and in explanations.
+    Alert:
+      allOf: [{$ref: "#/components/schemas/AlertMembers"}]
+      unevaluatedProperties: false
+    RoutedAlert:
+      allOf: [{$ref: "#/components/schemas/AlertMembers"}]
+      unevaluatedProperties: false
+      required: [routes]
+      properties:
+        routes: {$ref: "#/components/schemas/RouteIDs"}
+    AlertGroup:
+      type: object
+      additionalProperties: false
+      required: [labels, receiver, routeLabels, alerts]
+      properties:
+        labels: {$ref: "#/components/schemas/Labels"}
+        receiver: {$ref: "#/components/schemas/ReceiverName"}
+        routeLabels: {$ref: "#/components/schemas/Labels"}
+        alerts: {type: array, minItems: 1, items: {$ref: "#/components/schemas/Alert"}}
+    AlertChanges:
+      type: object
+      additionalProperties: false
+      required: [revision, full, generation, removed, alerts]
+      properties:
+        revision: {type: string, description: Pass it as `since` next time.}
+        full: {type: boolean, description: Whether `alerts` has all alerts and not only the changed ones.}
+        generation: {$ref: "#/components/schemas/Generation"}
+        removed: {type: array, items: {$ref: "#/components/schemas/Fingerprint"}}
+        alerts: {type: array, items: {$ref: "#/components/schemas/RoutedAlert"}}
+    AlertCounts:
+      description: Each alert counts for the first that applies of silenced, inhibited, muted and active.
+      type: object
+      additionalProperties: false
+      required: [silenced, inhibited, muted, active]
+      properties:
+        silenced: {$ref: "#/components/schemas/Count"}
+        inhibited: {$ref: "#/components/schemas/Count"}
+        muted: {$ref: "#/components/schemas/Count"}
+        active: {$ref: "#/components/schemas/Count"}
+
+    # Silences
+
+    PostedMatcher:
+      type: object
+      required: [name, value, isRegex]
+      properties:
+        name: {type: string}
+        value: {type: string}
+        isRegex: {type: boolean}
+        isEqual: {type: boolean, default: true}
+    PostedSilence:
+      type: object
+      required: [matchers, startsAt, endsAt, createdBy, comment]
+      properties:
+        id: {type: string, description: The silence to change.}
+        matchers: {type: array, minItems: 1, items: {$ref: "#/components/schemas/PostedMatcher"}}
+        startsAt: {$ref: "#/components/schemas/Time"}
+        endsAt: {$ref: "#/components/schemas/Time"}
+        createdBy: {type: string, description: The user of `--web.user-header` replaces it.}
+        comment: {type: string}
+        annotations:
+          $ref: "#/components/schemas/Labels"
+          description: >-
+            `amserver_ack: "true"` makes an acknowledgement; `docs/on-call.md` has the other annotations that
+            begin with `amserver_`. A change without this member keeps those.
+    SilenceMembers:
+      type: object
+      required: [id, status, matchers, startsAt, endsAt, updatedAt, createdBy, comment]
+      properties:
+        id: {$ref: "#/components/schemas/SilenceID"}
+        status:
+          type: object
+          additionalProperties: false
+          required: [state]
+          properties:
+            state: {enum: [active, pending, expired]}
+        matchers: {$ref: "#/components/schemas/Matchers"}
+        startsAt: {$ref: "#/components/schemas/Time"}
+        endsAt: {$ref: "#/components/schemas/Time"}
+        updatedAt: {$ref: "#/components/schemas/Time"}
+        createdBy: {type: string}
+        comment: {type: string}
+        annotations: {$ref: "#/components/schemas/Labels", minProperties: 1}
+    Silence:
+      allOf: [{$ref: "#/components/schemas/SilenceMembers"}]
+      unevaluatedProperties: false
+    CheckedSilence:
+      allOf: [{$ref: "#/components/schemas/SilenceMembers"}]
+      unevaluatedProperties: false
+      properties:
+        warning: {type: string, description: Only if no alert can ever match.}
+    SilencePreview:
+      type: object
+      additionalProperties: false
+      required: [count, total, byState, byReceiver, bySeverity, commonLabels, differingLabels, sameAs, alerts]
+      properties:
+        count: {$ref: "#/components/schemas/Count", description: The matching alerts.}
+        total: {$ref: "#/components/schemas/Count", description: All alerts.}
+        byState: {$ref: "#/components/schemas/AlertCounts"}
+        byReceiver: {$ref: "#/components/schemas/Counts"}
+        bySeverity: {$ref: "#/components/schemas/Counts", description: The empty name stands for none.}
+        commonLabels: {$ref: "#/components/schemas/Labels"}
+        differingLabels: {$ref: "#/components/schemas/Counts", description: The values of each other label.}
+        sameAs:
+          $ref: "#/components/schemas/SilenceIDs"
+          description: Active and pending silences with the same matchers.
+        warning: {type: string, description: Only if no alert can ever match.}
+        alerts: {type: array, items: {$ref: "#/components/schemas/RoutedAlert"}}
+
+    # Notifications
+
+    Explanation:
+      type: object
+      additionalProperties: false
+      required: [alert, groups]
+      properties:
+        alert: {$ref: "#/components/schemas/Alert"}
+        acknowledgedBy: {type: string}
+        groups: {type: array, items: {$ref: "#/components/schemas/ExplainedGroup"}}
+    GroupMembers:
+      type: object
+      required: [key, labels, receiver, alerts, mutedBy, integrations]
+      properties:
+        key: {type: string}
+        labels: {$ref: "#/components/schemas/Labels"}
+        receiver: {type: string}
+        alerts: {$ref: "#/components/schemas/Count"}
+        dueAt: {$ref: "#/components/schemas/Time", description: The next flush. Missing during one.}
+        mutedBy: {$ref: "#/components/schemas/Names", description: The time intervals that mute it now.}
+        onCall: {type: string, description: The member who is on call for the receiver.}
+        escalation: {$ref: "#/components/schemas/Escalation"}
+        integrations: {type: array, items: {$ref: "#/components/schemas/IntegrationState"}}
+    ExplainedGroup:
+      allOf: [{$ref: "#/components/schemas/GroupMembers"}]
+      unevaluatedProperties: false
+      required: [state]
+      properties:
+        state:
+          enum: [unprocessed, active, suppressed]
+          description: That of the alert at the group's last flush.
+    WaitingGroup:
+      allOf: [{$ref: "#/components/schemas/GroupMembers"}]
+      unevaluatedProperties: false
+      required: [route, waiting]
+      properties:
+        route: {$ref: "#/components/schemas/RouteID"}
+        mutedUntil: {$ref: "#/components/schemas/Time", description: Only if that is within a year.}
+        waiting:
+          enum:
+            - group_wait
+            - group_interval
+            - time_interval
+            - suppressed
+            - start_delay
+            - cluster_settling
+            - cluster_position
+            - retry
+            - sending
+    IntegrationState:
+      type: object
+      additionalProperties: false
+      required: [name, index]
+      properties:
+        name: {type: string, description: "Its kind, such as `webhook`."}
+        index: {type: integer, minimum: 0}
+        receiver: {type: string, description: Only that of a member or of an escalation step.}
+        told:
+          description: The last successful notification.
+          type: object
+          additionalProperties: false
+          required: [at, firing, resolved]
+          properties:
+            at: {$ref: "#/components/schemas/Time"}
+            firing: {$ref: "#/components/schemas/Count"}
+            resolved: {$ref: "#/components/schemas/Count"}
+            reason: {type: string}
+        repeatAt:
+          $ref: "#/components/schemas/Time"
+          description: When it is repeated if nothing changes. Not in explanations.
+        failed:
+          description: The last attempt, if it failed.
+          type: object
+          additionalProperties: false
+          required: [at, error]
+          properties:
+            at: {$ref: "#/components/schemas/Time"}
+            error: {type: string}
+            since: {$ref: "#/components/schemas/Time", description: The first failure in a row.}
+    FailingIntegration:
+      type: object
+      additionalProperties: false
+      required: [receiver, name, index, since, at, error, groups]
+      properties:
+        receiver: {type: string}
+        name: {type: string, description: "Its kind, such as `webhook`."}
+        index: {type: integer, minimum: 0}
+        since: {$ref: "#/components/schemas/Time", description: The first failure in a row.}
+        at: {$ref: "#/components/schemas/Time"}
+        error: {type: string}
+        groups: {$ref: "#/components/schemas/Count", description: The groups for which it has failed.}
+
+    # On-call
+
+    EscalationCondition: {enum: [unacknowledged, failed]}
+    Escalation:
+      description: An escalation that is running.
+      type: object
+      additionalProperties: false
+      required: [since, next]
+      properties:
+        since: {$ref: "#/components/schemas/Time"}
+        next:
+          description: The steps to come.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [receiver, at, if]
+            properties:
+              receiver: {type: string}
+              member: {type: string, description: Who is on call for the receiver then.}
+              at: {$ref: "#/components/schemas/Time"}
+              if: {$ref: "#/components/schemas/EscalationCondition"}
+    OnCall:
+      type: object
+      additionalProperties: false
+      required: [receiver, shifts]
+      properties:
+        receiver: {type: string}
+        shifts:
+          description: A time is `null` if no handover is within 90 days of the range.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [member, startsAt, endsAt]
+            properties:
+              member: {type: string}
+              startsAt: {type: [string, "null"], format: date-time}
+              endsAt: {type: [string, "null"], format: date-time}
+
+    # History
+
+    HistoryPage:
+      type: object
+      additionalProperties: false
+      required: [records]
+      properties:
+        records: {type: array, items: {$ref: "#/components/schemas/HistoryRecord"}}
+        cursor: {type: string, description: Only if more records may follow.}
+        warning: {type: string, description: The times of which records may be missing because of damage.}
+    ExportError:
+      type: object
+      additionalProperties: false
+      required: [error]
+      properties:
+        error: {type: string}
+    HistoryRecord:
+      oneOf:
+        - $ref: "#/components/schemas/NotificationRecord"
+        - $ref: "#/components/schemas/AlertRecord"
+        - $ref: "#/components/schemas/SilenceRecord"
+        - $ref: "#/components/schemas/ConfigRecord"
+        - $ref: "#/components/schemas/MemberRecord"
+    RecordMembers:
+      type: object
+      required: [time, kind]
+      properties:
+        time: {$ref: "#/components/schemas/Time"}
+        node: {type: string, description: The name of this node in its cluster.}
+    NotificationRecord:
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      unevaluatedProperties: false
+      required: [receiver, integration, groupKey, groupLabels, outcome, firing, resolved, alerts]
+      oneOf:
+        - required: [byPeer]
+        - required: [reason, attempt, seconds]
+      properties:
+        kind: {const: notification}
+        byPeer: {const: true, description: Another node has sent it.}
+        receiver: {type: string}
+        integration: {type: string, description: "Such as `webhook[0]`."}
+        groupKey: {type: string}
+        groupLabels: {$ref: "#/components/schemas/Labels"}
+        outcome: {enum: [delivered, failed]}
+        error: {type: string}
+        unreached: {type: string, description: Whom a delivered notification did not reach.}
+        reason: {type: string}
+        attempt: {type: integer, minimum: 1}
+        seconds: {$ref: "#/components/schemas/Seconds"}
+        firing: {$ref: "#/components/schemas/Count"}
+        resolved: {$ref: "#/components/schemas/Count"}
+        alerts:
+          type: array
+          items:
+            allOf: [{$ref: "#/components/schemas/RecordedAlertMembers"}]
+            unevaluatedProperties: false
+        truncatedAlerts: {type: integer, minimum: 1, description: The alerts that are not listed.}
+    RecordedAlertMembers:
+      type: object
+      required: [fingerprint, labels, status]
+      properties:
+        fingerprint: {$ref: "#/components/schemas/Fingerprint"}
+        labels: {$ref: "#/components/schemas/Labels"}
+        status: {enum: [firing, resolved]}
+    AlertRecord:
+      allOf:
+        - $ref: "#/components/schemas/RecordMembers"
+        - $ref: "#/components/schemas/RecordedAlertMembers"
+      unevaluatedProperties: false
+      required: [startsAt]
+      properties:
+        kind: {const: alert}
+        startsAt: {$ref: "#/components/schemas/Time"}
+        endsAt: {$ref: "#/components/schemas/Time"}
+    SilenceRecord:
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      unevaluatedProperties: false
+      required: [action, id, matchers, startsAt, endsAt, createdBy, comment, annotations]
+      properties:
+        kind: {const: silence}
+        action: {enum: [created, updated, expired]}
+        byPeer: {const: true, description: The change came from another node.}
+        byServer: {const: true, description: The server has made the change by itself.}
+        changedBy: {type: string, description: The user who has made the change.}
+        id: {$ref: "#/components/schemas/SilenceID"}
+        matchers: {$ref: "#/components/schemas/Matchers"}
+        startsAt: {$ref: "#/components/schemas/Time"}
+        endsAt: {$ref: "#/components/schemas/Time"}
+        createdBy: {type: string}
+        comment: {type: string}
+        annotations: {$ref: "#/components/schemas/Labels"}
+    ConfigRecord:
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      unevaluatedProperties: false
+      required: [action]
+      properties:
+        kind: {const: config}
+        action: {enum: [loaded, reloaded, failed]}
+    MemberRecord:
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      unevaluatedProperties: false
+      required: [action, name, address]
+      properties:
+        kind: {const: member}
+        action: {enum: [joined, left]}
+        name: {type: string}
+        address: {type: string}
+
+    # Configuration
+
+    ReceiverName:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {type: string}
+    Receiver:
+      type: object
+      additionalProperties: false
+      required: [name, labels]
+      properties:
+        name: {type: string}
+        labels: {$ref: "#/components/schemas/Labels"}
+    Route:
+      type: object
+      additionalProperties: false
+      required:
+        - id
+        - matchers
+        - receiver
+        - integrations
+        - continue
+        - groupBy
+        - groupWait
+        - groupInterval
+        - repeatInterval
+        - inherited
+        - muteTimeIntervals
+        - activeTimeIntervals
+        - mutedBy
+        - alerts
+        - groups
+        - routes
+      properties:
+        id: {$ref: "#/components/schemas/RouteID"}
+        matchers: {$ref: "#/components/schemas/Matchers"}
+        receiver: {type: string}
+        integrations: {$ref: "#/components/schemas/Names"}
+        recipients:
+          $ref: "#/components/schemas/Names"
+          description: With escalation steps or an on-call receiver, all whom the route may notify.
+        continue: {type: boolean}
+        groupBy: {$ref: "#/components/schemas/Names", description: "`...` stands for all labels."}
+        groupWait: {$ref: "#/components/schemas/Seconds"}
+        groupInterval: {$ref: "#/components/schemas/Seconds"}
+        repeatInterval: {$ref: "#/components/schemas/Seconds"}
+        escalate:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [receiver, after, if]
+            properties:
+              receiver: {type: string}
+              after: {$ref: "#/components/schemas/Seconds"}
+              if: {$ref: "#/components/schemas/EscalationCondition"}
+        inherited:
+          description: The settings that equal those of the parent.
+          type: array
+          items: {enum: [receiver, groupBy, groupWait, groupInterval, repeatInterval]}
+        muteTimeIntervals: {$ref: "#/components/schemas/Names"}
+        activeTimeIntervals: {$ref: "#/components/schemas/Names"}
+        mutedBy: {$ref: "#/components/schemas/Names"}
+        mutedUntil: {$ref: "#/components/schemas/Time"}
+        alerts: {$ref: "#/components/schemas/Count", description: Without those of child routes.}
+        groups: {$ref: "#/components/schemas/Count", description: Without those of child routes.}
+        routes: {type: array, items: {$ref: "#/components/schemas/Route"}}
+    RouteTest:
+      type: object
+      additionalProperties: false
+      required: [generation, at, steps, matches, silencedBy]
+      properties:
+        generation: {$ref: "#/components/schemas/Generation"}
+        at: {$ref: "#/components/schemas/Time"}
+        steps:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [route, result]
+            properties:
+              route: {$ref: "#/components/schemas/RouteID"}
+              result: {enum: [taken, passed, failed], description: "`passed`: on to a child."}
+              matcher: {$ref: "#/components/schemas/Matcher", description: The one that has failed.}
+        matches:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [route, receiver, groupKey, groupLabels, mutedBy]
+            properties:
+              route: {$ref: "#/components/schemas/RouteID"}
+              receiver: {type: string}
+              groupKey: {type: string}
+              groupLabels: {$ref: "#/components/schemas/Labels"}
+              mutedBy: {$ref: "#/components/schemas/Names"}
+              mutedUntil: {$ref: "#/components/schemas/Time"}
+        silencedBy: {$ref: "#/components/schemas/SilenceIDs"}
+    Inhibition:
+      type: object
+      additionalProperties: false
+      required: [index, name, sourceMatchers, targetMatchers, equal, sourceCount, targetCount, inhibited]
+      properties:
+        index: {type: integer, minimum: 0}
+        name: {type: string}
+        sourceMatchers: {$ref: "#/components/schemas/Matchers"}
+        targetMatchers: {$ref: "#/components/schemas/Matchers"}
+        equal: {$ref: "#/components/schemas/Names"}
+        sourceCount: {$ref: "#/components/schemas/Count"}
+        targetCount: {$ref: "#/components/schemas/Count"}
+        inhibited:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [source, target]
+            properties:
+              source: {$ref: "#/components/schemas/Fingerprint"}
+              target: {$ref: "#/components/schemas/Fingerprint"}
+    TimeInterval:
+      type: object
+      additionalProperties: false
+      required: [name, active, location, mutes, activates, definition, calendar]
+      properties:
+        name: {type: string}
+        active: {type: boolean}
+        nextChange: {$ref: "#/components/schemas/Time", description: Only if there is one within a year.}
+        location: {type: string}
+        mutes: {$ref: "#/components/schemas/RouteIDs"}
+        activates: {$ref: "#/components/schemas/RouteIDs"}
+        definition:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            properties:
+              times: {$ref: "#/components/schemas/Names"}
+              weekdays: {$ref: "#/components/schemas/Names"}
+              daysOfMonth: {$ref: "#/components/schemas/Names"}
+              months: {$ref: "#/components/schemas/Names"}
+              years: {$ref: "#/components/schemas/Names"}
+              location: {type: string}
+        calendar:
+          description: The periods in which it is active.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [startsAt, endsAt]
+            properties:
+              startsAt: {$ref: "#/components/schemas/Time"}
+              endsAt: {$ref: "#/components/schemas/Time"}
+
+    # Server
+
+    Status:
+      type: object
+      additionalProperties: false
+      required: [cluster, config, uptime, versionInfo]
+      properties:
+        cluster:
+          type: object
+          additionalProperties: false
+          required: [status, peers]
+          properties:
+            status: {enum: [ready, settling, disabled]}
+            name: {type: string, description: That of this node. Missing without a cluster.}
+            peers:
+              description: All members, this node included.
+              type: array
+              items:
+                type: object
+                additionalProperties: false
+                required: [name, address]
+                properties:
+                  name: {type: string}
+                  address: {type: string}
+        config:
+          type: object
+          additionalProperties: false
+          required: [original]
+          properties:
+            original: {type: string, description: The configuration with all defaults and without secrets.}
+        journal:
+          description: Only while the storage cannot be written.
+          type: object
+          additionalProperties: false
+          required: [failure]
+          properties:
+            failure: {type: string}
+        uptime: {$ref: "#/components/schemas/Time", description: When the server started.}
+        versionInfo:
+          type: object
+          additionalProperties: false
+          required: [version, revision, branch, buildUser, buildDate, goVersion]
+          properties:
+            version: {type: string, description: That of the Alertmanager whose behaviour the server has.}
+            revision: {type: string}
+            branch: {type: string}
+            buildUser: {type: string}
+            buildDate: {type: string}
+            goVersion: {type: string, description: The version of Swift.}
+        warnings:
+          description: Problems of the cluster or the storage that need attention.
+          type: array
+          minItems: 1
+          items: {type: string}
+    Bootstrap:
+      type: object
+      additionalProperties: false
+      required: [version, now, features, readOnly, limits, defaults]
+      properties:
+        version: {type: string, description: AMServer's own.}
+        now: {$ref: "#/components/schemas/Time"}
+        features: {$ref: "#/components/schemas/Names", description: Values of `x-feature`.}
+        readOnly: {type: boolean}
+        user: {type: string, description: The value of `--web.user-header` in this request.}
+        limits:
+          description: 0 stands for no limit.
+          type: object
+          additionalProperties: false
+          required: [maxSilences, maxSilenceSizeBytes]
+          properties:
+            maxSilences: {$ref: "#/components/schemas/Count"}
+            maxSilenceSizeBytes: {$ref: "#/components/schemas/Count"}
+        defaults:
+          type: object
+          description: The file of `--web.ui-defaults`, with keys in camel case and durations in seconds.
+    ServerDetails:
+      type: object
+      additionalProperties: false
+      required: [version, now, startedAt, reload, counts, storage, flags]
+      properties:
+        version: {type: string, description: AMServer's own.}
+        now: {$ref: "#/components/schemas/Time"}
+        startedAt: {$ref: "#/components/schemas/Time"}
+        reload:
+          description: The last attempt, and the configuration that is in force.
+          type: object
+          additionalProperties: false
+          required: [at, success, loadedAt, generation]
+          properties:
+            at: {$ref: "#/components/schemas/Time"}
+            success: {type: boolean}
+            error: {type: string}
+            loadedAt: {$ref: "#/components/schemas/Time"}
+            generation: {$ref: "#/components/schemas/Generation"}
+        counts:
+          type: object
+          additionalProperties: false
+          required: [alerts, groups, silences, receivers, routes]
+          properties:
+            alerts: {$ref: "#/components/schemas/AlertCounts"}
+            groups: {$ref: "#/components/schemas/Count"}
+            silences:
+              type: object
+              additionalProperties: false
+              required: [active, pending, expired]
+              properties:
+                active: {$ref: "#/components/schemas/Count"}
+                pending: {$ref: "#/components/schemas/Count"}
+                expired: {$ref: "#/components/schemas/Count"}
+            receivers: {$ref: "#/components/schemas/Count"}
+            routes: {$ref: "#/components/schemas/Count"}
+        storage:
+          type: object
+          additionalProperties: false
+          required: [path, sizeBytes, retention]
+          properties:
+            path: {type: string}
+            sizeBytes: {$ref: "#/components/schemas/Count"}
+            retention: {$ref: "#/components/schemas/Seconds"}
+            failure: {type: string, description: Only while it cannot be written.}
+        history:
+          description: Only while the history is on.
+          type: object
+          additionalProperties: false
+          required: [sizeBytes, retention, oldest]
+          properties:
+            sizeBytes: {$ref: "#/components/schemas/Count"}
+            retention: {$ref: "#/components/schemas/Seconds"}
+            oldest:
+              description: The time of the oldest record in each share.
+              type: object
+              propertyNames: {enum: [alerts, failures, others]}
+              additionalProperties: {$ref: "#/components/schemas/Time"}
+            damaged: {type: integer, minimum: 1, description: The blocks and files that were found damaged.}
+            failure: {type: string, description: Only while it cannot be written.}
+        flags:
+          type: object
+          description: Those that were given or have a default. URLs have no user and password.
+          additionalProperties: {type: string}
+    StreamEvent:
+      description: The fields of one server-sent event. `data` is JSON.
+      type: object
+      additionalProperties: false
+      required: [event, data]
+      properties:
+        event: {enum: [alerts, silences, status, notifications, heartbeat]}
+        data:
+          type: object
+          additionalProperties: false
+          minProperties: 1
+          maxProperties: 1
+          properties:
+            revision: {type: string}
+            now: {$ref: "#/components/schemas/Time", description: Only in a heartbeat.}
