@@ -18,6 +18,8 @@ package protocol IntegrationSection: Sendable {
     static var globalFields: [Field<GlobalSettings>] { get }
     /// Whether the service opens an incident, which stays open until it is told that the alerts are resolved.
     static var opensIncidents: Bool { get }
+    /// Whether Alertmanager does not have the kind.
+    static var isOwn: Bool { get }
     /// Whether notifications about resolved alerts are sent.
     var sendResolved: Bool { get }
     /// Equal for the entries of a kind that fail together. It may be secret, and is only compared.
@@ -39,6 +41,7 @@ extension IntegrationSection {
     package static var nullError: String? { "missing \(kind) config" }
     package static var globalFields: [Field<GlobalSettings>] { [] }
     package static var opensIncidents: Bool { false }
+    package static var isOwn: Bool { false }
     package var server: String { "" }
     package static func check(_ global: GlobalSettings) throws(ConfigError) {}
     package mutating func completeForUse() {}
@@ -50,6 +53,7 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
     typealias Maker = @Sendable (IntegrationResources) throws(ConfigError) -> Integration
 
     package let name: String
+    let isOwn: Bool
     /// The keys of an entry. Shape: in the order of printing.
     package let keys: @Sendable () -> [String]
     let list: FieldType<[(any IntegrationSection)?]>
@@ -72,6 +76,7 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
     ) {
         typealias Written = SharedKeys<Entry>
         name = Entry.kind
+        isOwn = Entry.isOwn
         keys = { Written.section.fields.map(\.key) }
         nullError = Entry.nullError
         globalFields = Entry.globalFields
@@ -150,4 +155,7 @@ package struct IntegrationCatalogue<Integration: Sendable>: Sendable {
 
     /// The names of all kinds.
     package var names: [String] { kinds.map(\.name) }
+
+    /// The names of the kinds that Alertmanager has too. Their metrics exist even if no receiver uses them.
+    package var compatibleNames: [String] { kinds.filter { !$0.isOwn }.map(\.name) }
 }

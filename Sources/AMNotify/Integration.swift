@@ -1,4 +1,5 @@
 package import AMCore
+internal import AMText
 
 /// Sends notifications to one kind of service.
 ///
@@ -34,6 +35,12 @@ package struct DeliveryFailure: Error, Sendable, Equatable {
     package var reason: FailureReason
     /// Whether some recipients have the notification all the same.
     package var hasReachedSome = false
+    /// How long to wait before the next attempt, unless the response has a header for that; zero: as usual.
+    var retryAfter = GoDuration.zero
+    /// The text is cut to this length after its secrets are hidden; nil: it stays whole. Unit: Unicode
+    /// scalars.
+    var longestText: Int?
+
     package init(_ text: String, mayRetry: Bool, reason: FailureReason = .other) {
         self.text = text
         self.mayRetry = mayRetry

@@ -68,7 +68,7 @@ struct TestServer {
             }
         }
         web.dialect = options.dialect
-        web.integrations = IntegrationCatalogue.known.names
+        web.integrations = IntegrationCatalogue.known.compatibleNames
         web.perAlertnameLimit = options.perAlertnameLimit
         app = WebApp(web)
         self.file = file

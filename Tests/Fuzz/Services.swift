@@ -30,6 +30,12 @@ enum Services {
         ("victorops", "api_url: 'http://far/', routing_key: r, api_key: k"),
         ("webex", "api_url: 'http://far/', room_id: r, http_config: {authorization: {credentials: t}}"),
         ("webhook", "url: 'http://far/x'"), ("wechat", "api_url: 'http://far/', corp_id: c, api_secret: s"),
+        ("dingtalk", "webhook_url: 'http://far/x', secret: s"),
+        ("feishu", "webhook_url: 'http://far/x', secret: s, mentions: ou_1"),
+        ("wecom", "webhook_url: 'http://far/x'"), ("googlechat", "webhook_url: 'http://far/x'"),
+        ("matrix", "homeserver_url: 'http://far', room_id: '!r:far', access_token: t"),
+        ("ntfy", "server_url: 'http://far', topic: t"),
+        ("webhook", "url: 'http://far/x', success_pattern: 'code.:0'"),
     ]
 
     private static let integrations: [(reference: IntegrationRef, integration: any Integration)] =

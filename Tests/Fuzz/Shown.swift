@@ -41,11 +41,15 @@ enum Shown {
     /// Escapes a text for each markup language of the services.
     static func markup(_ input: [UInt8]) {
         let all: [TextMarkup] = [
-            .slack, .markdown, .telegramMarkdown, .telegramMarkdownV2, .jira,
+            .slack, .markdown, .telegramMarkdown, .telegramMarkdownV2, .jira, .inert, .entities,
         ]
         for markup in all {
             let escaped = markup.escape(input)
             must(escaped.count <= 8 * input.count, "escaped text is limited")
+            if markup == .inert {
+                let pairs = zip(escaped, escaped.dropFirst())
+                must(!pairs.contains { $0 == (0x5D, 0x28) || $0 == (0x3C, 0x40) }, "no `](` and no `<@`")
+            }
             if markup == .slack {
                 must(!escaped.contains { "<>".utf8.contains($0) }, "escaped text has no links")
             }

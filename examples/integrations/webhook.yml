@@ -1,7 +1,7 @@
 # Webhook
 #
 # Posts each notification as JSON to a URL. The [format of the message](#webhook-message) is that of
-# Alertmanager.
+# Alertmanager. With [other keys](chats.md#webhooks), it sends what another service expects.
 route:
   receiver: webhook
 receivers:

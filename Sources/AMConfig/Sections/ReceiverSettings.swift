@@ -17,7 +17,8 @@ struct ReceiverSettings: Sendable {
         zero.entries = catalogue.kinds.map { _ in [] }
         let fields = catalogue.printing.map { place in
             let kind = catalogue.kinds[place]
-            return Field(kind.name + "_configs", \ReceiverSettings.entries[place], kind.list)
+            let field = Field(kind.name + "_configs", \ReceiverSettings.entries[place], kind.list)
+            return kind.isOwn ? field.own() : field
         }
         return Section(
             "config.plain", zero: zero,

@@ -90,6 +90,7 @@ package struct ConfigCheck: Sendable {
             let isComplete = options.review.looksForFiles || !texts.contains { $0 == nil }
             let check = TemplateCheck(set, isComplete: isComplete)
             findings += check.faultsWithSamples(of: configuration).map(\.finding)
+            findings += PayloadCheck(set: set).findings(configuration)
         }
         let refusals = set == nil ? [checked.templatesRefusal ?? ""] : foreign
         findings += refusals.map { refusal in

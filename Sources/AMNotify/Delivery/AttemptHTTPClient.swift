@@ -43,8 +43,16 @@ struct AttemptHTTPClient {
     func post(
         _ body: [UInt8], to url: String, _ extra: [HTTPFields.Field] = []
     ) async throws(DeliveryFailure) -> IncomingResponse {
+        try await response(to: "POST", url, body, extra)
+    }
+
+    /// The same with any method and content type.
+    func response(
+        to method: String, _ url: String, _ body: [UInt8], _ extra: [HTTPFields.Field] = [],
+        as type: String? = "application/json"
+    ) async throws(DeliveryFailure) -> IncomingResponse {
         let words = timeoutText
-        switch await send("POST", url, body, extra) {
+        switch await send(method, url, body, extra, as: type) {
         case .success(let answer): return answer
         case .failure(let failure): throw failure.delivery(ownLimit: words)
         }

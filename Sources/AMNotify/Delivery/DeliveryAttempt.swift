@@ -62,10 +62,12 @@ package enum DeliveryAttempt {
             return ending
         } catch {
             let (failure, answer) = (timeout?.explaining(error) ?? error, last.answer)
+            let text = seen.hide(failure.text)
             let result = DeliveryOutcome.Result.failed(
-                text: seen.hide(failure.text), retry: failure.mayRetry || answer.status == 429,
-                reason: failure.reason)
-            var ending = Ending(result: result, retryAfter: answer.retryAfter)
+                text: failure.longestText.map { Truncate.runes(text, $0).text } ?? text,
+                retry: failure.mayRetry || answer.status == 429, reason: failure.reason)
+            let wait = answer.retryAfter > .zero ? answer.retryAfter : failure.retryAfter
+            var ending = Ending(result: result, retryAfter: wait)
             ending.hasReachedSome = failure.hasReachedSome
             return ending
         }

@@ -32,7 +32,11 @@ package final class DryRun: Sendable {
     /// The response to every request: a success for all integrations that look into it.
     private static let answer = IncomingResponse(
         status: 200, headers: HTTPFields([HTTPFields.Field("Content-Type", "application/json")]),
-        body: Array(#"{"ok":true,"success":true,"errcode":0,"access_token":"made-up","issues":[]}"#.utf8))
+        body: Array(
+            #"""
+            {"ok":true,"success":true,"errcode":0,"code":0,"access_token":"made-up","id":"made-up",\#
+            "event_id":"made-up","issues":[]}
+            """#.utf8))
 
     /// The number of requests and mails.
     package var count: Int { state.withLock { $0.steps.count } }

@@ -23,6 +23,12 @@ extension IntegrationCatalogue where Integration == any AMNotify.Integration {
             IntegrationKind(JiraSection.self, Jira.init),
             IntegrationKind(RocketchatSection.self, Rocketchat.init),
             IntegrationKind(MattermostSection.self, Mattermost.init),
+            IntegrationKind(DingTalkSection.self, DingTalk.init),
+            IntegrationKind(FeishuSection.self, Feishu.init),
+            IntegrationKind(WeComSection.self, WeCom.init),
+            IntegrationKind(GoogleChatSection.self, GoogleChat.init),
+            IntegrationKind(MatrixSection.self, Matrix.init),
+            IntegrationKind(NtfySection.self, Ntfy.init),
         ],
         printing: [
             "discord", "email", "incidentio", "pagerduty", "slack", "webhook", "opsgenie", "wechat",

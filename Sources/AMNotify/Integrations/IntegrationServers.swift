@@ -49,6 +49,14 @@ extension OpsGenieSection {
     package var server: String { apiURL.host }
 }
 
+extension MatrixSection {
+    var server: String { homeserverURL.host }
+}
+
+extension NtfySection {
+    var server: String { serverURL.host }
+}
+
 extension WebURL? {
     /// With its port; empty: there is no URL.
     fileprivate var host: String { self?.url.host.lowercased() ?? "" }

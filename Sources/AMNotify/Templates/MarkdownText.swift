@@ -27,6 +27,49 @@ enum MarkdownText {
         return out
     }
 
+    /// The text without mentions, tags, images, or links that hide their address. Emphasis can still happen.
+    static func inert(_ bytes: [UInt8]) -> [UInt8] {
+        var out: [UInt8] = []
+        var endOfLastURL = 0
+        for (place, byte) in bytes.enumerated() {
+            if place >= endOfLastURL, let end = endOfURL(bytes, at: place) { endOfLastURL = end }
+            out.append(byte)
+            let rest = bytes[(place + 1)...]
+            let isBroken =
+                switch byte {
+                case UInt8(ascii: "<"): rest.first != 0x20
+                // `[text](address)`, `[text][name]` and `[name]: address`, but not the port in `[::1]:9093`.
+                case UInt8(ascii: "]"):
+                    rest.starts(with: ":".utf8)
+                        ? rest.dropFirst().first.map { !(0x30...0x39).contains($0) } ?? true
+                        : rest.first.map("([".utf8.contains) ?? false
+                // A block of code that is not closed would take in the link and the mentions after it.
+                case UInt8(ascii: "`"), UInt8(ascii: "~"): rest.starts(with: [byte, byte])
+                // Chinese has no blanks between words.
+                case UInt8(ascii: "@"):
+                    place >= endOfLastURL
+                        && (place == 0 || bytes[place - 1] >= 0x80 || !isWord(bytes[place - 1]))
+                default: false
+                }
+            if isBroken { out += zeroWidthSpace }
+        }
+        return out
+    }
+
+    /// The text with its markup written as `&#N;`.
+    static func withEntities(_ bytes: [UInt8]) -> [UInt8] {
+        var out: [UInt8] = []
+        var endOfLastURL = 0
+        for (place, byte) in bytes.enumerated() {
+            if place >= endOfLastURL, let end = endOfURL(bytes, at: place) { endOfLastURL = end }
+            let before = place > 0 ? bytes[place - 1] : nil
+            let after = place + 1 < bytes.count ? bytes[place + 1] : nil
+            let isMarkup = "&<[]".utf8.contains(byte) || needsBackslash(byte, between: before, and: after)
+            if isMarkup && place >= endOfLastURL { out += "&#\(byte);".utf8 } else { out.append(byte) }
+        }
+        return out
+    }
+
     /// The text in which `@channel` and similar mentions notify nobody; nothing else is changed.
     static func withoutMentions(_ bytes: [UInt8]) -> [UInt8] {
         guard bytes.contains(UInt8(ascii: "@")) else { return bytes }

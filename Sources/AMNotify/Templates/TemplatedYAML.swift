@@ -14,6 +14,9 @@ package struct TemplatedYAML: Sendable {
         case map([(key: MessageTemplate, value: Part)])
     }
 
+    /// Makes a value from a rendered text, which comes with its template and its path.
+    typealias Reading = (String, MessageTemplate, ConfigPath) -> JSONValue
+
     private let root: Part
 
     /// Keys of maps that are not strings are left out.
@@ -25,7 +28,9 @@ package struct TemplatedYAML: Sendable {
     /// Shape: maps sorted by key in byte order.
     /// Throws: `DeliveryFailure` with the error text of a template; not retried.
     package func rendered(_ rendering: Rendering) throws(DeliveryFailure) -> JSONValue {
-        try Self.rendered(root) { (template) throws(DeliveryFailure) in .text(try rendering.text(template)) }
+        try Self.rendered(root, at: ConfigPath(), { text, _, _ in Self.read(text) }) {
+            (template) throws(DeliveryFailure) in .text(try rendering.text(template))
+        }
     }
 
     /// Renders a field that the message does not need. Nil: one of its templates failed, which is reported
@@ -40,8 +45,8 @@ package struct TemplatedYAML: Sendable {
     }
 
     /// Renders the message itself. The plain facts replace a template that fails.
-    package func message(_ rendering: Rendering, _ field: String) -> JSONValue {
-        Self.rendered(root) { template in
+    func message(_ rendering: Rendering, _ field: String, reading: Reading) -> JSONValue {
+        Self.rendered(root, at: ConfigPath(), reading) { template in
             do throws(DeliveryFailure) {
                 return .text(try rendering.text(template))
             } catch {
@@ -74,32 +79,35 @@ package struct TemplatedYAML: Sendable {
     }
 
     private static func rendered<Failure: Error>(
-        _ part: Part, _ output: (MessageTemplate) throws(Failure) -> Output
+        _ part: Part, at path: ConfigPath, _ reading: Reading,
+        _ output: (MessageTemplate) throws(Failure) -> Output
     ) throws(Failure) -> JSONValue {
         switch part {
         case .value(let value): return json(value)
         case .template(let template):
             switch try output(template) {
-            case .text(let text): return read(text)
+            case .text(let text): return reading(text, template, path)
             case .facts(let text): return .string(text)
             }
         case .list(let parts):
             var values: [JSONValue] = []
-            for part in parts { values.append(try rendered(part, output)) }
+            for part in parts {
+                values.append(try rendered(part, at: path.index(values.count), reading, output))
+            }
             return .array(values)
         case .map(let pairs):
             var members: [(String, JSONValue)] = []
             for (key, value) in pairs {
                 var name = key.source
                 if case .text(let text) = try output(key) { name = text }
-                members.append((name, try rendered(value, output)))
+                members.append((name, try rendered(value, at: path.key(key.source), reading, output)))
             }
             return object(members)
         }
     }
 
     /// Reads a rendered text as YAML.
-    private static func read(_ text: String) -> JSONValue {
+    static func read(_ text: String) -> JSONValue {
         guard let value = YAMLValue.reading(text) else { return .string(text) }
         if case .text = value { return .string(text) }
         return json(value)

@@ -13,6 +13,10 @@ package enum TextMarkup: Sendable, Equatable {
     case telegramMarkdownV2
     /// Jira's wiki markup: macros, links and mentions of people.
     case jira
+    /// Markup without a way to escape. Invisible characters break mentions, tags and links.
+    case inert
+    /// Markdown that is escaped with numeric entities.
+    case entities
 
     /// The text as it must be sent.
     package func escape(_ text: String) -> String {
@@ -29,6 +33,8 @@ package enum TextMarkup: Sendable, Equatable {
         case .telegramMarkdown: Self.backslashed(bytes, "_*`[")
         case .telegramMarkdownV2: Self.backslashed(bytes, "\\_*[]()~`>#+-=|{}.!")
         case .jira: Self.backslashed(bytes, "{[")
+        case .inert: MarkdownText.inert(bytes)
+        case .entities: MarkdownText.withEntities(bytes)
         }
     }
 

@@ -17,7 +17,7 @@ extension WebOptions {
         dialect = features.dialect
         hasAckLinks = !options.ackKeyFile.isEmpty
         localZone = services.zones.local
-        integrations = IntegrationCatalogue.known.names
+        integrations = IntegrationCatalogue.known.compatibleNames
         namesReceivers = features.namesReceivers
         namesGroups = features.namesGroups
         namesAlerts = features.namesAlerts

@@ -96,6 +96,7 @@ struct MetricsPage {
 
     private func addNotifications(_ page: inout Exposition) {
         let counts = view.counters.notifications
+        let used = usedReceivers.flatMap { $0.integrations.map(\.kind) }
         if options.namesReceivers {
             var seen: Set<Counters.Target> = []
             for receiver in usedReceivers {
@@ -108,14 +109,14 @@ struct MetricsPage {
             }
         } else {
             let byKind = Dictionary(grouping: counts.sorted { $0.key < $1.key }, by: \.key.integration)
-            for kind in Set(options.integrations + byKind.keys).sorted() {
+            for kind in Set(options.integrations + used + byKind.keys).sorted() {
                 addNotificationCounts(&page, (byKind[kind] ?? []).map(\.value), [("integration", kind)])
             }
         }
         addLastSuccess(&page)
         let fallbacks = facts.server.templateFallbacks
-        let used = usedReceivers.flatMap { $0.integrations.map(\.kind) }
-        for kind in Set((options.namesReceivers ? used : options.integrations) + fallbacks.keys).sorted() {
+        for kind in Set(used + (options.namesReceivers ? [] : options.integrations) + fallbacks.keys).sorted()
+        {
             page.add(MetricCatalogue.templateFallbacks, fallbacks[kind] ?? 0, ("integration", kind))
         }
         page.add(MetricCatalogue.refusedRecipients, facts.server.refusedRecipients)

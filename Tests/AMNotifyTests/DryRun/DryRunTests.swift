@@ -135,6 +135,18 @@ import Testing
             "wechat", "{corp_id: c, api_secret: HUSH}", 2,
             ["corpsecret=<secret>", "access_token=made-up", "AMServerTest"]
         ),
+        (
+            "dingtalk", "{webhook_url: 'https://far/?access_token=HUSH', secret: HUSH-s}", 1,
+            ["POST <secret>&timestamp=1800000000000&sign=<secret>\n"]
+        ),
+        ("feishu", "{webhook_url_file: /address, secret_file: /key}", 1, [#""sign":"<secret>""#]),
+        ("wecom", "{webhook_url: 'https://far/?key=HUSH'}", 1, ["POST <secret>\n", "AMServerTest"]),
+        ("googlechat", "{webhook_url: 'https://far/?token=HUSH'}", 1, ["POST <secret>&requestId="]),
+        (
+            "matrix", "{homeserver_url: 'https://far', room_id: '!r:far', access_token_file: /key}", 1,
+            ["PUT https://far/_matrix/client/v3/rooms/%21r%3Afar/send/", "Authorization: Bearer <secret>\n"]
+        ),
+        ("ntfy", "{server_url: 'https://far', topic: HUSH-topic}", 1, [#""topic":"<secret>""#]),
     ]
 
     @Test func `every integration shows what it would send, and no secret`() async throws {

@@ -48,6 +48,13 @@ import Testing
         ),
         ("webhook", "url: 'http://me:MARK-password@far/MARK-in-the-long-path'"),
         ("wechat", "api_url: 'http://far/', corp_id: c, api_secret: MARK-secret"),
+        ("dingtalk", "webhook_url: 'http://far/send?access_token=MARK-token', secret: MARK-secret"),
+        ("feishu", "webhook_url: 'http://far/hook/MARK-token', secret: MARK-secret"),
+        ("wecom", "webhook_url: 'http://far/send?key=MARK-key'"),
+        ("googlechat", "webhook_url: 'http://far/messages?key=MARK-key&token=MARK-token'"),
+        ("matrix", "homeserver_url: 'http://far', room_id: '!r:far', access_token: MARK-token"),
+        ("ntfy", "server_url: 'http://far', topic: MARK-topic"),
+        ("webhook", "url: 'http://far/x', signing_secret: whsec_MARKMARK"),
     ]
 
     /// The ways in which a client authenticates, as `http_config`.

@@ -3,10 +3,10 @@ package import AMCore
 package import AMTemplate
 package import AMText
 
-/// POSTs each notification as JSON to a URL.
+/// Sends each notification to a URL, by default as a POST with JSON.
 ///
-/// Any 2xx is a success, 5xx and broken connections are retried, everything else fails at once. The URL is a
-/// secret, and is never printed.
+/// A 2xx is a success, unless `success_pattern` says otherwise. 5xx and broken connections are retried,
+/// everything else fails at once. The URL is a secret, and is never printed.
 package struct Webhook: Integration {
     /// The URL, which is a template.
     package enum Address: Sendable {
@@ -21,19 +21,21 @@ package struct Webhook: Integration {
     private let maxAlerts: Int
     /// The time limit of one attempt; zero: only the flush's deadline.
     private let timeout: GoDuration
-    /// Replaces the usual body.
-    private let payload: TemplatedYAML?
     @Indirect private var client: HTTPClientOptions
+    private let warned = WarnedOnce()
+    var method = "POST"
+    /// Nil: the usual message.
+    @Indirect var body: WebhookBody? = nil
+    /// What the body of a 2xx must contain; nil: anything.
+    var successPattern: Regexp?
+    /// Nil: requests are not signed.
+    @Indirect var signingKey: SecretKey? = nil
 
-    package init(
-        address: Address, maxAlerts: Int, timeout: GoDuration, payload: TemplatedYAML? = nil,
-        client: HTTPClientOptions
-    ) {
+    package init(address: Address, maxAlerts: Int, timeout: GoDuration, client: HTTPClientOptions) {
         self.address = address
         plainURL = Self.plainURL(of: address)
         self.maxAlerts = maxAlerts
         self.timeout = timeout
-        self.payload = payload
         self.client = client
     }
 
@@ -43,36 +45,49 @@ package struct Webhook: Integration {
     ) async throws(DeliveryFailure) -> Receipt {
         let message = MessageJSON(notification, maxAlerts: maxAlerts, externalURL: context.externalURL)
         let url: String
-        let body: [UInt8]
-        if let plain = plainURL, payload == nil {
+        let bytes: [UInt8]
+        if let plain = plainURL, body == nil {
             // The usual case needs no template data.
             url = plain
-            body = message.bytes()
+            bytes = message.bytes()
         } else {
             var shown = notification
             shown.alerts = Array(message.alerts)
             let rendering = Rendering(shown, over: context)
             url = try await destination(rendering, context)
-            body = self.body(message, rendering)
+            bytes = body?.bytes(rendering, warned) ?? message.bytes()
         }
         let sender = AttemptHTTPClient(notification, over: context, by: client).limited(
             to: timeout, of: "webhook")
-        try StatusRule.check(try await sender.post(body, to: url))
+        let headers = signingKey == nil ? [] : try await signature(of: bytes, notification, context)
+        let type = body.map(\.contentType) ?? WebhookBody.json
+        let answer = try await sender.response(to: method, url, bytes, headers, as: type)
+        try StatusRule.check(answer)
+        if let successPattern {
+            try WebhookVerdict.check(answer, matches: successPattern)
+        } else if let refusal = WebhookVerdict.refusal(in: answer), warned.isFirst("success_pattern") {
+            context.log(
+                .warn,
+                "A response that looks like a refusal counts as a success; set success_pattern",
+                notification, notification.entryFields + [LogField("response", refusal)])
+        }
         return Receipt()
+    }
+
+    /// Throws: the file with the secret cannot be read, or holds something else.
+    private func signature(
+        of body: [UInt8], _ notification: Notification, _ context: IntegrationContext
+    ) async throws(DeliveryFailure) -> [HTTPFields.Field] {
+        guard let signature = try await WebhookSignature(secrets: signingKey?.current(context) ?? "") else {
+            throw DeliveryFailure(WebhookSignature.requirement, mayRetry: false)
+        }
+        return signature.headers(id: notification.uuid, body: body, over: context)
     }
 
     private static func plainURL(of address: Address) -> String? {
         guard case .url(let template) = address, template.compiled == nil else { return nil }
         let url = template.source.trimmingWhiteSpace()
         return url.isEmpty ? nil : url
-    }
-
-    private func body(_ message: MessageJSON, _ rendering: Rendering) -> [UInt8] {
-        guard let payload else { return message.bytes() }
-        var body: [UInt8] = []
-        payload.message(rendering, "payload").append(to: &body)
-        body.append(0x0A)
-        return body
     }
 
     private func destination(

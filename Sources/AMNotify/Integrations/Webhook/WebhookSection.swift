@@ -17,8 +17,25 @@ package struct WebhookSection: Sendable {
     package var maxAlerts: UInt64 = 0
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
-    /// A body instead of the usual one. All strings in it are templates.
+    /// JSON instead of the usual body. All strings in it are templates, and their results are
+    /// [read as YAML](chats.md#payload).
     package var payload = YAMLValue.null
+    /// Whether the strings in `payload` stay strings. Default: `false`.
+    var payloadAsText: Bool?
+    /// `POST`, `PUT`, `PATCH`, or `GET`, which has no body. Default: `POST`.
+    var method = ""
+    /// A body instead of the usual one. It is sent exactly as it is rendered.
+    var body = ""
+    /// The content type of `body`. Default: `application/json`.
+    var contentType = ""
+    /// The fields of a form that is sent instead of the usual body. The server encodes them.
+    var form: [String: String] = [:]
+    /// A regular expression that the body of a response must [contain](chats.md#refusals-inside-a-200).
+    var successPattern = ""
+    /// `whsec_` and Base64: the secret that [signs](chats.md#signatures) each attempt.
+    var signingSecret = Secret()
+    /// A file that contains the secret. It is read at each attempt.
+    var signingSecretFile = ""
 
     private init() {}
 }
@@ -44,6 +61,14 @@ extension WebhookSection: IntegrationSection {
             Field("max_alerts", \.maxAlerts, .uint64, print: .always),
             Field("timeout", \.timeout, .goDuration, print: .always),
             Field("payload", \.payload, .templateTree),
+            Field("payload_as_text", \.payloadAsText, .optional(.bool)).own(),
+            Field("method", \.method, .string).own(),
+            Field("body", \.body, .template).own(),
+            Field("content_type", \.contentType, .string).own(),
+            Field("form", \.form, .map(.template)).own(),
+            Field("success_pattern", \.successPattern, .string).own(),
+            Field("signing_secret", \.signingSecret, .secret).own(),
+            Field("signing_secret_file", \.signingSecretFile, .string).own(),
         ]
     ) { (webhook, _) throws(ConfigError) in
         if webhook.url.isEmpty && webhook.urlFile.isEmpty {
@@ -51,6 +76,37 @@ extension WebhookSection: IntegrationSection {
         }
         if !webhook.url.isEmpty && !webhook.urlFile.isEmpty {
             throw ConfigError("at most one of url & url_file must be configured")
+        }
+        try webhook.checkRequest()
+        _ = try webhook.compiledSuccessPattern()
+        try webhook.signingKey.check()
+        if let secrets = webhook.signingKey.written, WebhookSignature(secrets: secrets) == nil {
+            throw ConfigError(WebhookSignature.requirement)
+        }
+    }
+
+    private func checkRequest() throws(ConfigError) {
+        guard ["", "POST", "PUT", "PATCH", "GET"].contains(method) else {
+            throw ConfigError("method must be POST, PUT, PATCH or GET, not \(Quote.quote(method))")
+        }
+        let bodies = [!payload.isNull, !body.isEmpty, !form.isEmpty].count { $0 }
+        if bodies > 1 { throw ConfigError("at most one of payload, body & form must be configured") }
+        if bodies > 0 && method == "GET" { throw ConfigError("method GET has no payload, body or form") }
+        if payloadAsText == true && payload.isNull { throw ConfigError("payload_as_text needs payload") }
+        if !contentType.isEmpty && body.isEmpty { throw ConfigError("content_type needs body") }
+        guard contentType.utf8.allSatisfy({ (0x20..<0x7F).contains($0) }) else {
+            throw ConfigError("content_type must be one line of ASCII, not \(Quote.quote(contentType))")
+        }
+    }
+
+    var signingKey: SecretKey { SecretKey("signing_secret", signingSecret, file: signingSecretFile) }
+
+    /// Nil: the entry has none.
+    func compiledSuccessPattern() throws(ConfigError) -> Regexp? {
+        do throws(RegexpError) {
+            return successPattern.isEmpty ? nil : try Regexp(successPattern)
+        } catch {
+            throw ConfigError("success_pattern: " + error.text)
         }
     }
 
@@ -94,7 +150,10 @@ extension Webhook {
             address: section.urlFile.isEmpty
                 ? .url(resources.text(section.url.revealed)) : .file(section.urlFile, resources.templates),
             maxAlerts: Int(clamping: section.maxAlerts), timeout: section.timeout,
-            payload: section.payload.isNull ? nil : TemplatedYAML(section.payload, resources),
             client: try HTTPClientOptions(section.http ?? .standard, resources.files))
+        if !section.method.isEmpty { method = section.method }
+        body = WebhookBody(section, resources)
+        successPattern = try section.compiledSuccessPattern()
+        signingKey = section.signingKey.isSet ? section.signingKey : nil
     }
 }

@@ -1,0 +1,48 @@
+import AMConfig
+import AMTemplate
+import AMText
+
+/// Finds texts in the `payload` of webhooks that do not arrive as texts, because they are read as YAML.
+struct PayloadCheck {
+    private static let suggestion =
+        "`payload_as_text: true` keeps the texts of a payload as they are, and `body` sends exactly what its "
+        + "template gives. If the text is meant as YAML, write `payload_as_text: false`."
+
+    let set: TemplateSet
+
+    func findings(_ configuration: Configuration<any Integration>) -> [ReviewFinding] {
+        // Many receivers have the same payload.
+        var known: [String: (ReviewFinding.Severity, String)?] = [:]
+        return configuration.templateTexts.compactMap { template in
+            let steps = template.path.steps
+            // The keys of a payload are templates too, but always texts.
+            guard steps.count > 4, steps[2] == .key("webhook_configs"), steps[4] == .key("payload"),
+                steps.last != .key(template.text),
+                configuration.places.place(of: ConfigPath(Array(steps[..<4])).key("payload_as_text")) == nil
+            else { return nil }
+            let verdict = known[template.text] ?? judge(PayloadString(source: template.text))
+            known[template.text] = .some(verdict)
+            return verdict.map { severity, words in
+                ReviewFinding(
+                    severity, "payload-read-as-yaml", at: template.path, "\(template.path) \(words)",
+                    suggestion: Self.suggestion)
+            }
+        }
+    }
+
+    private func judge(_ string: PayloadString) -> (ReviewFinding.Severity, String)? {
+        let compiled = set.compile(string.source, as: .text)
+        let limits = RenderLimits(steps: 200_000, output: 1 << 20, depth: 1_000)
+        for sample in SampleNotification.all {
+            // `TemplateCheck` reports templates that fail. A blank result lacks a label of the real alerts.
+            guard
+                let text = try? compiled.render(
+                    .pointer(sample.data), at: SampleNotification.moment, limits: limits
+                ).string, !text.isBlank, let form = string.accident(text, readAs: TemplatedYAML.read(text))
+            else { continue }
+            return (.warning, "is read as YAML, and sent as \(form) instead of its text")
+        }
+        guard string.insertsValues, !string.writesJSON else { return nil }
+        return (.note, "is read as YAML: with a value such as `Disk full: 97%` it is not sent as text")
+    }
+}

@@ -1,0 +1,104 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMText
+
+/// The templates and the HTTP client of an entry with `ChatKeys`.
+struct Chat: Sendable {
+    let title: MessageTemplate
+    let message: MessageTemplate
+    let mentions: MessageTemplate
+    @Indirect var client: HTTPClientOptions
+
+    /// Throws: the client's settings are invalid.
+    init(_ keys: ChatKeys, mentions: String = "", _ resources: IntegrationResources) throws(ConfigError) {
+        title = resources.text(keys.title)
+        message = resources.text(keys.message)
+        self.mentions = resources.text(mentions)
+        client = try HTTPClientOptions(keys.http ?? .standard, resources.files)
+    }
+}
+
+/// The message of one attempt to a chat.
+struct ChatMessage {
+    /// Limit: the title. Unit: Unicode scalars.
+    private static let longestTitle = 200
+
+    let rendering: Rendering
+    /// Plain text of one line, never blank.
+    let title: String
+    private let chat: Chat
+    private let sender: AttemptHTTPClient
+
+    init(_ chat: Chat, _ notification: Notification, over context: IntegrationContext, markup: TextMarkup) {
+        self.chat = chat
+        rendering = Rendering(notification, over: context, markup: markup)
+        sender = AttemptHTTPClient(notification, over: context, by: chat.client)
+        let line = rendering.plain.mainTitle(chat.title, "title").onOneLine.trimmingWhiteSpace()
+        title = rendering.cut(line, toRunes: Self.longestTitle, warning: "Truncated title")
+    }
+
+    /// Whom the message mentions.
+    /// - Parameter isUsable: Whether the service can mention an id, or `all`.
+    func mentions(where isUsable: (String) -> Bool = { _ in true }) -> Mentions {
+        guard rendering.notification.asksForAttention else { return Mentions() }
+        let mentions = Mentions(rendering.plain.optional(chat.mentions, "mentions"), where: isUsable)
+        if mentions.leftOut > 0 {
+            rendering.warn(
+                "Left out mentions that are invalid for the service, or too many",
+                [
+                    LogField("receiver", rendering.notification.receiver),
+                    LogField("count", .int(mentions.leftOut)),
+                ])
+        }
+        return mentions
+    }
+
+    /// The title as the first line of the text; empty: the entry wants none.
+    /// - Parameter bold: What stands around bold text.
+    func heading(bold: String) -> String {
+        chat.title.isEmpty ? "" : bold + rendering.markup.escape(title) + bold
+    }
+
+    /// The text with as many alerts as the service accepts, between two lines that are never left out.
+    /// - Parameter fits: Whether the service accepts a message with this text.
+    func text(after heading: String = "", before mentions: String = "", fits: (String) -> Bool) -> String {
+        func framed(_ text: String) -> String {
+            [heading, text.trimmingWhiteSpace(), mentions].filter { !$0.isEmpty }.joined(separator: "\n\n")
+        }
+        let whole = rendering.mainText(chat.message, "message")
+        if fits(framed(whole)) { return framed(whole) }
+        rendering.warn("Truncated message", [LogField("group_key", rendering.notification.groupKey)])
+        return framed(rendering.shortened(whole, of: chat.message) { fits(framed($0)) })
+    }
+
+    /// Sends a request.
+    /// Throws: why no response came, without the URL.
+    func send(
+        _ body: [UInt8], to url: String, method: String = "POST"
+    ) async throws(DeliveryFailure) -> IncomingResponse {
+        try await sender.response(to: method, url, body)
+    }
+}
+
+extension Notification {
+    /// Whether it is about alerts that fire, and not the notice that somebody has acknowledged them.
+    var asksForAttention: Bool { isFiring && reason != .acknowledged }
+}
+
+extension String {
+    /// The items between commas, without the white space around them and without empty ones.
+    var commaSeparated: [String] {
+        utf8.split(separator: UInt8(ascii: ","))
+            .map { String(decoding: $0, as: UTF8.self).trimmingWhiteSpace() }.filter { !$0.isEmpty }
+    }
+
+    /// The URL with more parameters. Its own query stays as it is written, and wins.
+    func addingQuery(_ parameters: [(String, String)]) -> String {
+        let url = String(prefix { $0 != "#" })
+        let own = URLQuery.parse(String(url.drop { $0 != "?" }.dropFirst())).parameters.map(\.0)
+        return parameters.filter { !own.contains($0.0) }.reduce(url) { url, parameter in
+            "\(url)\(url.contains("?") ? "&" : "?")\(parameter.0)=\(URLEscape.queryComponent(parameter.1))"
+        }
+    }
+}

@@ -1,0 +1,54 @@
+import AMConfig
+
+/// The keys that DingTalk, Feishu, WeCom, Google Chat, Matrix and ntfy have in common.
+struct ChatKeys: Sendable {
+    /// Whether to send a notification when alerts are resolved.
+    var sendResolved = true
+    /// How the HTTP client connects and authenticates. Default: `http_config` of `global`.
+    var http: HTTPClientSettings?
+    /// The title, as plain text of one line. At most 200 characters are sent.
+    var title = ""
+    /// The message, in the [markup of the service](chats.md#the-services).
+    var message = ""
+
+    static let fields: [Field<ChatKeys>] = [
+        Field("send_resolved", \.sendResolved, .bool, print: .always),
+        Field("http_config", \.http, .optional(HTTPClientSettings.section.type)),
+        Field("title", \.title, .template, print: .always),
+        Field("message", \.message, .template),
+    ]
+}
+
+/// The address of a robot in a group of a chat.
+struct RobotKeys: Sendable {
+    /// The URL of the robot, as the service shows it. Required, unless `webhook_url_file` is set.
+    var webhookURL: WebURL?
+    /// A file that contains the URL. It is read at each attempt.
+    var webhookURLFile = ""
+
+    static let fields: [Field<RobotKeys>] = [
+        Field("webhook_url", \.webhookURL, .secretURL),
+        Field("webhook_url_file", \.webhookURLFile, .string),
+    ]
+
+    var address: SecretAddress { SecretAddress(webhookURL, file: webhookURLFile) }
+
+    func check() throws(ConfigError) { try SecretAddress.check(webhookURL, webhookURLFile) }
+}
+
+/// An entry with `ChatKeys`.
+protocol ChatSection: IntegrationSection {
+    var chat: ChatKeys { get set }
+}
+
+extension ChatSection {
+    static var typeName: String { kind + ".Config" }
+    static var isOwn: Bool { true }
+    var sendResolved: Bool { chat.sendResolved }
+
+    mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
+        chat.http = HTTPClientSettings.inherited(chat.http, from: global.http)
+    }
+
+    mutating func resolvePaths(in folder: String) { chat.http?.resolvePaths(in: folder) }
+}

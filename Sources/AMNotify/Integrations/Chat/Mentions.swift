@@ -1,0 +1,44 @@
+/// Whom a message mentions: the result of the template `mentions`.
+struct Mentions {
+    /// Limit: the ids. DingTalk takes no more.
+    private static let most = 50
+    /// Limit: all ids together, so that they leave room for the text. Unit: bytes.
+    private static let longest = 1_500
+
+    /// The id that stands for everybody.
+    static let everybody = "all"
+
+    /// Shape: in the order of the text, each once, without characters that a service reads as markup.
+    private(set) var ids: [String] = []
+    /// The number of ids that are invalid or beyond the limits.
+    private(set) var leftOut = 0
+
+    init() {}
+
+    /// - Parameter text: Ids, separated by commas.
+    init(_ text: String, where isUsable: (String) -> Bool) {
+        var room = Self.longest
+        for id in text.commaSeparated where !ids.contains(id) {
+            let isValid = id.allSatisfy {
+                $0.isASCII && ($0.isLetter || $0.isNumber || "_-+.:@=/".contains($0))
+            }
+            guard isValid, isUsable(id), ids.count < Self.most, id.utf8.count <= room else {
+                leftOut += 1
+                continue
+            }
+            ids.append(id)
+            room -= id.utf8.count
+        }
+    }
+
+    var hasEverybody: Bool { ids.contains(Self.everybody) }
+    var people: [String] { ids.filter { $0 != Self.everybody } }
+
+    /// The line of a message that mentions them.
+    func line(_ mention: (String) -> String) -> String { ids.map(mention).joined(separator: " ") }
+
+    /// Whether an id begins with `+`, or has the form of a mobile number in China.
+    static func isPhoneNumber(_ id: String) -> Bool {
+        id.hasPrefix("+") || id.utf8.count == 11 && id.hasPrefix("1") && id.allSatisfy(\.isNumber)
+    }
+}

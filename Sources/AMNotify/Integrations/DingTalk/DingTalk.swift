@@ -1,0 +1,66 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMText
+
+/// Posts each notification as Markdown to a custom robot of DingTalk.
+/// Source: DingTalk, "Custom bot sends group messages" and "Custom bot security settings".
+struct DingTalk: Integration {
+    /// Limit: the request. Unit: bytes.
+    private static let largest = 20_000
+    /// DingTalk does not document 130101, 300001, 300005 and 660026; its users report them.
+    private static let verdict = VerdictRule(
+        service: "DingTalk", keys: ("errcode", "errmsg"), proof: .codeZero,
+        tooFast: ["130101", "410100", "660026"], denied: ["300001", "300005", "310000", "400101"],
+        busy: ["-1"])
+
+    private let chat: Chat
+    private let address: SecretAddress
+    private let secret: SecretKey
+
+    init(_ section: DingTalkSection, _ resources: IntegrationResources) throws(ConfigError) {
+        chat = try Chat(section.chat, mentions: section.mentions, resources)
+        address = section.robot.address
+        secret = section.signingKey
+    }
+
+    func deliver(
+        _ notification: Notification, over context: IntegrationContext
+    ) async throws(DeliveryFailure) -> Receipt {
+        let message = ChatMessage(chat, notification, over: context, markup: .inert)
+        let mentions = message.mentions()
+        // A person must be in the text and in `at`. DingTalk itself writes the mention of everybody.
+        let line = mentions.people.map { "@" + $0 }.joined(separator: " ")
+        let body = { Self.body(title: message.title, text: $0, mentions) }
+        let text = message.text(after: message.heading(bold: "**"), before: line) {
+            body($0).count <= Self.largest
+        }
+        try Self.verdict.check(try await message.send(body(text), to: signedURL(context)))
+        return Receipt()
+    }
+
+    private static func body(title: String, text: String, _ mentions: Mentions) -> [UInt8] {
+        var at = JSONObject()
+        at.texts("atMobiles", mentions.people.filter(Mentions.isPhoneNumber))
+        at.texts("atUserIds", mentions.people.filter { !Mentions.isPhoneNumber($0) })
+        at.bool("isAtAll", mentions.hasEverybody)
+        var body = JSONObject()
+        body.text("msgtype", "markdown")
+        body.map("markdown", [("text", text), ("title", title)])
+        body.object("at", at)
+        return body.body()
+    }
+
+    private func signedURL(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
+        let url = try await address.current(context)
+        guard secret.isSet else { return url }
+        let key = try await secret.current(context)
+        let now = context.machine.now()
+        let time = String(now.seconds * 1_000 + Int64(now.nanoseconds / 1_000_000))
+        let signature = Base64.standard.encode(
+            Digest.hmacSHA256(key: Array(key.utf8), message: Array("\(time)\n\(key)".utf8)))
+        // For an hour it is valid for any message.
+        context.noteSecret(signature)
+        return url.addingQuery([("timestamp", time), ("sign", signature)])
+    }
+}

@@ -1,0 +1,40 @@
+import AMConfig
+
+/// An entry of `dingtalk_configs`: alerts are posted by a custom robot of DingTalk.
+struct DingTalkSection: ChatSection {
+    var chat = ChatKeys()
+    var robot = RobotKeys()
+    /// The secret with which each attempt is signed, if the robot asks for signatures.
+    var secret = Secret()
+    /// A file that contains the secret. It is read at each attempt.
+    var secretFile = ""
+    /// Whom to [mention](chats.md#mentions), separated by commas: user ids, phone numbers or `all`.
+    var mentions = ""
+
+    static let kind = "dingtalk"
+
+    private static var standard: DingTalkSection {
+        var section = DingTalkSection()
+        section.chat.title = BuiltIn.call("dingtalk.default.title")
+        section.chat.message = BuiltIn.call("dingtalk.default.message")
+        return section
+    }
+
+    static let section = Section<DingTalkSection>(
+        "dingtalk.plain", zero: DingTalkSection(), defaults: .standard,
+        fields: ChatKeys.fields.map { Field<DingTalkSection>($0, in: \.chat) }
+            + RobotKeys.fields.map { Field<DingTalkSection>($0, in: \.robot) }
+            + ownFields
+    ) { (entry, _) throws(ConfigError) in
+        try entry.robot.check()
+        try entry.signingKey.check()
+    }
+
+    private static let ownFields: [Field<DingTalkSection>] = [
+        Field("secret", \.secret, .secret),
+        Field("secret_file", \.secretFile, .string),
+        Field("mentions", \.mentions, .template),
+    ]
+
+    var signingKey: SecretKey { SecretKey("secret", secret, file: secretFile) }
+}

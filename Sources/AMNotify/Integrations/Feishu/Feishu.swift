@@ -1,0 +1,82 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMText
+
+/// Posts each notification as a card to a custom bot of Feishu or Lark.
+/// Source: Feishu, "Custom bot usage guide".
+struct Feishu: Integration {
+    /// Limit: the request. Unit: bytes.
+    private static let largest = 20_000
+    private static let verdict = VerdictRule(
+        service: "Feishu", keys: ("code", "msg"), proof: .codeZero, tooFast: ["11232"],
+        denied: ["19001", "19021", "19022", "19024"])
+    /// In the words of the refusal of a card that mentions an unknown id.
+    private static let unknownUser = "ErrCode: 100290"
+
+    private let chat: Chat
+    private let address: SecretAddress
+    private let secret: SecretKey
+
+    init(_ section: FeishuSection, _ resources: IntegrationResources) throws(ConfigError) {
+        chat = try Chat(section.chat, mentions: section.mentions, resources)
+        address = section.robot.address
+        secret = section.signingKey
+    }
+
+    func deliver(
+        _ notification: Notification, over context: IntegrationContext
+    ) async throws(DeliveryFailure) -> Receipt {
+        let url = try await address.current(context)
+        let envelope = try await envelope(context)
+        let message = ChatMessage(chat, notification, over: context, markup: .entities)
+        let line = message.mentions { !$0.contains("@") && !Mentions.isPhoneNumber($0) }
+            .line { "<at id=\($0)></at>" }
+        let body = { Self.body(envelope, message, text: $0) }
+        let text = message.text(before: line) { body($0).count <= Self.largest }
+        let answer = try await message.send(body(text), to: url)
+        guard !line.isEmpty, answer.verdictJSON["msg"]?.string?.contains(Self.unknownUser) == true else {
+            try Self.verdict.check(answer)
+            return Receipt()
+        }
+        // The id of somebody who has left must not keep the alerts from the others.
+        let unmentioned = String(text.dropLast(line.count)).trimmingWhiteSpace()
+        try Self.verdict.check(try await message.send(body(unmentioned), to: url))
+        let words = "Feishu does not know an id in mentions, so the message mentions nobody"
+        message.rendering.warn(words, [LogField("receiver", notification.receiver)])
+        return Receipt(unreached: words)
+    }
+
+    /// The members of the request beside the card.
+    private func envelope(_ context: IntegrationContext) async throws(DeliveryFailure) -> JSONObject {
+        var envelope = JSONObject()
+        envelope.text("msg_type", "interactive")
+        guard secret.isSet else { return envelope }
+        let key = try await secret.current(context)
+        let time = String(context.machine.now().seconds)
+        // Time and secret are the key, and the signed text is empty.
+        let signature = Base64.standard.encode(
+            Digest.hmacSHA256(key: Array("\(time)\n\(key)".utf8), message: []))
+        context.noteSecret(signature)
+        envelope.text("timestamp", time)
+        envelope.text("sign", signature)
+        return envelope
+    }
+
+    private static func body(_ envelope: JSONObject, _ message: ChatMessage, text: String) -> [UInt8] {
+        var header = JSONObject()
+        header.map("title", [("content", message.title), ("tag", "plain_text")])
+        header.text(
+            "template",
+            message.rendering.notification.color(firing: "red", acknowledged: "orange", resolved: "green"))
+        var content = JSONObject()
+        content.objects("elements", [JSONObject(sorting: [("content", text), ("tag", "markdown")])])
+        var card = JSONObject()
+        card.text("schema", "2.0")
+        card.object("header", header)
+        card.object("body", content)
+        var body = envelope
+        body.object("card", card)
+        return body.body()
+    }
+}

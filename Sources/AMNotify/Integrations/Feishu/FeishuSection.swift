@@ -1,0 +1,40 @@
+import AMConfig
+
+/// An entry of `feishu_configs`: alerts are posted as cards by a custom bot of Feishu or Lark.
+struct FeishuSection: ChatSection {
+    var chat = ChatKeys()
+    var robot = RobotKeys()
+    /// The secret with which each attempt is signed, if the robot asks for signatures.
+    var secret = Secret()
+    /// A file that contains the secret. It is read at each attempt.
+    var secretFile = ""
+    /// Whom to [mention](chats.md#mentions), separated by commas: open ids, user ids or `all`.
+    var mentions = ""
+
+    static let kind = "feishu"
+
+    private static var standard: FeishuSection {
+        var section = FeishuSection()
+        section.chat.title = BuiltIn.call("feishu.default.title")
+        section.chat.message = BuiltIn.call("feishu.default.message")
+        return section
+    }
+
+    static let section = Section<FeishuSection>(
+        "feishu.plain", zero: FeishuSection(), defaults: .standard,
+        fields: ChatKeys.fields.map { Field<FeishuSection>($0, in: \.chat) }
+            + RobotKeys.fields.map { Field<FeishuSection>($0, in: \.robot) }
+            + ownFields
+    ) { (entry, _) throws(ConfigError) in
+        try entry.robot.check()
+        try entry.signingKey.check()
+    }
+
+    private static let ownFields: [Field<FeishuSection>] = [
+        Field("secret", \.secret, .secret),
+        Field("secret_file", \.secretFile, .string),
+        Field("mentions", \.mentions, .template),
+    ]
+
+    var signingKey: SecretKey { SecretKey("secret", secret, file: secretFile) }
+}

@@ -1,0 +1,48 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMText
+
+/// Posts each notification as text to a webhook of a space in Google Chat.
+/// Source: Google Chat API, spaces.messages.create.
+struct GoogleChat: Integration {
+    /// Limit: the request. Unit: bytes.
+    private static let largest = 32_000
+    private static let verdict = VerdictRule(
+        service: "Google Chat", keys: ("status", "message"), proof: .none)
+
+    private let chat: Chat
+    private let address: SecretAddress
+    private let hasThreads: Bool
+
+    init(_ section: GoogleChatSection, _ resources: IntegrationResources) throws(ConfigError) {
+        chat = try Chat(section.chat, mentions: section.mentions, resources)
+        address = section.robot.address
+        hasThreads = section.threading
+    }
+
+    func deliver(
+        _ notification: Notification, over context: IntegrationContext
+    ) async throws(DeliveryFailure) -> Receipt {
+        var query = [("requestId", notification.uuid)]
+        var envelope = JSONObject()
+        if hasThreads {
+            // Without this option the key is ignored.
+            query.append(("messageReplyOption", "REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD"))
+            envelope.map("thread", [("threadKey", notification.groupHash)])
+        }
+        let url = try await address.current(context).addingQuery(query)
+        let message = ChatMessage(chat, notification, over: context, markup: .inert)
+        let line = message.mentions().line { "<users/\($0.trimmingPrefix("users/"))>" }
+        func body(_ text: String) -> [UInt8] {
+            var body = envelope
+            body.text("text", text)
+            return body.body()
+        }
+        let text = message.text(after: message.heading(bold: "*"), before: line) {
+            body($0).count <= Self.largest
+        }
+        try Self.verdict.check(try await message.send(body(text), to: url))
+        return Receipt()
+    }
+}

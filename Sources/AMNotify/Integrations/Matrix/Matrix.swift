@@ -1,0 +1,70 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMText
+
+/// Posts each notification to a room of Matrix, without encryption.
+/// Source: Matrix client-server API, "Sending events to a room" and "User and room mentions".
+struct Matrix: Integration {
+    /// Limit: the request. The event may have 65,536 with what the server adds. Unit: bytes.
+    private static let largest = 60_000
+    private static let verdict = VerdictRule(
+        service: "Matrix", keys: ("errcode", "error"), proof: .member("event_id"),
+        tooFast: ["M_LIMIT_EXCEEDED"])
+
+    private let chat: Chat
+    /// The URL before the transaction id, and the query of `homeserver_url` after it.
+    private let url: (start: String, query: String)
+    private let token: SecretKey
+    private let html: MessageTemplate
+
+    init(_ section: MatrixSection, _ resources: IntegrationResources) throws(ConfigError) {
+        chat = try Chat(section.chat, mentions: section.mentions, resources)
+        let server = section.homeserverURL?.withTrailingSlash.text.prefix { $0 != "#" } ?? ""
+        let (base, room) = (server.prefix { $0 != "?" }, URLEscape.queryComponent(section.roomID))
+        url = (
+            "\(base)_matrix/client/v3/rooms/\(room)/send/m.room.message/",
+            String(server.dropFirst(base.count))
+        )
+        token = section.token
+        html = resources.html(section.html)
+    }
+
+    func deliver(
+        _ notification: Notification, over context: IntegrationContext
+    ) async throws(DeliveryFailure) -> Receipt {
+        var chat = chat
+        chat.client.authorization = .credentials(type: "Bearer", .inline(try await token.current(context)))
+        let message = ChatMessage(chat, notification, over: context, markup: .none)
+        let mentions = message.mentions { $0 == Mentions.everybody || $0.hasPrefix("@") }
+        let line = mentions.line { $0 == Mentions.everybody ? "@room" : $0 }
+        let text = message.text(after: message.heading(bold: ""), before: line) {
+            Self.body($0, mentions).count <= Self.largest
+        }
+        var body = Self.body(text, html: message.rendering.optional(html, "html"), mentions)
+        if body.count > Self.largest {
+            message.rendering.warn("Left out html", [LogField("group_key", notification.groupKey)])
+            body = Self.body(text, mentions)
+        }
+        let address = url.start + notification.uuid + url.query
+        try Self.verdict.check(try await message.send(body, to: address, method: "PUT"))
+        return Receipt()
+    }
+
+    private static func body(_ text: String, html: String = "", _ mentions: Mentions) -> [UInt8] {
+        var body = JSONObject()
+        // Clients do not notify of `m.notice`.
+        body.text("msgtype", "m.text")
+        body.text("body", text)
+        if !html.isBlank {
+            body.text("format", "org.matrix.custom.html")
+            body.text("formatted_body", html)
+        }
+        // Without this member, `@room` or a name in the text of an alert would notify.
+        var mentioned = JSONObject()
+        if !mentions.people.isEmpty { mentioned.texts("user_ids", mentions.people) }
+        mentioned.boolIfTrue("room", mentions.hasEverybody)
+        body.object("m.mentions", mentioned)
+        return body.body()
+    }
+}

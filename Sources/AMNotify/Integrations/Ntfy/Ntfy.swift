@@ -1,0 +1,108 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMText
+
+/// Publishes each notification to a topic of ntfy.
+/// Source: ntfy, "Publish as JSON".
+struct Ntfy: Integration {
+    /// Limit: a longer message becomes an attachment, and a larger request is refused. Unit: bytes.
+    private static let longest = (message: 4_095, request: 8_000)
+    private static let verdict = VerdictRule(service: "ntfy", keys: ("code", "error"), proof: .member("id"))
+
+    private let chat: Chat
+    private let url: String
+    private let topic: SecretKey
+    private let priority: MessageTemplate
+    private let tags: MessageTemplate
+    private let clickURL: MessageTemplate
+    /// How long the button acknowledges; nil: there is none.
+    private let ackDuration: GoDuration?
+    private let warned = WarnedOnce()
+
+    init(_ section: NtfySection, _ resources: IntegrationResources) throws(ConfigError) {
+        chat = try Chat(section.chat, resources)
+        url = section.serverURL?.text ?? ""
+        topic = section.topicKey
+        priority = resources.text(section.priority)
+        tags = resources.text(section.tags)
+        clickURL = resources.text(section.clickURL)
+        ackDuration = section.ackButton ? section.ackDuration : nil
+    }
+
+    /// Why ntfy refuses a topic; nil: it does not.
+    static func fault(ofTopic topic: String) -> String? {
+        let isValid = topic.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0)) }
+        return isValid && (1...64).contains(topic.count)
+            ? nil : "the topic must have 1 to 64 letters, digits, - or _"
+    }
+
+    func deliver(
+        _ notification: Notification, over context: IntegrationContext
+    ) async throws(DeliveryFailure) -> Receipt {
+        let topic = try await topic.current(context)
+        if let fault = Self.fault(ofTopic: topic) { throw DeliveryFailure(fault, mayRetry: false) }
+        let message = ChatMessage(chat, notification, over: context, markup: .none)
+        var needed = JSONObject(sorting: [("title", message.title), ("topic", topic)])
+        needed.integer("priority", priority(message.rendering))
+        if let button = button(message.rendering) { needed.objects("actions", [button]) }
+        let envelope = decorated(needed, message.rendering)
+        func body(_ text: String) -> [UInt8] {
+            var body = envelope
+            body.text("message", text)
+            return body.body()
+        }
+        let text = message.text {
+            $0.utf8.count <= Self.longest.message && body($0).count <= Self.longest.request
+        }
+        try Self.verdict.check(try await message.send(body(text), to: url))
+        return Receipt()
+    }
+
+    private func priority(_ rendering: Rendering) -> Int {
+        let text = rendering.optional(priority, "priority").trimmingWhiteSpace()
+        if let given = Int(text), (1...5).contains(given) { return given }
+        if !text.isEmpty {
+            rendering.warn(
+                "Used the default priority, since priority is no number from 1 to 5",
+                [LogField("receiver", rendering.notification.receiver)])
+        }
+        return rendering.notification.asksForAttention ? 4 : 2
+    }
+
+    /// The request with tags and link, unless they would take more than half of it.
+    private func decorated(_ needed: JSONObject, _ rendering: Rendering) -> JSONObject {
+        var envelope = needed
+        let tags = rendering.optional(tags, "tags").commaSeparated
+        if !tags.isEmpty { envelope.texts("tags", tags) }
+        envelope.textIfAny("click", rendering.optional(clickURL, "click_url").trimmingWhiteSpace())
+        if envelope.body().count <= Self.longest.request / 2 { return envelope }
+        rendering.warn(
+            "Left out tags and click_url", [LogField("group_key", rendering.notification.groupKey)])
+        return needed
+    }
+
+    /// The action with which the app posts the form of the link's page.
+    private func button(_ rendering: Rendering) -> JSONObject? {
+        let notification = rendering.notification
+        guard let ackDuration,
+            notification.alerts.contains(where: { !$0.isResolved && $0.acknowledgedBy.isEmpty })
+        else { return nil }
+        guard !notification.ackURL.isEmpty else {
+            if warned.isFirst("ack_button") {
+                rendering.warn(
+                    "Left out the button: ack_button needs a server with --web.ack-key-file",
+                    [LogField("receiver", notification.receiver)])
+            }
+            return nil
+        }
+        var action = JSONObject(sorting: [
+            ("action", "http"), ("body", "duration=" + ackDuration.prometheusText),
+            ("label", "Acknowledge for " + ackDuration.prometheusText), ("method", "POST"),
+            ("url", notification.ackURL),
+        ])
+        action.map("headers", [("Content-Type", "application/x-www-form-urlencoded")])
+        action.bool("clear", true)
+        return action
+    }
+}

@@ -1,0 +1,64 @@
+import AMConfig
+import AMCore
+import AMText
+
+/// An entry of `ntfy_configs`: alerts are published to a topic of ntfy.
+struct NtfySection: ChatSection {
+    var chat = ChatKeys()
+    /// The URL of the server, without the topic. Log in with `http_config`. Required.
+    var serverURL: WebURL?
+    /// The topic: at most 64 letters, digits, `-` and `_`. Required, unless `topic_file` is set.
+    var topic = Secret()
+    /// A file that contains the topic. It is read at each attempt.
+    var topicFile = ""
+    /// A number from 1 to 5. Default: 4 for alerts that fire, else 2.
+    var priority = ""
+    /// Tags, separated by commas. ntfy shows those that name an emoji before the title.
+    var tags = ""
+    /// The URL that a tap on the notification opens.
+    var clickURL = ""
+    /// Whether the notification has a [button that acknowledges](chats.md#ntfy) its alerts.
+    var ackButton = false
+    /// How long the button acknowledges; at most `24h`.
+    var ackDuration = GoDuration.zero
+
+    static let kind = "ntfy"
+
+    private static var standard: NtfySection {
+        var section = NtfySection()
+        section.chat.title = BuiltIn.call("ntfy.default.title")
+        section.chat.message = BuiltIn.call("ntfy.default.message")
+        section.clickURL = BuiltIn.call("__alertmanagerURL")
+        section.ackDuration = .hours(1)
+        return section
+    }
+
+    static let section = Section<NtfySection>(
+        "ntfy.plain", zero: NtfySection(), defaults: .standard,
+        fields: ChatKeys.fields.map { Field<NtfySection>($0, in: \.chat) }
+            + ownFields
+    ) { (entry, _) throws(ConfigError) in
+        if entry.serverURL == nil { throw ConfigError("server_url must be configured") }
+        try entry.topicKey.check(isRequired: true)
+        if let fault = entry.topicKey.written.flatMap(Ntfy.fault) { throw ConfigError(fault) }
+        guard entry.ackDuration > .zero, entry.ackDuration <= AckLink.lifetime else {
+            throw ConfigError("ack_duration must be more than 0 and at most 24h")
+        }
+        if !entry.ackButton, entry.ackDuration != standard.ackDuration {
+            throw ConfigError("ack_duration needs ack_button: true")
+        }
+    }
+
+    private static let ownFields: [Field<NtfySection>] = [
+        Field("server_url", \.serverURL, .url),
+        Field("topic", \.topic, .secret),
+        Field("topic_file", \.topicFile, .string),
+        Field("priority", \.priority, .template),
+        Field("tags", \.tags, .template),
+        Field("click_url", \.clickURL, .template),
+        Field("ack_button", \.ackButton, .bool),
+        Field("ack_duration", \.ackDuration, .duration),
+    ]
+
+    var topicKey: SecretKey { SecretKey("topic", topic, file: topicFile) }
+}

@@ -1,0 +1,40 @@
+import AMConfig
+import AMText
+
+/// A secret that is no template. It is in the configuration under `KEY`, or in the file that `KEY_file`
+/// names, which is read at each attempt.
+struct SecretKey: Sendable {
+    private let key: String
+    private let secret: Secret
+    private let file: String
+
+    init(_ key: String, _ secret: Secret, file: String) {
+        self.key = key
+        self.secret = secret
+        self.file = file
+    }
+
+    var isSet: Bool { !secret.isEmpty || !file.isEmpty }
+
+    /// The secret in the configuration. Nil: there is none, or a printed configuration hides it.
+    var written: String? {
+        secret.isEmpty || secret.revealed == Secret.mask ? nil : secret.revealed.trimmingWhiteSpace()
+    }
+
+    /// Refuses an entry that sets both keys, or neither of a required secret.
+    func check(isRequired: Bool = false) throws(ConfigError) {
+        if isRequired && !isSet { throw ConfigError("one of \(key) or \(key)_file must be configured") }
+        if !secret.isEmpty && !file.isEmpty {
+            throw ConfigError("at most one of \(key) & \(key)_file must be configured")
+        }
+    }
+
+    /// The current value without the white space around it; empty: neither key is set.
+    /// Throws: the file is empty or cannot be read; retried only if it hangs.
+    func current(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
+        guard !file.isEmpty else { return secret.revealed.trimmingWhiteSpace() }
+        let text = try await context.secret(of: file, refusal: "read \(key)_file: ")
+        if text.isEmpty { throw DeliveryFailure("read \(key)_file: \(file) is empty", mayRetry: false) }
+        return text
+    }
+}

@@ -1,0 +1,55 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMText
+
+/// Posts each notification to a group robot of WeCom. `WeChat` uses the API for applications.
+/// Source: WeCom, "Group robot configuration".
+struct WeCom: Integration {
+    /// Limit: the content. Unit: bytes.
+    private static let longest = (markdown: 4_096, text: 2_048)
+    private static let verdict = VerdictRule(
+        service: "WeCom", keys: ("errcode", "errmsg"), proof: .codeZero, tooFast: ["45009", "45033"],
+        denied: ["93000"], busy: ["-1"])
+
+    private let chat: Chat
+    private let address: SecretAddress
+    private let type: String
+
+    init(_ section: WeComSection, _ resources: IntegrationResources) throws(ConfigError) {
+        chat = try Chat(section.chat, mentions: section.mentions, resources)
+        address = section.robot.address
+        type = section.messageType
+    }
+
+    func deliver(
+        _ notification: Notification, over context: IntegrationContext
+    ) async throws(DeliveryFailure) -> Receipt {
+        let url = try await address.current(context)
+        // `<@id>` mentions in plain text too.
+        let message = ChatMessage(chat, notification, over: context, markup: .inert)
+        var body = JSONObject()
+        body.text("msgtype", type)
+        body.object(type, type == "text" ? Self.text(message) : Self.markdown(message))
+        try Self.verdict.check(try await message.send(body.body(), to: url))
+        return Receipt()
+    }
+
+    private static func markdown(_ message: ChatMessage) -> JSONObject {
+        let mentions = message.mentions { $0 != Mentions.everybody && !Mentions.isPhoneNumber($0) }
+        let text = message.text(after: message.heading(bold: "**"), before: mentions.line { "<@\($0)>" }) {
+            $0.utf8.count <= longest.markdown
+        }
+        return JSONObject(sorting: [("content", text)])
+    }
+
+    private static func text(_ message: ChatMessage) -> JSONObject {
+        let mentions = message.mentions()
+        let users = mentions.people.filter { !Mentions.isPhoneNumber($0) }
+        var part = JSONObject()
+        part.text("content", message.text(after: message.heading(bold: "")) { $0.utf8.count <= longest.text })
+        part.texts("mentioned_list", users + (mentions.hasEverybody ? ["@all"] : []))
+        part.texts("mentioned_mobile_list", mentions.people.filter(Mentions.isPhoneNumber))
+        return part
+    }
+}

@@ -1,0 +1,38 @@
+import AMText
+
+/// A string of a webhook's `payload`, whose result is read as YAML again. Tells whether its author wants
+/// that.
+struct PayloadString {
+    /// The template.
+    let source: String
+
+    var hasActions: Bool { source.contains("{{") }
+
+    /// Whether it inserts labels or annotations, whose values nobody knows in advance.
+    var insertsValues: Bool { hasActions && (source.contains("Labels") || source.contains("Annotations")) }
+
+    /// Whether it ends in an action that writes JSON.
+    var writesJSON: Bool {
+        let text = source.trimmingWhiteSpace()
+        guard text.hasSuffix("}}"), let last = text.split(separator: "{{").last else { return false }
+        return last.contains("toJson")
+    }
+
+    /// What a result has become although it looks meant as text: `a number`. Nil: it is still the text, or
+    /// JSON on purpose.
+    func accident(_ result: String, readAs value: JSONValue) -> String? {
+        let form: String
+        // `{{ len .Alerts }}` is a number on purpose. `'007'` and the value of a label are not.
+        var mayBeMeant = hasActions && !insertsValues
+        switch value {
+        case .string: return nil
+        case .null: form = "null"
+        case .bool: form = "a boolean"
+        case .number: form = "a number"
+        case .array: (form, mayBeMeant) = ("a list", true)
+        case .object: (form, mayBeMeant) = ("an object", true)
+        }
+        guard mayBeMeant || writesJSON else { return form }
+        return (try? JSONValue(parsing: Array(result.utf8))) == nil ? form : nil
+    }
+}

@@ -1,0 +1,91 @@
+import AMConfig
+import AMCore
+import AMText
+
+/// What a webhook sends in place of the usual message.
+enum WebhookBody: Sendable {
+    /// - Parameter asText: Whether its strings stay strings; nil: the entry does not say.
+    case payload(TemplatedYAML, asText: Bool?)
+    case text(MessageTemplate, contentType: String)
+    /// Shape: sorted by name.
+    case form([(name: String, value: MessageTemplate)])
+    /// For `GET`.
+    case absent
+
+    static let json = "application/json"
+
+    /// Nil: the entry sends the usual message.
+    init?(_ section: WebhookSection, _ resources: IntegrationResources) {
+        if section.method == "GET" {
+            self = .absent
+        } else if !section.payload.isNull {
+            self = .payload(TemplatedYAML(section.payload, resources), asText: section.payloadAsText)
+        } else if !section.body.isEmpty {
+            let type = section.contentType.isEmpty ? Self.json : section.contentType
+            self = .text(resources.text(section.body), contentType: type)
+        } else if !section.form.isEmpty {
+            self = .form(section.form.sorted { $0.key < $1.key }.map { ($0.key, resources.text($0.value)) })
+        } else {
+            return nil
+        }
+    }
+
+    /// Nil: the request has no body.
+    var contentType: String? {
+        switch self {
+        case .payload: Self.json
+        case .text(_, let type): type
+        case .form: "application/x-www-form-urlencoded"
+        case .absent: nil
+        }
+    }
+
+    /// The body. The plain facts replace a template that fails.
+    func bytes(_ rendering: Rendering, _ warned: WarnedOnce) -> [UInt8] {
+        var bytes: [UInt8] = []
+        switch self {
+        case .payload(let payload, let asText):
+            let value = payload.message(rendering, "payload") { text, template, path in
+                if asText == true { return .string(text) }
+                let value = TemplatedYAML.read(text)
+                let string = PayloadString(source: template.source)
+                if asText == nil, let form = string.accident(text, readAs: value) {
+                    Self.warn(of: ConfigPath().key("payload").appending(path), form, rendering, warned)
+                }
+                return value
+            }
+            value.append(to: &bytes)
+            bytes.append(0x0A)
+        case .text(let template, let type):
+            do throws(DeliveryFailure) {
+                bytes = try rendering.bytes(template)
+            } catch {
+                rendering.note(error.text, in: "body", isReplaced: true)
+                let facts = rendering.plainFacts(for: template, error: error.text)
+                guard type.lowercased().contains("json") else { return Array(facts.utf8) }
+                JSONValue.string(facts).append(to: &bytes)
+            }
+        case .form(let fields):
+            let values = fields.map { ($0.name, rendering.message($0.value, "form." + $0.name)) }
+            bytes = Array(URLQuery.encode(values).utf8)
+        case .absent: break
+        }
+        return bytes
+    }
+
+    private static func warn(
+        of path: ConfigPath, _ form: String, _ rendering: Rendering, _ warned: WarnedOnce
+    ) {
+        guard warned.isFirst(path.description) else { return }
+        rendering.warn(
+            "A text of the payload was read as YAML and sent as \(form); set payload_as_text",
+            rendering.notification.entryFields + [LogField("field", path.description)])
+    }
+}
+
+extension Notification {
+    /// Name its entry in the configuration in a log line.
+    var entryFields: [LogField] {
+        [LogField("receiver", receiver), LogField("index", .int(integration.index))]
+    }
+}

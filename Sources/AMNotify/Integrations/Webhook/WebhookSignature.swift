@@ -1,0 +1,42 @@
+import AMBytes
+import AMText
+
+/// Signs requests. Source: Standard Webhooks 1.0.0, "Signature scheme".
+struct WebhookSignature {
+    /// Limit: the secrets that sign at the same time.
+    private static let most = 8
+    private static let prefix = "whsec_"
+
+    static let requirement =
+        "signing_secret must be \(prefix) and Base64; separate at most \(most) secrets by white space"
+
+    /// Each key as its Base64 and as bytes.
+    private var keys: [(text: String, bytes: [UInt8])] = []
+
+    /// Nil: the secrets do not meet `requirement`.
+    init?(secrets: String) {
+        let words = secrets.split(whereSeparator: \.isWhitespace)
+        guard (1...Self.most).contains(words.count) else { return nil }
+        for word in words {
+            let text = String(word.dropFirst(Self.prefix.count))
+            guard word.hasPrefix(Self.prefix), let bytes = try? Base64.standard.decode(text), !bytes.isEmpty
+            else { return nil }
+            keys.append((text, bytes))
+        }
+    }
+
+    /// The headers of one attempt.
+    func headers(id: String, body: [UInt8], over context: IntegrationContext) -> [HTTPFields.Field] {
+        let time = String(context.machine.now().seconds)
+        let signed = Array("\(id).\(time).".utf8) + body
+        let signatures = keys.map { key in
+            // The configuration knows several secrets only as one text.
+            context.noteSecret(key.text)
+            return "v1," + Base64.standard.encode(Digest.hmacSHA256(key: key.bytes, message: signed))
+        }
+        return [
+            HTTPFields.Field("webhook-id", id), HTTPFields.Field("webhook-timestamp", time),
+            HTTPFields.Field("webhook-signature", signatures.joined(separator: " ")),
+        ]
+    }
+}

@@ -1,0 +1,41 @@
+import AMBytes
+import AMText
+
+/// Reads what a webhook's response with status 2xx says.
+enum WebhookVerdict {
+    /// Limit: how much of a response is quoted. Unit: Unicode scalars.
+    private static let longestQuotation = 200
+
+    /// Throws: the body does not match. It is retried only if the body broke off.
+    static func check(_ answer: IncomingResponse, matches pattern: Regexp) throws(DeliveryFailure) {
+        let body = String(decoding: answer.body, as: UTF8.self)
+        if pattern.matches(body) { return }
+        if let failure = answer.bodyFailure { throw failure.delivery(ownLimit: nil) }
+        let words = "the response with status code \(answer.status) does not match success_pattern: "
+        var failure = DeliveryFailure(words + (body.isEmpty ? "it has no body" : body), mayRetry: false)
+        failure.longestText = words.count + longestQuotation
+        throw failure
+    }
+
+    /// The code and the words of a body that looks like a refusal; nil: it does not.
+    static func refusal(in answer: IncomingResponse) -> String? {
+        let json = answer.verdictJSON
+        let flag = ["ok", "success"].first { json[$0]?.bool != nil }
+        let words = ["errmsg", "msg", "message", "description", "error"].lazy.compactMap { json[$0]?.string }
+            .first
+        var facts: [String] = []
+        if let code = json["errcode"]?.code, !["", "0"].contains(code) {
+            facts = ["errcode " + code]
+        } else if let flag {
+            // It says more than a code, whose numbers differ from service to service.
+            if json[flag]?.bool == false { facts = [flag + " is false"] }
+        } else if words != nil, let code = json["code"]?.code.flatMap({ Int($0) }), code != 0, code / 100 != 2
+        {
+            facts = ["code \(code)"]
+        }
+        guard !facts.isEmpty else { return nil }
+        // A text is not cut, which could leave a part of a secret that is no longer recognized.
+        return (facts + [words ?? ""]).filter { (1...longestQuotation).contains($0.unicodeScalars.count) }
+            .joined(separator: ": ")
+    }
+}

@@ -1,0 +1,99 @@
+/// The built-in templates for chats with short messages. What the alerts share is said once, and each alert
+/// has one line: the usual list of all labels would fill WeCom's limit with a dozen alerts.
+enum BriefTemplates {
+    static let source = blocks + defaults
+
+    /// Paragraphs are separated by empty lines, because DingTalk joins single lines. `uid` is left out: it is
+    /// the longest label of a pod, and tells a reader nothing.
+    private static let blocks = ##"""
+
+        {{ define "__subject_brief" -}}
+        {{ serviceEscape "[" }}
+        {{- if eq (print .NotificationReason) "acknowledged" }}{{ template "__acknowledged_status" . }}
+        {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
+        {{- end }}{{ serviceEscape "]" }}
+        {{- with .CommonLabels.alertname }} {{ serviceEscape . }}{{ end }}
+        {{- range (.GroupLabels.Remove (stringSlice "alertname" "severity")).Values }} {{ serviceEscape . }}
+        {{- end }}
+        {{- with .CommonLabels.severity }} {{ printf "(%s)" . | serviceEscape }}{{ end }}
+        {{- end }}
+
+        {{ define "__brief_text" -}}
+        {{ $line := reReplaceAll `\s+` " " . | trimSpace }}{{ $start := printf "%.500s" $line -}}
+        {{ serviceEscape $start }}{{ if ne $start $line }}…{{ end -}}
+        {{ end }}
+
+        {{ define "__brief_alerts" -}}
+        {{ $summary := .CommonAnnotations.summary -}}
+        {{ $details := or .CommonAnnotations.description .CommonAnnotations.message -}}
+        {{ $shared := .CommonLabels.Names }}{{ $hidden := stringSlice "uid" }}{{ $isFirst := true -}}
+        {{ range $alerts := list .Alerts.Firing .Alerts.Resolved }}{{ if $alerts -}}
+        {{ (index $alerts 0).Status | title }}:
+        {{- if $isFirst }}{{ $isFirst = false -}}
+        {{ with or $summary $details $.CommonLabels.alertname }} {{ template "__brief_text" . }}{{ end -}}
+        {{ if and $summary $details (ne $summary $details) }}
+
+        {{ template "__brief_text" $details }}{{ end -}}
+        {{ end -}}
+        {{ $gap := "\n\n" -}}
+        {{ range $alerts -}}
+        {{ $text := "" }}{{ if not $summary }}{{ $text = .Annotations.summary }}{{ end -}}
+        {{ if not (or $text $details) -}}
+        {{ $text = or .Annotations.description .Annotations.message }}{{ end -}}
+        {{ $labels := ((.Labels.Remove $shared).Remove $hidden).String -}}
+        {{ $holder := "" }}{{ with .AcknowledgedBy }}{{ $holder = print "Acknowledged by " . }}{{ end -}}
+        {{ $before := print $gap (serviceEscape "- ") -}}
+        {{ range list $text $labels $holder }}{{ if . -}}
+        {{ $before }}{{ template "__brief_text" . }}{{ $before = " · " }}{{ $gap = "\n" -}}
+        {{ end }}{{ end -}}
+        {{ end }}
+
+        {{ end }}{{ end -}}
+        {{ with ((.CommonLabels.Remove $hidden).Remove (stringSlice "alertname")).String -}}
+        Labels: {{ template "__brief_text" . }}
+
+        {{ end -}}
+        {{ with .CommonAnnotations.runbook_url }}Runbook: {{ template "__brief_text" . }}
+
+        {{ end -}}
+        {{ end }}
+
+        {{ define "__brief_link_text" }}{{ if .AckURL }}Acknowledge{{ else }}Show the alerts{{ end }}{{ end }}
+        {{ define "__brief_link" -}}
+        {{ with .AckURL }}{{ . }}{{ else }}{{ template "__alertmanagerURL" . }}{{ end -}}
+        {{ end }}
+
+        {{ define "__alerts_brief" -}}
+        {{ template "__brief_alerts" . }}{{ template "__brief_link_text" . }}: {{ template "__brief_link" . }}
+        {{- end }}
+        {{ define "__alerts_brief_markdown" -}}
+        {{ template "__brief_alerts" . -}}
+        [{{ template "__brief_link_text" . }}]({{ template "__brief_link" . }})
+        {{- end }}
+
+        """##
+
+    private static let defaults = ##"""
+        {{ define "dingtalk.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "dingtalk.default.message" }}{{ template "__alerts_brief_markdown" . }}{{ end }}
+
+        {{ define "feishu.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "feishu.default.message" }}{{ template "__alerts_brief_markdown" . }}{{ end }}
+
+        {{ define "wecom.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "wecom.default.message" }}{{ template "__alerts_brief_markdown" . }}{{ end }}
+        {{ define "wecom.default.text" }}{{ template "__alerts_brief" . }}{{ end }}
+
+        {{ define "googlechat.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "googlechat.default.message" -}}
+        {{ template "__brief_alerts" . -}}
+        <{{ template "__brief_link" . }}|{{ template "__brief_link_text" . }}>
+        {{- end }}
+
+        {{ define "matrix.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "matrix.default.message" }}{{ template "__alerts_brief" . }}{{ end }}
+
+        {{ define "ntfy.default.title" }}{{ template "__subject_brief" . }}{{ end }}
+        {{ define "ntfy.default.message" }}{{ template "__alerts_brief" . }}{{ end }}
+        """##
+}

@@ -1,0 +1,275 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMNotify
+import AMText
+import Testing
+
+/// DingTalk, Feishu, WeCom, Google Chat, Matrix and ntfy.
+@Suite struct ChatTests {
+    private static func pod(_ number: Int, _ words: String, isResolved: Bool = false) -> NotifiedAlert {
+        Attempts.alert(
+            [
+                "alertname": "A", "cluster": "eu1", "container": "api", "namespace": "shop",
+                "node": "node-\(number % 7)", "pod": "api-\(number)", "severity": "warning",
+                "uid": "0b6c1f0e-\(number)",
+            ], annotations: ["summary": "Pod is crash looping.", "description": "\(words) \(number)."],
+            isResolved: isResolved)
+    }
+
+    @Test func `the default message says once what alerts share`() async throws {
+        let chat = try MockChat("matrix")
+        await chat.attempt {
+            $0.alerts = [Self.pod(3, "Up", isResolved: true), Self.pod(1, "Down\n now"), Self.pod(2, "Down")]
+            $0.alerts[2].acknowledgedBy = "shop"
+            $0.ackURL = "http://am/ack/t"
+        }
+        #expect(
+            chat.text == """
+                [FIRING:2] A (warning)
+
+                Firing: Pod is crash looping.
+
+                - Down now 1. · node=node-1, pod=api-1
+                - Down 2. · node=node-2, pod=api-2 · Acknowledged by shop
+
+                Resolved:
+
+                - Up 3. · node=node-3, pod=api-3
+
+                Labels: cluster=eu1, container=api, namespace=shop, severity=warning
+
+                Acknowledge: http://am/ack/t
+                """)
+    }
+
+    @Test(arguments: MockChat.chats + ["wecom text"], ["<Restarted> & failed", "容器反复重启，请立即检查"])
+    func `a long message lists whole alerts, and keeps title and mentions`(name: String, words: String)
+        async throws
+    {
+        let kind = String(name.prefix { $0 != " " })
+        let keys = kind == "ntfy" ? "" : "mentions: '\(kind == "matrix" ? "@" : "")duty'"
+        let chat = try MockChat(kind, keys + (kind == name ? "" : ", message_type: text"))
+        let alerts = (1...150).map { Self.pod($0, String(repeating: words, count: 12)) }
+        #expect(await chat.attempt { $0.alerts = alerts } == "delivered")
+        let items = chat.text.split(separator: "\n").filter { $0.hasPrefix("- ") }
+        #expect(!items.isEmpty)
+        #expect(items.last?.hasSuffix("pod=api-\(items.count)") == true)
+        #expect(chat.text.contains("\(150 - items.count) more alerts are not shown."))
+        #expect(chat.body.contains("[FIRING:150] A"))
+        #expect(chat.body.contains("duty") == (kind != "ntfy"))
+    }
+
+    @Test(arguments: MockChat.chats, ["{{ .CommonLabels.a }}", "", "{{ .No.Such }}"])
+    func `huge, blank and failing templates are delivered`(kind: String, template: String) async throws {
+        let more = ["ntfy": "tags", "matrix": "html"][kind] ?? "mentions"
+        let chat = try MockChat(kind, ["title", "message", more].map { "\($0): '\(template)'," }.joined())
+        let alert = Attempts.alert(["a": String(repeating: "<磁", count: 8_000)])
+        #expect(await chat.attempt { $0.alerts = [alert] } == "delivered")
+    }
+
+    @Test(arguments: ["dingtalk", "feishu", "wecom", "googlechat"])
+    func `the text of an alert mentions nobody and forges no link`(kind: String) async throws {
+        let marks = [
+            "<@all>", "<at id=all>", "<users/all>", "<http://x|y>", "](http://x", "]: http://x", "![i](",
+            "```",
+        ]
+        let text = "http://u/[" + marks.joined(separator: " ")
+        let chat = try MockChat(kind)
+        let outcome = await chat.attempt {
+            $0.groupLabels = ["alertname": text]
+            $0.alerts = ["1", "2"].map {
+                Attempts.alert(["alertname": text, text: text + $0], annotations: ["summary": text])
+            }
+            $0.alerts[0].acknowledgedBy = text
+        }
+        #expect(outcome == "delivered")
+        #expect(marks.filter { Array(chat.text.utf8).contains(Array($0.utf8)) } == [])
+    }
+
+    @Test(arguments: [TextMarkup.inert, .entities])
+    func `escaping leaves URLs and names as they are`(markup: TextMarkup) {
+        let text = "node_disk-full on a@b.c: https://g/@x?a_=1&b=*2 磁盘"
+        #expect(markup.escape(text) == text)
+    }
+
+    /// Shape: kind, keys, a part of the URL or the body.
+    private static let requests: [(String, String, String)] = [
+        (
+            "dingtalk", "",
+            "token-1&timestamp=1767225600000&sign=LKORgnz3I3TTvPBE5And8CW2bh1hKw0LlmOcxdc7ohE%3D"
+        ),
+        ("dingtalk", "", #""text":"**[FIRING:1] A**\n\nFiring: A\n\n[Show the alerts](http://am/#/alerts?"#),
+        ("dingtalk", "title: '', message: m", #""markdown":{"text":"m","title":"[FIRING:1] A"}"#),
+        (
+            "dingtalk", "mentions: 'all, 13800000000,duty, duty,a b'",
+            #"\n\n@13800000000 @duty","title":"[FIRING:1] A"},"#
+                + #""at":{"atMobiles":["13800000000"],"atUserIds":["duty"],"isAtAll":true}}"#
+        ),
+        ("feishu", "", #""timestamp":"1767225600","sign":"gnC3ieRHHcA1jqbmnA5BR+Arg+Zdj9ZTcJ4dUA4sr4o=""#),
+        ("feishu", "title: \"a\\nb\"", #"{"content":"a b","tag":"plain_text"},"template":"red"}"#),
+        ("feishu", "message: m, mentions: 'all,a@b.c'", #""m\n\n<at id=all></at>""#),
+        ("wecom", "message: m, mentions: 'all,+1,duty'", #"m\n\n<@duty>""#),
+        (
+            "wecom", "message_type: text, mentions: 'all,+1,duty'",
+            #"alerts: http://am/#/alerts?receiver=r","mentioned_list":["duty","@all"],"#
+                + #""mentioned_mobile_list":["+1"]"#
+        ),
+        ("googlechat", "mentions: 'all,users/1'", #"receiver=r|Show the alerts>\n\n<users/all> <users/1>""#),
+        ("googlechat", "threading: true", #"=REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD {"thread":{"threadKey":""#),
+        ("matrix", "", #""m.mentions":{}"#),
+        ("matrix", "mentions: 'all,@a:b,c'", #"@room @a:b","m.mentions":{"user_ids":["@a:b"],"room":true}"#),
+        ("matrix", "html: '<b>{{ \"<\" }}</b>'", #"custom.html","formatted_body":"<b>&lt;</b>""#),
+        ("ntfy", "tags: 'a, b,'", #""priority":4,"tags":["a","b"],"click":"http://am/#/alerts?receiver=r""#),
+        ("ntfy", "priority: ' 5'", #""priority":5"#), ("ntfy", "priority: '6'", #""priority":4"#),
+    ]
+
+    @Test(arguments: requests)
+    func `a request has what the service expects`(kind: String, keys: String, part: String) async throws {
+        let chat = try MockChat(kind, keys)
+        #expect(await chat.attempt() == "delivered")
+        let body = chat.body.replacing("\\u003c", with: "<").replacing("\\u003e", with: ">")
+        #expect("\(chat.sent[0].url) \(body.replacing("\\u0026", with: "&"))".contains(part))
+    }
+
+    @Test(arguments: MockChat.chats, [true, false])
+    func `an end and an acknowledgement disturb nobody`(kind: String, isResolved: Bool) async throws {
+        let chat = try MockChat(kind, kind == "ntfy" ? "" : "mentions: 'duty,@duty:far'")
+        await chat.attempt {
+            $0.alerts[0].isResolved = isResolved
+            $0.reason = isResolved ? .allAlertsResolved : .acknowledged
+        }
+        #expect(kind == "ntfy" ? chat.body.contains(#""priority":2"#) : !chat.body.contains("duty"))
+    }
+
+    @Test func `an id that Feishu does not know costs only the mentions`() async throws {
+        let chat = try MockChat("feishu", "message: m, mentions: 'duty,gone'")
+        #expect(await chat.attempt() == "partial")
+        #expect(chat.text == "m")
+    }
+
+    @Test func `ntfy's button posts to the link, and one warning says if there is none`() async throws {
+        let chat = try MockChat("ntfy", "ack_button: true, ack_duration: 90m")
+        await chat.attempt { $0.ackURL = "http://am/ack/t" }
+        let action = StrictService.json(chat.sent[0])["actions"]?[0]
+        #expect(action?["url"]?.string == "http://am/ack/t")
+        #expect(action?["body"]?.string == "duration=1h30m")
+        for _ in 1...2 { await chat.attempt() }
+        #expect(!chat.body.contains("actions"))
+        #expect(chat.logged.count { $0.contains("--web.ack-key-file") } == 1)
+    }
+
+    /// Shape: kind, status, body, the beginning of the outcome.
+    private static let verdicts: [(String, Int, String, String)] = [
+        ("dingtalk", 200, #"{"errcode":"0"}"#, "delivered"),
+        ("dingtalk", 200, #"{"errcode":660026}"#, "retry rateLimited 30s"),
+        ("dingtalk", 200, #"{"errcode":-1}"#, "retry serverError 0s"),
+        (
+            "dingtalk", 200, #"{"errcode":430102,"errmsg":"不合适 token-1"}"#,
+            "failed clientError: DingTalk refused the message with status 200, code 430102: 不合适 <secret>"
+        ),
+        ("dingtalk", 502, #"{"errcode":0}"#, "retry serverError 0s: unexpected status code 502"),
+        ("feishu", 400, #"{"code":11232}"#, "retry rateLimited 30s"), ("feishu", 200, "{}", "retry other 0s"),
+        ("wecom", 200, "<html>", "retry other 0s: status code 200 without the confirmation of WeCom: <html>"),
+        ("googlechat", 404, "", "failed clientError: unexpected status code 404"),
+        ("matrix", 429, #"{"retry_after_ms":1500}"#, "retry rateLimited 1.5s"),
+        ("matrix", 429, #"{"retry_after_ms":9223372036854775807}"#, "retry rateLimited 1h0m0s"),
+        ("matrix", 200, "{}", "retry other"),
+        ("ntfy", 200, String(repeating: "[", count: 9_000), "retry other"),
+    ]
+
+    @Test(arguments: verdicts.indices)
+    func `the verdict is read from the body`(row: Int) async throws {
+        let (kind, status, body, expected) = Self.verdicts[row]
+        let outcome = try await MockChat(kind, answer: (status, body)).attempt()
+        #expect(outcome.hasPrefix(expected))
+        #expect(outcome.count < 550)
+    }
+
+    @Test(arguments: MockChat.chats)
+    func `a wrong token or secret fails, and a storm is retried until the service takes it`(kind: String)
+        async throws
+    {
+        let entry = try #require(MockChat.entries[kind])
+        for known in ["token-1", "example"] where entry.contains(known) {
+            let stranger = try MockChat(kind, entry: entry.replacing(known, with: "other"))
+            #expect(await stranger.attempt().hasPrefix("failed authError"))
+        }
+        let chat = try MockChat(kind)
+        var outcome = "delivered"
+        while outcome == "delivered", chat.sent.count <= 100 { outcome = await chat.attempt() }
+        #expect(outcome.hasPrefix("retry rateLimited 30s"))
+        // So late, a signature of the first attempt would be refused.
+        chat.wait(.hours(2))
+        #expect(await chat.attempt() == "delivered")
+    }
+
+    @Test(arguments: ["matrix", "googlechat"])
+    func `only a retry with the same alerts keeps the id`(kind: String) async throws {
+        let chat = try MockChat(kind)
+        await chat.attempt()
+        await chat.attempt {
+            ($0.attempt, $0.id, $0.alerts[0].annotations) = (2, .init(number: 9), ["a": "b"])
+        }
+        #expect(chat.sent[0].url == chat.sent[1].url)
+        await chat.attempt { $0.flushedAt = $0.flushedAt + GoDuration(nanoseconds: 1) }
+        await chat.attempt { $0.alerts[0].isResolved = true }
+        await chat.attempt { $0.alerts.append(Attempts.firing) }
+        await chat.attempt { $0.groupKey = "other" }
+        await chat.attempt { $0.receiver = "other" }
+        await chat.attempt { $0.integration.index = 1 }
+        #expect(Set(chat.sent.map(\.url)).count == 7)
+    }
+
+    @Test(arguments: [
+        (
+            "dingtalk", "webhook_url_file: '/http://far/?access_token=token-1', secret_file: /SECexample",
+            "delivered"
+        ),
+        (
+            "feishu", "webhook_url: 'http://far/token-1', secret_file: /",
+            "failed other: read secret_file: / is"
+        ),
+        ("ntfy", "server_url: 'http://far', topic_file: '/a b'", "failed other: the topic must have"),
+    ])
+    func `secrets are read from files`(kind: String, entry: String, outcome: String) async throws {
+        #expect(try await MockChat(kind, entry: entry).attempt().hasPrefix(outcome))
+    }
+
+    private static let refusals: [(String, String, String)] = [
+        ("googlechat", "threading: true", "one of webhook_url or webhook_url_file"),
+        ("dingtalk", "+secret_file: f", "at most one of secret & secret_file"),
+        ("wecom", "+message_type: card", "message_type must be"),
+        ("matrix", "room_id: '!r'", "homeserver_url must"),
+        ("matrix", "homeserver_url: 'http://far', room_id: '#r:far'", "an alias does not work"),
+        ("matrix", "homeserver_url: 'http://far', room_id: '!r'", "one of access_token or"),
+        ("matrix", "+http_config: {bearer_token: t}", "must not log in"),
+        ("ntfy", "topic: t", "server_url must"),
+        ("ntfy", "server_url: 'http://far', topic: a/b", "the topic must have"),
+        ("ntfy", "+ack_button: true, ack_duration: 25h", "at most 24h"),
+        ("ntfy", "+ack_duration: 2h", "needs ack_button"), ("webhook", "+method: DELETE", "method must be"),
+        ("webhook", "+body: b, form: {a: b}", "at most one of payload, body & form"),
+        ("webhook", "+method: GET, payload: {}", "method GET has no"),
+        ("webhook", "+content_type: a/b", "content_type needs body"),
+        ("webhook", "+body: b, content_type: \"a\\nb\"", "one line of ASCII"),
+        ("webhook", "+payload_as_text: true", "needs payload"),
+        ("webhook", "+success_pattern: '('", "success_pattern: error parsing regexp"),
+        ("webhook", "+signing_secret: YWJj", "must be whsec_"),
+        ("webhook", "+signing_secret: whsec_YWJj whsec_", "must be whsec_"),
+    ]
+
+    /// `+` stands for the keys that the kind needs.
+    @Test(arguments: refusals)
+    func `an entry that cannot work is refused`(kind: String, keys: String, words: String) {
+        let entry = keys.replacing("+", with: "\(MockChat.entries[kind] ?? ""), ")
+        let error = #expect(throws: ConfigError.self) { try SecretEchoTests.load(kind, entry) }
+        #expect(error?.text.contains(words) == true)
+    }
+
+    @Test(arguments: MockChat.chats)
+    func `a chat is known to be AMServer's own`(kind: String) throws {
+        let configuration = try SecretEchoTests.load(kind, MockChat.entries[kind] ?? "")
+        #expect(configuration.ownKeys.map(\.name) == [kind + "_configs"])
+        #expect(!IntegrationCatalogue.known.compatibleNames.contains(kind))
+    }
+}
