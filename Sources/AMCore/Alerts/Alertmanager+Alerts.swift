@@ -119,7 +119,9 @@ extension Alertmanager {
         }
         if sharing != nil {
             let hasChangedState = old.isResolved(at: now.wall) != times.isResolved(at: now.wall)
-            sharing?.sendSoon(slot, until: times.endsAt, isNews: hasOthers || joins || hasChangedState)
+            // By the start, the others decide whether an acknowledgement holds the alert.
+            let isNews = hasOthers || joins || hasChangedState || times.startsAt < old.startsAt
+            sharing?.sendSoon(slot, until: times.endsAt, isNews: isNews)
         }
     }
 

@@ -42,6 +42,7 @@ extension LogEntry {
     private static let reasonKey = "amserver_reason"
     private static let escalationKey = "amserver_escalation"
     private static let stepKey = "amserver_step"
+    private static let openKey = "amserver_open"
 
     /// Why the notification was sent, so that every node can show it; nil: it is not known.
     package var reason: NotifyReason? {
@@ -62,6 +63,15 @@ extension LogEntry {
             reason?.escalation != nil ? timestamp : self[text: Self.stepKey].flatMap(Timestamp.init(rfc3339:))
         }
         set { self[text: Self.stepKey] = newValue?.rfc3339Nano() }
+    }
+
+    /// `stillOpen` as the entry's author has it, for a new node, which lacks the entries before this one.
+    var publishedOpen: [UInt64] {
+        get { self[bound: Self.openKey]?.split(separator: " ").compactMap { UInt64($0, radix: 16) } ?? [] }
+        set {
+            let words = newValue.map { String($0, radix: 16) }
+            self[bound: Self.openKey] = words.isEmpty ? nil : words.joined(separator: " ")
+        }
     }
 
     /// A value that holds for this entry alone. Shape: it follows the entry's timestamp, because an

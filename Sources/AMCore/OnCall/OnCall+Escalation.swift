@@ -3,10 +3,19 @@ internal import AMText
 /// Escalations begin, count failures, and are compared with what the tables say.
 extension OnCall {
     /// The first attempt to notify the route's receiver of free alerts begins the count.
-    mutating func beginEscalation(_ at: UInt32, _ tables: Tables) {
+    mutating func pageBegins(_ at: UInt32, _ hashes: [UInt64], _ tables: Tables) {
         let route = tables.route(of: at).route
         if route.hasFallback { scheduleReview(at, in: limits.unansweredAttempt) }
         guard !route.escalation.isEmpty, watches[at]?.escalation.unacknowledgedSince == nil else { return }
+        // A retry may have only alerts that were muted or resolved since its flush began.
+        let free = GroupSurvey(of: at, tables, at: now.wall).freeAlerts.map { tables.hash(of: $0.slot) }
+        if !Set(hashes).isDisjoint(with: free) { beginEscalation(at, tables) }
+    }
+
+    mutating func beginEscalation(_ at: UInt32, _ tables: Tables) {
+        guard !tables.route(of: at).route.escalation.isEmpty,
+            watches[at]?.escalation.unacknowledgedSince == nil
+        else { return }
         watches[at]?.escalation.unacknowledgedSince = now.wall
         scheduleReview(at, in: .zero)
     }
@@ -56,12 +65,16 @@ extension OnCall {
             rotation: tables.settings.rotation(named: route.receiver.name),
             sent: sent(about: at, to: receiver, searchesRemoved: !isRunning, tables),
             attempts: flush.map { attempts(of: $0, to: receiver) } ?? [],
-            failedAlerts: failedAlerts(of: tables.groups[at], tables), configuredAt: watches.configuredAt,
+            failedAlerts: watch.escalation.failures.isEmpty
+                ? [] : flushedAlerts(of: tables.groups[at], tables),
+            configuredAt: watches.configuredAt,
             isFirst: watch.reviewedAt.isZero, now: now.wall)
     }
 
-    private func failedAlerts(of group: Group, _ tables: Tables) -> [UInt64] {
-        guard group.hasFailed else { return [] }
+    /// The alerts of the last flush.
+    private func flushedAlerts(of group: Group, _ tables: Tables) -> [UInt64] {
+        // After a start or a new name, it is not known which alerts that had.
+        if group.states.allSatisfy({ $0 == .unprocessed }) { return group.alerts.map(tables.hash) }
         return zip(group.alerts, group.states).filter { $1 == .active }.map { tables.hash(of: $0.0) }
     }
 

@@ -18,20 +18,22 @@ extension OnCall {
             }
         }
         carryOpenAlerts(into: &entry, tables)
+        if case .onCall = flush.plan { entry.publishedOpen = entry.stillOpen }
         if route.sharedReceivers.contains(ByteKey(entry.key.receiver)) {
             entry.stepSentAt = replaced?.stepSentAt
         }
     }
 
     /// Completes a new log entry, of this node or of a peer, with the alerts that stay open although it does
-    /// not name them. Limit: no others than its watched groups hold.
+    /// not name them. Limit: no others than its author lists and its watched groups hold.
     func carryOpenAlerts(into entry: inout LogEntry, _ tables: Tables) {
+        entry.stillOpen = entry.publishedOpen
         let watched = watches.groups(withKey: entry.key.groupKey)
         guard !watched.isEmpty, let previous = tables.notificationLog[entry.key] else { return }
         let unnamed = Set(previous.openAlerts).subtracting(entry.firing).subtracting(entry.resolved)
         guard !unnamed.isEmpty else { return }
-        entry.stillOpen = unnamed.intersection(watched.flatMap { tables.groups[$0].alerts.map(tables.hash) })
-            .sorted()
+        let held = unnamed.intersection(watched.flatMap { tables.groups[$0].alerts.map(tables.hash) })
+        entry.stillOpen = held.union(entry.stillOpen).sorted()
     }
 
     /// The notification log for other nodes. They take no expired entry, but a group may be acknowledged for
@@ -40,7 +42,7 @@ extension OnCall {
         var entries = tables.notificationLog.stored
         guard !watches.isEmpty else { return entries }
         let soonest = moment + limits.owedEntryLife
-        for i in entries.indices where entries[i].expiresAt < soonest && !entries[i].firing.isEmpty {
+        for i in entries.indices where entries[i].expiresAt < soonest && !entries[i].openAlerts.isEmpty {
             if !watches.groups(withKey: entries[i].key.groupKey).isEmpty { entries[i].expiresAt = soonest }
         }
         return entries

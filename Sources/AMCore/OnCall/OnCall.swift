@@ -21,8 +21,8 @@ enum OnCallInput {
     /// After a reload or a start, all alerts are in their groups.
     case regrouped
 
-    /// An attempt begins to notify the route's receiver of free alerts.
-    case pageBegins(group: UInt32)
+    /// An attempt begins to notify the route's receiver of alerts that were free when its flush began.
+    case pageBegins(group: UInt32, hashes: [UInt64])
     case attemptFailed(Delivery, group: UInt32)
     case delivered(IntegrationID, group: UInt32)
 
@@ -88,7 +88,7 @@ struct OnCall: Sendable {
         case .routeRemoved(let route, let labels, let watch):
             watches.handover.add(watch, route: route, labels: labels)
         case .regrouped: watches.handover = WatchHandover()
-        case .pageBegins(let at): beginEscalation(at, tables)
+        case .pageBegins(let at, let hashes): pageBegins(at, hashes, tables)
         case .attemptFailed(let delivery, let at): noteFailure(of: delivery, in: at, tables)
         case .delivered(let integration, let at): noteSuccess(of: integration, in: at)
         case .groupIsDue(let at, let isRegrouping): reviewIsDue(at, isRegrouping: isRegrouping, tables)

@@ -34,7 +34,9 @@ extension Alertmanager {
     /// Creates the notification for this attempt. If it has no alerts to send, only the log entry is written.
     mutating func makeNotification(_ flush: inout Flush, _ i: Int) -> StageResult {
         let delivery = flush.deliveries[i]
-        if delivery.beginsEscalation { tellOnCall(.pageBegins(group: flush.group)) }
+        if delivery.beginsEscalation {
+            tellOnCall(.pageBegins(group: flush.group, hashes: flush.hashes(i, resolved: false)))
+        }
         if delivery.attempts == 0, !delivery.wasLate { counters[delivery.id].notifications += 1 }
         let alerts = flush.alerts(of: i)
         let sent = flush.positions(of: i).filter {

@@ -102,8 +102,7 @@ struct TeamsPlan {
         cluster.nodes = nodes ?? drawn
         cluster.peers = chance(0.5) ? .service : .hosts
         cluster.sharesAlerts = chance(0.7)
-        // Behind a load balancer, two senders can leave the nodes with different starts for an alert.
-        if cluster.sharesAlerts, chance(0.2), !troubles.contains(.senders) { cluster.senderRoute = .anyNode }
+        if cluster.sharesAlerts, chance(0.2) { cluster.senderRoute = .anyNode }
         cluster.probeInterval = 10
         lag = draw(0..<Self.longestLag)
     }

@@ -111,6 +111,20 @@ struct EscalationContinuityTests {
         #expect(scene.notifications.map(\.notification.page) == expected)
     }
 
+    @Test func `so does the end of one that was muted at the last notification`() {
+        var scene = Self.cluster(Self.settings("team", steps: []), nodes: 2)
+        scene.post(["alertname": "B"], until: 200, to: [0, 1])
+        scene.run(to: 60)
+        scene.turn(
+            0, [.setSilence(SilenceDraft("A", 60...9_000, SilenceDraft.acknowledging), scene.request())])
+        scene.silence("A", until: 300, at: 0)
+        Self.rollOut(&scene, from: 400)
+        scene.run(to: 500)
+        scene.post(["alertname": "A"], until: 500, to: [0, 1])
+        scene.run(to: 700)
+        #expect(scene.notifications.last?.notification.page.hasPrefix("team -A") == true)
+    }
+
     @Test(arguments: [EscalationStep.Condition.failed, .unacknowledged], [Int64(1), 5, 20, 40])
     func `a short step is sent once while every node fails`(condition: EscalationStep.Condition, after: Int64)
     {
@@ -140,14 +154,39 @@ struct EscalationContinuityTests {
         #expect(toBackup.suffix(2) == ["60 backup ~A acknowledged", "90 backup ~A+B not acknowledged"])
     }
 
-    @Test func `an acknowledgement does not stop the count for an alert whose page was refused`() {
+    @Test(arguments: [false, true])
+    func `an acknowledgement does not stop the count for an alert whose page was refused`(restarts: Bool) {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 50, if: .failed)]), firing: "A")
         scene.fire("B", at: 50)
         let refusal = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .clientError)
         scene.answer = { $0.receiver == "team" ? refusal : .delivered(keep: nil) }
         scene.acknowledge("A", 120...9_000)
+        scene.advance(to: 130)
+        if restarts { scene.restart() }
         let toBackup = scene.pages(until: 400).filter { $0.contains("backup") }
         #expect(toBackup == ["160 backup ~A+B notification failed: team/webhook[0]"])
+    }
+
+    @Test(arguments: [false, true])
+    func `retries for an alert that is muted or over begin no count for a newer one`(isOver: Bool) {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 20)]), firing: "A")
+        scene.answer = { $0.receiver == "team" ? Self.failure : .delivered(keep: nil) }
+        if isOver { scene.resolve("A", at: 12) } else { scene.set(SilenceDraft("A", 12...9_000), at: 12) }
+        scene.fire("B", at: 16)
+        let toBackup = scene.pages(until: 135).filter { $0.contains("backup") }
+        #expect(toBackup.map { $0.prefix { $0 != " " } } == ["130"])
+    }
+
+    @Test func `a step that fails does not keep the count for an alert that fires anew`() {
+        let steps: [EscalationStep] = [.to("backup", after: 5), .to("all", after: 8)]
+        var scene = EngineScene(.onCall(steps: steps), firing: "A", "B")
+        let refusal = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .clientError)
+        scene.answer = { $0.receiver == "backup" ? refusal : .delivered(keep: nil) }
+        scene.resolve("B", at: 50)
+        scene.fire("B", at: 150)
+        scene.acknowledge("A", 160...9_000)
+        let toAll = scene.pages(until: 300, after: 150).filter { $0.contains(" all ") }
+        #expect(toAll == ["226 all ~A+B not acknowledged"])
     }
 
     @Test func `a step does not wait for group_wait after a reload that wraps the receiver`() {

@@ -23,6 +23,16 @@ import Testing
             (0..<3).map { network.listed($0) } == Array(repeating: ["A 20.0 300.0 {text=\"x\"}"], count: 3))
     }
 
+    @Test func `the earlier start of a second sender reaches all nodes at once`() {
+        var network = Self.threeNodes()
+        network.post("A", to: 1, from: 19, until: 300)
+        network.run(to: 21)
+        network.post("A", to: 2, from: 15, until: 301)
+        network.run(to: 22)
+        #expect((0..<3).map { network.listed($0) } == Array(repeating: network.listed(2), count: 3))
+        #expect(network.listed(0).first?.hasPrefix("A 15.0 ") == true)
+    }
+
     @Test func `behind a load balancer an alert is reported once, stays, and is resolved once`() {
         var faults: [String] = []
         for seed in UInt64(1)...2 {
