@@ -1,6 +1,7 @@
 import AMBytes
 import AMConfig
 import AMCore
+import AMHTTPClient
 import AMNet
 import AMNotify
 import AMSystem

@@ -1,4 +1,5 @@
 import AMCore
+import AMHTTPClient
 import AMNet
 import AMNotify
 import AMStore
