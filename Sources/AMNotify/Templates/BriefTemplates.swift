@@ -4,7 +4,7 @@ enum BriefTemplates {
     static let source = blocks + defaults
 
     /// Paragraphs are separated by empty lines, because DingTalk joins single lines. `uid` is left out: it is
-    /// the longest label of a pod, and tells a reader nothing.
+    /// the longest label of a pod, and tells a reader nothing. So is a long name that the text has already.
     private static let blocks = ##"""
 
         {{ define "__subject_brief" -}}
@@ -40,7 +40,11 @@ enum BriefTemplates {
         {{ $text := "" }}{{ if not $summary }}{{ $text = .Annotations.summary }}{{ end -}}
         {{ if not (or $text $details) -}}
         {{ $text = or .Annotations.description .Annotations.message }}{{ end -}}
-        {{ $labels := ((.Labels.Remove $shared).Remove $hidden).String -}}
+        {{ $labels := "" }}{{ range ((.Labels.Remove $shared).Remove $hidden).SortedPairs -}}
+        {{ $isName := and $text (ge (len .Value) 10) (le (len .Value) 100) (match `^[\w.:/-]+$` .Value) -}}
+        {{ if not (and $isName (match .Value (printf "%.500s" $text))) -}}
+        {{ $labels = print $labels (and $labels ", ") .Name "=" .Value -}}
+        {{ end }}{{ end -}}
         {{ $holder := "" }}{{ with .AcknowledgedBy }}{{ $holder = print "Acknowledged by " . }}{{ end -}}
         {{ $before := print $gap (serviceEscape "- ") -}}
         {{ range list $text $labels $holder }}{{ if . -}}

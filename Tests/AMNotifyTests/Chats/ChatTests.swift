@@ -20,7 +20,8 @@ import Testing
     @Test func `the default message says once what alerts share`() async throws {
         let chat = try MockChat("matrix")
         await chat.attempt {
-            $0.alerts = [Self.pod(3, "Up", isResolved: true), Self.pod(1, "Down\n now"), Self.pod(2, "Down")]
+            let resolved = Self.pod(100_003, "Pod api-100003 is number", isResolved: true)
+            $0.alerts = [resolved, Self.pod(1, "Down\n now"), Self.pod(2, "Down")]
             $0.alerts[2].acknowledgedBy = "shop"
             $0.ackURL = "http://am/ack/t"
         }
@@ -35,7 +36,7 @@ import Testing
 
                 Resolved:
 
-                - Up 3. · node=node-3, pod=api-3
+                - Pod api-100003 is number 100003. · node=node-1
 
                 Labels: cluster=eu1, container=api, namespace=shop, severity=warning
 

@@ -34,6 +34,7 @@ struct TemplateCheckTests {
               - url: http://localhost/
                 payload:
                   text: '\(template)'
+                payload_as_text: true
             templates: [team.tmpl]
             """
         let options = ConfigCheck.Options(

@@ -50,7 +50,7 @@ import Testing
         ("+12125550101", "warning", true), ("12", "warning", true), ("### {{ .Status }}", "warning", true),
         ("[{{ .Status }}]", "warning", true), ("Status: {{ .Status }}", "warning", true),
         ("{{ .CommonAnnotations.summary }}", "note", true), ("{{ .CommonLabels.build }}", "note", true),
-        ("{{ .GroupLabels.alertname }}", "note", false), ("{{ .CommonLabels | toJson }}", "", false),
+        ("Build {{ .CommonLabels.build }}", "note", false), ("{{ .CommonLabels | toJson }}", "", false),
         ("{{ len .Alerts }}", "", false), ("[1, 2]", "", false), ("It is {{ .Status }}", "", false),
     ]
 
