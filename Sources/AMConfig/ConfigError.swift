@@ -14,6 +14,9 @@ package struct ConfigError: Error, Sendable, Equatable {
     /// Each problem, where the text lists several. Shape: in the order of the text.
     package internal(set) var parts: [Part] = []
 
+    /// The text without the file and line before it; nil: `text` has none.
+    private var unplacedText: String?
+
     /// One of several problems in a file.
     package struct Part: Sendable, Hashable {
         package let place: SourceLocation
@@ -59,6 +62,12 @@ package struct ConfigError: Error, Sendable, Equatable {
         self.path = path
     }
 
+    /// An error about a node.
+    init(_ text: String, at node: YAMLNode) {
+        self.text = text
+        place = SourceLocation(node)
+    }
+
     /// The same error, with its path relative to an outer section.
     func within(_ outer: ConfigPath) -> ConfigError {
         var error = self
@@ -71,6 +80,36 @@ package struct ConfigError: Error, Sendable, Equatable {
 
     /// An error of the YAML layer, `yaml: TEXT`.
     static func yaml(_ text: String) -> ConfigError { ConfigError("yaml: " + text) }
+}
+
+// Errors of a configuration with additions.
+extension ConfigError {
+    /// Whether each line of the text begins with a file and a place in it.
+    package var namesFiles: Bool { unplacedText != nil }
+
+    /// The error with `FILE:LINE:COLUMN: ` before each problem.
+    /// - Parameter main: The file to blame if the cause has no place.
+    func namingFiles(main: String) -> ConfigError {
+        func line(_ place: SourceLocation, _ text: String) -> String {
+            "\(place.file ?? main):\(place.line):\(place.column): \(text)"
+        }
+        let place = place ?? stop ?? SourceLocation(file: main, line: 1, column: 1)
+        // Without a stop, the line in the parser's text is the only one that is known.
+        let lines =
+            parts.isEmpty
+            ? [line(place, stop == nil ? text : ErrorReview.withoutLine(text))]
+            : parts.map { line($0.place, $0.text) }
+        var error = with(text: lines.joined(separator: "\n"))
+        (error.place, error.parts, error.unplacedText) = (place, parts, text)
+        return error
+    }
+
+    /// What the error says about one file, without the places in its text; nil: nothing.
+    func cause(in file: String?) -> ConfigError? {
+        guard !parts.isEmpty else { return place?.file == file ? with(text: unplacedText ?? text) : nil }
+        let own = parts.filter { $0.place.file == file }
+        return own.isEmpty ? nil : .listing(own)
+    }
 }
 
 extension ConfigError: CustomStringConvertible {

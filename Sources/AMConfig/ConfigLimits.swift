@@ -1,6 +1,8 @@
 /// Limits for reading a configuration. A file beyond them is rejected with a text that names the reason.
 package enum ConfigLimits {
-    /// The longest file. Unit: bytes.
+    /// How many files `--config.dir` may add.
+    package static let addedFiles = 1_000
+    /// The longest file; also the most for all files, and for all variables, together. Unit: bytes.
     package static let documentBytes = 16 << 20
     /// The longest single scalar. Unit: bytes.
     package static let scalarBytes = 1 << 20

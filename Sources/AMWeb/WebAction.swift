@@ -12,6 +12,8 @@ package struct ConfigurationStatus: Sendable {
     package var isCurrent: Bool
     /// When and why it failed.
     package var failure: (at: Timestamp, text: String)?
+    /// What is probably wrong with the current configuration.
+    package var warnings: [String] = []
     /// When the current configuration was loaded.
     package var loadedAt: Timestamp
     package init(original: String, hash: UInt64, isCurrent: Bool, loadedAt: Timestamp) {

@@ -7,7 +7,8 @@ extension Tool {
     /// Source: cli/check_config.go.
     func checkConfig() throws(ToolError) {
         for path in options.arguments { try checkFile(path) }
-        let check = ConfigCheck(ConfigCheck.Options(environment: decoding), files: system.files)
+        let check = ConfigCheck(
+            ConfigCheck.Options(environment: decoding), adding: additions, files: system.files)
         var checked: [CheckedConfig] = []
         if options.arguments.isEmpty {
             guard system.hasInput(),
@@ -22,6 +23,13 @@ extension Tool {
             write(file.report)
         }
         if let error = CheckedConfig.result(on: checked) { throw ToolError(error) }
+    }
+
+    /// The flags `--config.dir` and `--config.expand-env`, with the environment variables.
+    var additions: ConfigAdditions {
+        var additions = options.additions
+        additions.variable = { [variables = system.environment] in variables[$0] }
+        return additions
     }
 
     var decoding: DecodingEnvironment {

@@ -48,10 +48,16 @@ extension Tool {
         }
     }
 
+    /// Whether a flag asks for a configuration file in place of the server.
+    var readsFile: Bool { !options.configFile.isEmpty || !options.additions.isEmpty }
+
     /// The configuration from `--config.file`, or else from the server.
     /// Source: cli/config.go loadAlertmanagerConfig.
     func settings() async throws(ToolError) -> Settings {
         let path = options.configFile
+        if path.isEmpty && readsFile {
+            throw ToolError("--config.dir and --config.expand-env need --config.file")
+        }
         if !path.isEmpty { try checkFile(path) }
         let status: APIStatus? =
             path.isEmpty && !options.url.isEmpty ? try await self.status() : nil
@@ -63,7 +69,7 @@ extension Tool {
             if path.isEmpty {
                 throw ConfigError("You have to specify one of --config.file or --alertmanager.url flags.")
             }
-            return try loader.load(path: path, files: system.files)
+            return try loader.load(path: path, adding: additions, files: system.files)
         }
     }
 

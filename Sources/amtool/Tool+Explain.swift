@@ -6,7 +6,7 @@ import AMText
 extension Tool {
     /// Explains the alerts of a server, or what a configuration file does with an alert.
     func explainAlert() async throws(ToolError) {
-        if options.configFile.isEmpty { return try await explainLive() }
+        if !readsFile { return try await explainLive() }
         let labels = Self.set(
             try Self.labels(try matchers(), orElse: "labels must be specified as key=value pairs"))
         write(AlertExplanation(settings: try await settings(), labels: labels).text)

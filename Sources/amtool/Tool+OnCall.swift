@@ -42,7 +42,7 @@ extension Tool {
         let last = end?.moment ?? first
         if let text = Rotation.rangeError(from: first, to: last) { throw ToolError(text) }
         let all: [APIOnCall]
-        if options.configFile.isEmpty {
+        if !readsFile {
             all = try await onCall(try await client(), from: start, to: end)
         } else {
             all = try await settings().rotations.map { rotation in
@@ -132,6 +132,6 @@ extension ToolOptions {
                 .string("end", \.end, help: "Until this time, at most 90 days later. Default: the start."),
                 .string(
                     "config.file", \.configFile, help: "Use this configuration file instead of a server."),
-            ])
+            ] + additionFlags)
     }
 }

@@ -1,7 +1,11 @@
+import AMConfig
 import AMText
 
 // The commands that test and compare configurations.
 extension ToolOptions {
+    /// `--config.dir` and `--config.expand-env`.
+    static var additionFlags: [ToolFlag] { ConfigAdditions.flags(\.additions) }
+
     static var configTest: ToolCommand {
         leaf(
             "test",
@@ -16,7 +20,7 @@ extension ToolOptions {
                 ).placeholder("REGEX"),
                 .string("junit", \.junitFile, help: "Write the results to this file, as JUnit XML.")
                     .placeholder("<filename>"),
-            ],
+            ] + additionFlags,
             arguments: [.all("suites", \.arguments, isRequired: true, help: "The suites.")])
     }
 
@@ -37,7 +41,11 @@ extension ToolOptions {
                 .toggle(
                     "live", \.asksServer, default: true,
                     help: "Use the alerts of the server, if one is configured."),
-            ],
+                .value(
+                    "config.old-dir", \.oldConfigFolder,
+                    help: "The --config.dir of the current configuration, if it has another. Empty: none."
+                ) { $0 }.placeholder("DIR"),
+            ] + additionFlags,
             arguments: [
                 .one("old", \.argument, isRequired: true, help: "The current configuration."),
                 .one("new", \.secondArgument, isRequired: true, help: "The new configuration."),

@@ -188,7 +188,7 @@ extension ToolOptions {
                                 The arguments are then labels name=value.
                                 """
                         )
-                    ],
+                    ] + additionFlags,
                     arguments: [all("matchers", "Matchers, or labels with --config.file.")]),
             ])
     }
@@ -334,7 +334,7 @@ extension ToolOptions {
 
     private static var checkConfig: ToolCommand {
         leaf(
-            "check-config", "Check configuration files and their templates.",
+            "check-config", "Check configuration files and their templates.", flags: additionFlags,
             arguments: [all("check-files", "The files. Default: standard input.")])
     }
 
@@ -359,11 +359,12 @@ extension ToolOptions {
                     ],
                     arguments: [all("labels", "Labels name=value.")]),
             ])
-        routes.flags = [
-            .string(
-                "config.file", \.configFile,
-                help: "Use this configuration file instead of the server's configuration.")
-        ]
+        routes.flags =
+            [
+                .string(
+                    "config.file", \.configFile,
+                    help: "Use this configuration file instead of the server's configuration.")
+            ] + additionFlags
         return group(
             "config", "Show, test and compare configurations.",
             [

@@ -1,3 +1,4 @@
+import AMConfig
 import AMText
 
 /// The values of all flags and arguments, for all commands.
@@ -51,6 +52,9 @@ struct ToolOptions {
 
     var history = HistoryFlags()
 
+    /// For all commands that read a configuration file.
+    var additions = ConfigAdditions()
+
     // For routes.
     var configFile = ""
     var expectedReceivers = ""
@@ -61,6 +65,8 @@ struct ToolOptions {
     var testFilter = ""
     var alertsFile = ""
     var asksServer = true
+    /// Nil: both sides have the folder of `additions`.
+    var oldConfigFolder: String?
 
     // For templates.
     var templateGlobs: [String] = []

@@ -53,6 +53,10 @@ import Testing
             ("inputs that wait", [count(engine.waitingInputs)]),
             ("lines that wait for a reader", [mebibytes(LogWriter.queueBytes)]),
             ("a file |", [mebibytes(ConfigLimits.documentBytes)]),
+            (
+                "files of `--config.dir`",
+                [count(ConfigLimits.addedFiles), mebibytes(ConfigLimits.documentBytes)]
+            ),
             ("one scalar", [mebibytes(ConfigLimits.scalarBytes)]),
             ("nesting |", [count(ConfigLimits.depth)]),
             ("scalars, sequences", [count(ConfigLimits.nodes)]),

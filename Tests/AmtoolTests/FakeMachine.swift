@@ -92,7 +92,7 @@ final class FakeMachine: Sendable {
                 },
                 glob: { (pattern) throws(FileAccess.Failure) in
                     if pattern == "[" { throw FileAccess.Failure("syntax error in pattern") }
-                    return files.keys.filter { $0 == pattern }
+                    return files.keys.filter { (try? GlobPattern(pattern).matches($0)) == true }.sorted()
                 }),
             readWhole: { path in
                 files[path].map { .success($0) }

@@ -68,7 +68,8 @@ import Testing
             got == [
                 "2 too deep", "2 too many values", "2 *a contains itself", "2 a key has to be a text",
                 "2 what is merged in has to be a mapping", "2 control characters are not allowed",
-                "2 a suite has to be a mapping: config, start, time_zone, external_url, resend_every, "
+                "2 a suite has to be a mapping: config, config_dir, start, time_zone, external_url, "
+                    + "resend_every, "
                     + "definitions, routes, tests",
                 "2 config has to be the path of a configuration, or the configuration itself",
             ])

@@ -55,6 +55,7 @@ struct FuzzTarget: Sendable {
             name: "regexp", summary: "regular expressions and their analysis",
             body: Text.regexp),
         FuzzTarget(name: "config", summary: "alertmanager.yml", body: Files.config),
+        FuzzTarget(name: "config-dir", summary: "several files, and variables", body: JoinedFiles.load),
         FuzzTarget(name: "web", summary: "web.yml and the defaults of the web interface", body: Files.web),
         FuzzTarget(
             name: "mesh", summary: "silences, log entries and full states of peers", body: Files.mesh),

@@ -36,19 +36,32 @@ class Operator(Case):
 
 @unittest.skipUnless(CHARTS, "needs helm, and HELM_CHARTS: a folder with the two charts, unpacked")
 class Charts(Case):
-    def rendered(self, chart: str, template: str) -> Any:
+    def rendered(self, chart: str, template: str, *more: str) -> Any:
         """Helm checks the values against the chart's schema, if it has one."""
         options = [f"--values={EXAMPLES}/values-{chart}.yaml", f"--show-only=templates/{template}.yaml"]
-        return yaml.safe_load(run("helm", "template", Path(CHARTS, chart), *options))
+        return yaml.safe_load(run("helm", "template", Path(CHARTS, chart), *options, *more))
 
     def test_the_chart_alertmanager_takes_the_values(self) -> None:
         pod = self.rendered("alertmanager", "statefulset")["spec"]["template"]["spec"]
         self.assertEqual(pod["containers"][0]["image"], IMAGE)
 
+    def test_the_values_for_on_call_mount_the_folder_that_they_name(self) -> None:
+        chart, more = "kube-prometheus-stack", f"--values={EXAMPLES}/values-on-call.yaml"
+        spec = self.rendered(chart, "alertmanager/alertmanager", more)["spec"]
+        secret = self.rendered(chart, "alertmanager/extrasecret", more)
+        name = secret["metadata"]["name"]
+        self.assertIn(name, spec["secrets"])
+        folder = f"/etc/alertmanager/secrets/{name}"
+        self.assertEqual(spec["additionalArgs"], [{"name": "config.dir", "value": folder}])
+        self.assertEqual(list(secret["data"]), ["on-call.yml"])
+
     def test_the_objects_fit_the_definitions_in_kube_prometheus_stack(self) -> None:
         rendered = self.rendered("kube-prometheus-stack", "alertmanager/alertmanager")
         self.assertEqual(rendered["spec"]["image"], IMAGE)
-        for resource in [rendered, *operator_objects()]:
+        on_call = self.rendered(
+            "kube-prometheus-stack", "alertmanager/alertmanager", f"--values={EXAMPLES}/values-on-call.yaml"
+        )
+        for resource in [rendered, on_call, *operator_objects()]:
             [path] = Path(CHARTS).rglob(f"crd-{resource['kind'].lower()}s.yaml")
             [version] = yaml.safe_load(path.read_text().replace("- =\n", "- '='\n"))["spec"]["versions"]
             jsonschema.validate(resource, version["schema"]["openAPIV3Schema"])

@@ -143,7 +143,7 @@ extension Decoding {
         let tag = node.tag.isEmpty ? natural : YAMLScalar.short(node.tag)
         var shown = ""
         if tag != "!!seq" && tag != "!!map" {
-            let isHidden = quotesNothing && node.value.utf8.count >= Secret.shortestHidden
+            let isHidden = node.isExpanded || quotesNothing && node.value.utf8.count >= Secret.shortestHidden
             shown = " `\(isHidden ? Secret.mask : Self.shortened(node.value))`"
         }
         addTypeError(node, "cannot unmarshal \(tag)\(shown) into \(type)")

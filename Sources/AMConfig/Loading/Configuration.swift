@@ -13,10 +13,12 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package let templates: [String]
     /// The configuration printed again, with its defaults and with its secrets hidden.
     package let original: String
-    /// The bytes of the file; the configuration's hash is computed from them.
+    /// The bytes of the files; the configuration's hash is computed from them.
     package let source: [UInt8]
     /// Log lines about the file. Shape: in the order of the file.
     package let warnings: [LogLine]
+    /// Sentences for the status of the server.
+    package let statusWarnings: [String]
     /// nil: tracing is off.
     package let tracing: TracingSettings?
     /// The secrets in the file, for code that must hide them in its output.

@@ -14,46 +14,79 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         section = DocumentSettings.section(catalogue)
     }
 
-    /// Throws: Alertmanager's error text.
-    package func load(path: String, files: FileAccess) throws(ConfigError) -> Configuration<Integration> {
-        return try load(try files.bytes(of: path), folder: FilePath.folder(of: path))
+    /// Throws: as `load(_:)`.
+    package func load(
+        path: String, adding additions: ConfigAdditions = ConfigAdditions(), files: FileAccess
+    ) throws(ConfigError) -> Configuration<Integration> {
+        try load(try ConfigSources(try files.bytes(of: path), path: path, adding: additions, files: files))
     }
 
     /// Reads the bytes of a file that lies in `folder`.
-    /// Throws: Alertmanager's error text, with all type errors together or the first invalid value.
-    /// Valid settings that this build cannot apply are accepted, and listed in `unbuilt`.
+    /// Throws: as `load(_:)`.
     package func load(_ bytes: [UInt8], folder: String) throws(ConfigError) -> Configuration<Integration> {
-        let decoding = Decoding(try YAMLReader.read(bytes), environment: environment)
+        try load(ConfigSources(bytes, folder: folder))
+    }
+
+    /// Throws: Alertmanager's error text, with all type errors together or the first invalid value. If the
+    /// main file has additions, each problem begins with its file and line.
+    package func load(_ sources: ConfigSources) throws(ConfigError) -> Configuration<Integration> {
+        var variables = VariableExpansion(sources.additions.variable)
         do throws(ConfigError) {
-            return try load(decoding, bytes, folder)
+            let joined = try sources.document(&variables)
+            return try load(joined, sources, hiding: variables.secrets)
+        } catch {
+            guard let main = sources.main.path else { throw error }
+            throw variables.hidden(in: error).namingFiles(main: main)
+        }
+    }
+
+    private func load(
+        _ joined: YAMLDocument, _ sources: ConfigSources, hiding secrets: [Secret]
+    ) throws(ConfigError) -> Configuration<Integration> {
+        let added = AddedEntries(joined, sources)
+        var decoding = Decoding(joined, environment: environment)
+        do throws(ConfigError) {
+            var document = try decode(decoding, added)
+            if !sources.added.isEmpty,
+                let resolved = added.resolvingPaths(in: joined, printed: section.print(document))
+            {
+                decoding = Decoding(resolved, environment: environment)
+                document = try decode(decoding, added)
+            }
+            document.resolvePaths(in: sources.folder)
+            return try configuration(
+                of: document, try route(of: document), sources, decoding, hiding: secrets)
         } catch {
             let placed = ErrorLocation.found(of: error, in: decoding)
             throw ShiftOwners(decoding.document).named(in: placed).hiding(decoding.secrets)
         }
     }
 
-    private func load(
-        _ decoding: Decoding, _ bytes: [UInt8], _ folder: String
-    ) throws(ConfigError) -> Configuration<Integration> {
+    private func decode(_ decoding: Decoding, _ added: AddedEntries) throws(ConfigError) -> DocumentSettings {
         var document = section.zero
+        document.added = added
         if let root = decoding.document.root {
             _ = try decoding.decode(root, into: &document, as: section.type)
         }
         if let error = decoding.typeErrorList { throw error }
+        return document
+    }
+
+    private func route(of document: DocumentSettings) throws(ConfigError) -> Route {
         guard let root = document.route else { throw ConfigError("no route provided in config") }
         let path = ConfigPath().key("route")
         if root.continues {
             throw ConfigError("cannot have continue in root route", at: path.key("continue"))
         }
-        let route = try DocumentSettings.within(path) { () throws(ConfigError) in
-            try root.route(below: nil)
+        let steps = Dictionary(document.receivers.map { ($0.name, $0.escalation) }) { first, _ in first }
+        return try DocumentSettings.within(path) { () throws(ConfigError) in
+            try root.route(below: nil, steps: steps)
         }
-        document.resolvePaths(in: folder)
-        return try configuration(of: document, route, source: bytes, decoding)
     }
 
     private func configuration(
-        of document: DocumentSettings, _ route: Route, source: [UInt8], _ decoding: Decoding
+        of document: DocumentSettings, _ route: Route, _ sources: ConfigSources, _ decoding: Decoding,
+        hiding secrets: [Secret]
     ) throws(ConfigError) -> Configuration<Integration> {
         var document = document
         let intervals = (document.muteTimeIntervals + document.timeIntervals).map(\.interval)
@@ -81,15 +114,21 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
                     integrations: configured.integrations.map(\.reference))
             })
         settings.rotations = rotations
+        let places = SourceLocations(decoding.document)
+        let unused = document.added.unused(document.receivers, used: used, places)
+        var printed = section.print(document)
+        if !secrets.isEmpty { printed = printed.hiding(SecretRedactor(hiding: secrets.map(\.revealed))) }
         return Configuration(
             settings: settings, receivers: receivers,
             usedReceivers: document.receivers.map(\.name).filter(used.contains),
-            templates: document.templates, original: YAMLEmitter.text(of: section.print(document)),
-            source: source, warnings: decoding.warnings,
+            templates: document.templates, original: YAMLEmitter.text(of: printed),
+            source: sources.content, warnings: decoding.warnings + unused.map(\.logLine),
+            statusWarnings: unused.map(\.sentence),
             tracing: document.tracing.endpoint.isEmpty ? nil : document.tracing,
-            secrets: decoding.secrets,
+            secrets: decoding.secrets + secrets,
             written: WrittenConfiguration(
-                document: document, places: SourceLocations(decoding.document), ownKeys: decoding.ownKeys,
+                document: document, places: places, files: sources.all,
+                ownKeys: decoding.ownKeys.filter { $0.place.file == sources.main.path },
                 templates: { [section] in section.templates(of: $0) },
                 print: { [section] in section.print($0) }))
     }

@@ -12,6 +12,8 @@ struct DocumentSettings: Sendable {
     var timeIntervals: [NamedIntervalSettings] = []
     var tracing = TracingSettings()
     var eventRecorder = EventRecorderSettings()
+    /// What comes from `--config.dir`; set before the file is decoded.
+    var added = AddedEntries()
 
     /// The section of the whole file, with the integrations of a catalogue.
     static func section<Integration>(_ catalogue: IntegrationCatalogue<Integration>) -> Section<
@@ -59,7 +61,12 @@ struct DocumentSettings: Sendable {
                     "notification config name \(Quote.quote(name)) is not unique", at: path.key("name"))
             }
             try Self.within(path) { () throws(ConfigError) in
-                try receivers[index].inherit(from: &global, catalogue)
+                guard added.receivers.contains(index) else {
+                    return try receivers[index].inherit(from: &global, catalogue)
+                }
+                var resolved = global
+                resolved.resolvePaths(in: added.mainFolder)
+                try receivers[index].inherit(from: &resolved, catalogue)
             }
         }
         self.global = global
@@ -104,9 +111,13 @@ struct DocumentSettings: Sendable {
     /// Joins the relative paths with the folder of the file. Each path is joined once, also where
     /// Alertmanager joins a shared one again.
     mutating func resolvePaths(in folder: String) {
-        templates = templates.map { FilePath.join(folder, $0) }
+        templates = templates.enumerated().map { index, pattern in
+            FilePath.join(added.templates.contains(index) ? added.folder : folder, pattern)
+        }
         global?.resolvePaths(in: folder)
-        for index in receivers.indices { receivers[index].resolvePaths(in: folder) }
+        for index in receivers.indices where !added.receivers.contains(index) {
+            receivers[index].resolvePaths(in: folder)
+        }
         eventRecorder.resolvePaths(in: folder)
     }
 }

@@ -5,7 +5,7 @@ extension ConfigReview {
     /// Finds secrets in the configuration that could stand in files of their own.
     mutating func reviewSecrets() {
         var found: [(path: ConfigPath, key: String)] = []
-        eachField(of: written.print(written.document), at: ConfigPath()) { entry, path in
+        written.print(written.document).eachField { entry, path in
             guard entry.hasFileTwin, case .text(Secret.mask) = entry.value else { return }
             found.append((path, entry.key))
         }
@@ -17,6 +17,10 @@ extension ConfigReview {
             if key.hasSuffix("url") && !SecretInURL.isLikely(text, isForChat: key != "url") { continue }
             // A placeholder is filled in later: the file does not contain the secret.
             if Placeholder.first(in: text, of: KeyPurpose(of: path)) != nil { continue }
+            if let index = written.places.node(at: path), written.places.document.nodes[Int(index)].isExpanded
+            {
+                continue
+            }
             add(
                 .note, "secret-in-configuration", at: path, "\(path) holds a secret in plain text",
                 suggestion:
@@ -35,7 +39,7 @@ extension ConfigReview {
                 suggestion: "Relative patterns start at the folder of the configuration file.")
         }
         var named: [(path: ConfigPath, file: String)] = []
-        eachField(of: written.print(written.document), at: ConfigPath()) { entry, path in
+        written.print(written.document).eachField { entry, path in
             guard entry.key.hasSuffix("_file"), case .text(let file) = entry.value, !file.isEmpty else {
                 return
             }
@@ -48,29 +52,6 @@ extension ConfigReview {
                 add(
                     .note, "file-unreadable", at: path, "\(path): \(error.text)",
                     suggestion: "The server needs it to send notifications; it may exist there.")
-            }
-        }
-    }
-
-    /// Visits the fields of all sections.
-    private func eachField(
-        of printed: YAMLOutput, at path: ConfigPath, _ visit: (YAMLOutput.Entry, ConfigPath) -> Void
-    ) {
-        switch printed {
-        case .null, .literal, .text: break
-        case .list(let elements):
-            for (index, element) in elements.enumerated() {
-                eachField(of: element, at: path.index(index), visit)
-            }
-        case .map(let pairs):
-            for pair in pairs {
-                guard case .text(let key) = pair.key else { continue }
-                eachField(of: pair.value, at: path.key(key), visit)
-            }
-        case .fields(let entries):
-            for entry in entries {
-                visit(entry, path.key(entry.key))
-                eachField(of: entry.value, at: path.key(entry.key), visit)
             }
         }
     }

@@ -21,11 +21,13 @@ extension ConfigReview {
                 without.append(path.key("routes").index(index))
             }
         }
-        for path in without {
+        // `escalate: []` says that it is meant.
+        for path in without where written.places.place(of: path.key("escalate")) == nil {
             add(
                 .note, "escalation-not-inherited", at: path,
                 "this route has the receiver of its parent, but not its escalation steps",
-                suggestion: "Repeat escalate here if its alerts are to be escalated.")
+                suggestion:
+                    "Repeat escalate here if its alerts are to be escalated, or move it to the receiver.")
         }
     }
 }

@@ -3,7 +3,7 @@ internal import AMText
 
 extension ConfigReview {
     /// Finds receivers that notify nobody although routes use them, unless their names show the intention.
-    mutating func reviewSilentReceivers(_ source: [UInt8]) {
+    mutating func reviewSilentReceivers() {
         var used: Set<[UInt8]> = []
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in
             // A route that escalates may well begin with nobody.
@@ -16,11 +16,14 @@ extension ConfigReview {
                 && !Self.isMeantSilent(receiver.name) && settings.rotation(named: receiver.name) == nil
         }
         guard !silent.isEmpty else { return }
-        let comments = CommentedIntegrations(source)
+        let comments = Dictionary(written.files.map { ($0.path, CommentedIntegrations($0.bytes)) }) { a, _ in
+            a
+        }
+        let ends = receiverEnds
         for (index, receiver) in silent {
             let path = ConfigPath().key("receivers").index(index)
             let line = written.places.place(of: path).flatMap { place in
-                comments.line(behind: place.line, before: nextLine(after: index))
+                comments[place.file]?.line(behind: place.line, before: ends[place] ?? Int.max)
             }
             // Without a trace of an integration it may be intended.
             let (severity, why): (ReviewFinding.Severity, String) =
@@ -62,10 +65,12 @@ extension ConfigReview {
             .map { document.nodes[Int(receiver.children[$0])].value }.first { $0.hasSuffix("_configs") }
     }
 
-    /// The line on which the next receiver begins; the lines before it belong to the current one.
-    private func nextLine(after index: Int) -> Int {
-        let next = ConfigPath().key("receivers").index(index + 1)
-        return written.places.place(of: next)?.line ?? Int.max
+    /// For the place of a receiver, the line on which the next one of its file begins.
+    private var receiverEnds: [SourceLocation: Int] {
+        let starts = settings.receivers.indices
+            .compactMap { written.places.place(of: ConfigPath().key("receivers").index($0)) }.sorted()
+        let pairs = zip(starts, starts.dropFirst()).filter { $0.file == $1.file }
+        return Dictionary(pairs.map { ($0, $1.line) }) { first, _ in first }
     }
 }
 

@@ -32,7 +32,7 @@ extension Configuration {
         review.reviewIntervals()
         review.reviewSecrets()
         review.reviewTexts(written.places.document)
-        review.reviewSilentReceivers(source)
+        review.reviewSilentReceivers()
         review.reviewEntries()
         review.reviewDeprecated(warnings)
         if options.looksForFiles { review.reviewFiles(files, globs: templates) }
@@ -50,7 +50,7 @@ extension Configuration {
             .map(\.element)
     }
 
-    /// Keys that Alertmanager rejects. Shape: in the order of the file.
+    /// Keys of the main file that Alertmanager rejects. Shape: in the order of the file.
     package var ownKeys: [OwnKey] { written.ownKeys }
 
     /// All templates with their paths, inherited ones and defaults included.
@@ -100,6 +100,6 @@ struct ConfigReview {
 
     /// A path with its line, for a message about another value.
     func inWords(_ path: ConfigPath) -> String {
-        written.places.nearest(to: path).map { "\(path) (line \($0.line))" } ?? "\(path)"
+        written.places.nearest(to: path).map { "\(path) (\($0.words))" } ?? "\(path)"
     }
 }

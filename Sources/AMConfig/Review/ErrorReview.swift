@@ -12,21 +12,34 @@ package struct ErrorReview {
     private let doubt: FileText.InvalidEncoding?
     /// Nil: the file is not YAML.
     private let document: YAMLDocument?
+    /// All files of the configuration that are YAML.
+    private let documents: [YAMLDocument]
+    /// Whether variables are filled in.
+    private let expands: Bool
     /// The secrets on each line.
     private let secrets: [Int: [String]]
 
     /// - Parameter bytes: The file.
     package init(of error: ConfigError, in bytes: [UInt8]) {
+        self.init(of: error, in: ConfigSources.File(path: nil, bytes: bytes), among: nil, expands: false)
+    }
+
+    /// - Parameter all: The files of the configuration; nil: this is the only one.
+    init(of error: ConfigError, in file: ConfigSources.File, among all: [YAMLDocument]?, expands: Bool) {
         self.error = error
-        let text = FileText.guessedLines(bytes)
+        self.expands = expands
+        let text = FileText.guessedLines(file.bytes)
         lines = text.text.split(separator: 0x0A, omittingEmptySubsequences: false)
         doubt = text.doubt
-        document = try? YAMLReader.read(bytes)
+        document = try? file.parsed()
+        documents = all ?? document.map { [$0] } ?? []
         secrets = document.map(Self.secrets) ?? [:]
 
         let rejected = errorFindings
         let places = Set(rejected.compactMap { $0.place?.line })
-        let others = document.map { TextReview($0).findings } ?? []
+        let others = (document.map { TextReview($0).findings } ?? []).filter {
+            !expands || $0.code != "placeholder"
+        }
         // A hidden character in a rejected line is reported with the error.
         findings =
             rejected
@@ -52,15 +65,17 @@ package struct ErrorReview {
             ("undefined receiver ", ["receivers"]),
             ("undefined time interval ", ["time_intervals", "mute_time_intervals"]),
         ]
-        guard let document, let (start, keys) = lists.first(where: { error.text.hasPrefix($0.0) }) else {
+        guard let (start, keys) = lists.first(where: { error.text.hasPrefix($0.0) }) else {
             return ""
         }
         var names: [String] = []
-        DocumentWalk(document).eachValue { path, node in
-            guard path.steps.count == 3, path.steps[2] == .key("name"), case .key(let key) = path.steps[0],
-                keys.contains(key)
-            else { return }
-            names.append(node.value)
+        for document in documents {
+            DocumentWalk(document).eachValue { path, node in
+                guard path.steps.count == 3, path.steps[2] == .key("name"),
+                    case .key(let key) = path.steps[0], keys.contains(key)
+                else { return }
+                names.append(node.value)
+            }
         }
         let rest = error.text.dropFirst(start.count)
         let quoted = rest[..<(rest.firstRange(of: " used in ")?.lowerBound ?? rest.endIndex)]
@@ -69,7 +84,7 @@ package struct ErrorReview {
     }
 
     /// Removes the line number, which the parser counts differently; the finding has its own place.
-    private static func withoutLine(_ text: String) -> String {
+    static func withoutLine(_ text: String) -> String {
         guard text.hasPrefix("yaml: line "), let colon = text.dropFirst(6).firstRange(of: ": ") else {
             return text
         }
@@ -82,7 +97,9 @@ package struct ErrorReview {
         let sign = doubt == nil ? hiddenSign(near: place) : nil
         if let sign {
             words += " (\(sign.words) stands in line \(sign.line), column \(sign.column))"
-            if error.stop != nil { place = SourceLocation(line: sign.line, column: sign.column) }
+            if error.stop != nil {
+                place = SourceLocation(file: place.file, line: sign.line, column: sign.column)
+            }
         }
         return ReviewFinding(
             .error, "refused", at: ConfigPath(), words,
@@ -122,9 +139,12 @@ package struct ErrorReview {
                 : "Type the line anew; such characters come from web pages and documents."
         }
         let isUnread = document == nil || text.contains("!!map") || text.contains("map key")
+        if isUnread, expands, line.contains("${") {
+            return "Inside [ ] and { }, put a value with a variable into quotes."
+        }
         if isUnread, let variable = Placeholder.first(in: line, of: .name), variable.isVariable {
             return "\(variable.shown) is a placeholder: variables are never filled in here. Let envsubst, "
-                + "Helm or Ansible write the file."
+                + "Helm or Ansible write the file, or put ${NAME} into quotes and use --config.expand-env."
         }
         if isUnread, let brace = line.firstRange(of: "{{"),
             !line[..<brace.lowerBound].contains(where: "\"'".contains)

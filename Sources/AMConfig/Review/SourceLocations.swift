@@ -2,20 +2,26 @@ internal import AMCore
 
 /// A position in a file.
 package struct SourceLocation: Sendable, Hashable, Comparable {
+    /// The path of the file; nil: there is only one, which the caller knows.
+    package internal(set) var file: String?
     /// Counted from 1.
     package let line: Int
     /// Counted from 1.
     package let column: Int
 
-    package init(line: Int, column: Int) {
+    package init(file: String? = nil, line: Int, column: Int) {
+        self.file = file
         self.line = line
         self.column = column
     }
 
-    init(_ node: YAMLNode) { self.init(line: Int(node.line), column: Int(node.column)) }
+    init(_ node: YAMLNode) { self.init(file: node.file, line: Int(node.line), column: Int(node.column)) }
+
+    /// `line 3`, or `teams/db.yml:3`.
+    package var words: String { file.map { "\($0):\(line)" } ?? "line \(line)" }
 
     package static func < (a: SourceLocation, b: SourceLocation) -> Bool {
-        (a.line, a.column) < (b.line, b.column)
+        (a.file ?? "", a.line, a.column) < (b.file ?? "", b.line, b.column)
     }
 }
 
@@ -44,6 +50,11 @@ package struct SourceLocations: Sendable {
     func node(at path: ConfigPath) -> Int32? {
         let found = walk(path)
         return found.isWhole ? found.value.flatMap(resolved) : nil
+    }
+
+    /// The value of a key in a mapping, aliases followed; nil: there is none.
+    func value(of key: String, in mapping: Int32) -> Int32? {
+        child(of: mapping, .key(key)).flatMap { resolved($0.value) }
     }
 
     /// The text of a scalar; nil: the path does not lead to one.

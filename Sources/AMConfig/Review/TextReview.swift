@@ -28,7 +28,7 @@ struct TextReview {
                     .warning, "placeholder", at: path,
                     "\(path) is \(Secret.mask): a server shows this in place of a secret",
                     suggestion: "Write the secret itself, or name its file with the key that ends in _file."))
-        } else if let placeholder = Placeholder.first(in: node.value, of: purpose) {
+        } else if !node.isExpanded, let placeholder = Placeholder.first(in: node.value, of: purpose) {
             found.append(finding(placeholder, path, purpose))
         }
         return found + visible(node, path, purpose)
@@ -62,11 +62,12 @@ struct TextReview {
         let isSecret = purpose == .secret || path.description.hasSuffix("url")
         let file = isSecret ? ", or name a file with the key that ends in _file" : ""
         if placeholder.isVariable {
+            let flag = placeholder.shown.hasPrefix("${") ? " Or use --config.expand-env." : ""
             return ReviewFinding(
                 .warning, "placeholder", at: path,
                 "\(path) has the placeholder \(placeholder.shown): environment variables and the like are "
                     + "never filled in here",
-                suggestion: "Let envsubst, Helm or Ansible write the file\(file).")
+                suggestion: "Let envsubst, Helm or Ansible write the file\(file).\(flag)")
         }
         let shown = placeholder.shown.isEmpty ? "" : " \(placeholder.shown)"
         return ReviewFinding(

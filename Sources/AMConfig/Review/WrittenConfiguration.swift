@@ -5,6 +5,7 @@ struct WrittenConfiguration: Sendable {
     /// The sections, after they inherited and their paths were joined with the folder of the file.
     let document: DocumentSettings
     let places: SourceLocations
+    let files: [ConfigSources.File]
     /// The keys that Alertmanager does not know.
     let ownKeys: [OwnKey]
     /// All templates of the sections.

@@ -85,7 +85,7 @@ extension FieldType where Value == LocalTime? {
 }
 
 extension EscalationStep {
-    /// An entry of a route's `escalate`.
+    /// An entry of the `escalate` of a route or a receiver.
     static let section = Section(
         "config.EscalationStep", zero: EscalationStep(receiver: "", after: .zero),
         fields: [
@@ -116,12 +116,17 @@ extension EscalationStep {
 }
 
 extension DocumentSettings {
-    /// Checks the shifts of all receivers and the escalation steps of all routes.
+    /// Checks the shifts of all receivers and the escalation steps of all receivers and routes.
     func checkOnCall(intervals: Set<String>) throws(ConfigError) {
         let isOnCall = Dictionary(receivers.map { (Array($0.name.utf8), $0.shifts != nil) }) { first, _ in
             first
         }
         for (place, receiver) in receivers.enumerated() {
+            for (index, step) in receiver.escalation.enumerated() {
+                let path = ConfigPath().key("receivers").index(place).key("escalate").index(index)
+                try Self.within(path) { () throws(ConfigError) in try step.check(isOnCall, own: receiver.name)
+                }
+            }
             guard let shifts = receiver.shifts else { continue }
             let path = ConfigPath().key("receivers").index(place).key("on_call")
             if receiver.entries.contains(where: { !$0.isEmpty }) {
@@ -151,7 +156,7 @@ extension DocumentSettings {
 extension RouteSettings {
     fileprivate func checkSteps(_ receivers: [[UInt8]: Bool], inherited: String) throws(ConfigError) {
         let own = receiver.isEmpty ? inherited : receiver
-        for (index, step) in escalation.enumerated() {
+        for (index, step) in (escalation ?? []).enumerated() {
             try DocumentSettings.within(ConfigPath().key("escalate").index(index)) { () throws(ConfigError) in
                 try step.check(receivers, own: own)
             }

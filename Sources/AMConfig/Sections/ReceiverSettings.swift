@@ -1,3 +1,4 @@
+internal import AMCore
 internal import AMText
 
 /// An entry of `receivers` as it is written.
@@ -8,6 +9,8 @@ struct ReceiverSettings: Sendable {
     var entries: [[(any IntegrationSection)?]] = []
     /// `on_call`; nil: it is an ordinary receiver.
     var shifts: [ShiftSettings]?
+    /// `escalate`: the steps of the routes that have this receiver and none of their own.
+    var escalation: [EscalationStep] = []
 
     /// An entry of `receivers` with the integrations of a catalogue.
     static func section<Integration>(_ catalogue: IntegrationCatalogue<Integration>) -> Section<
@@ -25,6 +28,7 @@ struct ReceiverSettings: Sendable {
             fields: [
                 Field("name", \.name, .string, print: .always), Field("labels", \.labels, .map(.string)),
                 Field("on_call", \.shifts, .deferred(.nullableList(ShiftSettings.section.type))).own(),
+                Field("escalate", \.escalation, .deferred(.list(EscalationStep.section.type))).own(),
             ]
                 + fields
         ) { (receiver, _) throws(ConfigError) in

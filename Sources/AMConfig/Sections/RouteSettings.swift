@@ -14,7 +14,8 @@ struct RouteSettings: Sendable {
     var groupInterval: GoDuration?
     var repeatInterval: GoDuration?
     var labels: [String: String] = [:]
-    var escalation: [EscalationStep] = []
+    /// Nil: the route has the steps of its receiver.
+    var escalation: [EscalationStep]?
     var notifyWhenUnmuted: Bool?
 
     /// The entry of `group_by` that stands for every label.
@@ -41,7 +42,7 @@ extension RouteSettings {
             Field("group_interval", \.groupInterval, .optional(.duration)),
             Field("repeat_interval", \.repeatInterval, .optional(.duration)),
             Field("labels", \.labels, .labelSet),
-            Field("escalate", \.escalation, .list(EscalationStep.section.type)).own(),
+            Field("escalate", \.escalation, .optional(.list(EscalationStep.section.type))).own(),
             Field("notify_when_unmuted", \.notifyWhenUnmuted, .optional(.bool)).own(),
         ]
     ) { (route, decoding) throws(ConfigError) in
@@ -73,7 +74,8 @@ extension RouteSettings {
     }
 
     /// The route with its inherited settings and its children.
-    func route(below parent: Route?) throws(ConfigError) -> Route {
+    /// - Parameter steps: The escalation steps of the receivers, by name.
+    func route(below parent: Route?, steps: [String: [EscalationStep]]) throws(ConfigError) -> Route {
         var route = Route(receiver: receiver)
         if let parent {
             if receiver.isEmpty { route.receiver = parent.receiver }
@@ -88,7 +90,7 @@ extension RouteSettings {
         route.repeatInterval = repeatInterval ?? route.repeatInterval
         route.matchers = try keys.combined()
         route.continues = continues
-        route.escalation = escalation
+        route.escalation = escalation ?? steps[route.receiver] ?? []
         route.notifyWhenUnmuted = notifyWhenUnmuted ?? parent?.notifyWhenUnmuted ?? false
         route.muteTimeIntervals = muteTimeIntervals
         route.activeTimeIntervals = activeTimeIntervals
@@ -98,7 +100,7 @@ extension RouteSettings {
         try eachChild { (child) throws(ConfigError) in
             // Alertmanager crashes here.
             guard let child else { throw ConfigError("routes: an entry is null") }
-            route.children.append(try child.route(below: parent))
+            route.children.append(try child.route(below: parent, steps: steps))
         }
         return route
     }

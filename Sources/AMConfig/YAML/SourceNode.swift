@@ -66,7 +66,7 @@ extension SourceNode {
     }
 
     /// The line on which a second document begins; nil: there is none.
-    private static func secondDocument(in bytes: [UInt8]) -> Int? {
+    static func secondDocument(in bytes: [UInt8]) -> Int? {
         var hasContent = false
         for (number, line) in bytes.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
             let text = line.last == 0x0D ? line.dropLast() : line

@@ -21,15 +21,19 @@ package struct YAMLNode: Sendable {
     /// The explicit tag in its long form (`tag:yaml.org,2002:int`, `!mine`); empty: none.
     package let tag: String
     /// The text of a scalar, the name of an alias; empty otherwise.
-    package let value: String
+    package internal(set) var value: String
     /// Indices of the children; for an alias the index of its target.
     package internal(set) var children: [Int32]
+    /// The path of its file; nil: as for `SourceLocation.file`.
+    var file: String?
+    /// Whether a scalar held a variable, so that `value` is not what the file says.
+    var isExpanded = false
 }
 
 /// A parsed YAML document: the nodes in the order of the file.
 package struct YAMLDocument: Sendable {
     /// All nodes; children and aliases point into this list.
-    package let nodes: [YAMLNode]
+    package internal(set) var nodes: [YAMLNode]
 
     /// The index of the outermost node; nil: the file has no document (it is empty or only comments).
     package var root: Int32? { nodes.isEmpty ? nil : 0 }

@@ -44,6 +44,25 @@ package indirect enum YAMLOutput: Sendable, Hashable {
                 .map { Pair(key: .text($0.key), value: $0.value) })
     }
 
+    /// Visits the fields of all sections.
+    func eachField(at path: ConfigPath = ConfigPath(), _ visit: (Entry, ConfigPath) -> Void) {
+        switch self {
+        case .null, .literal, .text: break
+        case .list(let elements):
+            for (index, element) in elements.enumerated() { element.eachField(at: path.index(index), visit) }
+        case .map(let pairs):
+            for pair in pairs {
+                guard case .text(let key) = pair.key else { continue }
+                pair.value.eachField(at: path.key(key), visit)
+            }
+        case .fields(let entries):
+            for entry in entries {
+                visit(entry, path.key(entry.key))
+                entry.value.eachField(at: path.key(entry.key), visit)
+            }
+        }
+    }
+
     /// Text in Go's quotes.
     static func goQuoted(_ text: String) -> String { Quote.quote(text) }
 }

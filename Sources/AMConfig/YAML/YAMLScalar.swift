@@ -43,6 +43,10 @@ extension YAMLScalar {
     /// Throws: Alertmanager's text for a tag that does not fit.
     /// Source: yaml.v2 resolve.go, decode.go (scalar).
     init(_ node: YAMLNode) throws(ConfigError) {
+        if node.tag.isEmpty && node.isExpanded {
+            self = YAMLScalar(expanded: node.value)
+            return
+        }
         if node.tag.isEmpty {
             self = node.isImplicit ? YAMLScalar(plain: node.value) : .string
             return

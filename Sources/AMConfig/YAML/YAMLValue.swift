@@ -104,6 +104,11 @@ extension YAMLValue {
     }
 
     fileprivate init(scalar node: YAMLNode) throws(ConfigError) {
+        // Where any type will do, quotes around a variable keep it a text.
+        if node.isExpanded && !node.isImplicit && node.tag.isEmpty {
+            self = .text(node.value)
+            return
+        }
         switch try YAMLScalar(node) {
         case .null: self = .null
         case .bool(let value): self = .bool(value)

@@ -39,7 +39,8 @@ extension CheckedConfig {
 
     private static func json(_ place: SourceLocation?) -> [(String, JSONValue)] {
         guard let place else { return [] }
-        return [("line", .number("\(place.line)")), ("column", .number("\(place.column)"))]
+        let file: [(String, JSONValue)] = place.file.map { [("file", .string($0))] } ?? []
+        return file + [("line", .number("\(place.line)")), ("column", .number("\(place.column)"))]
     }
 
     private static func json(_ finding: ReviewFinding) -> JSONValue {

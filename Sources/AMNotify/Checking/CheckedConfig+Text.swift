@@ -41,7 +41,7 @@ extension CheckedConfig {
         _ place: SourceLocation?, _ severity: ReviewFinding.Severity, _ message: String, code: String
     ) -> String {
         let position = place.map { ":\($0.line):\($0.column)" } ?? ""
-        return "\(path)\(position): \(severity.word): \(message) [\(code)]\n"
+        return "\(place?.file ?? path)\(position): \(severity.word): \(message) [\(code)]\n"
     }
 
     /// When the routes send notifications. Routes with the same times share a line.
@@ -59,7 +59,7 @@ extension CheckedConfig {
         var text = "Timetable:\n"
         for group in groups {
             let named = group.routes.prefix(3).map { route in
-                "\(route.path)" + (route.place.map { " (line \($0.line))" } ?? "")
+                "\(route.path)" + (route.place.map { " (\($0.words))" } ?? "")
             }
             let more = group.routes.count - named.count
             let names = named.joined(separator: ", ") + (more > 0 ? " and \(more) more" : "")

@@ -23,10 +23,13 @@ package struct ConfigCheck: Sendable {
     }
 
     private let options: Options
+    private let additions: ConfigAdditions
     private let files: FileAccess
     private let loader: ConfigurationLoader<any Integration>
 
-    package init(_ options: Options, files: FileAccess) {
+    package init(_ options: Options, adding additions: ConfigAdditions = ConfigAdditions(), files: FileAccess)
+    {
+        self.additions = additions
         self.options = options
         self.files = files
         loader = ConfigurationLoader(catalogue: .known, environment: options.environment)
@@ -36,21 +39,29 @@ package struct ConfigCheck: Sendable {
         do throws(FileAccess.Failure) {
             return check(try files.read(path), path: path)
         } catch {
-            var checked = CheckedConfig(path: path, refusal: CheckedConfig.LoadError(text: error.text))
-            if options.explains {
-                checked.findings = [ReviewFinding(.error, "refused", at: ConfigPath(), error.text)]
-            }
-            return checked
+            return unreadable(path, error.text)
         }
+    }
+
+    private func unreadable(_ path: String, _ text: String) -> CheckedConfig {
+        var checked = CheckedConfig(path: path, refusal: CheckedConfig.LoadError(text: text))
+        if options.explains { checked.findings = [ReviewFinding(.error, "refused", at: ConfigPath(), text)] }
+        return checked
     }
 
     /// Checks the contents of a file. The file itself need not exist.
     package func check(_ bytes: [UInt8], path: String) -> CheckedConfig {
+        let sources: ConfigSources
+        do throws(ConfigError) {
+            sources = try ConfigSources(bytes, path: path, adding: additions, files: files)
+        } catch {
+            return unreadable(path, error.text)
+        }
         let configuration: Configuration<any Integration>
         do throws(ConfigError) {
-            configuration = try loader.load(bytes, folder: FilePath.folder(of: path))
+            configuration = try loader.load(sources)
         } catch {
-            return refused(error, bytes, path)
+            return refused(error, sources, path)
         }
         var checked = CheckedConfig(path: path, found: CheckedConfig.Found(configuration))
         checked.warnings = configuration.warnings
@@ -72,8 +83,8 @@ package struct ConfigCheck: Sendable {
         return checked
     }
 
-    private func refused(_ error: ConfigError, _ bytes: [UInt8], _ path: String) -> CheckedConfig {
-        let findings = ErrorReview(of: error, in: bytes).findings
+    private func refused(_ error: ConfigError, _ sources: ConfigSources, _ path: String) -> CheckedConfig {
+        let findings = sources.findings(about: error)
         var checked = CheckedConfig(
             path: path, refusal: CheckedConfig.LoadError(text: error.text, place: findings.first?.place))
         if options.explains { checked.findings = findings }

@@ -43,7 +43,7 @@ struct GroupLabelCheck {
             for label in wanted {
                 let without = places.filter { !($0.names?.contains(label) ?? true) }
                 guard let first = without.first else { continue }
-                let line = configuration.places.nearest(to: first.path).map { " (line \($0.line))" }
+                let line = configuration.places.nearest(to: first.path).map { " (\($0.words))" }
                 findings.append(
                     Self.finding(
                         template, label, route: "\(first.path)\(line ?? "")", others: without.count - 1,

@@ -168,6 +168,7 @@ extension TemplateCheck.Fault {
         var fields: [LogField] = []
         if let receiver { fields.append(LogField("receiver", receiver)) }
         fields.append(LogField("field", template.path.description))
+        if let file = place?.file { fields.append(LogField("file", file)) }
         if let place { fields.append(LogField("line", .int(place.line))) }
         fields.append(LogField("err", words))
         return LogLine(
@@ -177,7 +178,7 @@ extension TemplateCheck.Fault {
 
     /// The error text of a strict load.
     package var refusal: String {
-        let line = place.map { "line \($0.line): " } ?? ""
+        let line = place.map { "\($0.words): " } ?? ""
         return "\(line)\(template.path): \(words)"
     }
 }

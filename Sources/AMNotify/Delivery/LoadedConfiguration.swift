@@ -11,6 +11,8 @@ package final class LoadedConfiguration: Sendable {
     package let eventRecorder: EventRecorderSettings
     /// The configuration printed again, with defaults and without secrets.
     package let original: String
+    /// What is probably wrong with it, for the status.
+    package let statusWarnings: [String]
     /// Where spans are sent; nil: tracing is off.
     package let collector: TraceCollector?
     private let integrations: [IntegrationID: any Integration]
@@ -31,11 +33,13 @@ package final class LoadedConfiguration: Sendable {
         self.collector = collector
         eventRecorder = configuration.eventRecorder
         original = configuration.original
+        statusWarnings = configuration.statusWarnings
         labels = RouteLabels(of: settings.route, templates: resources.templates)
         redactor = SecretRedactor(tracesOf: configuration.secrets)
         let wanted = receivers ?? Set(configuration.usedReceivers)
         var integrations: [IntegrationID: any Integration] = [:]
-        for receiver in configuration.receivers where wanted.contains(receiver.name) {
+        for (position, receiver) in configuration.receivers.enumerated() where wanted.contains(receiver.name)
+        {
             do throws(ConfigError) {
                 for ready in try receiver.build(resources) {
                     let (kind, index) = (ready.reference.kind, ready.reference.index)
@@ -43,7 +47,9 @@ package final class LoadedConfiguration: Sendable {
                     integrations[id] = ready.integration
                 }
             } catch {
-                throw ReceiverError(receiver: receiver.name, text: error.text)
+                let place = configuration.places.place(of: ConfigPath().key("receivers").index(position))
+                let start = place.flatMap { $0.file == nil ? nil : "\($0.words): " } ?? ""
+                throw ReceiverError(receiver: receiver.name, text: start + error.text)
             }
         }
         self.integrations = integrations

@@ -7,6 +7,7 @@ import AMText
 struct CheckConfigCommand {
     struct Options {
         var files: [String] = []
+        var additions = ConfigAdditions.ofProcess
         var explains = false
         var isStrict = false
         var showsIncompatibilities = false
@@ -74,6 +75,7 @@ struct CheckConfigCommand {
                 }
             },
         ]
+        command.flags += ConfigAdditions.flags(\.additions)
         command.arguments = [.all("check-files", \.files, help: "The files to check.")]
         return FlagSet(command, version: Version.text, initial: Options())
     }
@@ -100,7 +102,7 @@ struct CheckConfigCommand {
                 review: ReviewOptions(
                     retention: options.retention, year: environment.year,
                     looksForFiles: options.looksForFiles)),
-            files: environment.files)
+            adding: options.additions, files: environment.files)
         if options.files.isEmpty {
             guard let bytes = environment.standardInput() else {
                 return CommandResult(problem: "Failed to read from standard input", code: 1)

@@ -1,3 +1,4 @@
+import AMConfig
 import AMCore
 import AMStore
 import AMText
@@ -6,6 +7,7 @@ import AMWeb
 /// The options of the server.
 struct ServerOptions {
     var configFile = ""
+    var configAdditions = ConfigAdditions.ofProcess
     var isStrictWithTemplates = false
     var storagePath = ""
     var retention = GoDuration.zero
@@ -119,7 +121,8 @@ extension ServerOptions {
     private static var stateFlags: [ServerFlag] {
         [
             .string(
-                "config.file", \.configFile, default: "alertmanager.yml", help: "The configuration file."),
+                "config.file", \.configFile, default: "alertmanager.yml", help: "The configuration file.")
+        ] + ConfigAdditions.flags(\.configAdditions) + [
             .toggle(
                 "config.strict-templates", \.isStrictWithTemplates,
                 help: """

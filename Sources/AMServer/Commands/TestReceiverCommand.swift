@@ -13,6 +13,7 @@ struct TestReceiverCommand {
 
     struct Options {
         var configFile = ""
+        var additions = ConfigAdditions.ofProcess
         var receiver = ""
         /// `KIND` or `KIND[INDEX]`; empty: all integrations.
         var integration = ""
@@ -85,6 +86,7 @@ struct TestReceiverCommand {
                 "enable-feature", \.features, default: "",
                 help: "The server's features; classic-mode and utf8-strict-mode count."),
         ]
+        command.flags += ConfigAdditions.flags(\.additions)
         return FlagSet(command, version: Version.text, initial: Options())
     }
 
@@ -137,7 +139,8 @@ extension TestReceiverCommand {
             environment: DecodingEnvironment(
                 dialect: try FeatureFlags(options.features).dialect, zones: environment.zones))
         do throws(ConfigError) {
-            return try loader.load(path: options.configFile, files: environment.files)
+            return try loader.load(
+                path: options.configFile, adding: options.additions, files: environment.files)
         } catch {
             throw LoadFailure(step: .reading, text: error.text).asStartFailure
         }

@@ -83,7 +83,7 @@ struct ConfigurationFile: Sendable {
 
     private func read() throws(LoadFailure) -> Configuration<any Integration> {
         do throws(ConfigError) {
-            return try loader.load(path: options.configFile, files: .system)
+            return try loader.load(path: options.configFile, adding: options.configAdditions, files: .system)
         } catch {
             throw LoadFailure(step: .reading, text: error.text)
         }

@@ -19,6 +19,7 @@ final class ConfigurationStore: Sendable {
             status = ConfigurationStatus(
                 original: configuration.original, hash: configuration.settings.contentHash, isCurrent: true,
                 loadedAt: SystemClock.now().wall)
+            status.warnings = configuration.statusWarnings
         }
     }
 

@@ -32,7 +32,8 @@ enum StatusEndpoint {
             JSONText.append("version", version.version, to: &body)
             body.append(UInt8(ascii: "}"))
             let ofStorage = storage.journalWarnings() + (storage.historyStats()?.warnings ?? [])
-            Self.append(warnings: (context.view.cluster?.warnings ?? []) + ofStorage, to: &body)
+            let ofCluster = context.view.cluster?.warnings ?? []
+            Self.append(warnings: ofCluster + ofStorage + context.configuration.warnings, to: &body)
             body.append(contentsOf: "}\n".utf8)
             return Responses.json(200, body)
         }

@@ -228,7 +228,8 @@ struct LoadedSide {
     let templates: [String: [UInt8]]
 
     init(
-        _ path: String, _ configuration: Configuration<some Sendable>, _ files: FileAccess
+        _ path: String, addedFolder: String, _ configuration: Configuration<some Sendable>,
+        _ files: FileAccess
     ) throws(FileAccess.Failure) {
         self.path = path
         var templates: [String: [UInt8]] = [:]
@@ -241,11 +242,15 @@ struct LoadedSide {
         self.templates = templates
         settings = configuration.settings
         secrets = configuration.secrets
+        // The longer one first, as one may lie in the other.
+        let folders =
+            ([FilePath.folder(of: path)] + (addedFolder.isEmpty ? [] : [FilePath.clean(addedFolder)]))
+            .sorted { $0.utf8.count > $1.utf8.count }
         var sections: [String: YAMLValue] = [:]
         if case .map(let pairs)? = YAMLValue.reading(configuration.original) {
             for pair in pairs {
                 if case .text(let key) = pair.key {
-                    sections[key] = Self.relative(pair.value, to: FilePath.folder(of: path) + "/")
+                    sections[key] = folders.reduce(pair.value) { Self.relative($0, to: $1 + "/") }
                 }
             }
         }

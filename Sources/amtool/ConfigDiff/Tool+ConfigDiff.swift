@@ -7,7 +7,9 @@ import AMText
 // `amtool config diff`.
 extension Tool {
     func diffConfigs() async throws(ToolError) {
-        let (old, new) = (try side(options.argument), try side(options.secondArgument))
+        var before = additions
+        before.folder = options.oldConfigFolder ?? before.folder
+        let (old, new) = (try side(options.argument, before), try side(options.secondArgument, additions))
         let labels: [LabelSet]
         let origin: ConfigDifference.Origin
         if !options.alertsFile.isEmpty {
@@ -27,18 +29,18 @@ extension Tool {
         if !difference.isSame { throw ToolError("", hasBlankLine: false, code: 1) }
     }
 
-    private func side(_ path: String) throws(ToolError) -> LoadedSide {
+    private func side(_ path: String, _ additions: ConfigAdditions) throws(ToolError) -> LoadedSide {
         let loader = ConfigurationLoader<any Integration>(catalogue: .known, environment: decoding)
         let configuration: Configuration<any Integration>
         do throws(ConfigError) {
-            configuration = try loader.load(path: path, files: system.files)
+            configuration = try loader.load(path: path, adding: additions, files: system.files)
         } catch {
             let lines = error.placedLines(in: path).joined(separator: "\n")
             throw ToolError(lines, hasBlankLine: false, code: 2)
         }
         for line in configuration.warnings { log(line) }
         do throws(FileAccess.Failure) {
-            return try LoadedSide(path, configuration, system.files)
+            return try LoadedSide(path, addedFolder: additions.folder, configuration, system.files)
         } catch {
             throw ToolError("\(path): \(error.text)", hasBlankLine: false, code: 2)
         }

@@ -3,6 +3,7 @@ import AMConfig
 extension ConfigError {
     /// The refusal with the places that it names: one line for each type error, else one for all.
     func placedLines(in file: String) -> [String] {
+        if namesFiles { return text.split(separator: "\n").map(String.init) }
         let heading = "yaml: unmarshal errors:\n"
         guard text.hasPrefix(heading) else {
             let place = (self.place ?? stop).map { ":\($0.line):\($0.column)" } ?? ""

@@ -13,6 +13,7 @@ struct SuiteRun: Sendable {
         var steady: @Sendable () -> UInt64
         /// Selects tests by name; nil: all.
         var filter: Regexp?
+        var additions = ConfigAdditions()
     }
 
     let path: String
@@ -76,10 +77,12 @@ struct SuiteRun: Sendable {
     > {
         let loader = ConfigurationLoader<any Integration>(
             catalogue: .known, environment: resources.environment)
+        var additions = resources.additions
+        additions.folder = suite.configFolder ?? additions.folder
         switch suite.source {
         case .file(let file, let place):
             do throws(ConfigError) {
-                return try loader.load(path: file, files: resources.files)
+                return try loader.load(path: file, adding: additions, files: resources.files)
             } catch {
                 throw SuiteErrors(
                     texts: [words(SourceError(place, "the configuration cannot be loaded"))]
@@ -88,7 +91,8 @@ struct SuiteRun: Sendable {
         case .inline(let bytes, _):
             // The bytes have the same line numbers as the suite.
             do throws(ConfigError) {
-                return try loader.load(bytes, folder: FilePath.folder(of: path))
+                return try loader.load(
+                    try ConfigSources(bytes, path: path, adding: additions, files: resources.files))
             } catch {
                 throw SuiteErrors(texts: error.placedLines(in: path))
             }

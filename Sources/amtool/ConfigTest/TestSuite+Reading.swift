@@ -9,7 +9,8 @@ struct SuiteProblems: Error {
 
 extension TestSuite {
     private static let keys = [
-        "config", "start", "time_zone", "external_url", "resend_every", "definitions", "routes", "tests",
+        "config", "config_dir", "start", "time_zone", "external_url", "resend_every", "definitions", "routes",
+        "tests",
     ]
 
     /// Parses a suite.
@@ -69,6 +70,9 @@ extension TestSuite {
             source: source ?? .inline([], root.place),
             externalURL: reader.text(keys["external_url"]) ?? "http://alertmanager.example.org",
             resend: resend, zone: zone, routes: [], tests: [])
+        suite.configFolder = reader.text(keys["config_dir"]).map {
+            FilePath.join(FilePath.folder(of: path), $0)
+        }
         if keys["routes"] == nil && keys["tests"] == nil {
             reader.refuse(root.place, "there is nothing to test: write routes or tests")
         }

@@ -19,6 +19,8 @@ struct TestSuite: Sendable {
     var zone: Zone
     var routes: [RouteTest]
     var tests: [Test]
+    /// `config_dir`, relative to the working directory; nil: that of the command line.
+    var configFolder: String?
 
     /// A test in simulated time.
     struct Test: Sendable {

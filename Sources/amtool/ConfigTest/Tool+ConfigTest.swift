@@ -16,7 +16,8 @@ extension Tool {
             }
         }
         let resources = SuiteRun.Resources(
-            files: system.files, environment: decoding, steady: system.steady, filter: filter)
+            files: system.files, environment: decoding, steady: system.steady, filter: filter,
+            additions: additions)
         var reports: [SuiteReport] = []
         for path in options.arguments {
             let bytes: [UInt8]

@@ -1,0 +1,79 @@
+internal import AMCore
+internal import AMText
+
+/// The entries of a joined document that come from `--config.dir`. Their paths are relative to that folder,
+/// and those that they inherit from `global` to the folder of the main file.
+struct AddedEntries: Sendable {
+    private(set) var folder = ""
+    private(set) var mainFolder = ""
+    /// Positions in `receivers`.
+    private(set) var receivers: Set<Int> = []
+    /// Positions in `templates`.
+    private(set) var templates: Set<Int> = []
+
+    init() {}
+
+    init(_ document: YAMLDocument, _ sources: ConfigSources) {
+        guard !sources.added.isEmpty else { return }
+        (folder, mainFolder) = (sources.additions.folder, sources.folder)
+        func positions(_ key: String) -> Set<Int> {
+            guard let list = SourceLocations(document).node(at: ConfigPath().key(key)) else { return [] }
+            let entries = document.nodes[Int(list)].children
+            return Set(entries.indices.filter { document.nodes[Int(entries[$0])].file != sources.main.path })
+        }
+        (receivers, templates) = (positions("receivers"), positions("templates"))
+    }
+
+    /// The document with the paths in added files joined with their folder; nil: there are none to join.
+    /// - Parameter printed: The decoded document. It tells the keys of sections from those that users choose,
+    ///   such as a label `log_file`.
+    func resolvingPaths(in document: YAMLDocument, printed: YAMLOutput) -> YAMLDocument? {
+        let places = SourceLocations(document)
+        var found: Set<Int32> = []
+        printed.eachField { entry, path in
+            guard entry.key.hasSuffix("_file") || entry.key == "files", let index = places.node(at: path)
+            else { return }
+            let elements = document.nodes[Int(index)].children.indices
+            found.formUnion([index] + elements.compactMap { places.node(at: path.index($0)) })
+        }
+        var resolved: YAMLDocument?
+        for index in found.sorted() {
+            let node = document.nodes[Int(index)]
+            guard node.kind == .scalar, !node.isNull, node.file != document.nodes[0].file else { continue }
+            let path = FilePath.join(folder, node.value)
+            guard path != node.value else { continue }
+            if resolved == nil { resolved = document }
+            resolved?.nodes[Int(index)].value = path
+        }
+        return resolved
+    }
+
+    /// The added receivers that nothing names. If one was meant for a placeholder, that notifies nobody.
+    func unused(_ all: [ReceiverSettings], used: Set<String>, _ places: SourceLocations) -> [UnusedReceiver] {
+        receivers.sorted().filter { !used.contains(all[$0].name) }.compactMap { index in
+            places.place(of: ConfigPath().key("receivers").index(index)).map {
+                UnusedReceiver(name: all[index].name, place: $0)
+            }
+        }
+    }
+}
+
+/// A receiver of `--config.dir` that no route, step or shift names.
+struct UnusedReceiver: Sendable {
+    let name: String
+    let place: SourceLocation
+
+    var sentence: String {
+        "No route, escalation step or shift names the receiver \(Quote.quote(name)) (\(place.words))."
+    }
+
+    var logLine: LogLine {
+        LogLine(
+            .warn, "No route, escalation step or shift names a receiver of --config.dir",
+            component: "configuration",
+            [
+                LogField("receiver", name), LogField("file", place.file ?? ""),
+                LogField("line", .int(place.line)),
+            ])
+    }
+}

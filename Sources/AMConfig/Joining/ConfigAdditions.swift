@@ -1,0 +1,32 @@
+package import AMText
+
+/// What is added to the main file of a configuration: the files of a folder, and the values of variables.
+package struct ConfigAdditions: Sendable {
+    /// `--config.dir`; empty: there is none.
+    package var folder = ""
+    /// `--config.expand-env`.
+    package var expandsVariables = false
+    /// The value of an environment variable; nil: it is not set.
+    package var variable: @Sendable (_ name: String) -> String?
+
+    package init(variable: @escaping @Sendable (_ name: String) -> String? = { _ in nil }) {
+        self.variable = variable
+    }
+
+    /// Whether the main file is read as Alertmanager reads it.
+    package var isEmpty: Bool { folder.isEmpty && !expandsVariables }
+
+    /// The flags of every command that reads a configuration.
+    package static func flags<Options>(_ path: WritableKeyPath<Options, ConfigAdditions>) -> [Flag<Options>] {
+        [
+            .string(
+                "config.dir", path.appending(path: \.folder),
+                help: "A folder whose *.yml and *.yaml files add routes and receivers to the configuration."
+            ).placeholder("DIR"),
+            .toggle(
+                "config.expand-env", path.appending(path: \.expandsVariables),
+                help: "Replace ${NAME} and ${NAME:-default} in the configuration with environment variables."
+            ),
+        ]
+    }
+}

@@ -1,0 +1,106 @@
+package import AMText
+
+/// The files of one configuration, read but not parsed.
+package struct ConfigSources: Sendable {
+    struct File: Sendable {
+        /// Nil: the file is the whole configuration, and errors are Alertmanager's, which name no file.
+        let path: String?
+        let bytes: [UInt8]
+    }
+
+    let main: File
+    /// The folder of the main file.
+    let folder: String
+    /// The files of `--config.dir`. Shape: in the order of their names.
+    private(set) var added: [File] = []
+    let additions: ConfigAdditions
+
+    /// A configuration of one file that lies in `folder`.
+    init(_ bytes: [UInt8], folder: String) {
+        main = File(path: nil, bytes: bytes)
+        self.folder = folder
+        additions = ConfigAdditions()
+    }
+
+    /// Reads the files that are added to a main file, which itself need not exist.
+    /// Limit: `ConfigLimits.addedFiles`, and `ConfigLimits.documentBytes` for all files together.
+    package init(
+        _ bytes: [UInt8], path: String, adding additions: ConfigAdditions, files: FileAccess
+    ) throws(ConfigError) {
+        main = File(path: additions.isEmpty ? nil : path, bytes: bytes)
+        folder = FilePath.folder(of: path)
+        self.additions = additions
+        guard !additions.folder.isEmpty else { return }
+        var size = bytes.count
+        for other in try Self.paths(in: additions.folder, files) where other != FilePath.clean(path) {
+            guard added.count < ConfigLimits.addedFiles else {
+                throw ConfigError("\(additions.folder) has more than \(ConfigLimits.addedFiles) files")
+            }
+            let bytes = try files.bytes(of: other)
+            size += bytes.count
+            guard size <= ConfigLimits.documentBytes else {
+                throw ConfigError(
+                    "\(other): the files are longer than \(ConfigLimits.documentBytes) bytes together")
+            }
+            added.append(File(path: other, bytes: bytes))
+        }
+    }
+
+    var all: [File] { [main] + added }
+
+    /// All files as they are written, each added one after its name. The folder's own path is left out, as it
+    /// may differ between the members of a cluster.
+    var content: [UInt8] {
+        added.reduce(into: main.bytes) { content, file in
+            content += [0] + Self.name(of: file.path ?? "").utf8 + [0]
+            content += file.bytes
+        }
+    }
+
+    private static func name(of path: String) -> Substring { path.split(separator: "/").last ?? "" }
+
+    /// The YAML files of a folder. Names with a dot at the start belong to editors, and to Kubernetes, which
+    /// keeps the versions of a mounted Secret there.
+    private static func paths(in folder: String, _ files: FileAccess) throws(ConfigError) -> [String] {
+        let literal = FilePath.clean(folder).map { "*?[\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
+        let paths: [String]
+        do throws(FileAccess.Failure) {
+            paths = try files.glob(FilePath.join(literal, "*"))
+        } catch {
+            throw ConfigError("\(folder): \(error.text)")
+        }
+        if paths.isEmpty { try requireFolder(folder, files) }
+        return paths.map(FilePath.clean).filter { path in
+            !name(of: path).hasPrefix(".") && (path.hasSuffix(".yml") || path.hasSuffix(".yaml"))
+        }
+    }
+
+    /// A pattern also matches nothing in a folder that is missing or closed, whose routes would then be lost.
+    private static func requireFolder(_ path: String, _ files: FileAccess) throws(ConfigError) {
+        do throws(FileAccess.Failure) {
+            _ = try files.read(path)
+        } catch {
+            if error.text.hasSuffix("is a directory") { return }
+            throw ConfigError(error.text)
+        }
+        throw ConfigError("open \(path): not a directory")
+    }
+}
+
+extension ConfigSources.File {
+    /// The document, whose nodes know their file.
+    func parsed() throws(ConfigError) -> YAMLDocument {
+        var document: YAMLDocument
+        do throws(ConfigError) {
+            document = try YAMLReader.read(bytes)
+        } catch {
+            var error = error
+            error.stop?.file = path
+            if let path, error.stop == nil { error.place = SourceLocation(file: path, line: 1, column: 1) }
+            throw error
+        }
+        guard path != nil else { return document }
+        for index in document.nodes.indices { document.nodes[index].file = path }
+        return document
+    }
+}

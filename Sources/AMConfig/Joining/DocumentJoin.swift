@@ -1,0 +1,200 @@
+internal import AMText
+
+/// Joins the files of `--config.dir` into the document of the main file. The result is decoded, checked and
+/// reviewed as one file would be; each node keeps its own file and line.
+struct DocumentJoin {
+    /// What happens to the value of a top-level key.
+    enum Rule {
+        /// Its entries follow those of the main file.
+        case appended
+        /// The same, for entries that have a unique `name`; with the word that errors have for one.
+        case named(String)
+        /// Its entries become children of the root route, before those of the main file.
+        case routes
+        /// It may be in one file only.
+        case once
+    }
+
+    /// The top-level keys that an added file may have.
+    static var keys: KeyValuePairs<String, Rule> {
+        [
+            "routes": .routes,
+            "receivers": .named("receiver"),
+            "inhibit_rules": .appended,
+            "time_intervals": .named("time interval"),
+            "templates": .appended,
+        ]
+    }
+
+    private typealias Member = (key: Int32, value: Int32)
+
+    private let keys: KeyValuePairs<String, Rule>
+    private let main: SourceLocations
+    private var nodes: [YAMLNode]
+    /// The top-level members of the added files, by key. Shape: in the order of the files.
+    private var members: [String: [Member]] = [:]
+
+    init(_ main: YAMLDocument, keys: KeyValuePairs<String, Rule> = Self.keys) {
+        self.keys = keys
+        self.main = SourceLocations(main)
+        nodes = main.nodes
+    }
+
+    /// Takes the next file.
+    /// Limit: `ConfigLimits.nodes` for all files together.
+    mutating func add(_ document: YAMLDocument) throws(ConfigError) {
+        guard let root = document.nodes.first, !root.isNull else { return }
+        guard nodes.count + document.nodes.count <= ConfigLimits.nodes else {
+            throw ConfigError("the files have more than \(ConfigLimits.nodes) values together", at: root)
+        }
+        guard root.kind == .mapping else { throw ConfigError("expected keys: \(knownKeys)", at: root) }
+        let offset = Int32(nodes.count)
+        for var node in document.nodes {
+            node.children = node.children.map { $0 + offset }
+            nodes.append(node)
+        }
+        let children = self[offset].children
+        for position in stride(from: 0, to: children.count - 1, by: 2) {
+            try take((children[position], children[position + 1]))
+        }
+    }
+
+    private var knownKeys: String { keys.map(\.key).joined(separator: ", ") }
+
+    private mutating func take(_ member: Member) throws(ConfigError) {
+        let key = self[member.key]
+        guard let rule = keys.first(where: { $0.key == key.value })?.value else {
+            throw ConfigError(
+                "field \(key.value) is not allowed in a file of --config.dir, which may have: \(knownKeys)",
+                at: key)
+        }
+        var earlier = members[key.value]?.last.map { SourceLocation(self[$0.key]) }
+        if case .once = rule {
+            earlier = earlier ?? main.place(of: ConfigPath().key(key.value))
+        } else {
+            guard entries(of: member.value) != nil else {
+                throw ConfigError("\(key.value) must be a list, with a dash before each entry", at: key)
+            }
+            if earlier?.file != key.file { earlier = nil }
+        }
+        if let earlier { throw ConfigError("field \(key.value) is already set in \(earlier.words)", at: key) }
+        members[key.value, default: []].append(member)
+    }
+
+    /// The whole configuration. What has the wrong shape in the main file stays, for the decoder to refuse.
+    mutating func joined() throws(ConfigError) -> YAMLDocument {
+        guard let root = main.document.root, self[root].kind == .mapping else { return main.document }
+        for (name, rule) in keys {
+            guard let first = members[name]?.first else { continue }
+            let added = members[name, default: []].flatMap { entries(of: $0.value) ?? [] }
+            switch rule {
+            case .once: nodes[Int(root)].children += [first.key, first.value]
+            case .routes: prepend(routes: added, key: first.key, below: root)
+            case .appended:
+                guard let own = mainEntries(ConfigPath().key(name)) else { continue }
+                set(first.key, to: list(own + added, at: first.key), in: root)
+            case .named(let word):
+                guard let own = mainEntries(ConfigPath().key(name)) else { continue }
+                let all = try unique(own, added, word, hasPlaceholders: name == "receivers")
+                set(first.key, to: list(all, at: first.key), in: root)
+            }
+        }
+        return YAMLDocument(nodes: nodes)
+    }
+
+    private mutating func prepend(routes: [Int32], key: Int32, below root: Int32) {
+        let path = ConfigPath().key("route")
+        guard let route = main.node(at: path), self[route].kind == .mapping,
+            let own = mainEntries(path.key("routes"))
+        else { return }
+        // A copy, since the route may be the target of an alias, and lie within its own new list.
+        let copy = append(self[route])
+        set(key, to: list(routes + own, at: key), in: copy)
+        var name = self[key]
+        name.value = "route"
+        set(append(name), to: copy, in: root)
+    }
+
+    /// The entries of all files. An added entry takes the place of the placeholder with its name.
+    private func unique(
+        _ own: [Int32], _ added: [Int32], _ word: String, hasPlaceholders: Bool
+    ) throws(ConfigError) -> [Int32] {
+        let places = SourceLocations(YAMLDocument(nodes: nodes))
+        func name(of entry: Int32) -> YAMLNode? {
+            places.value(of: "name", in: entry).map { self[$0] }.flatMap { $0.value.isEmpty ? nil : $0 }
+        }
+        var all = own
+        var known: [String: (position: Int, name: YAMLNode, isPlaceholder: Bool)] = [:]
+        for (position, entry) in own.enumerated() {
+            guard let name = name(of: entry) else { continue }
+            let keys = self[resolved(entry)].children
+            let hasOnlyName = keys.count == 2 && self[keys[0]].value == "name"
+            known[name.value] = (position, name, hasPlaceholders && hasOnlyName)
+        }
+        for entry in added {
+            var position = all.count
+            if let name = name(of: entry) {
+                if let other = known[name.value] {
+                    guard other.isPlaceholder else {
+                        let place = SourceLocation(other.name).words
+                        throw ConfigError(
+                            "\(word) \(Quote.quote(name.value)) is already defined in \(place)", at: name)
+                    }
+                    position = other.position
+                }
+                known[name.value] = (position, name, false)
+            }
+            if position < all.count { all[position] = entry } else { all.append(entry) }
+        }
+        return all
+    }
+
+    // Nodes.
+
+    private subscript(index: Int32) -> YAMLNode { nodes[Int(index)] }
+
+    /// The target of an alias, which is never an alias itself.
+    private func resolved(_ index: Int32) -> Int32 {
+        self[index].kind == .alias ? self[index].children[0] : index
+    }
+
+    /// The entries of a list or of a null; nil: it is something else.
+    private func entries(of index: Int32) -> [Int32]? {
+        let node = self[resolved(index)]
+        if node.kind == .scalar { return (try? YAMLScalar(node)) == .null ? [] : nil }
+        return node.kind == .sequence ? node.children : nil
+    }
+
+    private func mainEntries(_ path: ConfigPath) -> [Int32]? {
+        guard let index = main.node(at: path) else { return [] }
+        return entries(of: index)
+    }
+
+    /// A new list, at the place of another node.
+    private mutating func list(_ entries: [Int32], at other: Int32) -> Int32 {
+        let place = self[other]
+        return append(
+            YAMLNode(
+                kind: .sequence, isImplicit: true, line: place.line, column: place.column, tag: "", value: "",
+                children: entries, file: place.file))
+    }
+
+    private mutating func append(_ node: YAMLNode) -> Int32 {
+        nodes.append(node)
+        return Int32(nodes.count - 1)
+    }
+
+    /// Sets a key of a mapping. It comes last, where it wins over what is merged in with `<<`.
+    private mutating func set(_ key: Int32, to value: Int32, in mapping: Int32) {
+        var children = self[mapping].children
+        var key = key
+        let written = stride(from: 0, to: children.count - 1, by: 2).first {
+            self[children[$0]].value == self[key].value
+        }
+        if let written {
+            key = children[written]
+            children.removeSubrange(written...written + 1)
+        }
+        nodes[Int(mapping)].children = children + [key, value]
+    }
+}

@@ -1,0 +1,87 @@
+internal import AMText
+
+// Keeps the values of variables out of what is shown.
+extension VariableExpansion {
+    private static let secretWords: Set<String> = [
+        "APIKEY", "CREDENTIALS", "KEY", "PASS", "PASSWORD", "SECRET", "TOKEN",
+    ]
+
+    /// The values of the variables whose names end with a word for a secret. They are hidden also where the
+    /// key is not a secret one. Shape: sorted.
+    var secrets: [Secret] {
+        let named = uses.filter { use in
+            Self.secretWords.contains(use.name.split(separator: "_").last?.uppercased() ?? "")
+        }
+        return Set(named.map(\.value)).filter { $0.utf8.count >= Secret.shortestHidden }.sorted()
+            .map { Secret($0) }
+    }
+
+    /// The error with the names of the variables that it is about, and without their values: one that
+    /// stands at the wrong key may be a secret.
+    func hidden(in error: ConfigError) -> ConfigError {
+        guard !uses.isEmpty else { return error }
+        guard error.parts.isEmpty else {
+            let byLine = Dictionary(grouping: uses) { $0.place.startOfLine }
+            var listing = ConfigError.listing(
+                error.parts.map { part in
+                    let text = Self.hidden(part.text, near: byLine[part.place.startOfLine] ?? [])
+                    return ConfigError.Part(place: part.place, text: text, advice: part.advice)
+                })
+            listing.place = error.place
+            return listing
+        }
+        // A check across keys may quote a value of another line. A plain word counts only between quotes.
+        let quoted = Set(uses.map(\.value)).filter { value in
+            error.text.contains(Quote.quote(value))
+                || Secret(value).canBeHidden && Self.forms(of: value).contains(where: error.text.contains)
+        }
+        let near = uses.filter {
+            $0.place.startOfLine == error.place?.startOfLine || quoted.contains($0.value)
+        }
+        return error.with(text: Self.hidden(error.text, near: near))
+    }
+
+    /// A value as it is, and as it is between the quotes of an error.
+    private static func forms(of value: String) -> [String] {
+        [value, String(Quote.quote(value).dropFirst().dropLast())]
+    }
+
+    /// Errors also quote pieces of a value: the unit of a duration, the scheme of a URL in lower case.
+    private static func hidden(_ text: String, near: [Use]) -> String {
+        guard !near.isEmpty else { return text }
+        let values = Set(near.map(\.value)).sorted()
+        let long = values.filter { $0.utf8.count >= Secret.shortestHidden }
+        let lowered = values.flatMap(forms).map { $0.lowercased() }
+        let pieces = SecretRedactor(hiding: long.flatMap(forms)).hide(text)
+            .split(separator: "\"", omittingEmptySubsequences: false).enumerated().map { position, piece in
+                let isQuoted = !position.isMultiple(of: 2) && !piece.isEmpty
+                return isQuoted && lowered.contains { $0.contains(piece.lowercased()) }
+                    ? Secret.mask : String(piece)
+            }
+        let names = Set(near.map(\.name)).sorted().map { "${\($0)}" }.joined(separator: ", ")
+        return pieces.joined(separator: "\"") + " (with \(names))"
+    }
+}
+
+extension SourceLocation {
+    fileprivate var startOfLine: SourceLocation { SourceLocation(file: file, line: line, column: 1) }
+}
+
+extension YAMLOutput {
+    /// The same without secrets in its texts. Keys stay.
+    func hiding(_ redactor: SecretRedactor) -> YAMLOutput {
+        switch self {
+        case .null, .literal: self
+        case .text(let text): .text(redactor.hide(text))
+        case .list(let elements): .list(elements.map { $0.hiding(redactor) })
+        case .map(let pairs): .map(pairs.map { Pair(key: $0.key, value: $0.value.hiding(redactor)) })
+        case .fields(let entries):
+            .fields(
+                entries.map {
+                    Entry(
+                        key: $0.key, isFlow: $0.isFlow, hasFileTwin: $0.hasFileTwin,
+                        value: $0.value.hiding(redactor))
+                })
+        }
+    }
+}

@@ -1,0 +1,117 @@
+import AMBytes
+import AMConfig
+import AMSystem
+import AMText
+import Glibc
+import Testing
+
+@testable import AMServer
+
+/// The server with `--config.dir` and `--config.expand-env`.
+@Suite(.serialized, .timeLimit(.minutes(2))) struct ConfigFolderServerTests {
+    private static let main =
+        "route: {receiver: duty, group_by: [alertname], group_wait: 1ms}\n"
+        + "receivers: [{name: duty}]"
+
+    /// Writes a version of a Secret as the kubelet does: each key is a link into `..data`, which is a link to
+    /// the folder of the version.
+    private static func mount(_ secret: String, _ keys: [String: String], version: Int, in folder: TestFolder)
+    {
+        let base = "\(folder.path)/\(secret)"
+        folder.makeFolder(secret)
+        folder.makeFolder("\(secret)/..v\(version)")
+        for (key, text) in keys {
+            folder.write("\(secret)/..v\(version)/\(key)", text)
+            symlink("..data/\(key)", "\(base)/\(key)")
+        }
+        symlink("..v\(version)", "\(base)/..data_tmp")
+        rename("\(base)/..data_tmp", "\(base)/..data")
+    }
+
+    /// What is indented below a line of the example for kube-prometheus-stack.
+    private static func example(below heading: String) throws -> String {
+        let path = FilePath.join(
+            FilePath.folder(of: #filePath), "../../examples/kubernetes/values-on-call.yaml")
+        let lines = String(decoding: try FileAccess.system.read(path), as: UTF8.self).split(separator: "\n")
+        let indentation = heading.prefix { $0 == " " } + " "
+        return lines.drop { $0 != heading }.dropFirst().prefix { $0.hasPrefix(indentation) }
+            .joined(separator: "\n")
+    }
+
+    @Test func `the example for Kubernetes pages and escalates from mounted Secrets`() async throws {
+        let (pager, folder) = (try TestReceiver(), TestFolder())
+        let url = "http://\(pager.address)"
+        let file = try Self.example(below: "      on-call.yml: |").replacing("after: 15m", with: "after: 1ms")
+        Self.mount("on-call", ["on-call.yml": file], version: 1, in: folder)
+        Self.mount(
+            "pagers", ["first": url + "/member", "second": url + "/member", "lead": url + "/lead"],
+            version: 1,
+            in: folder)
+        let main = try Self.example(below: "  config:").replacing("group_wait: 30s", with: "group_wait: 1ms")
+        let node = try TestNode(main, ["--config.dir=\(folder.path)/on-call"], in: folder)
+        defer { node.server.stop() }
+        _ = try await node.send(
+            "POST", "/api/v2/alerts", #"[{"labels":{"alertname":"A","severity":"critical"}}]"#)
+        let targets = [await pager.next()?.target, await pager.next()?.target]
+        #expect(Set(targets) == ["/member", "/lead"])
+    }
+
+    @Test func `a reload takes a new version, keeps it past a wrong one, and shows no secret`() async throws {
+        let (pager, folder) = (try TestReceiver(), TestFolder())
+        func mount(_ version: Int, _ keys: String, name: String = "duty") {
+            let file = "receivers:\n- name: \(name)\n  webhook_configs:\n  - {\(keys)}"
+            Self.mount("teams", ["db.yml": file], version: version, in: folder)
+        }
+        let url = "url: 'http://\(pager.address)/${HOOK}'"
+        mount(1, url, name: "dutty")
+        let node = try TestNode(
+            Self.main, ["--config.dir=\(folder.path)/teams", "--config.expand-env"], in: folder
+        ) {
+            $0.configAdditions.variable = { $0 == "HOOK" ? "hunter2hunter2" : nil }
+        }
+        defer { node.server.stop() }
+        #expect(try await node.get("/api/v2/status").text.contains(#"names the receiver \"dutty\""#))
+        #expect(node.log.messages.contains { $0.hasPrefix("WARN") && $0.contains("receiver=dutty") })
+
+        mount(2, url)
+        #expect(try await node.send("POST", "/-/reload").status == 200)
+        #expect(try await !node.get("/api/v2/status").text.contains("dutty"))
+
+        mount(3, url + ", timeout: '${HOOK}'")
+        let refusal = try await node.send("POST", "/-/reload")
+        #expect(refusal.status == 500)
+        #expect(refusal.text.contains("teams/db.yml:4:"))
+        _ = try await node.post("A")
+        #expect(await pager.next()?.target == "/hunter2hunter2")
+
+        var shown = node.log.all + [refusal.text]
+        for target in ["/api/v2/status", "/api/amserver/v1/status", "/api/amserver/v1/history", "/metrics"] {
+            let answer = try await node.get(target)
+            #expect(answer.status == 200, "\(target)")
+            shown.append(answer.text)
+        }
+        #expect(shown.filter { $0.contains("hunter") } == [])
+    }
+
+    @Test func `check-config and test-receiver read the folder and the variables`() throws {
+        let folder = TestFolder()
+        folder.write("main.yml", Self.main)
+        Self.mount(
+            "te[a]ms", ["db.yml": "receivers: [{name: '${AMSERVER_NEVER_SET}'}]"], version: 1, in: folder)
+        let flags = ["--config.dir=\(folder.path)/te[a]ms", "--config.expand-env"]
+        let refusal = "te[a]ms/db.yml:1:20: environment variable AMSERVER_NEVER_SET is not set"
+        func parsed<Options>(_ set: FlagSet<Options>, _ more: [String]) throws -> Options {
+            switch try set.parse(flags + more, readFile: { .failure(FlagError($0)) }) {
+            case .run(let options, _): return options
+            case .print(let text): throw FlagError(text)
+            }
+        }
+        let check = try parsed(CheckConfigCommand.flagSet(program: "amserver"), ["\(folder.path)/main.yml"])
+        let out = CheckConfigCommand(options: check, environment: .system()).run().out
+        #expect(String(decoding: out, as: UTF8.self).contains(refusal))
+        let test = try parsed(
+            TestReceiverCommand.flagSet(program: "amserver"),
+            ["--config.file=\(folder.path)/main.yml", "--receiver=duty"])
+        #expect(TestReceiverCommand(options: test, environment: .system()).run().problem.contains(refusal))
+    }
+}
