@@ -10,6 +10,7 @@ import Testing
     private struct Session {
         var dialog: [String]
         var refused: [String]
+        var deferred: [String]
         /// Nil: the mail was accepted.
         var failure: String?
     }
@@ -44,7 +45,7 @@ import Testing
         }
         return Session(
             dialog: dialog, refused: conversation.refused.map { "\($0.address) \($0.reply)" },
-            failure: failure)
+            deferred: conversation.refused.filter(\.isDeferred).map(\.address), failure: failure)
     }
 
     @Test func `a refused recipient does not keep the mail from the others`() async throws {
@@ -69,6 +70,25 @@ import Testing
         #expect(
             recipients == ["a", "b", "c", "b", "c", "c"] && session.refused == [] && session.failure == nil)
         #expect(session.dialog.filter { $0 == "(message)" }.count == 3)
+    }
+
+    @Test(
+        arguments: [
+            (
+                #""MAIL": ["250 ok", "421 one mail only"], "RCPT": ["250 ok", "552 no", "552 no"]"#,
+                ["b", "c"]
+            ),
+            (#""MAIL": ["250 ok", "421 one mail only"], "RCPT": ["250 ok", "452 no", "550 no"]"#, ["b"]),
+            (#""DATA": ["451 later"], "RCPT": ["250 ok", "250 ok", "552 no"]"#, ["c"]),
+            (#""RCPT": ["250 ok", "552 no", "552 no", "552 no", "552 no"]"#, ["c"]),
+            (#""RCPT": ["250 ok", "250 ok", "552 no", "552 no"]"#, []),
+        ] as [(String, [String])])
+    func `a recipient that may be one too many is deferred until it is refused alone`(
+        replies: String, deferred: [String]
+    ) async throws {
+        let session = try await Self.session(
+            #"{"replies": {\#(replies)}}"#, to: ["a@a.test", "b@a.test", "c@a.test"])
+        #expect(session.deferred == deferred.map { $0 + "@a.test" })
     }
 
     @Test func `SMTPUTF8 is used only if an address needs it`() async throws {

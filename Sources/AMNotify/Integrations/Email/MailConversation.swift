@@ -35,11 +35,13 @@ struct MailConversation {
         var code: Int
         /// With the code.
         var reply: String
+        /// Whether it was the first of a transaction that took nobody, so that others cannot be the reason.
+        var wasAlone = false
 
-        /// Whether a later attempt may succeed. Source: RFC 5321 §4.2.1.
-        var isDeferred: Bool { code / 100 == 4 }
+        /// Whether a later attempt may succeed. Source: RFC 5321 §4.2.1, §4.5.3.1.10.
+        var isDeferred: Bool { code / 100 == 4 || (code == 552 && !wasAlone) }
         /// Whether the reason may be the number of recipients. Source: RFC 5321 §4.5.3.1.10.
-        var mayBeOneTooMany: Bool { isDeferred || code == 552 }
+        var mayBeOneTooMany: Bool { code / 100 == 4 || code == 552 }
     }
 
     /// Limit: a command with its line end. Unit: bytes. Source: RFC 5321 §4.5.3.1.4.
@@ -168,6 +170,7 @@ struct MailConversation {
                     RefusedRecipient(address: recipient, code: reply.code, reply: Self.shown(reply)))
             }
         }
+        if taken.isEmpty, !refusals.isEmpty { refusals[0].wasAlone = true }
         // These are the ones that this transaction has tried again.
         refused.removeAll(where: \.mayBeOneTooMany)
         refused += refusals
