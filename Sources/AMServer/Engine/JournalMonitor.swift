@@ -7,11 +7,11 @@ import AMText
 final class JournalMonitor: Sendable {
     private struct State {
         /// A failure that `run` has not handled yet.
-        var failure: JournalFailure?
+        var failure: (cause: JournalFailure, isOfWholeState: Bool)?
         /// Whether the journal refuses commits, as it does from a failure until the whole state is written.
         var isRefusing = false
-        /// The last turn whose changes are the whole state.
-        var wholeState: UInt64 = 0
+        /// The turn whose changes are the whole state, while they are being written.
+        var wholeState: UInt64?
         /// The failure that was logged last; nil: the whole state has been written since.
         var logged: String?
         /// The last write that failed, and until when the status mentions it.
@@ -100,6 +100,7 @@ final class JournalMonitor: Sendable {
         guard case .failure(let failure) = result else {
             let hadFailed = state.withLock { state in
                 state.isRefusing = false
+                if turn == state.wholeState { state.wholeState = nil }
                 return state.logged.take() != nil
             }
             if hadFailed {
@@ -108,8 +109,10 @@ final class JournalMonitor: Sendable {
             return inbox.journalAdvanced(to: turn)
         }
         state.change { state in
+            let isOfWholeState = turn == state.wholeState
+            if isOfWholeState { state.wholeState = nil }
             // A refused commit is not a new failure.
-            if !state.isRefusing || turn == state.wholeState { state.failure = failure }
+            if !state.isRefusing || isOfWholeState { state.failure = (failure, isOfWholeState) }
             if !state.isRefusing { state.failedWrite = (failure.text, SystemClock.steady() + .hours(1)) }
             state.isRefusing = true
         }
@@ -118,8 +121,12 @@ final class JournalMonitor: Sendable {
     private func run(isBroken: Bool) {
         var nextTry = SteadyTime(nanoseconds: 0)
         if isBroken { recover(&nextTry) }
-        while var failure = nextFailure() {
-            if failure.needsWholeState || SystemClock.isDue(nextTry) {
+        while let (cause, isOfWholeState) = nextFailure() {
+            var failure = cause
+            if isOfWholeState {
+                // The effects have waited for it, however long it took. They must not wait for another one.
+                nextTry = SystemClock.now().steady + retryInterval
+            } else if failure.needsWholeState || SystemClock.isDue(nextTry) {
                 // The files were removed or replaced, or one write failed, but the disk may work. Then the
                 // whole state is written at once, and the effects wait for that.
                 if !failure.needsWholeState {
@@ -139,8 +146,8 @@ final class JournalMonitor: Sendable {
     }
 
     /// Waits for the next failure; nil: the journal is closed.
-    private func nextFailure() -> JournalFailure? {
-        state.wait { state -> JournalFailure?? in
+    private func nextFailure() -> (cause: JournalFailure, isOfWholeState: Bool)? {
+        state.wait { state -> (cause: JournalFailure, isOfWholeState: Bool)?? in
             if state.isClosing { return .some(nil) }
             return state.failure.take().map { .some($0) }
         }
@@ -157,13 +164,14 @@ final class JournalMonitor: Sendable {
     }
 
     /// Tries the journal until it works or is closed, and has the whole state written then. The first try is
-    /// at once, but never sooner than `retryInterval` after the one before.
+    /// at once, but never sooner than `retryInterval` after the end of the one before.
     private func recover(_ nextTry: inout SteadyTime) {
         while true {
             let isClosing: Bool? = state.wait(until: nextTry) { $0.isClosing ? true : nil }
             if isClosing == true { return }
+            let result = test(stateSize)
             nextTry = SystemClock.now().steady + retryInterval
-            guard let failure = test(stateSize) else { break }
+            guard let failure = result else { break }
             // The cause may have changed, and with it the remedy.
             if state.withLock({ $0.logged }) != failure.text { goOnFromMemory(failure) }
         }
