@@ -15,7 +15,7 @@ struct Reserve {
     /// Takes or gives back room. It takes what it can get: whether the volume works shows in the commits.
     func resize(to bytes: Int) {
         guard bytes > 0 else { return folder.remove([Self.name]) }
-        let file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
+        let file = folder.calls.createScratchFile(path)
         guard file >= 0 else { return }
         defer { close(file) }
         var held = size
@@ -31,7 +31,7 @@ struct Reserve {
     /// reports knows nothing of quotas, nor of the pool behind a thin volume.
     /// Returns: how many fitted.
     func fill(upTo bytes: Int) throws(JournalFailure) -> Int {
-        let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o666)
+        let file = folder.calls.createScratchFile(path)
         guard file >= 0 else {
             let code = errno
             throw JournalFailure(call: "open \(path)", code)

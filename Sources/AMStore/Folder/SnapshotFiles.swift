@@ -258,13 +258,14 @@ extension SnapshotFiles {
     /// such file.
     private func replace(_ name: String, with bytes: [UInt8]) throws(Failure) -> SnapshotFileStamps.Mark {
         let newPath = path(name) + ".amserver-new"
-        let file = open(newPath, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o666)
+        let file = calls.createScratchFile(newPath)
         guard file >= 0 else { throw failure("open", name, errno, at: newPath) }
         var isKept = false
         defer {
             close(file)
             if !isKept { unlink(newPath) }
         }
+        guard ftruncate(file, 0) == 0 else { throw failure("truncate", name, errno, at: newPath) }
         guard Descriptor.write(bytes, on: file) else { throw failure("write", name, errno, at: newPath) }
         var code = calls.synchronize(file)
         guard code == 0 else {

@@ -1,8 +1,11 @@
 import Glibc
 
 /// The calls beside SQLite's on which the journal's guarantees rest. Tests replace them. Those that change
-/// something return 0 or an error number.
+/// a name or wait for the disk return 0 or an error number.
 struct SystemCalls: Sendable {
+    /// Opens a file for writing, and creates it if it is missing.
+    /// Returns: its descriptor; negative: `errno` has the reason.
+    var create: @Sendable (_ path: String) -> CInt = { open($0, O_WRONLY | O_CREAT | O_CLOEXEC, 0o666) }
     var rename: @Sendable (_ old: String, _ new: String) -> CInt = { Glibc.rename($0, $1) == 0 ? 0 : errno }
     var remove: @Sendable (_ path: String) -> CInt = { unlink($0) == 0 ? 0 : errno }
     var synchronize: @Sendable (_ descriptor: CInt) -> CInt = { descriptor in
@@ -17,6 +20,16 @@ struct SystemCalls: Sendable {
         guard statvfs(path, &volume) == 0, volume.f_blocks > 0 else { return nil }
         let blocks = geteuid() == 0 ? volume.f_bfree : volume.f_bavail
         return Int(min(Double(blocks) * Double(volume.f_frsize), 1e18))
+    }
+
+    /// Opens a file for writing whose content is of no value. One that another user has left is made anew.
+    /// Returns: as `create`.
+    func createScratchFile(_ path: String) -> CInt {
+        let file = create(path)
+        guard file < 0, errno == EACCES || errno == EPERM else { return file }
+        // If it cannot be removed, the second attempt fails as the first did.
+        _ = remove(path)
+        return create(path)
     }
 }
 
