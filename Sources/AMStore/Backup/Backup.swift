@@ -1,3 +1,4 @@
+import AMCore
 import AMSystem
 import AMText
 import Glibc
@@ -45,14 +46,24 @@ package struct Backup {
         defer { Self.remove(copy) }
         var report = try make(in: copy)
         if let failure = passOwnership(of: copy) { report.warnings.append(failure.text) }
-        try FileCalls.synchronize(folder: copy.path)
-        // It fails if a file or a folder with content has taken the name meanwhile.
-        try FileCalls.rename(copy.path, to: target)
-        do throws(FileFailure) { try FileCalls.synchronize(folder: parent) } catch {
-            Self.remove(StorageFolder(target))
-            throw error
+        do throws(JournalFailure) { try Self.rename(copy, to: target, in: StorageFolder(parent)) } catch {
+            throw FileFailure(error.text)
         }
         return report
+    }
+
+    /// Gives a complete copy its name, and waits until that is on disk.
+    private static func rename(
+        _ copy: StorageFolder, to target: String, in parent: StorageFolder
+    ) throws(JournalFailure) {
+        func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
+        try copy.synchronize()
+        // It fails if a file or a folder with content has taken the name meanwhile.
+        try parent.rename(name(copy.path), to: name(target))
+        do throws(JournalFailure) { try parent.synchronize() } catch {
+            remove(StorageFolder(target))
+            throw error
+        }
     }
 
     /// Writes the files of such a folder as a compressed tar archive.

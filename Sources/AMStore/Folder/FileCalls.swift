@@ -36,20 +36,7 @@ enum FileCalls {
         return names.sorted()
     }
 
-    static func rename(_ old: String, to new: String) throws(FileFailure) {
-        let both = old + " " + new
-        guard Glibc.rename(old, new) == 0 else { throw FileFailure("rename", both) }
-    }
-
-    /// Waits until the names in a folder are on disk.
-    static func synchronize(folder: String) throws(FileFailure) {
-        let file = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard file >= 0 else { throw FileFailure("open", folder) }
-        defer { close(file) }
-        try synchronize(file, named: folder)
-    }
-
-    /// Waits until a file is on disk. Pipes, and the folders of some file systems, have nothing to wait for.
+    /// Waits until a file is on disk. Pipes have nothing to wait for.
     static func synchronize(_ descriptor: CInt, named name: String) throws(FileFailure) {
         guard fsync(descriptor) == 0 || errno == EINVAL || errno == ENOTSUP else {
             throw FileFailure("sync", name)

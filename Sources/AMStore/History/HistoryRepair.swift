@@ -220,9 +220,9 @@ struct HistoryRepair {
     }
 
     private func rename(_ old: String, to new: String) throws(SQLiteFailure) {
-        do throws(FileFailure) {
-            try FileCalls.rename(path(old), to: path(new))
-            try FileCalls.synchronize(folder: folder.path)
+        do throws(JournalFailure) {
+            try folder.rename(old, to: new)
+            try folder.synchronize()
         } catch {
             throw SQLiteFailure(code: SQLITE_CANTOPEN, text: error.text)
         }
