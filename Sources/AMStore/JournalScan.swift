@@ -41,8 +41,11 @@ struct JournalScan {
     /// The number of rows of each table that were returned.
     var counts: [Int] { [alerts, groups, silences, logEntries] }
 
+    /// A failed read that may be the cause of `damage`; nil: there is no damage, or it is in the content.
+    var failedRead: SQLiteFailure? { damage == nil ? nil : database.failedRead }
+
     /// Reads everything.
-    /// Throws: errors that are not damage, such as a lack of memory.
+    /// Throws: errors that are not damage, such as a lack of memory or a volume that cannot be reached.
     mutating func run(_ each: (Change) -> Void) throws(SQLiteFailure) {
         try walk("SELECT id, sequence, alive FROM node WHERE id >= ?1 ORDER BY id") { scan, row in
             scan.sequence = max(scan.sequence, row.integer(1))
@@ -180,9 +183,10 @@ struct JournalScan {
                 return
             } catch {
                 // A missing table is damage, too.
-                guard error.meansDamage || error.primary == SQLITE_ERROR else { throw error }
+                let isDamage = error.meansDamage || error.primary == SQLITE_ERROR
                 attempts += 1
-                if attempts < FileStatus.attempts { continue }
+                if isDamage || error.isOfReading, attempts < FileStatus.attempts { continue }
+                guard isDamage else { throw error }
                 note(error.text)
                 guard error.meansDamage, let key = try firstReadable(sql, after: max(next, -1)) else {
                     return

@@ -19,27 +19,36 @@ extension SQLiteJournal {
     /// Returns everything that was committed, as changes that restore it from nothing. A start uses this to
     /// build its own tables without holding all state twice.
     ///
-    /// What cannot be read is left out. The file is then set aside and replaced by a new one with the content
-    /// that could be read; `takeNotices` reports it. From a file that cannot be written, everything that can
-    /// be read is returned.
+    /// What cannot be read is left out. A damaged file is then set aside and replaced by a new one with the
+    /// content that could be read; `takeNotices` reports it. If that fails, or if reads have failed, so that
+    /// the file may be intact, it stays as it is: `failure` and `isUnread` report that. From a file that
+    /// cannot be written, everything that can be read is returned.
     /// Throws: `JournalFailure`; `failure` returns the same from then on.
     package func load(_ each: (Change) -> Void) throws(JournalFailure) {
-        if outage != nil {
-            outage?.readFiles = readOnly(each)
-            return
-        }
+        if outage != nil { return loadDuringOutage(each) }
         let (source, version) = salvage ?? (database, Schema.version)
         defer { salvage = nil }
         guard source.isOpen else { throw failure ?? JournalFailure(text: "the journal is closed") }
         var scan = JournalScan(source, options, version: version, isDamaged: defect?.kind == .damaged)
         do throws(SQLiteFailure) { try scan.run(each) } catch {
             // Memory does not hold everything, so it must not replace the file.
-            let failure = error.asJournalFailure(path)
-            outage = Outage(failure: failure)
+            let failure = error.withRemedy(path)
+            beginOutage(failure)
             throw failure
         }
+        if let failure = scan.failedRead {
+            noteReading(scan, isLate: false)
+            return beginOutage(failure.withRemedy(path))
+        }
         if let reason = scan.damage { defect = Defect(.damaged, reason, path: path) }
-        if defect?.kind == .damaged { return try replace(source, version: version, kept: scan) }
+        if defect?.kind == .damaged {
+            do throws(JournalFailure) { try replace(source, version: version, kept: scan) } catch {
+                noteReading(scan, isLate: false)
+                beginOutage(error)
+                outage?.readFiles = JournalFiles(folder)
+            }
+            return
+        }
         state = Progress(sequence: scan.sequence, aliveAt: scan.aliveAt)
         refreshes = scan.refreshes
         guard hasInheritedLog else { return }
@@ -61,6 +70,7 @@ extension SQLiteJournal {
                     piece.removeAll(keepingCapacity: true)
                 }
             }
+            if let failure = copy.failedRead { throw failure }
             put(piece)
         }
         if copy.counts != scan.counts {

@@ -21,7 +21,9 @@ extension SQLiteJournal {
         } catch {
             guard case .damaged(let damage) = error else { throw error.asJournalFailure(folder) }
             let journal = try withoutFile(folder, options, clock)
-            try journal.rescue(from: damage)
+            do throws(OpeningFailure) { try journal.rescue(from: damage) } catch {
+                throw error.asJournalFailure(folder)
+            }
             return journal
         }
     }
@@ -40,25 +42,36 @@ extension SQLiteJournal {
         } catch {
             if case .refused(let failure) = error { throw failure }
             let journal = try withoutFile(folder, options, clock)
-            if case .damaged(let damage) = error {
-                // If that fails, `failure` keeps the reason.
-                try? journal.rescue(from: damage)
-            } else {
-                journal.outage = Outage(failure: error.asJournalFailure(folder))
-                do throws(OpeningFailure) { try journal.refuseNewerFile() } catch {
-                    throw error.asJournalFailure(folder)
-                }
+            do throws(OpeningFailure) { try journal.goOn(after: error) } catch {
+                throw error.asJournalFailure(folder)
             }
             return journal
         }
     }
 
+    /// Rescues a file that could not be opened if it is damaged. Otherwise, or if that fails, an outage
+    /// begins.
+    /// Throws: only that the file is refused.
+    private func goOn(after failure: OpeningFailure) throws(OpeningFailure) {
+        do throws(OpeningFailure) {
+            guard case .damaged(let damage) = failure else { throw failure }
+            try rescue(from: damage)
+        } catch {
+            if case .refused = error { throw error }
+            beginOutage(error.asJournalFailure(folder))
+            try refuseNewerFile()
+        }
+    }
+
     /// Leaves a file that cannot be opened for writing to `load` if it has readable tables, and replaces it
-    /// with an empty one otherwise.
-    private func rescue(from damage: String) throws(JournalFailure) {
+    /// with an empty one if it certainly has none.
+    private func rescue(from damage: String) throws(OpeningFailure) {
         defect = Defect(.damaged, damage, path: path)
-        salvage = try? openForReading()
-        if salvage == nil { try replaceFile { _ in } }
+        do throws(OpeningFailure) { salvage = try openForReading() } catch {
+            guard case .damaged = error else { throw error }
+        }
+        guard salvage == nil else { return }
+        do throws(JournalFailure) { try replaceFile { _ in } } catch { throw .failed(error) }
     }
 
     private static func openInPlace(
@@ -78,7 +91,7 @@ extension SQLiteJournal {
         return journal
     }
 
-    /// Opens and checks the file. It is damaged only if it seems so each time: a read may fail once.
+    /// Opens and checks the file. Damage and failed reads count only if they occur each time.
     private static func openChecked(
         _ folder: StorageFolder, _ options: JournalOptions, _ clock: OpeningClock, _ mode: LockingMode
     ) throws(OpeningFailure) -> SQLiteJournal {
@@ -99,7 +112,10 @@ extension SQLiteJournal {
                 if damage == nil || attemptsLeft == 0 { return journal }
                 file.database.close()
             } catch {
-                guard case .damaged = error, attemptsLeft > 0 else { throw error }
+                switch error {
+                case .damaged, .unreadable: if attemptsLeft == 0 { throw error }
+                case .failed, .refused: throw error
+                }
             }
         }
     }
@@ -175,7 +191,8 @@ extension SQLiteJournal {
     /// Decides whether an error means damage of the file or a problem outside of it. A statement that SQLite
     /// does not understand means that a table was changed.
     static func reason(_ failure: SQLiteFailure, _ path: String) -> OpeningFailure {
-        failure.meansDamage || failure.primary == SQLITE_ERROR
+        if failure.isOfReading { return .unreadable(failure) }
+        return failure.meansDamage || failure.primary == SQLITE_ERROR
             ? .damaged(failure.text) : .failed(failure.asJournalFailure(path))
     }
 
@@ -193,6 +210,7 @@ extension SQLiteJournal {
             state.aliveAt = moment
             return nil
         } catch {
+            if error.isOfReading { throw .unreadable(error) }
             guard error.meansDamage else { throw .failed(error.asJournalFailure(path)) }
             return error.text
         }
@@ -203,8 +221,11 @@ extension SQLiteJournal {
     private func quickCheck() throws(OpeningFailure) -> String? {
         do throws(SQLiteFailure) {
             let result = try database.text("PRAGMA quick_check(1)")
-            return result == "ok" ? nil : result ?? "no result"
+            if result == "ok" { return nil }
+            if let failure = database.failedRead { throw failure }
+            return result ?? "no result"
         } catch {
+            if error.isOfReading { throw .unreadable(error) }
             if error.meansDamage { return error.text }
             throw .failed(error.asJournalFailure(path))
         }

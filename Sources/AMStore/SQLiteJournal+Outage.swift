@@ -1,12 +1,22 @@
 package import AMCore
+import AMSystem
 import AMText
+import Glibc
 
 /// The state of a journal that has had no writable file since the start.
 struct Outage {
-    /// The error of opening the file.
+    /// After so many probes in a row at which the volume takes writes while reads of the file fail as at a
+    /// bad sector, the file counts as damaged. That is about a minute.
+    static let mostBadReads = 12
+
+    /// The error of opening, reading or replacing the file.
     let failure: JournalFailure
-    /// The marks of the files whose content was loaded completely; nil: some of it was not read.
+    /// What is wrong with the file itself; nil: nothing, as far as is known.
+    var damage: String?
+    /// The marks of the files of which all was loaded that they still hold; nil: some of it was not read.
     var readFiles: JournalFiles?
+    /// The number of such probes as `mostBadReads` limits.
+    var badReads = 0
 }
 
 extension SQLiteJournal {
@@ -22,6 +32,11 @@ extension SQLiteJournal {
         } catch {
             throw error.asJournalFailure(folder.path)
         }
+    }
+
+    /// Leaves the file as it is until a probe has read it and a new one can be written.
+    func beginOutage(_ failure: JournalFailure) {
+        outage = Outage(failure: failure, damage: defect?.kind == .damaged ? defect?.reason : nil)
     }
 
     /// Whether the folder may hold state that is not in memory.
@@ -46,8 +61,10 @@ extension SQLiteJournal {
     func openForReading() throws(OpeningFailure) -> (database: Database, version: Int64)? {
         let name = folder.has(Self.newName) ? Self.newName : Self.fileName
         if folder.lacks(name) || folder.size(of: name) == 0 { return nil }
+        if folder.hasFolder(name) { throw .damaged(SystemError.text(EISDIR)) }
         let path = folder.path + "/" + name
-        let hasLog = (folder.size(of: name + "-wal") ?? 0) > 0
+        // Without its log the file is an older state, so a log of which nothing is known counts.
+        let hasLog = !folder.lacks(name + "-wal") && folder.size(of: name + "-wal") != 0
         let database: Database
         do throws(SQLiteFailure) {
             database = try Database(reading: path, hasLog: hasLog, vfs: options.readingLayer)
@@ -59,25 +76,39 @@ extension SQLiteJournal {
         return (database, try Self.recognize(database))
     }
 
-    /// Loads the content of a file that cannot be written.
-    /// Returns: the marks of the files, if everything was read.
-    func readOnly(isLate: Bool = false, _ each: (Change) -> Void) -> JournalFiles? {
+    /// Loads what can be read of a file that cannot be written.
+    func loadDuringOutage(_ each: (Change) -> Void) {
         let files = JournalFiles(folder)
         do throws(OpeningFailure) {
-            guard let (database, version) = try openForReading() else { return files }
-            var scan = JournalScan(database, options, version: version)
-            do throws(SQLiteFailure) { try scan.run(each) } catch { throw Self.reason(error, path) }
-            noteReading(scan, isLate: isLate)
-            return scan.damage == nil ? files : nil
+            if let scan = try readOnly(each) { noteReading(scan, isLate: false) }
+            outage?.readFiles = files
         } catch {
+            if case .damaged = error { outage?.readFiles = files }
             let fields = [LogField("err", error.asJournalFailure(folder).text)]
             let words = "The journal cannot be read: going on without what it holds"
             notices.append(LogLine(.error, words, component: "journal", fields))
-            return nil
         }
     }
 
-    private func noteReading(_ scan: JournalScan, isLate: Bool) {
+    /// Reads the file without writing, and records its damage.
+    /// Returns: nil if there is no file.
+    /// Throws: also after a part was read, if a failed read may have kept back the rest.
+    private func readOnly(_ each: (Change) -> Void) throws(OpeningFailure) -> JournalScan? {
+        do throws(OpeningFailure) {
+            guard let (database, version) = try openForReading() else { return nil }
+            var scan = JournalScan(database, options, version: version, isDamaged: outage?.damage != nil)
+            do throws(SQLiteFailure) { try scan.run(each) } catch { throw Self.reason(error, path) }
+            if let failure = scan.failedRead { throw .unreadable(failure) }
+            if let damage = scan.damage { outage?.damage = damage }
+            return scan
+        } catch {
+            if case .damaged(let damage) = error { outage?.damage = damage }
+            throw error
+        }
+    }
+
+    /// Notes how much was read of a file that stays as it is.
+    func noteReading(_ scan: JournalScan, isLate: Bool) {
         var fields = [LogField("file", path)]
         if let damage = scan.damage { fields.append(LogField("err", damage)) }
         fields += Self.counts(scan)
@@ -89,26 +120,42 @@ extension SQLiteJournal {
     }
 
     /// Loads what the folder holds now and was not read at the start: the folder may not have been mounted
-    /// then.
+    /// then. It is called when a new file can be written.
+    /// Throws: while the file cannot be read and may be intact, so that it is not replaced.
     func findMissed() throws(OpeningFailure) {
-        guard outage != nil else { return }
-        try refuseNewerFile()
+        guard let outage else { return }
         var found: [Change] = []
-        if isUnread { _ = readOnly(isLate: true) { found.append($0) } }
+        do throws(OpeningFailure) {
+            if isUnread, let scan = try readOnly({ found.append($0) }) { noteReading(scan, isLate: true) }
+        } catch {
+            switch error {
+            case .damaged: break
+            case .unreadable(let failure) where failure.mayBeBadSector:
+                self.outage?.badReads += 1
+                guard outage.badReads + 1 >= Outage.mostBadReads else { throw error }
+                self.outage?.damage = failure.text
+            case .unreadable, .failed, .refused: throw error
+            }
+        }
         missed = found
     }
 
-    /// Decides what becomes of the old file, now that a new one can be written. If its content is in memory,
-    /// it is deleted; otherwise it is set aside.
+    /// Decides what becomes of the old file, now that a new one can be written. If it is sound and its content
+    /// is in memory, it is deleted; otherwise it is set aside.
     func end(_ outage: Outage) throws(JournalFailure) {
         do throws(OpeningFailure) {
             try folder.take()
             folder.nameHolder()
             let isRead = !isUnread
             if !isRead { try refuseNewerFile() }
-            if let aside = try Self.finishReplacement(folder, at: clock.now) { noteReplacedBefore(aside) }
-            let reason = "the file could not be read when the server started"
-            defect = isRead ? Defect(outdatedBy: outage.failure) : Defect(.unread, reason, path: path)
+            let aside = try Self.finishReplacement(folder, at: clock.now)
+            if let aside { noteReplacedBefore(aside) }
+            if let damage = outage.damage, aside == nil {
+                defect = Defect(.damaged, damage, path: path)
+            } else {
+                let reason = "the file could not be read when the server started"
+                defect = isRead ? Defect(outdatedBy: outage.failure) : Defect(.unread, reason, path: path)
+            }
         } catch {
             throw error.asJournalFailure(folder)
         }

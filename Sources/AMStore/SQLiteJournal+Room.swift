@@ -53,7 +53,7 @@ extension SQLiteJournal {
         let lasting = Int(Double(size.lasting) * room.caution)
         let whole = lasting + Int(Double(size.alerts) * room.caution)
         if options.pageLimit > 0, size.lasting + size.alerts > options.pageLimit * 4096 { return false }
-        let isDeleted = outage == nil ? defect?.kind == .outdated : !isUnread
+        let isDeleted = outage == nil ? defect?.kind == .outdated : !isUnread && outage?.damage == nil
         let old = Database.endings.reduce(0) { $0 + (folder.size(of: Self.fileName + $1) ?? 0) }
         // The log and the reserve need room too. Without it the journal would fail again at once.
         let working = whole + whole / 4 + min(whole, 8 << 20)

@@ -146,7 +146,11 @@ package final class SQLiteJournal {
         }
         do throws(OpeningFailure) {
             try folder.take()
-            do throws(JournalFailure) { try findRoom(for: size) } catch { throw .failed(error) }
+            do throws(JournalFailure) { try findRoom(for: size) } catch {
+                // Reads that fail together with writes say nothing about the file.
+                outage?.badReads = 0
+                throw .failed(error)
+            }
             try findMissed()
         } catch {
             throw error.asJournalFailure(folder)
@@ -196,7 +200,9 @@ package final class SQLiteJournal {
                 try statements.begin.run()
                 return try body()
             } catch {
-                guard error.meansDamage, attempt < FileStatus.attempts else { throw error }
+                guard error.meansDamage || error.isOfReading, attempt < FileStatus.attempts else {
+                    throw error
+                }
                 database.rollBack()
                 state = before
             }

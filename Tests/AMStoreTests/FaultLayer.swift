@@ -1,6 +1,7 @@
 import AMSystem
 import AMText
 import CSQLite
+import Glibc
 import Synchronization
 
 @testable import AMStore
@@ -20,6 +21,7 @@ final class FaultLayer: Sendable {
     }
 
     /// Sees each call with the path of its file. Returns: the result; nil: the call is carried out.
+    /// One that fails a read or an opening sets `errno`, as the system would.
     typealias Interceptor = @Sendable (Call, _ path: String) -> Int32?
 
     /// The settings of the layer, used by its C functions.
@@ -66,6 +68,8 @@ final class FaultLayer: Sendable {
     let control = Control()
     /// The offset of the wrapped file in SQLite's file object.
     private static let offset = 32
+    /// The offset of the error number of the last read that was made to fail.
+    private static let errorOffset = 24
 
     init(_ name: String) {
         self.name = name
@@ -93,7 +97,11 @@ final class FaultLayer: Sendable {
             watch?(name, false)
             raw.storeBytes(of: layer.pointee.pAppData, toByteOffset: 8, as: UnsafeMutableRawPointer?.self)
             raw.storeBytes(of: path, toByteOffset: 16, as: UnsafePointer<CChar>?.self)
-            _ = FaultLayer.intercept(.open, file)
+            raw.storeBytes(of: 0, toByteOffset: FaultLayer.errorOffset, as: Int32.self)
+            if let result = FaultLayer.intercept(.open, file) {
+                file.pointee.pMethods = nil
+                return result
+            }
             let code = usual.pointee.xOpen(usual, path, inner, flags, out)
             watch?(name, true)
             file.pointee.pMethods = inner?.pointee.pMethods == nil ? nil : FaultLayer.methods()
@@ -176,7 +184,11 @@ final class FaultLayer: Sendable {
             return inner?.pointee.pMethods?.pointee.xClose(inner) ?? SQLITE_OK
         }
         all.xRead = { file, bytes, count, at in
-            if let result = FaultLayer.intercept(.read, file) { return result }
+            if let result = FaultLayer.intercept(.read, file) {
+                UnsafeMutableRawPointer(file)?.storeBytes(
+                    of: errno, toByteOffset: FaultLayer.errorOffset, as: Int32.self)
+                return result
+            }
             let inner = FaultLayer.inner(file)
             return inner?.pointee.pMethods?.pointee.xRead(inner, bytes, count, at) ?? SQLITE_MISUSE
         }
@@ -225,6 +237,11 @@ final class FaultLayer: Sendable {
             return inner?.pointee.pMethods?.pointee.xCheckReservedLock(inner, out) ?? SQLITE_MISUSE
         }
         all.xFileControl = { file, code, argument in
+            let error = UnsafeRawPointer(file)?.load(fromByteOffset: FaultLayer.errorOffset, as: Int32.self)
+            if code == SQLITE_FCNTL_LAST_ERRNO, let error, error != 0 {
+                argument?.storeBytes(of: error, as: Int32.self)
+                return SQLITE_OK
+            }
             let inner = FaultLayer.inner(file)
             return inner?.pointee.pMethods?.pointee.xFileControl(inner, code, argument) ?? SQLITE_MISUSE
         }

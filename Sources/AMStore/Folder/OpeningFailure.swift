@@ -9,12 +9,15 @@ enum OpeningFailure: Error {
     case refused(JournalFailure)
     /// It cannot be used now, for a reason that is not in the file.
     case failed(JournalFailure)
+    /// A read failed, so the file may be intact.
+    case unreadable(SQLiteFailure)
 
     /// The failure as callers of the journal get it.
     func asJournalFailure(_ folder: StorageFolder) -> JournalFailure {
         switch self {
         case .damaged(let text): JournalFailure(text: "\(folder.path)/\(SQLiteJournal.fileName): \(text)")
         case .refused(let failure), .failed(let failure): failure
+        case .unreadable(let failure): failure.withRemedy("\(folder.path)/\(SQLiteJournal.fileName)")
         }
     }
 }

@@ -170,11 +170,25 @@ final class Database {
         _ = am_sqlite_db_config(handle, option, on ? 1 : 0)
     }
 
+    /// The last error that the system gave this connection for its file or its log; nil: there was none.
+    /// SQLite reports `EIO` as a malformed file, and its checks report any failed read as a finding.
+    var failedRead: SQLiteFailure? {
+        for which in [SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER] {
+            guard let file = file(which) else { continue }
+            var system: CInt = 0
+            _ = file.pointee.pMethods?.pointee.xFileControl?(file, SQLITE_FCNTL_LAST_ERRNO, &system)
+            if system != 0 { return Self.failure(SQLiteFailure.readCode, "disk I/O error", system: system) }
+        }
+        return nil
+    }
+
     /// The error of the last call.
     func failure(_ code: CInt) -> SQLiteFailure {
         guard let handle else {
             return SQLiteFailure(code: code, text: String(cString: sqlite3_errstr(code)))
         }
+        // A schema that could not be read shows as a missing table.
+        if [SQLITE_CORRUPT, SQLITE_ERROR].contains(code & 0xFF), let failedRead { return failedRead }
         let extended = sqlite3_extended_errcode(handle)
         let isOfSystem = code & 0xFF == SQLITE_IOERR || code & 0xFF == SQLITE_CANTOPEN
         return Self.failure(

@@ -14,15 +14,22 @@ struct SQLiteFailure: Error, Equatable {
     /// The result code without its extension.
     var primary: CInt { code & 0xFF }
 
-    /// Whether the file holds something that a journal never holds, so that it is useless to try again.
+    /// The code of a read that the system refused.
+    static let readCode = SQLITE_IOERR | 1 << 8
+
+    /// Whether the system refused a read. That says nothing about the content of the file.
+    var isOfReading: Bool { code == Self.readCode || code == SQLITE_IOERR | 33 << 8 }
+
+    /// Whether a read failed as it does at a bad place of a disk, but also while a whole disk fails. Other
+    /// errors, such as those of a volume that has lost its server, never lie in the file.
+    var mayBeBadSector: Bool {
+        isOfReading && (code != Self.readCode || [0, EIO, EBADMSG, EUCLEAN].contains(system))
+    }
+
+    /// Whether a part of the file is wrong, is missing or may be lost, so that only the rest can be read.
     var meansDamage: Bool {
-        switch code {
-        case SQLITE_IOERR | 1 << 8, SQLITE_IOERR | 2 << 8, SQLITE_IOERR | 33 << 8:
-            // Read error, short read, or an error that the file system found in itself.
-            true
-        default:
-            primary == SQLITE_CORRUPT || primary == SQLITE_NOTADB
-        }
+        let shortRead = SQLITE_IOERR | 2 << 8
+        return mayBeBadSector || code == shortRead || primary == SQLITE_CORRUPT || primary == SQLITE_NOTADB
     }
 
     /// Whether the volume had no room.
@@ -40,8 +47,12 @@ struct SQLiteFailure: Error, Equatable {
 
     /// The failure as callers of the journal get it.
     func asJournalFailure(_ path: String) -> JournalFailure {
-        if meansDamage { return JournalFailure(text: "\(path): \(text)", needsWholeState: true) }
-        return JournalFailure("\(path): \(text)", cause: cause(path))
+        meansDamage ? JournalFailure(text: "\(path): \(text)", needsWholeState: true) : withRemedy(path)
+    }
+
+    /// The failure as one that lies outside of the file.
+    func withRemedy(_ path: String) -> JournalFailure {
+        JournalFailure("\(path): \(text)", cause: cause(path))
     }
 
     /// The error number that explains the failure best.
