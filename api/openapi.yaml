@@ -1139,6 +1139,7 @@ components:
             - cluster_position
             - retry
             - sending
+            - pause
     IntegrationState:
       type: object
       additionalProperties: false
@@ -1169,6 +1170,14 @@ components:
             at: {$ref: "#/components/schemas/Time"}
             error: {type: string}
             since: {$ref: "#/components/schemas/Time", description: The first failure in a row.}
+        place:
+          description: Only while a notification waits for the `pause` of the integration.
+          type: object
+          additionalProperties: false
+          required: [position, since]
+          properties:
+            position: {type: integer, minimum: 1, description: Its place in the line.}
+            since: {$ref: "#/components/schemas/Time"}
     FailingIntegration:
       type: object
       additionalProperties: false

@@ -52,7 +52,7 @@ count_tests() {
 }
 
 # Runs simulations and adds their counts. For each seed, amsim prints a line "seed …" and indented errors.
-# $1: the first seed. $2: simulated hours, on-call or teams. $3: number of seeds.
+# $1: the first seed. $2: simulated hours, on-call, teams or storm. $3: number of seeds.
 simulate() {
     local status worlds broken
     timeout 900 .build-sim/release/amsim "$1" "$2" "$3" >"$logs/sim" 2>&1 </dev/null
@@ -129,6 +129,8 @@ check_engine() {
     simulate "$first" on-call "$worlds"
     say "simulation: $worlds seeds of teams from $first"
     simulate "$first" teams "$worlds"
+    say "simulation: 7 storms from $first"
+    simulate "$first" storm 7
 
     # One on each line: SEED HOURS cause. The tests have run those of the other kind.
     say "simulation: seeds of on-call and teams that failed once"

@@ -24,6 +24,14 @@ public struct APIExplanation: Sendable, Hashable {
             public var error: String
         }
 
+        /// A notification that waits for the pause of the integration.
+        public struct Place: Sendable, Hashable {
+            /// Its place in the line, from 1.
+            public var position: Int
+            /// Since when it waits.
+            public var since: APITime
+        }
+
         /// The type, such as `webhook`.
         public var name: String
         /// Its number among the integrations of this type in the receiver, from 0.
@@ -32,6 +40,8 @@ public struct APIExplanation: Sendable, Hashable {
         public var told: Told?
         /// The last attempt, if it failed.
         public var failed: Failed?
+        /// nil: no notification of this group waits.
+        public var place: Place?
         /// Its receiver, if that is a member on call or that of an escalation step; otherwise empty.
         public var receiver = ""
     }
@@ -124,6 +134,10 @@ extension APIExplanation.Integration {
             let failed = try members.object("failed")
             self.failed = Failed(at: try failed.time("at"), error: try failed.text("error"))
         }
+        if members.has("place") {
+            let place = try members.object("place")
+            self.place = Place(position: try place.count("position"), since: try place.time("since"))
+        }
     }
 
     fileprivate var json: JSONObject {
@@ -144,6 +158,12 @@ extension APIExplanation.Integration {
             object.text("at", failed.at.description)
             object.text("error", failed.error)
             out.object("failed", object)
+        }
+        if let place {
+            var object = JSONObject()
+            object.integer("position", place.position)
+            object.text("since", place.since.description)
+            out.object("place", object)
         }
         return out
     }

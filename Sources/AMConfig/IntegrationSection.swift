@@ -1,5 +1,5 @@
 internal import AMCore
-internal import AMText
+package import AMText
 
 /// One entry of a receiver's `…_configs`: the settings of one integration, as a value.
 ///
@@ -24,6 +24,10 @@ package protocol IntegrationSection: Sendable {
     var sendResolved: Bool { get }
     /// Equal for the entries of a kind that fail together. It may be secret, and is only compared.
     var server: String { get }
+    /// The pause of an entry without that key.
+    static var defaultPause: GoDuration { get }
+    /// Equal for the entries of a kind that share their pause; nil: it shares it with none. It may be secret.
+    var destination: String? { get }
 
     /// Checks the kind's keys of `global` together.
     static func check(_ global: GlobalSettings) throws(ConfigError)
@@ -43,6 +47,8 @@ extension IntegrationSection {
     package static var opensIncidents: Bool { false }
     package static var isOwn: Bool { false }
     package var server: String { "" }
+    package static var defaultPause: GoDuration { .zero }
+    package var destination: String? { nil }
     package static func check(_ global: GlobalSettings) throws(ConfigError) {}
     package mutating func completeForUse() {}
     package func review() -> [ReviewFinding] { [] }
@@ -96,6 +102,12 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
             reference.notifyAcknowledged = written?.notifyAcknowledged ?? false
             reference.notifyResolvedWhenMuted = written?.notifyResolvedWhenMuted ?? false
             reference.timeout = written?.timeout ?? .zero
+            reference.pause = written?.pause ?? Entry.defaultPause
+            if reference.pause > .zero, let destination = section.destination {
+                var digest = ContentDigest()
+                digest.add(destination)
+                reference.destination = digest.value
+            }
             return reference
         }
         list = .deferred(declared.value.list)

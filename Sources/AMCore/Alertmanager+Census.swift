@@ -61,6 +61,9 @@ extension Alertmanager {
         tables.groups.slots.forEach { at, group in
             guard let group else { return }
             if group.alerts.count != group.states.count { faults.append("group \(at) lacks states") }
+            if group.isInLine == pacing.table.places(of: UInt32(at)).isEmpty {
+                faults.append("group \(at) and the lines disagree about its places")
+            }
             if let flush = group.flush, tables.flushes[flush] == nil {
                 faults.append("group \(at) names a flush that does not exist")
             }
@@ -79,6 +82,10 @@ extension Alertmanager {
         // any order, the faults are sorted at the end
         for (id, delivery) in deliveries where tables.flushes[delivery.flush] == nil {
             faults.append("delivery \(id.number) belongs to no flush")
+        }
+        for (index, line) in pacing.table.lines.enumerated() where !line.tickets.isEmpty && line.dueAt == nil
+        {
+            faults.append("line \(index) has places and no timer")
         }
         faults += brokenClusterInvariants()
         return faults.sorted()

@@ -41,6 +41,7 @@ extension Alertmanager {
     /// Call after all alerts are restored: drops the groups that hold none.
     mutating func endRestoring(aliveAt: Timestamp?) {
         tellOnCall(.regrouped)
+        tellPacing(.configured)
         if let aliveAt, now.wall - aliveAt > options.limits.senderGrace { downtime = (aliveAt, now.steady) }
         for at in 0..<tables.groups.slots.count where tables.groups.slots[at]?.alerts.isEmpty == true {
             dropGroup(UInt32(at))

@@ -13,6 +13,7 @@ extension Alertmanager {
         sharing?.configuration = new.contentHash
         tables.routes = RouteTable(new)
         tellOnCall(.reloaded)
+        defer { tellPacing(.configured) }
         if !keepsInhibition { replaceInhibition(new) }
         guard !tables.routes.routesAlike(old) else {
             // Every alert keeps its route. Only receivers, intervals and templates can have changed.

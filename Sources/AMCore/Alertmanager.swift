@@ -22,6 +22,7 @@ package struct Alertmanager: Sendable {
 
     var tables: Tables
     var onCall: OnCall
+    var pacing: Pacing
     /// nil: no events are reported.
     var events: EventReporter?
     var tracer: Tracer
@@ -87,6 +88,7 @@ package struct Alertmanager: Sendable {
         let inhibition = InhibitionRules(settings.inhibitRules, labels: &labels)
         tables = Tables(settings: settings, routes: routes, labels: labels, inhibition: inhibition)
         onCall = OnCall(options, at: now)
+        pacing = Pacing(options.limits, at: now)
         events = EventReporter(options.events)
         tracer = Tracer(seededBy: randomSource, alertLimit: options.limits.tracedAlerts)
         nameLimit = AlertnameLimit(limit: options.perAlertnameLimit)
@@ -201,6 +203,7 @@ package struct Alertmanager: Sendable {
         case .regroup: regrouping != nil
         case .reviewGroup(let index): onCall.awaitsReview(group: index)
         case .reviewSilence(let number): onCall.awaitsReview(silence: number)
+        case .line(let index): pacing.awaitsTimer(line: index)
         case .writeRefreshes, .alive, .collectAlerts, .maintain:
             true
         }
@@ -212,6 +215,7 @@ package struct Alertmanager: Sendable {
             switch item {
             case .group(let index, _, _), .reviewGroup(let index): index
             case .retry(let flush, _, _), .deadline(let flush): tables.flushes[flush]?.group
+            case .line(let index): pacing.nextGroup(line: index)
             default: nil
             }
         return Self.itemWeight + (group.flatMap { tables.groups.slots[Int($0)]?.alerts.count } ?? 0)
@@ -226,6 +230,7 @@ package struct Alertmanager: Sendable {
         case .deadline(let flush): deadlinePassed(flush)
         case .reviewGroup(let index): tellOnCall(.groupIsDue(index, isRegrouping: regrouping != nil))
         case .reviewSilence(let number): tellOnCall(.silenceIsDue(number, nodeCondition))
+        case .line(let index): lineIsDue(index)
         case .writeRefreshes: writeRefreshes()
         case .alive: stayAlive()
         case .regroup: regroup()
@@ -241,7 +246,7 @@ package struct Alertmanager: Sendable {
         return AlertmanagerView(
             labels: tables.labels.texts, alerts: tables.alerts.slots, alertCount: tables.alerts.count,
             groups: tables.groups.slots,
-            watches: onCall.watches.slots,
+            watches: onCall.watches.slots, places: pacing.table,
             silences: tables.silences.slots, inhibition: tables.inhibition.table, routeSets: tables.routeSets,
             settings: tables.settings, generation: generation,
             routes: tables.routes, routedAt: routedAt, counters: counters, journalFailure: journalFailure,
@@ -258,6 +263,7 @@ package struct Alertmanager: Sendable {
         view.alertCount = 0
         view.groups = Chunked()
         view.watches = Chunked()
+        view.places = PlaceTable()
         view.silences = Chunked()
         view.logEntries = Chunked()
         view.inhibition = InhibitionTable(InhibitionPlan([]) { _ in 0 })

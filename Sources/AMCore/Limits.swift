@@ -101,6 +101,12 @@ package struct Limits: Sendable {
     package var noticePause: GoDuration = .seconds(10)
     /// For how long a node that joins keeps a log entry whose end is still owed, until it knows the alerts.
     package var owedEntryLife: GoDuration = .minutes(15)
+    /// A place in a line with new firing alerts comes before other places that are up to this much older.
+    package var linePrecedence: GoDuration = .minutes(15)
+    /// The longest wait of a line after a failed attempt, unless the service asks for more.
+    package var longestLineRetry: GoDuration = .seconds(15)
+    /// The wait of a line after its service said "too fast" and named no time.
+    package var rateLimitWait: GoDuration = .seconds(30)
     /// Limits of sharing alerts between AMServer nodes.
     package var sharing = SharingLimits()
 

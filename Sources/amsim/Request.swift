@@ -6,6 +6,7 @@ struct Request {
         case hours(Double)
         case onCall
         case teams
+        case storm
     }
 
     let seed: UInt64
@@ -18,7 +19,7 @@ struct Request {
 
     /// Nil: the arguments are wrong.
     init?(_ arguments: ArraySlice<String>) {
-        let named: [String: Kind] = ["on-call": .onCall, "teams": .teams]
+        let named: [String: Kind] = ["on-call": .onCall, "teams": .teams, "storm": .storm]
         guard let seed = arguments.first.flatMap({ UInt64($0) }), let word = arguments.dropFirst().first,
             let kind = named[word] ?? Double(word).map(Kind.hours)
         else { return nil }
@@ -48,6 +49,10 @@ struct Request {
             return (world.run(), world.trace)
         case .onCall:
             var run = OnCallRun(seed: seed, nodes: nodes)
+            run.world.isTraced = isTraced
+            return (run.run(), run.world.trace)
+        case .storm:
+            var run = StormRun(seed: seed, nodes: nodes)
             run.world.isTraced = isTraced
             return (run.run(), run.world.trace)
         case .teams:

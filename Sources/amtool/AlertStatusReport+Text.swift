@@ -74,11 +74,15 @@ extension OutputFormats {
                 let why = last.reason.isEmpty ? "" : Self.plain(last.reason) + ", "
                 let counts = "\(last.firing) firing, \(last.resolved) resolved"
                 out.append(name + "notified \(date(last.at)) (\(why)\(counts))")
-            } else if integration.failed == nil {
+            } else if integration.failed == nil, integration.place == nil {
                 out.append(name + "not notified of this group yet")
             }
             if let failed = integration.failed {
                 out.append(paint(name + "failed \(date(failed.at)): \(Self.plain(failed.error))", .red))
+            }
+            if let place = integration.place {
+                let text = "waits for its pause at place \(place.position), queued \(date(place.since))"
+                out.append(paint(name + text, .yellow))
             }
         }
         for step in group.escalation?.next ?? [] {

@@ -40,6 +40,31 @@ struct SharedKeysTests {
                 && again.settings.receivers[0].integrations[0].notifyMissed)
     }
 
+    @Test func `a pause reaches the engine with its destination, and 0s replaces a default`() throws {
+        let loaded = try Self.load(
+            """
+              - {url: 'http://x/', pause: 2s}
+              - {url: 'http://x/', pause: 1m}
+              - {url: 'http://y/', pause: 2s}
+              - url: http://x/
+              dingtalk_configs:
+              - webhook_url: http://x/
+              - {webhook_url: 'http://x/', pause: 0s}
+            """)
+        let all = loaded.settings.receivers[0].integrations
+        let hooks = all.filter { $0.kind == "webhook" }
+        #expect(hooks.map(\.pause) == [.seconds(2), .minutes(1), .seconds(2), .zero])
+        #expect(hooks.map { $0.destination == hooks[0].destination } == [true, true, false, false])
+        #expect(all.filter { $0.kind == "dingtalk" }.map(\.pause) == [.milliseconds(3_200), .zero])
+        #expect(loaded.original.contains("    pause: 0s\n"))
+        #expect(loaded.written.ownKeys.count { $0.errorText.contains("field pause not found") } >= 3)
+    }
+
+    @Test(arguments: ["-1s", "25h"]) func `a pause out of range is refused`(pause: String) {
+        let refusal = Loading.refusal(Self.file("  - {url: 'http://x/', pause: \(pause)}\n"))
+        #expect(refusal?.text == "pause must be between 0s and 24h")
+    }
+
     @Test func `the error text of Alertmanager is known`() throws {
         let loaded = try Self.load("  - url: http://x/\n    notify_missed: true\n")
         #expect(

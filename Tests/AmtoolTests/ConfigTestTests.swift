@@ -50,6 +50,28 @@ import Testing
         return await machine.run(["config", "test", "t.yml"] + arguments)
     }
 
+    @Test(arguments: [("1m30s", true), ("30s", false)])
+    func `a pause is played`(second: String, passes: Bool) async {
+        let configuration = """
+            route: {receiver: a, group_by: [alertname], group_wait: 30s}
+            receivers: [{name: a, webhook_configs: [{url: 'http://127.0.0.1/', pause: 1m}]}]
+            """
+        let suite = """
+            config: am.yml
+            tests:
+            - name: the second group waits
+              alerts:
+              - {labels: {alertname: A}, fires: 0s to 10m}
+              - {labels: {alertname: B}, fires: 0s to 10m}
+              until: 4m
+              expect:
+              - {at: 30s, receiver: a, firing: [A]}
+              - {at: \(second), receiver: a, firing: [B]}
+            """
+        let machine = FakeMachine(files: ["am.yml": configuration, "t.yml": suite])
+        #expect((await machine.run(["config", "test", "t.yml"]).code == 0) == passes)
+    }
+
     @Test func `notifications and their texts are compared with the expectations`() async {
         let run = await Self.run(
             """

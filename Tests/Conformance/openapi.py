@@ -54,6 +54,7 @@ route:
     escalate: [{after: 15m, receiver: backup}, {after: 30m, if: failed, receiver: chat}]
   - {matchers: ['team=~"web|edge"'], receiver: tickets, labels: {queue: web}}
   - {matchers: [team=batch], group_by: ['...'], mute_time_intervals: [these-days]}
+  - {matchers: [team=shop], receiver: robot}
   - {matchers: [team=office], active_time_intervals: [office-hours]}
 receivers:
 - name: duty
@@ -63,6 +64,7 @@ receivers:
 - {name: phone-2, webhook_configs: [{url: 'HOOK/page'}]}
 - {name: chat, labels: {kind: chat}, webhook_configs: [{url: 'HOOK/chat'}]}
 - {name: tickets, webhook_configs: [{url: 'HOOK/refuse'}]}
+- {name: robot, webhook_configs: [{url: 'HOOK/chat', pause: 1h}]}
 inhibit_rules:
 - {name: node, source_matchers: [alertname=NodeDown], target_matchers: [severity!=critical], equal: [node]}
 time_intervals:
@@ -163,7 +165,7 @@ class Client:
 
 
 def fill(node: Client) -> None:
-    """Makes alerts that are delivered, refused, silenced, inhibited, muted and resolved."""
+    """Makes alerts that are delivered, refused, silenced, inhibited, muted and resolved, or wait."""
     ids = [
         node.post(V2 + "silences", body)["silenceID"]
         for body in (
@@ -181,12 +183,14 @@ def fill(node: Client) -> None:
     alerts += [
         alert("NodeDown", "infra", severity="critical"),
         alert("PodDown", "infra"),
+        *(alert(name, "shop") for name in ("CartSlow", "CartDown")),
         alert("Blip", "ci", **source),
     ]
     node.send("POST", V2 + "alerts", body=alerts)
     revision = node.get(OWN + "alerts")["revision"]
     node.send("POST", V2 + "alerts", body=[alert("Blip", "ci", endsAt=moment(seconds=-1), **source)])
     node.wait(OWN + "failures", bool)
+    node.wait(OWN + "groups", lambda groups: any(group["waiting"] == "pause" for group in groups))
     for selection in ("receiver=phone-.", "outcome=failed", "kind=alert&status=resolved"):
         node.wait(OWN + "history?" + selection, lambda page: page["records"])
     node.get(f"{OWN}alerts?since={revision}&until={revision}x")

@@ -13,6 +13,8 @@ struct SharedKeys<Base: IntegrationSection>: Sendable {
     var notifyResolvedWhenMuted = false
     /// The time limit of one attempt, for the kinds that have none in Alertmanager; zero: none.
     var timeout = GoDuration.zero
+    /// The least time between the starts of two attempts, over all groups; nil: the default of the kind.
+    var pause: GoDuration?
 }
 
 extension SharedKeys: IntegrationSection {
@@ -20,6 +22,7 @@ extension SharedKeys: IntegrationSection {
     static var typeName: String { Base.typeName }
     static var opensIncidents: Bool { Base.opensIncidents }
     var server: String { base.server }
+    var destination: String? { base.destination }
 
     /// The keys of the kind, then the shared ones.
     static var section: Section<SharedKeys> {
@@ -31,6 +34,7 @@ extension SharedKeys: IntegrationSection {
                 Field("notify_missed", \SharedKeys.notifyMissed, .bool).own(),
                 Field("notify_acknowledged", \SharedKeys.notifyAcknowledged, .bool).own(),
                 Field("notify_resolved_when_muted", \SharedKeys.notifyResolvedWhenMuted, .bool).own(),
+                Field("pause", \SharedKeys.pause, .optional(.textDuration)).own(),
             ])
     }
 
@@ -40,6 +44,9 @@ extension SharedKeys: IntegrationSection {
         try base.inherit(from: &global)
         if timeout < .zero {
             throw ConfigError("timeout must not be negative", at: ConfigPath().key("timeout"))
+        }
+        if let pause, pause < .zero || pause > .hours(24) {
+            throw ConfigError("pause must be between 0s and 24h", at: ConfigPath().key("pause"))
         }
         if notifyResolvedWhenMuted, !sendResolved {
             throw ConfigError(
@@ -52,5 +59,13 @@ extension SharedKeys: IntegrationSection {
 
     mutating func completeForUse() { base.completeForUse() }
 
-    func review() -> [ReviewFinding] { base.review() }
+    func review() -> [ReviewFinding] {
+        guard let pause, pause < Base.defaultPause else { return base.review() }
+        let finding = ReviewFinding(
+            .note, "pause-below-default", at: ConfigPath().key("pause"),
+            "pause \(pause) is shorter than the default of \(Self.kind), \(Base.defaultPause): "
+                + "the service may refuse messages when many groups fire",
+            suggestion: "Remove `pause`, unless the service has raised its limit for you.")
+        return base.review() + [finding]
+    }
 }

@@ -20,6 +20,7 @@ extension Alertmanager {
         case .membersChanged:
             if let cluster { events?.membersChanged(cluster.peers, own: cluster.settings.gossip.name) }
             share(.peers(cluster?.metadata.filter(\.card.sharesAlerts).map(\.name) ?? []))
+            tellPacing(.membersChanged)
         case .missedAlerts: share(.compare)
         case .resume: resumeNotifications()
         case .log(let line): log(line)

@@ -85,6 +85,7 @@ extension Alertmanager {
             onCall.carryOpenAlerts(into: &entry, tables)
             guard tables.notificationLog.put(entry) else { continue }
             tellOnCall(.entryMerged(entry.key))
+            if pacing.hasLines { tellPacing(.entryMerged(entry)) }
             out.changes.append(.logEntry(entry))
             events?.entryMerged(entry, tables)
             isChanged = true

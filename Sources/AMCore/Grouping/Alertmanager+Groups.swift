@@ -50,14 +50,14 @@ extension Alertmanager {
     }
 
     /// Begins a flush when a group's timer fires. While another flush runs, it notes that the group is
-    /// overdue, unless the new one is urgent.
+    /// overdue, unless the new one is urgent or the running one is for a single integration.
     mutating func groupIsDue(_ at: UInt32, number: UInt64, timer: UInt32) {
         guard !isStopping, let group = tables.groups.slots[Int(at)], group.number == number,
             group.timer == timer
         else {
             return
         }
-        if group.flush != nil, !onCall.isUrgent(group: at) {
+        if group.flush != nil, !onCall.isUrgent(group: at), tables.flush(of: at)?.called == nil {
             tables.groups[at].isOverdue = true
         } else if group.flush != nil, cluster?.isHoldingNotifications == true {
             schedule(at, in: options.limits.reviewDelay)
@@ -74,7 +74,9 @@ extension Alertmanager {
 
     func row(of at: UInt32, labels texts: LabelSet? = nil) -> GroupRow {
         let group = tables.groups[at]
-        let flush = group.flush.flatMap { tables.flushes[$0]?.row }
+        var flush = group.flush.flatMap { tables.flushes[$0]?.row }
+        // Places are not stored. A flush that was under way begins again after a start, and takes new ones.
+        if flush == nil, group.isInLine { flush = FlushRow(startedAt: now.wall, done: []) }
         return GroupRow(
             number: group.number, route: tables.routes.entries[group.route].identity,
             labels: texts ?? tables.labels.texts.set(group.labels), dueAt: group.dueWall,
@@ -98,6 +100,7 @@ extension Alertmanager {
         let group = tables.groups[at]
         tables.groups.remove(at)
         tellOnCall(.groupDropped(at))
+        if group.isInLine { tellPacing(.groupDropped(at)) }
         tables.labels.release(group.labels)
         out.changes.append(.dropGroup(number: group.number))
     }

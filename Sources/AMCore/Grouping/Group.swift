@@ -31,13 +31,16 @@ package struct Group: Sendable {
     package var mutedBy: [String]
     /// Whether its last flush failed.
     package var hasFailed = false
+    /// Whether a notification of it waits for the pause of an integration.
+    package var isInLine = false
     /// Distinguishes the current timer from those that it replaced in the queue.
     package var timer: UInt32
     /// The hash of its key, set at its first flush. The notification log keeps the entries of existing
     /// groups.
     package var keyHash: UInt64 = 0
     /// Integrations that failed to notify about firing alerts, have sent nothing since, and want to report
-    /// these alerts later (`notifyMissed`). Shape: each once.
+    /// these alerts later (`notifyMissed`), and those that wait for their pause to report them. Shape: each
+    /// once.
     package var missed: [IntegrationID] = []
     /// The integrations whose failed attempts reached some recipients, each with the time of its log entry
     /// then; zero: it had none. Until there is a newer entry, the log does not say what they know.

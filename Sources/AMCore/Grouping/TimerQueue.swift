@@ -17,6 +17,8 @@ package struct TimerQueue: Sendable {
         case reviewGroup(index: UInt32)
         /// Look at a silence that ends itself or returns.
         case reviewSilence(number: UInt32)
+        /// Call the next place of a line.
+        case line(index: Int)
         /// Write postponed refreshes.
         case writeRefreshes
         /// Write that the node is alive.

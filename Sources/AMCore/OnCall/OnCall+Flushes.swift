@@ -8,8 +8,15 @@ extension OnCall {
         let at = flush.group
         let own = tables.ownRecipient(of: tables.route(of: at), at: now.wall)
         watch(at, tables)
-        watches.urgentGroups.remove(at)
-        if review(at, flush, tables).hasFreeAlerts, own.integrations.isEmpty { beginEscalation(at, tables) }
+        let (hasEvent, hasFreeAlerts) = review(at, flush, tables)
+        if flush.called == nil {
+            watches.urgentGroups.remove(at)
+        } else if hasEvent {
+            // This flush is for one integration, and the event concerns all.
+            watches.urgentGroups.insert(at)
+            actions.append(.flush(at))
+        }
+        if hasFreeAlerts, own.integrations.isEmpty { beginEscalation(at, tables) }
         let marks = marks(of: flush, tables)
         inheritOwedEnds(own, flush, marks, tables)
         return .onCall(recipients: recipients(of: flush, own: own, tables), marks: marks)

@@ -12,9 +12,16 @@ extension OnCall {
             entry.reason = flush.deliveries[i].reason
             entry.escalation = watches[flush.group].flatMap { watch in
                 guard let since = watch.escalation.unacknowledgedSince else { return nil }
+                // The failure of a line ends when it delivers for any group, which this entry cannot show. So
+                // only the step that it has caused passes it on.
+                let failure = watch.escalation.failures.first {
+                    let id = $0.integration
+                    return id != flush.deliveries[i].id
+                        && (flush.deliveries[i].reason.escalation == .failed
+                            || route.recipient(named: id.receiver).integration(id)?.pause ?? .zero == .zero)
+                }
                 return LoggedEscalation(
-                    route: route.escalationNumber, deliveredAt: moment, since: since,
-                    failure: watch.escalation.failures.first { $0.integration != flush.deliveries[i].id })
+                    route: route.escalationNumber, deliveredAt: moment, since: since, failure: failure)
             }
         }
         carryOpenAlerts(into: &entry, tables)

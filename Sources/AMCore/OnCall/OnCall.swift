@@ -23,7 +23,10 @@ enum OnCallInput {
 
     /// An attempt begins to notify the route's receiver of alerts that were free when its flush began.
     case pageBegins(group: UInt32, hashes: [UInt64])
+    /// An attempt has failed: that of the delivery, or one on the line in which it waits.
     case attemptFailed(Delivery, group: UInt32)
+    /// The failures of an integration from this time on were those of its line, and no longer count.
+    case failuresVoid(IntegrationID, group: UInt32, since: Timestamp)
     case delivered(IntegrationID, group: UInt32)
 
     /// The time of `OnCallAction.reviewGroup` has come. No group is reviewed while alerts change groups.
@@ -90,6 +93,8 @@ struct OnCall: Sendable {
         case .regrouped: watches.handover = WatchHandover()
         case .pageBegins(let at, let hashes): pageBegins(at, hashes, tables)
         case .attemptFailed(let delivery, let at): noteFailure(of: delivery, in: at, tables)
+        case .failuresVoid(let integration, let at, let since):
+            watches[at]?.escalation.failures.removeAll { $0.integration == integration && $0.since >= since }
         case .delivered(let integration, let at): noteSuccess(of: integration, in: at)
         case .groupIsDue(let at, let isRegrouping): reviewIsDue(at, isRegrouping: isRegrouping, tables)
         case .silenceIsDue(let number, let node): reviewIsDue(silence: number, node, tables)

@@ -8,6 +8,7 @@ extension Alertmanager {
             switch stage.run(&self, &flush, i) {
             case .pass: continue
             case .drop: flush.deliveries[i].state = .done
+            case .leaveInLine: flush.deliveries[i].state = .inLine
             case .hold(let until):
                 flush.deliveries[i].state = .waiting
                 let attempt = flush.deliveries[i].attempts
@@ -45,6 +46,7 @@ extension Alertmanager {
             var flush = tables.flushes.removeValue(forKey: number)
         else { return }
         if outcome.wasTooLate {
+            paceAfter(outcome, of: flush.deliveries[i])
             flush.deliveries[i].takeBack()
             tables.flushes[number] = flush
             return retry(number, i, attempt: flush.deliveries[i].attempts)
@@ -111,6 +113,7 @@ extension Alertmanager {
         let attempt = flush.deliveries[i].end(outcome)
         counters.count(attempt, at: now.wall)
         events?.attemptEnded(attempt, of: flush, i, tables)
+        paceAfter(outcome, of: flush.deliveries[i])
     }
 
     private mutating func noteFailure(_ flush: Flush, _ i: Int, _ text: String) {
@@ -124,12 +127,13 @@ extension Alertmanager {
         notBefore earliest: SteadyTime
     ) {
         let attempts = flush.deliveries[i].attempts
+        if flush.deliveries[i].lastFailure != text { log(flush.retrying(i, after: text)) }
+        flush.deliveries[i].awaitRetry(after: text, reason)
+        if pacing.paces(flush.deliveries[i].id) { return retryInLine(&flush, i) }
         // The pause counts from the start of the attempt, so a slow attempt is followed by the next at once.
         let pause = Backoff.delay(
             beforeAttempt: attempts + 1, fraction: randomSource.fraction(), options.limits)
         let next = max(earliest, flush.deliveries[i].startedAt + pause)
-        if flush.deliveries[i].lastFailure != text { log(flush.retrying(i, after: text)) }
-        flush.deliveries[i].awaitRetry(after: text, reason)
         let retryAt = ownSlot(from: next, notBefore: flush.deliveries[i].othersFrom)
         timers.add(.retry(flush: flush.number, delivery: i, attempt: attempts), at: retryAt)
     }

@@ -11,8 +11,19 @@ extension Alertmanager {
         if waitsForSenders(at) { return schedule(at, in: options.limits.senderCheckInterval) }
         tables.groups[at].wasFlushed = true
         schedule(at, in: route.route.groupInterval)
+        runFlush(at, route, called: nil)
+    }
+
+    /// Starts a flush for the one integration whose place has come. The group's timer stays as it is.
+    mutating func beginFlush(_ at: UInt32, for integration: IntegrationID) {
+        if tables.groups[at].isOverdue { schedule(at, in: .zero) }
+        runFlush(at, tables.route(of: at), called: integration)
+    }
+
+    private mutating func runFlush(_ at: UInt32, _ route: RouteTable.Entry, called: IntegrationID?) {
         guard !tables.groups[at].alerts.isEmpty else { return }
         var flush = makeFlush(of: at, route)
+        flush.called = called
         if let running = tables.groups[at].flush.flatMap({ tables.flushes.removeValue(forKey: $0) }) {
             flush.takeOver(running)
         }
@@ -108,11 +119,13 @@ extension Alertmanager {
         tables.groups[at].flush = nil
         tables.groups[at].hasFailed = flush.failure != nil
         tracer.flushEnded(of: at, hasFailed: tables.groups[at].hasFailed, at: now.wall)
+        for id in pacing.idleIntegrations(after: flush, tables) { tellPacing(.nothingToSend(id, group: at)) }
         if let failure = flush.failure {
             log(flush.failing(failure))
         } else {
             var gone = reportedAsResolved(flush)
             onCall.keepOpenAlerts(of: &gone, after: flush, tables)
+            pacing.keepUnreported(of: &gone, after: flush, tables)
             releaseAlerts(gone, from: at)
         }
         if tables.groups[at].alerts.isEmpty {

@@ -19,6 +19,8 @@ struct Delivery: Sendable {
         /// It notified, or had nothing to send.
         case done
         case failed(String)
+        /// It waits for the pause of its integration, and another flush will send it.
+        case inLine
     }
 
     private(set) var receiver: Receiver
@@ -54,6 +56,8 @@ struct Delivery: Sendable {
     private(set) var comparedWith = Timestamp.zero
     /// What the integration stored at its last success.
     private(set) var receiverValues: [LogEntry.ReceiverPair] = []
+    /// With a pause, the attempts of a notification belong to several flushes. This is when the first began.
+    private(set) var firstFlushedAt: Timestamp?
     /// The alerts of the latest attempt, for its event.
     private var sentAlerts: [NotifiedAlert] = []
 
@@ -71,7 +75,7 @@ struct Delivery: Sendable {
 
     var isOver: Bool {
         switch state {
-        case .done, .failed: true
+        case .done, .failed, .inLine: true
         case .waiting, .delivering: false
         }
     }
@@ -83,6 +87,14 @@ struct Delivery: Sendable {
         let isFirst =
             reason == .firstNotification || reason != .allAlertsResolved && previous?.firing.isEmpty == true
         receiverValues = isFirst ? [] : previous?.receiverValues ?? []
+    }
+
+    /// Continues the notification that has a place in a line; nil: it begins with this flush.
+    mutating func resume(_ earlier: Delivery?, at flushedAt: Timestamp) {
+        firstFlushedAt = earlier?.firstFlushedAt ?? firstFlushedAt ?? flushedAt
+        guard let earlier else { return }
+        (attempts, wasLate) = (earlier.attempts, earlier.wasLate)
+        (lastFailure, lastReason) = (earlier.lastFailure, earlier.lastReason)
     }
 
     /// - Parameter alerts: Those of the notification, if an event will need them.

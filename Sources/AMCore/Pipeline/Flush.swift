@@ -29,6 +29,8 @@ struct Flush: Sendable {
     /// Positions in the snapshot of the alerts that no stage removed.
     var remaining: [Int]
     var plan = FlushPlan.ordinary
+    /// The integration whose place in a line has come; nil: the flush is for all of them.
+    var called: IntegrationID?
     /// Shape: one for each integration of its receivers; empty until the flush reaches them.
     var deliveries: [Delivery] = []
     /// How many of the stages for the whole group it has passed.
@@ -43,6 +45,14 @@ struct Flush: Sendable {
 
     /// Positions in `alerts(of:)` of those that a delivery reports.
     func positions(of i: Int) -> [Int] { deliveries[i].selected ?? remaining }
+
+    /// Positions of the alerts that are sent. The others are only logged.
+    func sentPositions(of i: Int) -> [Int] {
+        let (alerts, sendsResolved) = (alerts(of: i), deliveries[i].integration.sendResolved)
+        return positions(of: i).filter { sendsResolved || !alerts[$0].isResolved }
+    }
+
+    func isFor(_ id: IntegrationID) -> Bool { called == nil || called == id }
 
     /// Hashes of the alerts that a delivery reports as firing, or as resolved.
     func hashes(_ i: Int, resolved: Bool) -> [UInt64] {
@@ -100,21 +110,26 @@ struct Flush: Sendable {
         }
     }
 
-    /// Adds a delivery for each integration of a receiver. One that was taken over and is still busy goes on
-    /// in its new role.
+    /// Adds a delivery for each integration of a receiver that the flush is for. One that was taken over and
+    /// is still busy goes on in its new role.
     /// Returns: the positions of those whose stages are to run now.
     mutating func address(_ receiver: Receiver, as role: Delivery.Role, at now: SteadyTime) -> [Int] {
         let earlier = deliveries.indices
         return receiver.integrations.compactMap { integration in
-            let new = Delivery(receiver: receiver, role: role, integration: integration, startedAt: now)
+            var new = Delivery(receiver: receiver, role: role, integration: integration, startedAt: now)
+            // It had its turn before it took its place.
+            new.hadTurn = called != nil
             guard let known = earlier.first(where: { deliveries[$0].id == new.id }) else {
+                guard isFor(new.id) else { return nil }
                 deliveries.append(new)
                 return deliveries.count - 1
             }
-            guard deliveries[known].isOver else {
+            let isReplaced =
+                called == nil ? deliveries[known].isOver : isFor(new.id) && !deliveries[known].isDelivering
+            guard isReplaced else {
                 deliveries[known].role = role
                 // The pause between notices holds up nothing else.
-                return deliveries[known].isBetweenNotices ? known : nil
+                return called == nil && deliveries[known].isBetweenNotices ? known : nil
             }
             deliveries[known] = new
             return known

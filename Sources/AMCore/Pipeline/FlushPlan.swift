@@ -46,6 +46,8 @@ extension Flush {
         of i: Int, about alerts: [FlushAlert], _ dedup: Dedup, after previous: LogEntry?, _ tables: Tables
     ) -> FlushPlan.Message? {
         switch plan {
+        // The alerts of a flush that was taken over may all be muted by now.
+        case .ordinary where remaining.isEmpty: return nil
         case .ordinary:
             let (firing, resolved) = (hashes(of: alerts, resolved: false), hashes(of: alerts, resolved: true))
             return dedup.reason(previous: previous, firing: firing, resolved: resolved, now: startedAt.wall)

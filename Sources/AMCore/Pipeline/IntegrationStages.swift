@@ -39,9 +39,7 @@ extension Alertmanager {
         }
         if delivery.attempts == 0, !delivery.wasLate { counters[delivery.id].notifications += 1 }
         let alerts = flush.alerts(of: i)
-        let sent = flush.positions(of: i).filter {
-            delivery.integration.sendResolved || !alerts[$0].isResolved
-        }
+        let sent = flush.sentPositions(of: i)
         guard !sent.isEmpty else {
             flush.deliveries[i].startedAt = now.steady
             record(&flush, i, keep: nil)
@@ -57,6 +55,7 @@ extension Alertmanager {
             reason: delivery.reason, flushedAt: flush.startedAt.wall, deadline: flush.deadline,
             attempt: delivery.attempts + 1, repeatInterval: flush.repeatInterval,
             receiverValues: delivery.receiverValues)
+        notification.firstFlushedAt = delivery.firstFlushedAt
         if !delivery.wasLate { notification.latestDeparture = latestDeparture }
         if flush.routeLabels.labels.contains(where: { $0.value.utf8.contains(UInt8(ascii: "{")) }) {
             notification.flushAlerts = alerts.map { $0.notified(tables, acknowledgedBy: nil) }

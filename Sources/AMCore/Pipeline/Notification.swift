@@ -61,6 +61,8 @@ package struct Notification: Sendable {
     package var ackURL = ""
     /// When the group's timer fired.
     package var flushedAt: Timestamp
+    /// The flush in which it first came up, if the integration has a pause. It stays the same for retries.
+    package var firstFlushedAt: Timestamp?
     /// The attempt is cancelled at this time.
     package var deadline: SteadyTime
     /// If the notification could not be sent by this time, it must not be sent, because another member may

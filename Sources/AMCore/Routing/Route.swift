@@ -63,6 +63,11 @@ package struct IntegrationRef: Sendable, Hashable {
     package var notifyResolvedWhenMuted = false
     /// The time limit of one attempt; zero: none, or the integration applies it itself.
     package var timeout = GoDuration.zero
+    /// The least time between the starts of two attempts, over all groups; zero: none.
+    package var pause = GoDuration.zero
+    /// A hash of where it sends. Those of a kind that have a pause and the same hash share the pause; nil: it
+    /// shares it with none.
+    package var destination: UInt64?
     package init(kind: String, index: Int, sendResolved: Bool, notifyMissed: Bool = false) {
         self.kind = kind
         self.index = index

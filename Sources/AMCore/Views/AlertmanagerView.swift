@@ -8,6 +8,7 @@ package struct AlertmanagerView: Sendable {
     package var groups: Chunked<Group?>
     /// By the index of the group; it may be shorter than `groups`.
     package var watches: Chunked<GroupWatch?>
+    var places: PlaceTable
     /// Silences by number; nil: the silence was deleted.
     package var silences: Chunked<Silence?>
     package var inhibition: InhibitionTable

@@ -22,6 +22,8 @@ package struct GroupExplanation: Sendable {
     /// The member who is on call, if the receiver is an on-call one.
     package var onCall: String?
     package var escalation: EscalationOutlook?
+    /// Shape: each of their integrations is in `lastNotifications`.
+    package var waiting: [WaitingNotification]
 }
 
 extension AlertmanagerView {
@@ -41,6 +43,11 @@ extension AlertmanagerView {
         let set = labels.set(group.labels)
         let member = settings.rotation(named: entry.receiver.name)?.member(at: now)
         let own = member.map(entry.recipient) ?? entry.receiver
+        let waiting = waitingNotifications(of: index)
+        let unnotified = waiting.map(\.integration).filter { id in
+            !group.lastNotifications.contains { $0.integration == id }
+        }
+        let known = group.lastNotifications + unnotified.map { LastNotification(integration: $0) }
         return GroupExplanation(
             key: GroupKey.text(routeKey: entry.key, labels: set), receiver: entry.receiver.name,
             labels: set, alertCount: group.alerts.count,
@@ -50,7 +57,7 @@ extension AlertmanagerView {
                 let id = IntegrationID(integration, of: own)
                 return group.lastNotifications.first { $0.integration == id }
                     ?? LastNotification(integration: id)
-            } + group.lastNotifications.filter { !$0.integration.receiver.sameBytes(as: own.name) },
-            onCall: member, escalation: escalation(of: index, entry.route, at: now))
+            } + known.filter { !$0.integration.receiver.sameBytes(as: own.name) },
+            onCall: member, escalation: escalation(of: index, entry.route, at: now), waiting: waiting)
     }
 }

@@ -7,10 +7,10 @@ extension Notification {
     ///
     /// The attempts of one flush have the same id while they report the same alerts, even if annotations
     /// change. Every other notification has another id, also with the same content: the time of the flush, to
-    /// the nanosecond, is part of the digest.
+    /// the nanosecond, is part of the digest. With a pause it is that of the flush in which it came up.
     var uuid: String {
         var parts = [
-            IntegrationID(self).name, groupKey, flushedAt.rfc3339Nano(), reason.rawValue,
+            IntegrationID(self).name, groupKey, (firstFlushedAt ?? flushedAt).rfc3339Nano(), reason.rawValue,
         ]
         for alert in alerts {
             parts += ["\(alert.fingerprint) \(alert.isResolved)", alert.acknowledgedBy]

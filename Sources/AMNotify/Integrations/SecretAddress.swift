@@ -12,6 +12,13 @@ enum SecretAddress: Sendable {
         self = url.map { .url($0.text) } ?? .file(file)
     }
 
+    /// The URL or the path, as the configuration has it.
+    var written: String {
+        switch self {
+        case .url(let text), .file(let text): text
+        }
+    }
+
     /// Refuses an entry that sets neither or both.
     static func check(_ url: WebURL?, _ file: String) throws(ConfigError) {
         if url == nil && file.isEmpty {

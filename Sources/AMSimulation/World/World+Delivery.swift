@@ -37,6 +37,12 @@ extension World {
             let delay = outage.kind == .hangs ? outage.span.upperBound - second : latency
             return fail(notification, process, delay, retry: outage.kind != .refuses)
         }
+        let arrival = second
+        if robot?.refuses(notification.receiver, at: arrival) == true {
+            let result = DeliveryOutcome.Result.failed(text: "too fast", retry: true, reason: .rateLimited)
+            let outcome = DeliveryOutcome(id: notification.id, result: result, seconds: latency)
+            return after(latency, .outcome(process, outcome, of: notification))
+        }
         let draw = haveFaultsEnded ? 1 : randomSource.fraction()
         var limit = faultPlan.serverErrors
         if draw < limit || isRefused(notification) {

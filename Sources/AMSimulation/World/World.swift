@@ -85,6 +85,7 @@ package struct World {
     var attempts: [ReceivedNotification] = []
     package var keepsNotifications = false
     var outages: [Outage] = []
+    var robot: Robot?
     /// Notifications that always fail.
     var isRefused: (Notification) -> Bool = { _ in false }
     package var isTraced = false

@@ -70,18 +70,18 @@ extension ExplainEndpoint {
         if let state = group.state { out.text("state", word(state)) }
         out.addOnCall(of: group)
         out.objects(
-            "integrations", group.lastNotifications.map { object($0, of: group.receiver, repeatTime) })
+            "integrations", group.lastNotifications.map { object($0, of: group, repeatTime) })
         return out
     }
 
     private static func object(
-        _ notification: LastNotification, of receiver: String, _ repeatTime: RepeatTime
+        _ notification: LastNotification, of group: GroupExplanation, _ repeatTime: RepeatTime
     ) -> JSONObject {
         var out = JSONObject()
         let id = notification.integration
         out.text("name", id.kind)
         out.integer("index", Int64(id.index))
-        if id.receiver != receiver { out.text("receiver", id.receiver) }
+        if id.receiver != group.receiver { out.text("receiver", id.receiver) }
         if let success = notification.success {
             var sent = JSONObject()
             sent.text("at", success.at.apiText())
@@ -97,6 +97,12 @@ extension ExplainEndpoint {
             failed.text("error", failure.text)
             failed.time("since", failure.since)
             out.object("failed", failed)
+        }
+        if let waiting = group.waiting.first(where: { $0.integration == id }) {
+            var place = JSONObject()
+            place.integer("position", Int64(waiting.position))
+            place.text("since", waiting.since.apiText())
+            out.object("place", place)
         }
         return out
     }

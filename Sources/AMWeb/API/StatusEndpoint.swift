@@ -33,7 +33,8 @@ enum StatusEndpoint {
             body.append(UInt8(ascii: "}"))
             let ofStorage = storage.journalWarnings() + (storage.historyStats()?.warnings ?? [])
             let ofCluster = context.view.cluster?.warnings ?? []
-            Self.append(warnings: ofCluster + ofStorage + context.configuration.warnings, to: &body)
+            let ofLines = context.view.waitingWarnings(at: context.now.wall)
+            Self.append(warnings: ofCluster + ofStorage + ofLines + context.configuration.warnings, to: &body)
             body.append(contentsOf: "}\n".utf8)
             return Responses.json(200, body)
         }

@@ -153,6 +153,8 @@ enum MetricCatalogue {
         "amserver_log_lines_dropped_total", "Log lines dropped because the output was too slow.")
     static let mailboxDepth = gauge("amserver_mailbox_depth", "Inputs that wait for the engine.")
     static let deliveriesInFlight = gauge("amserver_deliveries_in_flight", "Notifications being sent.")
+    static let waiting = gauge(
+        "amserver_notifications_waiting", "Notifications that wait for the pause of their integration.")
     static let turns = counter("amserver_turns_total", "Turns of the engine.")
     static let inputs = counter("amserver_inputs_total", "Inputs processed by the engine.")
     static let acknowledged = gauge(

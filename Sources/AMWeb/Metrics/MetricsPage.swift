@@ -19,6 +19,9 @@ struct MetricsPage {
         addSilences(&page)
         addLog(&page)
         addOnCall(&page)
+        for (kind, count) in context.view.waitingCounts {
+            page.add(MetricCatalogue.waiting, Double(count), labels: [("integration", kind)])
+        }
         addSnapshots(&page)
         addConfiguration(&page)
         addCluster(&page)

@@ -420,6 +420,18 @@ struct ReviewFindingTests {
         #expect(Self.findings(Array(source.utf8)) == ["6:5 route-contradiction"])
     }
 
+    @Test func `a pause below the default of its kind is found`() {
+        let source = """
+            route: {receiver: a}
+            receivers:
+            - name: a
+              wecom_configs:
+              - {webhook_url_file: /a, pause: 1s}
+              - {webhook_url_file: /b, pause: 4s}
+            """
+        #expect(Self.findings(Array(source.utf8)) == ["5:28 pause-below-default"])
+    }
+
     @Test func `incidents that are never closed are found`() {
         let source = """
             route: {receiver: a}

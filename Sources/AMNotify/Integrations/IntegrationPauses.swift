@@ -1,0 +1,59 @@
+import AMConfig
+import AMText
+
+// The destinations by which entries share a pause, and the pause of each kind that has one by default. A file
+// stands for what it contains.
+
+extension DingTalkSection {
+    static let defaultPause = GoDuration.milliseconds(3_200)
+    var destination: String? { robot.address.written }
+}
+
+extension FeishuSection {
+    static let defaultPause = GoDuration.milliseconds(700)
+    var destination: String? { robot.address.written }
+}
+
+extension WeComSection {
+    static let defaultPause = GoDuration.milliseconds(3_200)
+    var destination: String? { robot.address.written }
+}
+
+extension GoogleChatSection {
+    static let defaultPause = GoDuration.milliseconds(1_200)
+    var destination: String? { robot.address.written }
+}
+
+extension MatrixSection {
+    static let defaultPause = GoDuration.milliseconds(1_000)
+    var destination: String? { accessTokenFile.isEmpty ? accessToken.revealed : accessTokenFile }
+}
+
+extension NtfySection {
+    static let defaultPause = GoDuration.milliseconds(1_000)
+    var destination: String? { serverURL?.text }
+}
+
+extension WebhookSection {
+    package var destination: String? { urlFile.isEmpty ? url.revealed : urlFile }
+}
+
+extension SlackSection {
+    package var destination: String? { SecretAddress(apiURL, file: apiURLFile).written }
+}
+
+extension DiscordSection {
+    package var destination: String? { SecretAddress(webhookURL, file: webhookURLFile).written }
+}
+
+extension MattermostSection {
+    package var destination: String? { SecretAddress(webhookURL, file: webhookURLFile).written }
+}
+
+extension MSTeamsSection {
+    package var destination: String? { SecretAddress(webhookURL, file: webhookURLFile).written }
+}
+
+extension MSTeamsV2Section {
+    package var destination: String? { SecretAddress(webhookURL, file: webhookURLFile).written }
+}
