@@ -10,8 +10,10 @@ info:
     Times are RFC 3339, and durations are seconds. The schemas list every member that this version sends.
     Later versions may add members, so a client should ignore those that it does not know.
 
-    `x-right` says what an operation does: `read`, `send`, `silence` or `reload`. `--web.read-only` refuses
-    those with `silence`. `x-feature` is its name in `features` of `GET /api/amserver/v1/bootstrap`.
+    `x-right` says what an operation does: `read`, `send`, `silence` or `reload`. With `--web.access-file`
+    the caller needs this right, except for `/-/healthy`, `/-/ready` and links. `--web.read-only` refuses the
+    operations with `silence`. `x-feature` is its name in `features` of
+    `GET /api/amserver/v1/bootstrap`.
 
     Not listed are the scripts, styles and icons of the web interface, and `/api/v1/`, which answers 410.
 servers:
@@ -19,6 +21,7 @@ servers:
 security:
   - {}
   - basic: []
+  - token: []
 tags:
   - {name: Alerts}
   - {name: Silences}
@@ -177,7 +180,7 @@ paths:
                 properties:
                   silenceID: {$ref: "#/components/schemas/SilenceID"}
         "400": {$ref: "#/components/responses/BadBody"}
-        "403": {$ref: "#/components/responses/ReadOnly"}
+        "403": {$ref: "#/components/responses/SilenceForbidden"}
         "404":
           description: No silence has the posted `id`.
           content:
@@ -217,7 +220,7 @@ paths:
           description: The silence has expired, now or earlier.
           headers:
             Warning: {$ref: "#/components/headers/Warning"}
-        "403": {$ref: "#/components/responses/ReadOnly"}
+        "403": {$ref: "#/components/responses/SilenceForbidden"}
         "404": {description: No silence has this ID.}
         "422": {$ref: "#/components/responses/Invalid"}
         "500": {$ref: "#/components/responses/SilenceFailure"}
@@ -770,7 +773,11 @@ components:
     basic:
       type: http
       scheme: basic
-      description: Required if the file of `--web.config.file` has users.
+      description: A user of `--web.config.file`, or any name with a token as its password.
+    token:
+      type: http
+      scheme: bearer
+      description: A token of `--web.access-file`.
 
   parameters:
     filter:
@@ -857,7 +864,7 @@ components:
       description: A parameter is wrong.
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     BadBody:
-      description: The body cannot be read, or what it asks for is refused.
+      description: The body cannot be read, or what it asks for is refused, for example by `silence_policy`.
       headers:
         Warning: {$ref: "#/components/headers/Warning"}
       content:
@@ -866,8 +873,10 @@ components:
             oneOf:
               - $ref: "#/components/schemas/Reason"
               - $ref: "#/components/schemas/Error"
-    ReadOnly:
-      description: The server runs with `--web.read-only`.
+    SilenceForbidden:
+      description: >-
+        The caller lacks the right `silence`, or has it only for other labels, or the server runs with
+        `--web.read-only`.
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     LinkRefused:
       description: The signature is wrong, or the server runs with `--web.read-only`.
@@ -903,10 +912,13 @@ components:
         text/plain: {}
     NotServed:
       description: >-
-        The request did not reach its route. 401: user or password is wrong. 413: the body is too large.
-        429: the rate limit is reached. 500: the web configuration file is invalid. 503: the server is
-        overloaded, or `--web.timeout` has passed.
-      content: {text/plain: {}}
+        The request did not reach its route. 401: credentials are wrong or missing. 403: the caller lacks the
+        right, or is a page of another origin. 413: the body is too large. 429: the rate limit is reached.
+        500: the web configuration file is invalid. 503: the server is overloaded, or `--web.timeout` has
+        passed.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/Reason"}}
+        text/plain: {}
 
   # A schema whose name ends in "Members" is only a part of others.
   schemas:
@@ -1314,7 +1326,7 @@ components:
         action: {enum: [created, updated, expired]}
         byPeer: {const: true, description: The change came from another node.}
         byServer: {const: true, description: The server has made the change by itself.}
-        changedBy: {type: string, description: The user who has made the change.}
+        changedBy: {type: string, description: "The user or `token:NAME` who has made the change."}
         id: {$ref: "#/components/schemas/SilenceID"}
         matchers: {$ref: "#/components/schemas/Matchers"}
         startsAt: {$ref: "#/components/schemas/Time"}
@@ -1329,6 +1341,7 @@ components:
       properties:
         kind: {const: config}
         action: {enum: [loaded, reloaded, failed]}
+        changedBy: {type: string, description: "The user or `token:NAME` who has asked for the reload."}
     MemberRecord:
       allOf: [{$ref: "#/components/schemas/RecordMembers"}]
       unevaluatedProperties: false
@@ -1551,13 +1564,33 @@ components:
     Bootstrap:
       type: object
       additionalProperties: false
-      required: [version, now, features, readOnly, limits, defaults]
+      required: [version, now, features, readOnly, can, limits, defaults]
       properties:
         version: {type: string, description: AMServer's own.}
         now: {$ref: "#/components/schemas/Time"}
         features: {$ref: "#/components/schemas/Names", description: Values of `x-feature`.}
         readOnly: {type: boolean}
-        user: {type: string, description: The value of `--web.user-header` in this request.}
+        user: {type: string, description: The user who becomes the author of this caller's silences.}
+        can:
+          description: The caller's rights, without those that `--web.read-only` refuses.
+          type: array
+          items: {enum: [override, read, reload, send, silence]}
+        confinedTo:
+          description: Those of the caller's rights that hold only for some labels.
+          type: object
+          additionalProperties: false
+          properties:
+            silence: {$ref: "#/components/schemas/Scopes"}
+            override: {$ref: "#/components/schemas/Scopes"}
+        silencePolicy:
+          description: The keys that `silence_policy` sets.
+          type: object
+          additionalProperties: false
+          properties:
+            maxDuration: {type: number}
+            commentPattern: {type: string, description: In the syntax of RE2; it may match anywhere.}
+            requireOneOf: {$ref: "#/components/schemas/Names"}
+            maxAlerts: {$ref: "#/components/schemas/Count"}
         limits:
           description: 0 stands for no limit.
           type: object
@@ -1569,6 +1602,16 @@ components:
         defaults:
           type: object
           description: The file of `--web.ui-defaults`, with keys in camel case and durations in seconds.
+    Scopes:
+      description: A silence must pin each label of one entry's matchers, to values that they accept.
+      type: array
+      minItems: 1
+      items:
+        type: object
+        additionalProperties: false
+        required: [matchers]
+        properties:
+          matchers: {$ref: "#/components/schemas/Matchers"}
     ServerDetails:
       type: object
       additionalProperties: false

@@ -106,7 +106,7 @@ public struct APIHistoryRecord: Sendable {
     public let node: String
     /// Whether another member sent the notification or changed the silence.
     public let isByPeer: Bool
-    /// The user whose request created, changed or ended the silence; empty: none is known.
+    /// The user or `token:NAME` whose request changed the silence or reloaded; empty: none is known.
     public let changedBy: String
     /// Whether the silence ended, changed or came back by its own rules.
     public let isByServer: Bool

@@ -4,7 +4,7 @@ package import AMBytes
 public struct ClientOptions: Sendable {
     /// The longest time for one request. Unit: milliseconds; 0: no limit.
     public var timeoutMilliseconds = 30_000
-    /// Sent as `Authorization: Bearer …`; empty: none.
+    /// A token, such as one of `amtool token`, sent as `Authorization: Bearer …`; empty: none.
     public var bearerToken = ""
     /// A PEM file with the authorities to trust instead of the system's; empty: the system's.
     public var authorityFile = ""

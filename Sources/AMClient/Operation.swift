@@ -42,11 +42,14 @@ struct Operation {
     /// An error response in the format of Alertmanager's client.
     func refusal(status: Int, body: [UInt8]) -> ClientError {
         // A body that is no JSON string is used as it is.
-        let message = (try? JSONValue(parsing: body))?.string ?? GoUTF8.string(body)
+        let reason = (try? JSONValue(parsing: body))?.string
+        let message = reason ?? GoUTF8.string(body)
         guard documented.contains(status) else {
+            // AMServer says which right is missing.
+            let shown = [401, 403].contains(status) ? reason : nil
             return ClientError(
                 .refused(status: status), message,
-                description: "[\(method) \(path)] \(name) (status \(status)): {}")
+                description: "[\(method) \(path)] \(name) (status \(status)): \(shown ?? "{}")")
         }
         let suffix =
             switch status {

@@ -172,7 +172,8 @@ package struct Alertmanager: Sendable {
         switch input {
         case .alerts(let intake, let request): take(intake, request)
         case .setSilence(let draft, let request): setSilence(draft, request)
-        case .expireSilence(let id, let request, let user): expireSilence(id: id, request, user: user)
+        case .expireSilence(let id, let request, let user, let permission):
+            expireSilence(id: id, request, user: user, permission)
         case .delivered(let outcome): take(outcome)
         case .reload(let settings, let generation): reload(settings, generation: generation)
         case .journal(let failure): journalChanged(failure)

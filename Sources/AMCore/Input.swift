@@ -15,7 +15,7 @@ package enum Input: Sendable {
     /// Create or change a silence.
     case setSilence(SilenceDraft, RequestID)
     /// Expire a silence. The user of the request is for the history.
-    case expireSilence(id: String, RequestID, user: String? = nil)
+    case expireSilence(id: String, RequestID, user: String? = nil, permission: SilencePermission = .standard)
     /// An attempt to send a notification ended.
     case delivered(DeliveryOutcome)
     /// Use this configuration from now on. Notifications carry its generation.
@@ -52,6 +52,8 @@ package enum Reply: Sendable, Equatable {
     case notFound
     /// Refused, with the error text for the client.
     case refused(String)
+    /// The silence lies outside of the client's `SilencePermission`. Answered with status 403.
+    case forbidden(String)
     /// Not possible while the journal cannot write. Answered with status 503.
     case unavailable(String)
 }

@@ -40,15 +40,16 @@ final class Server: Sendable {
             options.externalURL, listen: options.listenAddresses.first ?? ":9093")
         let interface = try InterfaceSetup(options, zones: zones)
         let accessControl = try WebAccessControl.start(options, log: log)
+        let access = try AccessSetup(options, features, accessControl, log: log)
         let services = Services(
             options, features, sink, zones, externalURL: external.url, started: started)
         let listener = try HTTPServerConfiguration(services, accessControl)
 
         // Then the engine, which notifies from here on.
         let engine = RunningEngine(services, inbox, journal, cluster, file, configuration)
-        let reloader = Reloader {
+        let reloader = Reloader { users in
             interface.reload(log: log)
-            return engine.reload()
+            return engine.reload(by: users, after: access.reload)
         }
 
         // Requests come last.

@@ -70,8 +70,8 @@ package indirect enum WebAction: Sendable {
     case inspect(@Sendable (ResponseContext) -> WebAction)
     /// Submit the input to the engine, then send the response that is built from the reply.
     case input(@Sendable (RequestID) -> Input, answer: @Sendable (Reply) -> HTTPResponse)
-    /// Load the configuration again, then send the response.
-    case reload(answer: @Sendable (ReloadOutcome) -> HTTPResponse)
+    /// Load the configuration again, then send the response. The user is for the history.
+    case reload(user: String?, answer: @Sendable (ReloadOutcome) -> HTTPResponse)
     /// Collect the numbers, take a view, then send the response, on a thread for readers.
     case scrape(@Sendable (ResponseContext, ScrapeFacts) -> HTTPResponse)
 
@@ -83,7 +83,7 @@ package indirect enum WebAction: Sendable {
         case .decode(let next): .decode { next($0).mapAnswer(change) }
         case .inspect(let next): .inspect { next($0).mapAnswer(change) }
         case .input(let make, let answer): .input(make) { change(answer($0)) }
-        case .reload(let answer): .reload { change(answer($0)) }
+        case .reload(let user, let answer): .reload(user: user) { change(answer($0)) }
         case .scrape(let make): .scrape { change(make($0, $1)) }
         }
     }
@@ -92,10 +92,9 @@ package indirect enum WebAction: Sendable {
 /// The route of a request whose access is not checked yet. Query and body are read only after that check.
 package struct RouteMatch: Sendable {
     package let access: Access
-    /// Takes the user of basic authentication.
-    package let route: @Sendable (_ user: String?) -> WebRoute
+    package let route: @Sendable (Caller) -> WebRoute
 
-    init(_ access: Access, route: @escaping @Sendable (_ user: String?) -> WebRoute) {
+    init(_ access: Access, route: @escaping @Sendable (Caller) -> WebRoute) {
         self.access = access
         self.route = route
     }

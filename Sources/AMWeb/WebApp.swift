@@ -108,6 +108,8 @@ package struct WebApp: Sendable {
         return PageRouter(app: self, request: request, target: target).match()
     }
 
-    /// What to do with a request that is allowed and has no user.
-    package func route(_ request: HTTPRequest) -> WebRoute { match(request).route(nil) }
+    /// What to do with a request that is allowed, on a server without users and without an access file.
+    package func route(_ request: HTTPRequest) -> WebRoute {
+        match(request).route(Caller(named: request.user(in: options.interface.userHeader)))
+    }
 }

@@ -48,6 +48,7 @@ struct Tool: Sendable {
         case "config test": try await testConfigs()
         case "config routes show": try await showRoutes()
         case "config routes test": try await testRoutes()
+        case "token": try makeToken()
         case "template render": try renderTemplate()
         default: preconditionFailure("every command that can be chosen is done here")
         }
@@ -106,6 +107,7 @@ extension Tool {
         var clientOptions = ClientOptions()
         clientOptions.environment = system.environment
         if !options.httpConfigFile.isEmpty { clientOptions.http = try httpOptions() }
+        try addToken(to: &clientOptions)
         let send = system.makeTransport()
         let (environment, isVerbose) = (system, options.isVerbose)
         // A long import may continue as long as the server responds.

@@ -11,7 +11,7 @@ extension ToolOptions {
         program.runsAlone = false
         program.flags = globalFlags
         program.commands = [
-            alert, silence, ack, onCall, historyCommand, checkConfig, cluster, config, template,
+            alert, silence, ack, onCall, historyCommand, checkConfig, cluster, config, template, token,
         ]
         return FlagSet(program, version: ProgramVersion.text(of: "amtool"), initial: ToolOptions())
     }
@@ -70,6 +70,10 @@ extension ToolOptions {
             .string(
                 "http.config.file", \.httpConfigFile,
                 help: "A file with HTTP client settings, in the format of http_config."
+            ).placeholder("<filename>"),
+            .string(
+                "token-file", \.tokenFile,
+                help: "A file with a token for the server. Default: the token in ALERTMANAGER_TOKEN."
             ).placeholder("<filename>"),
             .toggle(
                 "version-check", \.checksVersion, default: true,
@@ -336,6 +340,12 @@ extension ToolOptions {
         leaf(
             "check-config", "Check configuration files and their templates.", flags: additionFlags,
             arguments: [all("check-files", "The files. Default: standard input.")])
+    }
+
+    private static var token: ToolCommand {
+        leaf(
+            "token", "Print a new token, and then its line for the file of --web.access-file.",
+            arguments: [.one("name", \.argument, isRequired: true, help: "The name that grants call it by.")])
     }
 
     private static var cluster: ToolCommand {

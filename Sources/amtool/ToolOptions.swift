@@ -13,6 +13,7 @@ struct ToolOptions {
     var dateFormat = ""
     var timeout = GoDuration.zero
     var httpConfigFile = ""
+    var tokenFile = ""
     var checksVersion = true
     var features = ""
 

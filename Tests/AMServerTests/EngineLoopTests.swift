@@ -133,7 +133,7 @@ import Testing
         let loads = Mutex(0)
         let (begun, began) = AsyncStream.makeStream(of: Void.self)
         let mayEnd = Latch()
-        let reloader = Reloader {
+        let reloader = Reloader { _ in
             let number = loads.withLock { count in
                 count += 1
                 return count

@@ -12,7 +12,7 @@ import Testing
     private static let plain = "route: {receiver: a}\nreceivers: [{name: a}]"
 
     /// A connection that sends a request and does not read the response.
-    private final class SilentClient {
+    final class SilentClient {
         let descriptor: CInt
 
         init(_ address: String, _ target: String, method: String = "GET", header: String = "Host: x") {

@@ -58,7 +58,7 @@ import Testing
                 case .notification(let sent): names.append(sent.group.receiver)
                 case .alert(let alert, _, _): names.append(alert.labels["n"] ?? "")
                 case .silence(let change): names.append(change.silence.id)
-                case .config(let action): names.append(action.rawValue)
+                case .config(let action, _): names.append(action.rawValue)
                 case .member(let member): names.append(member.name)
                 }
             }
@@ -271,7 +271,7 @@ import Testing
                     sent.group.receiver + (sent.attempt?.failure == nil ? " delivered" : " failed")
                 case .alert(let alert, _, _): alert.labels["instance"] ?? ""
                 case .silence(let change): "\(change.action) by \(change.silence.createdBy)"
-                case .config(let action): action.rawValue
+                case .config(let action, _): action.rawValue
                 case .member(let member): member.name
                 }
             }

@@ -56,7 +56,7 @@ struct EndpointTableTests {
         let endpoint = try Self.endpoint(row)
         let server = try TestServer("--web.route-prefix=/am", "--web.ack-key-file")
         let match = server.app.match(Self.request(to: endpoint, prefix: "/am"))
-        let route = match.route(nil)
+        let route = match.route(Caller(named: nil))
         #expect(match.access == endpoint.access)
         #expect(route.handler == endpoint.path)
         #expect(route.isQueued == endpoint.isQueued)

@@ -12,7 +12,7 @@ struct TestServer {
     var value: Alertmanager
     var now: Now
     var configuration: ConfigurationStatus
-    var security = WebSecurity()
+    var gate: WebGate
     var passwordChecks = BasicAuthCache()
     var timeout: RequestTimeout?
     var http = HTTPMetrics()
@@ -37,6 +37,7 @@ struct TestServer {
             version: "0.34.0", revision: "abc", branch: "main", buildUser: "me", buildDate: "today",
             goVersion: "swift6.3", os: "linux", architecture: "amd64")
         var web = WebOptions(version: version, startedAt: start)
+        var security = WebSecurity()
         var options = EngineOptions(dispatchAt: now.steady)
         options.cluster = cluster
         for flag in flags {
@@ -71,6 +72,8 @@ struct TestServer {
         web.integrations = IntegrationCatalogue.known.compatibleNames
         web.perAlertnameLimit = options.perAlertnameLimit
         app = WebApp(web)
+        gate = WebGate(userHeader: web.interface.userHeader) { Self.address($0) }
+        gate.security = security
         self.file = file
         let loaded = try Self.load(file).get()
         configuration = ConfigurationStatus(
@@ -82,6 +85,25 @@ struct TestServer {
 
     struct Unknown: Error { var flag: String }
 
+    var security: WebSecurity {
+        get { gate.security }
+        set { gate.security = newValue }
+    }
+
+    /// Parses an IPv4 address.
+    static func address(_ text: String) -> IPAddress? {
+        IPAddress(text.split(separator: ".").compactMap { UInt8($0) })
+    }
+
+    /// Decides as the server does, with the password compared.
+    mutating func decide(_ request: HTTPRequest, needing access: Access) -> WebGate.Decision {
+        let decision = gate.decide(request, needing: access, passwordChecks)
+        guard case .needsBcrypt(let question) = decision else { return decision }
+        let isMatch = Bcrypt.matches(password: question.password, hash: question.hash)
+        passwordChecks.remember(question.key, isMatch: isMatch)
+        return gate.decide(request, needing: access, passwordChecks)
+    }
+
     /// Passes an input to the engine.
     mutating func take(_ input: Input) {
         let turn = value.turn([input], at: now)
@@ -92,16 +114,15 @@ struct TestServer {
     /// Answers a request and lets its duration pass.
     mutating func answer(_ request: HTTPRequest) -> HTTPResponse {
         defer { pass(pace) }
-        switch security.decide(request, passwordChecks) {
+        let match = app.match(request)
+        let caller: Caller
+        switch decide(request, needing: match.access) {
+        case .allowed(let found): caller = found
         case .denied(let answer): return answer
-        case .needsBcrypt(let question):
-            let isMatch = Bcrypt.matches(password: question.password, hash: question.hash)
-            passwordChecks.remember(question.key, isMatch: isMatch)
-            if case .denied(let answer) = security.decide(question, isMatch: isMatch) { return answer }
-        case .allowed: break
+        case .needsBcrypt: return HTTPResponse(status: 599)
         }
         if let timeout, timeout.deadline(from: now.steady) <= now.steady + pace { return timeout.response }
-        let route = app.route(request)
+        let route = match.route(caller)
         log += route.log
         if let refusal = concurrencyLimit.enter(method: request.method) { return security.marked(refusal) }
         let answer = perform(route.action)
@@ -146,7 +167,7 @@ struct TestServer {
             for case .log(let line) in turn.effects { log.append(line) }
             for case .reply(id, let reply) in turn.effects { return answer(reply) }
             return HTTPResponse(status: 599)
-        case .reload(let answer): return answer(reload())
+        case .reload(_, let answer): return answer(reload())
         case .scrape(let make):
             var process = ProcessSnapshot()
             process.cpuSeconds = 1.5

@@ -9,21 +9,24 @@ import Testing
         users: ["alice": "$2b$05$abcdefghijklmnopqrstuuLK7U1u6pVRmL7L1BBM2aS35PSZnDXlK"],
         headers: [.init("X-Frame-Options", "deny"), .init("X-Content-Type-Options", "sniff")])
 
-    private static func request(_ authorization: String?) -> HTTPRequest {
-        HTTPRequest("GET", "/", authorization.map { [("Authorization", $0)] } ?? [])
+    private static func decide(_ authorization: String?, _ cache: BasicAuthCache) -> WebGate.Decision {
+        var gate = WebGate { _ in nil }
+        gate.security = security
+        let request = HTTPRequest("GET", "/", authorization.map { [("Authorization", $0)] } ?? [])
+        return gate.decide(request, needing: .user(.read), cache)
     }
 
     /// Decides as the server does, with the passwords compared.
     private static func decision(_ authorization: String?, _ cache: inout BasicAuthCache) -> (
         Bool, asked: Bool
     ) {
-        switch security.decide(request(authorization), cache) {
+        switch decide(authorization, cache) {
         case .allowed: return (true, false)
         case .denied: return (false, false)
         case .needsBcrypt(let question):
             let isMatch = Bcrypt.matches(password: question.password, hash: question.hash)
             cache.remember(question.key, isMatch: isMatch)
-            if case .allowed = security.decide(question, isMatch: isMatch) { return (true, true) }
+            if case .allowed = decide(authorization, cache) { return (true, true) }
             return (false, true)
         }
     }
@@ -45,7 +48,7 @@ import Testing
     }
 
     @Test func `a rejection has the configured headers, and its own take precedence`() {
-        guard case .denied(let answer) = Self.security.decide(Self.request(nil), BasicAuthCache()) else {
+        guard case .denied(let answer) = Self.decide(nil, BasicAuthCache()) else {
             Issue.record("nobody passes without a password")
             return
         }
@@ -61,7 +64,7 @@ import Testing
         var keys: [BasicAuthCache.Key] = []
         for i in 0..<130 {
             let header = "Basic " + Base64.standard.encode(Array("alice:p\(i)".utf8))
-            if case .needsBcrypt(let question) = Self.security.decide(Self.request(header), cache) {
+            if case .needsBcrypt(let question) = Self.decide(header, cache) {
                 cache.remember(question.key, isMatch: false)
                 keys.append(question.key)
             }

@@ -32,6 +32,7 @@ final class FakeMachine: Sendable {
     private let output = Mutex<[Int: [UInt8]]>([:])
     private let writtenFiles = Mutex<[String: String]>([:])
     private let received = Mutex<[String]>([])
+    private let credentials = Mutex<Set<HTTPClientOptions.Authorization>>([])
 
     init(
         files: [String: String] = [:], environment: [String: String] = ["HOME": "/home"],
@@ -63,6 +64,9 @@ final class FakeMachine: Sendable {
 
     /// Method, target and body of each request, except that of the version check.
     var requests: [String] { received.withLock { $0 } }
+
+    /// The credentials of all requests.
+    var authorizations: Set<HTTPClientOptions.Authorization> { credentials.withLock { $0 } }
 
     func run(_ arguments: String...) async -> Outcome { await run(arguments) }
 
@@ -114,6 +118,7 @@ final class FakeMachine: Sendable {
                 { [self] request in
                     let body = String(decoding: request.body, as: UTF8.self)
                     let target = request.url.replacing("http://localhost:9093/api/v2", with: "")
+                    _ = credentials.withLock { $0.insert(request.options.authorization) }
                     let (status, text) = server(request.method, target, body)
                     if target != "/status" || body != "" {
                         let record = [request.method, target, body].joined(separator: " ")

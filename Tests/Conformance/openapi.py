@@ -6,6 +6,7 @@ It also fails if the file has a response or a member that the server never showe
 """
 
 import base64
+import hashlib
 import http.client
 import json
 import queue
@@ -80,6 +81,18 @@ time_intervals:
 """
 # The password is U*U.
 USERS = "basic_auth_users: {reader: '$2b$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW'}"
+ACCESS = """
+tokens: {prometheus: ['sha256:HASH']}
+proxy: {networks: [127.0.0.1], user_header: X-User, groups_header: X-Groups}
+grants:
+- {to: [token:prometheus], can: [send]}
+- {to: [group:db], can: [read]}
+- {to: [group:db], can: [silence], matchers: ['alertname=~"DiskFull|Slow"']}
+- {to: [group:db], can: [override], matchers: [alertname=DiskFull]}
+""".replace("HASH", hashlib.sha256(b"token").hexdigest())
+POLICY = """
+silence_policy: {max_duration: 1h, comment_pattern: main, require_one_of: [alertname], max_alerts: 9}
+"""
 
 
 def moment(**offset: float) -> str:
@@ -305,6 +318,22 @@ def be_refused(node: Client, link: str) -> None:
         node.send("GET", OWN + "stream", 503)
 
 
+def use_rights(member: Client) -> None:
+    """The node has an access file and a policy for silences."""
+    nobody = Client(member.server, member.contract, {})
+    sender = Client(member.server, member.contract, {"Authorization": "Bearer token"})
+    nobody.send("GET", "/-/ready")
+    nobody.send("GET", V2 + "alerts", 401)
+    sender.send("POST", V2 + "alerts", body=[alert("Blip", "batch")])
+    sender.send("GET", V2 + "alerts", 403)
+    member.send("POST", "/-/reload", 403)
+    member.post(V2 + "silences", silence("DiskFull"))
+    member.send("POST", V2 + "silences", 400, silence("Slow"))
+    member.send("POST", V2 + "silences", 403, silence("NodeDown"))
+    member.send("POST", V2 + "silences", 403, silence("DiskFull"), Sec_Fetch_Site="cross-site")
+    member.get(OWN + "bootstrap")
+
+
 def play(program: str, contract: Contract, stack: ExitStack) -> None:
     hook = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", 0), Hook))
     threading.Thread(target=hook.serve_forever, daemon=True).start()
@@ -314,11 +343,12 @@ def play(program: str, contract: Contract, stack: ExitStack) -> None:
         "DAYS", ",".join(days)
     )
 
-    def start(headers: dict[str, str], *flags: str) -> Client:
-        server = Server(program, text, ["--web.ack-key-file=ack.key", *flags])
+    def start(headers: dict[str, str], *flags: str, more: str = "") -> Client:
+        server = Server(program, text + more, ["--web.ack-key-file=ack.key", *flags])
         stack.callback(server.stop)
         server.write("ack.key", "k" * 32)
         server.write("web.yml", USERS)
+        server.write("access.yml", ACCESS)
         return Client(server.start(), contract, headers)
 
     cluster = ("--cluster.gossip-interval=20ms", "--cluster.settle-timeout=1ms")
@@ -354,6 +384,8 @@ def play(program: str, contract: Contract, stack: ExitStack) -> None:
         *("--history.retention=0s", "--web.max-streams=1"),
     )
     be_refused(restricted, link)
+    member = {"X-User": "on-call", "X-Groups": "db"}
+    use_rights(start(member, "--cluster.listen-address=", "--web.access-file=access.yml", more=POLICY))
 
 
 def main(program: str, file: str = str(ROOT / "api/openapi.yaml")) -> int:

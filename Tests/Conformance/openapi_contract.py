@@ -17,7 +17,7 @@ from openapi_spec_validator import OpenAPIV31SpecValidator
 Node = dict[str, Any]
 
 # What the response `default` stands for.
-NOT_SERVED = {401, 413, 429, 500, 503}
+NOT_SERVED = {401, 403, 413, 429, 500, 503}
 
 
 @dataclass

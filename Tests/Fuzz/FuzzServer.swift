@@ -172,12 +172,13 @@ struct FuzzServer: Sendable {
             headers.add(parts[0], parts.count > 1 ? parts[1] : "")
         }
         var value = value
-        let security = WebSecurity(users: ["a": "$2y$10$"])
+        var gate = WebGate { _ in nil }
+        gate.security = WebSecurity(users: ["a": "$2y$10$"])
         for (method, target) in [("GET", "/metrics"), ("GET", "/api/v2/alerts"), ("POST", "/api/v2/alerts")] {
             let request = HTTPRequest(
                 method: method, target: target, headers: headers, body: Array("[]".utf8))
             Self.perform(app.route(request).action, &value, now)
-            if case .allowed = security.decide(request, BasicAuthCache()) {
+            if case .allowed = gate.decide(request, needing: .user(.read), BasicAuthCache()) {
                 must(false, "no request passes without a password")
             }
         }

@@ -58,6 +58,8 @@ struct FuzzTarget: Sendable {
         FuzzTarget(name: "config-dir", summary: "several files, and variables", body: JoinedFiles.load),
         FuzzTarget(name: "web", summary: "web.yml and the defaults of the web interface", body: Files.web),
         FuzzTarget(
+            name: "access", summary: "the access file, and a request under it", body: AccessFiles.read),
+        FuzzTarget(
             name: "mesh", summary: "silences, log entries and full states of peers", body: Files.mesh),
         FuzzTarget(
             name: "packet", summary: "packets from peers, decoded and handled by a node", body: Gossip.packet),

@@ -114,6 +114,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
                     integrations: configured.integrations.map(\.reference))
             })
         settings.rotations = rotations
+        settings.silencePolicy = document.silencePolicy
         let places = SourceLocations(decoding.document)
         let unused = document.added.unused(document.receivers, used: used, places)
         var printed = section.print(document)

@@ -14,6 +14,7 @@ struct DocumentSettings: Sendable {
     var eventRecorder = EventRecorderSettings()
     /// What comes from `--config.dir`; set before the file is decoded.
     var added = AddedEntries()
+    var silencePolicy: SilencePolicy?
 
     /// The section of the whole file, with the integrations of a catalogue.
     static func section<Integration>(_ catalogue: IntegrationCatalogue<Integration>) -> Section<
@@ -39,6 +40,7 @@ struct DocumentSettings: Sendable {
                     "time_intervals", \.timeIntervals, .list(interval.type, named: "[]config.TimeInterval")),
                 Field("tracing", \.tracing, TracingSettings.section.type),
                 Field("event_recorder", \.eventRecorder, EventRecorderSettings.section.type),
+                Field("silence_policy", \.silencePolicy, .optional(SilencePolicy.section.type)).own(),
             ]
         ) { (document, _) throws(ConfigError) in
             try document.check(catalogue)

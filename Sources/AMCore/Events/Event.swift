@@ -32,7 +32,8 @@ package enum Event: Sendable {
     case alertFiredAgain(EventAlert)
     indirect case notification(NotificationEvent)
     indirect case silence(SilenceEvent)
-    case configuration(ConfigurationEvent)
+    /// With the user who asked for the reload, if one is known.
+    case configuration(ConfigurationEvent, user: String? = nil)
     case member(MemberEvent)
 
     // Only with `EventScope.all`.

@@ -45,7 +45,7 @@ package struct HistoryRecord: Sendable, Equatable {
         /// The end is nil while it fires.
         case alert(Alert, startsAt: Timestamp, endsAt: Timestamp?)
         case silence(SilenceEvent)
-        case config(ConfigurationEvent)
+        case config(ConfigurationEvent, user: String? = nil)
         case member(MemberEvent)
     }
 

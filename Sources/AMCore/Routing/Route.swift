@@ -136,6 +136,8 @@ package struct Settings: Sendable {
     package var contentHash: UInt64 = 0
     /// The share of flushes whose spans are recorded; nil: tracing is off.
     package var tracedFraction: Double?
+    /// nil: every valid silence is allowed.
+    package var silencePolicy: SilencePolicy?
     package init(
         resolveTimeout: GoDuration = .minutes(5), route: Route, inhibitRules: [InhibitRule] = [],
         timeIntervals: [NamedTimeInterval] = [], receivers: [Receiver]

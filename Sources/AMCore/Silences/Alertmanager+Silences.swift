@@ -20,9 +20,12 @@ extension Alertmanager {
             case .refused(.invalid(Self.nothingToAcknowledge)): continue
             case .refused(.invalid(let text)): return answer(request, .refused(text))
             case .refused(.notFound): return answer(request, .notFound)
-            case .create: count += 1
-            case .update: break
+            case .create(let silence, _), .update(let silence):
+                if let refusal = refusal(of: silence, replacing: part.id, posted.permission) {
+                    return answer(request, refusal)
+                }
             }
+            if case .create = decision { count += 1 }
             changes.append(decision)
         }
         guard let first = changes.compactMap({ store($0, by: .init(user: posted.user)) }).first else {
@@ -45,6 +48,23 @@ extension Alertmanager {
             known: SilenceUpdate.Known(
                 existing: draft.id.isEmpty ? nil : tables.silences[draft.id], count: count),
             rules: silenceRules, now: now.wall, newID: UUIDText.make(using: &randomSource))
+    }
+
+    /// Why a client may not store a valid silence; nil: it may.
+    /// - Parameter id: That of the silence which it changes; empty: none.
+    private func refusal(of silence: Silence, replacing id: String, _ permission: SilencePermission) -> Reply?
+    {
+        let ofOld = tables.silences[id].flatMap { permission.refusal(of: $0, isStored: true) }
+        if let text = ofOld ?? permission.refusal(of: silence, isStored: false) { return .forbidden(text) }
+        guard let policy = tables.settings.silencePolicy, !permission.overridesPolicy(for: silence) else {
+            return nil
+        }
+        let text = policy.refusal(of: silence, now: now.wall) {
+            SilencedSlots.find(silence, tables.labels, tables.alerts).count {
+                !tables.isResolved($0, at: now.wall)
+            }
+        }
+        return text.map { .refused($0) }
     }
 
     /// Returns: the silence as it is stored; nil: it was refused.
@@ -95,13 +115,18 @@ extension Alertmanager {
     }
 
     /// Expires a silence.
-    mutating func expireSilence(id: String, _ request: RequestID, user: String?) {
+    mutating func expireSilence(
+        id: String, _ request: RequestID, user: String?, _ permission: SilencePermission
+    ) {
         if let journalFailure, tables.silences[id]?.acknowledgesUpTo == nil {
             return answer(request, .notWritable(journalFailure))
         }
         guard let silence = tables.silences[id] else {
             answer(request, .notFound)
             return
+        }
+        if let text = permission.refusal(of: silence, isStored: true) {
+            return answer(request, .forbidden(text))
         }
         expire(silence, by: .init(user: user))
         answer(request, journalFailure.map { .inMemory(id: id, failure: $0) } ?? .done)

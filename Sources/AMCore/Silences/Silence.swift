@@ -114,6 +114,7 @@ package struct SilenceDraft: Sendable {
     package var warning: String?
     /// The user of the request, for the history; nil: it has none.
     package var user: String?
+    package var permission = SilencePermission.standard
     package init(
         id: String = "", matchers: [DraftMatcher], startsAt: Timestamp, endsAt: Timestamp,
         createdBy: String = "",

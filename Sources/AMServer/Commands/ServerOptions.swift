@@ -23,6 +23,7 @@ struct ServerOptions {
     var listenAddresses: [String] = []
     var usesSystemdSocket = false
     var webConfigFile = ""
+    var accessFile = ""
     var ackKeyFile = ""
     /// Whether `--web.ui-path` was given: see `DebianFlags`.
     var namesUIPath = false
@@ -171,6 +172,11 @@ extension ServerOptions {
             .string(
                 "web.config.file", \.webConfigFile, default: "",
                 help: "A file with TLS, users and headers for HTTP."),
+            .string(
+                "web.access-file", \.accessFile,
+                help:
+                    "A file that says who may do what: tokens, a proxy's users and groups, and their rights."
+            ).placeholder("FILE"),
             .string(
                 "web.ack-key-file", \.ackKeyFile,
                 help: "A file with keys, one a line, that sign acknowledgement links for messages."),

@@ -5,21 +5,24 @@ import Synchronization
 /// Reloads the configuration, one reload after the other. Requests that arrive during a reload share the next
 /// one.
 final class Reloader: Sendable {
+    private typealias Request = (user: String?, done: @Sendable (ReloadOutcome) -> Void)
+
     private struct State {
-        var waiting: [@Sendable (ReloadOutcome) -> Void] = []
+        var waiting: [Request] = []
         var isRunning = false
     }
 
     private let state = Mutex(State())
-    private let load: @Sendable () -> ReloadOutcome
+    private let load: @Sendable (_ users: [String]) -> ReloadOutcome
 
-    /// `load` runs on a thread of its own and returns when the new configuration is in force.
-    init(_ load: @escaping @Sendable () -> ReloadOutcome) { self.load = load }
+    /// `load` runs on a thread of its own and returns when the new configuration is in force. It gets the
+    /// known users who have asked for it, sorted.
+    init(_ load: @escaping @Sendable (_ users: [String]) -> ReloadOutcome) { self.load = load }
 
     /// Requests a reload. `done` gets the outcome, on any thread.
-    func request(_ done: @escaping @Sendable (ReloadOutcome) -> Void) {
+    func request(by user: String? = nil, _ done: @escaping @Sendable (ReloadOutcome) -> Void) {
         let isFirst = state.withLock { state in
-            state.waiting.append(done)
+            state.waiting.append((user, done))
             defer { state.isRunning = true }
             return !state.isRunning
         }
@@ -28,14 +31,14 @@ final class Reloader: Sendable {
 
     private func run() {
         while true {
-            let served: [@Sendable (ReloadOutcome) -> Void]? = state.withLock { state in
+            let served: [Request]? = state.withLock { state in
                 if state.waiting.isEmpty { state.isRunning = false }
                 defer { state.waiting = [] }
                 return state.isRunning ? state.waiting : nil
             }
             guard let served else { return }
-            let outcome = load()
-            for done in served { done(outcome) }
+            let outcome = load(Set(served.compactMap(\.user)).sorted())
+            for request in served { request.done(outcome) }
         }
     }
 }

@@ -87,19 +87,21 @@ final class RunningEngine: Sendable {
     /// Loads the file and returns when the new configuration is in force: the notifications of the generation
     /// before it have all been started then. Nothing changes unless the whole configuration can be loaded.
     /// Call it through a `Reloader`, which runs one reload at a time.
-    func reload() -> ReloadOutcome {
+    /// - Parameter prepare: Runs first; if it fails, so does the reload.
+    func reload(by users: [String], after prepare: () throws(LoadFailure) -> Void) -> ReloadOutcome {
         do throws(LoadFailure) {
+            try prepare()
             let configuration = try file.load(isReload: true)
             spans.use(configuration.collector)
             let generation = configurations.add(configuration)
             inbox.submitAndWait(.reload(configuration.settings, generation: generation))
             // Tokens that were issued for an earlier configuration may not be valid for this one.
             services.clients.http.forgetTokens()
-            events.reloaded(configuration)
+            events.reloaded(configuration, by: users)
             return .done
         } catch {
             configurations.loadFailed(error.text)
-            events.note(.failed)
+            events.note(.failed, by: users)
             return .failed(error.text)
         }
     }

@@ -35,12 +35,15 @@ struct EventConsumers: Sendable {
         recorder?.submit(batch)
     }
 
-    func note(_ action: ConfigurationEvent) {
-        history?.submit(EventBatch([.configuration(action)], at: SystemClock.wall()))
+    /// Each user who has asked for a shared reload gets a record.
+    func note(_ action: ConfigurationEvent, by users: [String] = []) {
+        let events = users.map { Event.configuration(action, user: $0) }
+        history?.submit(
+            EventBatch(events.isEmpty ? [.configuration(action)] : events, at: SystemClock.wall()))
     }
 
-    func reloaded(_ configuration: LoadedConfiguration) {
-        note(.reloaded)
+    func reloaded(_ configuration: LoadedConfiguration, by users: [String]) {
+        note(.reloaded, by: users)
         recorder?.configure(configuration.eventRecorder)
     }
 

@@ -61,26 +61,31 @@ final class RequestHandler: @unchecked Sendable {
             return responder.respond(HTTPResponse(status: 200))
         }
         let match = app.match(request)
-        switch accessControl.decide(request, needing: match.access, at: SystemClock.now().steady) {
+        let decision = accessControl.decide(request, needing: match.access, at: SystemClock.now().steady)
+        follow(decision, request, match, responder)
+    }
+
+    private func follow(
+        _ decision: WebAccessControl.Decision, _ request: HTTPRequest, _ match: RouteMatch,
+        _ responder: HTTPResponder
+    ) {
+        switch decision {
         case .denied(let answer): responder.respond(answer)
-        case .allowed(let security): admit(request, match, responder, security)
-        case .slow(let security, let question):
+        case .allowed(let caller, let security): admit(request, of: caller, match, responder, security)
+        case .slow(let gate, let question):
             passwords.run { [self] in
-                if let refusal = accessControl.check(security, question) {
-                    responder.respond(refusal)
-                } else {
-                    admit(request, match, responder, security)
-                }
+                let decision = accessControl.check(question, of: request, needing: match.access, gate)
+                follow(decision, request, match, responder)
             }
         }
     }
 
     private func admit(
-        _ request: HTTPRequest, _ match: RouteMatch, _ responder: HTTPResponder, _ security: WebSecurity
+        _ request: HTTPRequest, of caller: Caller, _ match: RouteMatch, _ responder: HTTPResponder,
+        _ security: WebSecurity
     ) {
         let activeRequest = ActiveRequest(
-            route: match.route(security.user(of: request)), request: request,
-            handler: self, spans: engine.spans)
+            route: match.route(caller), request: request, handler: self, spans: engine.spans)
         for line in activeRequest.route.log { log(line) }
         let finish: @Sendable (HTTPResponse) -> Void = { [self] response in
             var response = activeRequest.finished(security.marked(response), within: timeout)
@@ -92,7 +97,7 @@ final class RequestHandler: @unchecked Sendable {
             case .live(let next):
                 let watch = publisher.add(reading: { self.read($0) }) {
                     [accessControl, abort = responder.abort] in
-                    if !accessControl.stillAllows(request, allowedBy: security) { abort() }
+                    if !accessControl.stillAllows(request, needing: match.access, of: caller) { abort() }
                 }
                 response.body = .live { deliver in withExtendedLifetime(watch) { next(deliver) } }
             }
@@ -136,7 +141,7 @@ final class RequestHandler: @unchecked Sendable {
             if !engine.inbox.submit(make, reply: { finish(answer($0)) }) {
                 finish(ServerResponses.overloaded)
             }
-        case .reload(let answer): reloader.request { finish(answer($0)) }
+        case .reload(let user, let answer): reloader.request(by: user) { finish(answer($0)) }
         case .scrape(let make):
             lock.inside { metrics.scrapesInFlight += 1 }
             read { [self] reading in

@@ -8,17 +8,18 @@ import AMWeb
 import Glibc
 
 /// Applies the file of `--web.config.file`: TLS for the server, and users, headers and rate limit for each
-/// request. The file is read again whenever it has changed.
+/// request. The file is read again whenever it has changed. Also keeps the rules of `--web.access-file`,
+/// which change only at a reload.
 final class WebAccessControl: @unchecked Sendable {
     // Safe: all mutable state is accessed only under the lock.
 
     /// Whether a request is allowed.
     enum Decision {
         /// The request is allowed; its response gets the headers of these settings.
-        case allowed(WebSecurity)
+        case allowed(Caller, WebSecurity)
         case denied(HTTPResponse)
         /// A password has to be checked, which is slow: `check` does it.
-        case slow(WebSecurity, WebSecurity.PasswordCheck)
+        case slow(WebGate, WebSecurity.PasswordCheck)
     }
 
     private let lock = ConditionLock()
@@ -26,7 +27,7 @@ final class WebAccessControl: @unchecked Sendable {
     private let log: @Sendable (LogLine) -> Void
     private var stamp = FileStamp()
     private var loaded: Result<WebConfiguration, ConfigError>
-    private var security = WebSecurity()
+    private var gate: WebGate
     private var cache = BasicAuthCache()
     private var bucket: TokenBucket?
     /// The TLS settings that were returned last, and their source.
@@ -39,9 +40,12 @@ final class WebAccessControl: @unchecked Sendable {
         var tls: ServerTLS
     }
 
-    /// Reads the file for the first time. An empty path: no file, and every request is allowed.
+    /// Reads the file for the first time. An empty path: there is none.
     /// Throws: `ConfigError` with the text that Alertmanager writes.
-    init(path: String, log: @escaping @Sendable (LogLine) -> Void) throws(ConfigError) {
+    init(path: String, userHeader: String = "", log: @escaping @Sendable (LogLine) -> Void)
+        throws(ConfigError)
+    {
+        gate = WebGate(userHeader: userHeader) { IPAddress($0) }
         self.path = path
         self.log = log
         guard !path.isEmpty else {
@@ -61,7 +65,8 @@ final class WebAccessControl: @unchecked Sendable {
         _ options: ServerOptions, log: @escaping @Sendable (LogLine) -> Void
     ) throws(StartFailure) -> WebAccessControl {
         do throws(ConfigError) {
-            return try WebAccessControl(path: options.webConfigFile, log: log)
+            return try WebAccessControl(
+                path: options.webConfigFile, userHeader: options.interface.userHeader, log: log)
         } catch {
             log(LogLine(.error, "Listen error", [LogField("err", error.text)]))
             throw StartFailure("alertmanager: HTTP listener failed: \(error.text)")
@@ -93,7 +98,7 @@ final class WebAccessControl: @unchecked Sendable {
 
     private var rateLimitLine: LogLine? {
         lock.inside {
-            guard let limit = security.rateLimit, limit.interval > .zero else { return nil }
+            guard let limit = gate.security.rateLimit, limit.interval > .zero else { return nil }
             return LogLine(
                 .info, "Rate Limiter is enabled.",
                 [LogField("burst", .int(limit.burst)), LogField("interval", .duration(limit.interval))])
@@ -134,41 +139,52 @@ final class WebAccessControl: @unchecked Sendable {
         }
     }
 
+    /// Puts the rules of the access file into force.
+    func use(_ rules: AccessRules?) { lock.inside { gate.rules = rules } }
+
     /// Whether a request is allowed.
     func decide(_ request: HTTPRequest, needing access: Access, at now: SteadyTime) -> Decision {
-        guard !path.isEmpty else { return .allowed(WebSecurity()) }
-        return lock.inside {
+        lock.inside {
             refresh()
             if case .failure(let error) = loaded {
                 log(LogLine(.error, "Unable to parse configuration", [LogField("err", error.text)]))
                 return .denied(ServerResponses.misconfigured)
             }
             if bucket?.allow(at: now) == false { return .denied(WebSecurity.tooManyRequests) }
-            if access.isSigned { return .allowed(security) }
-            switch security.decide(request, cache) {
-            case .allowed: return .allowed(security)
-            case .denied(let answer): return .denied(answer)
-            case .needsBcrypt(let question): return .slow(security, question)
-            }
+            return Self.decide(request, access, gate, cache)
         }
     }
 
-    /// Whether the user of a request that is still being answered may go on. While the file is invalid, the
+    /// Whether the caller of a request that is still being answered may go on. While a file is invalid, the
     /// last valid one decides.
-    func stillAllows(_ request: HTTPRequest, allowedBy earlier: WebSecurity) -> Bool {
+    func stillAllows(_ request: HTTPRequest, needing access: Access, of caller: Caller) -> Bool {
         lock.inside {
             refresh()
-            return security.stillAllows(request, allowedBy: earlier)
+            return gate.stillAllows(request, needing: access, of: caller)
         }
     }
 
-    /// Checks a password. This is slow by design, so it must not run on the event loop.
-    /// Returns: the response that refuses the request; nil: it is allowed.
-    func check(_ security: WebSecurity, _ question: WebSecurity.PasswordCheck) -> HTTPResponse? {
+    /// Checks a password, and decides with the result. This is slow by design, so it must not run on the
+    /// event loop.
+    func check(
+        _ question: WebSecurity.PasswordCheck, of request: HTTPRequest, needing access: Access,
+        _ gate: WebGate
+    ) -> Decision {
         let isMatch = Bcrypt.matches(password: question.password, hash: question.hash)
-        lock.inside { cache.remember(question.key, isMatch: isMatch) }
-        if case .denied(let answer) = security.decide(question, isMatch: isMatch) { return answer }
-        return nil
+        return lock.inside {
+            cache.remember(question.key, isMatch: isMatch)
+            return Self.decide(request, access, gate, cache)
+        }
+    }
+
+    private static func decide(
+        _ request: HTTPRequest, _ access: Access, _ gate: WebGate, _ cache: BasicAuthCache
+    ) -> Decision {
+        switch gate.decide(request, needing: access, cache) {
+        case .allowed(let caller): .allowed(caller, gate.security)
+        case .denied(let answer): .denied(answer)
+        case .needsBcrypt(let question): .slow(gate, question)
+        }
     }
 
     private func refresh() {
@@ -191,13 +207,13 @@ final class WebAccessControl: @unchecked Sendable {
         let limit = configuration.rateLimit
         let fields = configuration.http.headers.sorted { $0.key < $1.key }
         let hasLimit = limit.interval > .zero
-        let before = security.rateLimit
-        security = WebSecurity(
+        let before = gate.security.rateLimit
+        gate.security = WebSecurity(
             users: configuration.users.mapValues(\.revealed),
             headers: fields.map { HTTPFields.Field($0.key, $0.value) },
             rateLimit: hasLimit ? .init(interval: limit.interval, burst: Int(limit.burst)) : nil)
-        if security.rateLimit != before {
-            bucket = security.rateLimit.map { TokenBucket($0, at: SystemClock.now().steady) }
+        if gate.security.rateLimit != before {
+            bucket = gate.security.rateLimit.map { TokenBucket($0, at: SystemClock.now().steady) }
         }
     }
 }

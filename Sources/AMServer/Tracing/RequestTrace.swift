@@ -92,7 +92,7 @@ struct RequestTrace: Sendable {
             batch.trace = parent
             return .alerts(batch, id)
         case .setSilence: change = parent.begin("silences.Set")
-        case .expireSilence(let id, _, _):
+        case .expireSilence(let id, _, _, _):
             change = parent.begin("silences.Expire")
             change?.attributes["alerting.silence.id"] = .text(bounded(id))
         default: break

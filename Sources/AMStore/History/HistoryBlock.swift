@@ -78,7 +78,9 @@ final class HistoryBlock {
             let alert = alert(&fields)
             return .alert(alert, startsAt: fields.moment(), endsAt: alert.isResolved ? fields.moment() : nil)
         case .silence: return silence(&fields).map { .silence($0) }
-        case .config: return ConfigurationEvent(rawValue: text(&fields)).map { .config($0) }
+        case .config:
+            guard let action = ConfigurationEvent(rawValue: text(&fields)) else { return nil }
+            return .config(action, user: fields.hasMore ? text(&fields) : nil)
         case .member:
             return .member(
                 MemberEvent(hasJoined: fields.byte() == 1, name: text(&fields), address: text(&fields)))

@@ -120,7 +120,9 @@ private struct RecordEncoder {
             SilenceRowCodec.write(change.silence, to: &row)
             fields.piece(row)
             add(change.actor)
-        case .configuration(let action): add(action.rawValue)
+        case .configuration(let action, let user):
+            add(action.rawValue)
+            if let user { add(Truncate.bytes(user, Self.longestText).text) }
         case .member(let member):
             fields.byte(member.hasJoined ? 1 : 0)
             add(member.name)

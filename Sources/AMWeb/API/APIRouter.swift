@@ -16,14 +16,18 @@ struct APIRouter {
         let endpoints = Endpoint.apiV2.filter { Self.matches($0, bare) }
         let handler = handlerLabel(isKnown: !endpoints.isEmpty)
         if CrossOrigin.isPreflight(request) {
-            return RouteMatch(
-                WebRoute(.answer(CrossOrigin.preflight(request)), handler: handler, isAPI: true))
+            return RouteMatch(.open) { caller in
+                WebRoute(.answer(caller.origin.preflight(request)), handler: handler, isAPI: true)
+            }
         }
         guard let endpoint = endpoints.first(where: { $0.method == request.method }) else {
-            return RouteMatch(marked(WebRoute(.answer(refusal(endpoints))), handler))
+            return RouteMatch(.user(.read)) {
+                marked(WebRoute(.answer(refusal(endpoints))), handler, $0.origin)
+            }
         }
-        return RouteMatch(endpoint.access) { user in
-            marked(serve(endpoint, String(bare.dropFirst(endpoint.stem.count)), user), handler)
+        return RouteMatch(endpoint.access) { caller in
+            marked(
+                serve(endpoint, String(bare.dropFirst(endpoint.stem.count)), caller), handler, caller.origin)
         }
     }
 
@@ -40,13 +44,13 @@ struct APIRouter {
             ?? (isKnown ? path : Endpoint.v2Root + "*")
     }
 
-    private func serve(_ endpoint: Endpoint, _ escaped: String, _ user: String?) -> WebRoute {
+    private func serve(_ endpoint: Endpoint, _ escaped: String, _ caller: Caller) -> WebRoute {
         if request.method == "GET", !MediaType.acceptsJSON(request) {
             let text = "unsupported media type requested, only [application/json] are available"
             return WebRoute(.answer(Responses.framework(406, text)))
         }
         let parameter = URLEscape.decodePathSegment(escaped) ?? escaped
-        return endpoint.route(EndpointCall(app, request, target, parameter: parameter, user: user))
+        return endpoint.route(EndpointCall(app, request, target, parameter: parameter, caller: caller))
     }
 
     /// The response if none of the endpoints of the path has the request's method.
@@ -60,11 +64,11 @@ struct APIRouter {
     }
 
     /// The route with the headers and the compression of this API.
-    private func marked(_ route: WebRoute, _ handler: String) -> WebRoute {
+    private func marked(_ route: WebRoute, _ handler: String, _ origin: CrossOrigin) -> WebRoute {
         let hasOrigin = request.headers["Origin"] != nil
         let isGzipWanted = request.method == "GET" && Compression.isWanted(request)
         let action = route.action.mapAnswer { answer in
-            let marked = CrossOrigin.mark(answer, hasOrigin: hasOrigin)
+            let marked = origin.mark(answer, hasOrigin: hasOrigin)
             return isGzipWanted ? Compression.compress(marked) : marked
         }
         return WebRoute(action, handler: handler, isAPI: true, log: route.log)

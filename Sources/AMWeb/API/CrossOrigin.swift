@@ -1,16 +1,34 @@
 internal import AMBytes
 
 /// What scripts on other web pages may do with the API. Source: rs/cors with Alertmanager's defaults.
-enum CrossOrigin {
-    private static let methods: Set<String> = ["GET", "HEAD", "POST"]
-    private static let headers = ["accept", "content-type", "x-requested-with"]
+enum CrossOrigin: Sendable, Equatable {
+    /// There is no access file: every page may call the API, without credentials.
+    case any
+    /// The access file lists this origin of the request. Its pages may do what their user may.
+    case listed(String)
+    case refused
+
+    init(_ request: HTTPRequest, listed origins: Set<String>) {
+        self = request.headers["Origin"].flatMap { origins.contains($0) ? .listed($0) : nil } ?? .refused
+    }
 
     static func isPreflight(_ request: HTTPRequest) -> Bool {
         request.method == "OPTIONS" && !(request.headers["Access-Control-Request-Method"] ?? "").isEmpty
     }
 
+    /// Whether a browser sends a request that may change something for a page of another origin. Other
+    /// clients send neither header. Source: Go net/http CrossOriginProtection.
+    /// - Parameter isLink: Whether it is for the page of a link, which tells no referrer and so no origin.
+    static func isChangeFromElsewhere(_ request: HTTPRequest, isLink: Bool) -> Bool {
+        if ["GET", "HEAD", "OPTIONS"].contains(request.method) { return false }
+        if let site = request.headers["Sec-Fetch-Site"] { return site != "same-origin" && site != "none" }
+        guard let origin = request.headers["Origin"], !isLink || origin != "null" else { return false }
+        let host = request.headers["Host"] ?? ""
+        return !["http://", "https://"].contains { origin.equalsIgnoringASCIICase($0 + host) }
+    }
+
     /// The response to a preflight request.
-    static func preflight(_ request: HTTPRequest) -> HTTPResponse {
+    func preflight(_ request: HTTPRequest) -> HTTPResponse {
         var answer = Responses.empty(204)
         answer.headers.add(
             "Vary", "Origin, Access-Control-Request-Method, Access-Control-Request-Headers")
@@ -19,14 +37,33 @@ enum CrossOrigin {
         guard request.headers["Origin"] != nil, methods.contains(method), areKnown(asked) else {
             return answer
         }
-        answer.headers.add("Access-Control-Allow-Origin", "*")
+        allow(&answer)
         answer.headers.add("Access-Control-Allow-Methods", method)
         if !asked.isEmpty { answer.headers.add("Access-Control-Allow-Headers", asked) }
         return answer
     }
 
+    /// Adds the headers that every response of the API has.
+    func mark(_ response: HTTPResponse, hasOrigin: Bool) -> HTTPResponse {
+        var marked = response
+        if hasOrigin { allow(&marked) }
+        marked.headers["Cache-Control"] = "no-store"
+        marked.headers["Vary"] = "Origin"
+        return marked
+    }
+
+    private var methods: [String] {
+        switch self {
+        case .any: ["GET", "HEAD", "POST"]
+        case .listed: ["GET", "HEAD", "POST", "DELETE"]
+        case .refused: []
+        }
+    }
+
     /// Whether all headers are allowed; they must be in lower case and sorted, as browsers send them.
-    private static func areKnown(_ asked: String) -> Bool {
+    private func areKnown(_ asked: String) -> Bool {
+        let headers =
+            ["accept"] + (self == .any ? [] : ["authorization"]) + ["content-type", "x-requested-with"]
         var next = 0
         for name in asked.split(separator: ",").map({ $0.trimmingBlanks() }) where !name.isEmpty {
             guard let at = headers[next...].firstIndex(of: name) else { return false }
@@ -35,12 +72,13 @@ enum CrossOrigin {
         return true
     }
 
-    /// Adds the headers that every response of the API has.
-    static func mark(_ response: HTTPResponse, hasOrigin: Bool) -> HTTPResponse {
-        var marked = response
-        if hasOrigin { marked.headers["Access-Control-Allow-Origin"] = "*" }
-        marked.headers["Cache-Control"] = "no-store"
-        marked.headers["Vary"] = "Origin"
-        return marked
+    private func allow(_ response: inout HTTPResponse) {
+        switch self {
+        case .any: response.headers["Access-Control-Allow-Origin"] = "*"
+        case .listed(let origin):
+            response.headers["Access-Control-Allow-Origin"] = origin
+            response.headers["Access-Control-Allow-Credentials"] = "true"
+        case .refused: break
+        }
     }
 }

@@ -26,9 +26,10 @@ extension HistoryRecord {
             if case .user(let name) = change.actor { out.text("changedBy", name) }
             out.boolIfTrue("byServer", change.actor == .server)
             out.add(change.silence)
-        case .config(let action):
+        case .config(let action, let user):
             begin(.config)
             out.text("action", action.rawValue)
+            out.textIfAny("changedBy", user ?? "")
         case .member(let member):
             begin(.member)
             out.text("action", member.hasJoined ? "joined" : "left")

@@ -8,8 +8,8 @@ enum ManagementEndpoint {
     }
 
     /// POST /-/reload.
-    static func reload(_: inout EndpointCall) -> WebAction {
-        .reload { outcome in
+    static func reload(_ call: inout EndpointCall) -> WebAction {
+        .reload(user: call.caller.name) { outcome in
             switch outcome {
             case .done: Responses.empty(200)
             case .failed(let text): Responses.error(500, "failed to reload config: " + text)

@@ -66,6 +66,7 @@ enum PostAlerts {
         case .alerts(let refusals) where !refusals.isEmpty:
             Responses.problem(400, refusals.joined(separator: "\n"))
         case .refused(let text): Responses.problem(400, text)
+        case .forbidden(let text): Responses.problem(403, text)
         case .unavailable(let text): Responses.problem(503, text)
         case .alerts, .done, .silence, .inMemory, .notFound: Responses.empty(200)
         }

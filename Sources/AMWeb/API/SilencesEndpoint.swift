@@ -40,12 +40,14 @@ enum SilencesEndpoint {
 
     /// DELETE /silence/{id}.
     static func delete(_ call: inout EndpointCall) -> WebAction {
-        let (id, actor) = (call.parameter, call.actor)
+        let (id, caller) = (call.parameter, call.caller)
         guard UUIDForm.isValid(id) else { return .answer(invalid(id: id)) }
-        return .input({ .expireSilence(id: id, $0, user: actor) }) { reply in
+        return .input({ .expireSilence(id: id, $0, user: caller.name, permission: caller.silences) }) {
+            reply in
             switch reply {
             case .notFound: Responses.empty(404)
             case .refused(let text): Responses.problem(500, text)
+            case .forbidden(let text): Responses.problem(403, text)
             case .unavailable(let text): Responses.problem(503, text)
             case .inMemory(_, let failure): Responses.warning(notKept(failure), beside: Responses.empty(200))
             case .done, .alerts, .silence: Responses.empty(200)
@@ -53,18 +55,18 @@ enum SilencesEndpoint {
         }
     }
 
-    /// POST /silences. A user whom the proxy names replaces the posted author.
+    /// POST /silences. The `author` of the caller replaces the posted author.
     static func post(_ call: inout EndpointCall) -> WebAction {
-        let (request, actor) = (call.request, call.actor)
-        let user = call.options.interface.user(of: request)
+        let (request, caller) = (call.request, call.caller)
         if let refusal = RequestBody.problem(request, name: "silence") { return .answer(refusal) }
         return .decode { context in
             do throws(BodyFault) {
                 switch try SilenceDecoder.decode(request.body) {
                 case .refused(let fault): return .answer(Responses.schema(fault))
                 case .draft(var draft):
-                    draft.createdBy = user ?? draft.createdBy
-                    draft.user = actor
+                    draft.createdBy = caller.author ?? draft.createdBy
+                    draft.user = caller.name
+                    draft.permission = caller.silences
                     draft.warning = draft.contradiction
                     if let text = draft.requestError(now: context.now.wall) {
                         return .answer(Responses.problem(400, text))
@@ -90,6 +92,7 @@ enum SilencesEndpoint {
         case .inMemory(let id, let failure): return answer(.silence(id: id), warning: notKept(failure))
         case .notFound: return Responses.problem(404, "silence not found")
         case .refused(let text): return Responses.problem(400, text)
+        case .forbidden(let text): return Responses.problem(403, text)
         case .unavailable(let text): return Responses.problem(503, text)
         case .done, .alerts: return Responses.empty(200)
         }

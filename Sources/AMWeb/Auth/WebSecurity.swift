@@ -5,7 +5,7 @@ package import AMText
 /// What the web configuration file requires of every request.
 /// Source: prometheus/exporter-toolkit web/handler.go.
 package struct WebSecurity: Sendable, Equatable {
-    /// Users with their bcrypt hashes; if there is any, all paths require authentication.
+    /// Users with their bcrypt hashes; if there is any, and no access file, all paths need one.
     package var users: [String: String]
     /// Headers of every response except for those of the rate limit.
     package var headers: [HTTPFields.Field]
@@ -32,17 +32,6 @@ package struct WebSecurity: Sendable, Equatable {
         self.rateLimit = rateLimit
     }
 
-    /// Whether a request is authenticated.
-    package enum Decision: Sendable {
-        /// The request may pass; also if there are no users.
-        case allowed
-        /// The request is rejected with this response.
-        case denied(HTTPResponse)
-        /// The password must be compared with a hash, which is slow: call `Bcrypt.matches` off the event
-        /// loop, pass the result to `BasicAuthCache.remember`, and decide again by `decide(_:isMatch:)`.
-        case needsBcrypt(PasswordCheck)
-    }
-
     /// A password that must be compared with a hash.
     package struct PasswordCheck: Sendable, Equatable {
         package var password: String
@@ -56,37 +45,17 @@ package struct WebSecurity: Sendable, Equatable {
     /// The hash with which the passwords of unknown users are compared. No password matches it.
     private static let nobody = "$2b$10$N0b0dyHasThisPasswordul6vN2AqhpBG04s3D441lMW0SU5t9D3K"
 
-    /// Whether a request may pass.
-    package func decide(_ request: HTTPRequest, _ cache: BasicAuthCache) -> Decision {
-        if users.isEmpty { return .allowed }
-        guard let (user, password) = BasicCredentials.read(request) else { return .denied(unauthorized) }
-        let known = users[user]
-        let hash = known ?? Self.nobody
+    /// The user that a request names, and the comparison that proves it; nil: it names none.
+    func passwordCheck(of request: HTTPRequest) -> (user: String, check: PasswordCheck)? {
+        guard let (user, password) = BasicCredentials.read(request) else { return nil }
+        let hash = users[user] ?? Self.nobody
         let key = BasicAuthCache.Key(user: user, hash: hash, password: password)
-        if let isMatch = cache[key] { return isMatch && known != nil ? .allowed : .denied(unauthorized) }
-        return .needsBcrypt(
-            PasswordCheck(password: password, hash: hash, isKnownUser: known != nil, key: key))
+        return (
+            user, PasswordCheck(password: password, hash: hash, isKnownUser: users[user] != nil, key: key)
+        )
     }
 
-    /// Whether the request may pass, after the password was compared.
-    package func decide(_ question: PasswordCheck, isMatch: Bool) -> Decision {
-        question.isKnownUser && isMatch ? .allowed : .denied(unauthorized)
-    }
-
-    /// Whether a request that earlier settings have allowed is allowed by these too: its user still exists
-    /// and has the same password.
-    package func stillAllows(_ request: HTTPRequest, allowedBy earlier: WebSecurity) -> Bool {
-        if users.isEmpty { return true }
-        guard let user = BasicCredentials.read(request)?.user, let hash = users[user] else { return false }
-        return earlier.users[user] == hash
-    }
-
-    /// The user of a request that `decide` has allowed; nil: no user is required, so none was checked.
-    package func user(of request: HTTPRequest) -> String? {
-        users.isEmpty ? nil : BasicCredentials.read(request)?.user
-    }
-
-    private var unauthorized: HTTPResponse {
+    var unauthorized: HTTPResponse {
         var answer = Responses.error(401, "Unauthorized")
         answer.headers.add("WWW-Authenticate", "Basic")
         return marked(answer)

@@ -1,4 +1,3 @@
-package import AMBytes
 package import AMText
 
 /// What the operator has chosen for the web interface, and what it shows of the server's flags.
@@ -21,9 +20,4 @@ package struct InterfaceOptions: Sendable {
     package var storagePath = ""
 
     package init() {}
-
-    /// The user that the proxy has named. The last header counts: a proxy may add its own to the client's.
-    package func user(of request: HTTPRequest) -> String? {
-        request.headers.values(userHeader).last.flatMap { $0.isEmpty ? nil : $0 }
-    }
 }

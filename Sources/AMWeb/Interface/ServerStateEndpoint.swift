@@ -6,13 +6,15 @@ internal import AMText
 enum ServerStateEndpoint {
     /// GET /api/amserver/v1/bootstrap.
     static func bootstrap(_ call: inout EndpointCall) -> WebAction {
-        let (app, request) = (call.app, call.request)
+        let (app, caller) = (call.app, call.caller)
         let interface = app.options.interface
         return .read { context in
             var out = head(context)
             out.texts("features", Endpoint.features(of: app, context.view))
             out.bool("readOnly", interface.isReadOnly)
-            out.textIfAny("user", interface.user(of: request) ?? "")
+            out.textIfAny("user", caller.author ?? "")
+            addRights(of: caller, isReadOnly: interface.isReadOnly, to: &out)
+            if let policy = context.view.settings.silencePolicy { out.object("silencePolicy", json(policy)) }
             out.counts(
                 "limits",
                 ["maxSilences": interface.maxSilences, "maxSilenceSizeBytes": interface.maxSilenceBytes])
@@ -34,6 +36,33 @@ enum ServerStateEndpoint {
             out.object("flags", JSONObject(sorting: options.interface.flags.map { ($0.key, $0.value) }))
             return Responses.json(200, out.body())
         }
+    }
+
+    private static func addRights(of caller: Caller, isReadOnly: Bool, to out: inout JSONObject) {
+        let rights = caller.rights.subtracting(isReadOnly ? [.silence, .override] : [])
+        out.texts("can", rights.map(\.rawValue).sorted())
+        let all = [(Access.Right.silence, caller.silences.scopes), (.override, caller.silences.overrides)]
+        let confined = all.filter { rights.contains($0.0) && $0.1 != [[]] }
+        guard !confined.isEmpty else { return }
+        var members = JSONObject()
+        for (right, scopes) in confined {
+            let objects = scopes.map { matchers in
+                var scope = JSONObject()
+                scope.objects("matchers", matchers.map { JSONObject(matcher: $0) })
+                return scope
+            }
+            members.objects(right.rawValue, objects)
+        }
+        out.object("confinedTo", members)
+    }
+
+    private static func json(_ policy: SilencePolicy) -> JSONObject {
+        var out = JSONObject()
+        if let duration = policy.maxDuration { out.number("maxDuration", duration.inSeconds) }
+        out.textIfAny("commentPattern", policy.commentPattern?.pattern ?? "")
+        if !policy.requiredLabels.isEmpty { out.texts("requireOneOf", policy.requiredLabels) }
+        if let count = policy.maxAlerts { out.integer("maxAlerts", count) }
+        return out
     }
 
     private static func head(_ context: ResponseContext) -> JSONObject {

@@ -12,11 +12,14 @@ struct AckEndpoint {
     private let options: WebOptions
     private let request: HTTPRequest
     private let token: String
+    /// The person whom a proxy has named.
+    private let user: String?
 
     private init(_ call: EndpointCall) {
         options = call.options
         request = call.request
         token = call.parameter
+        user = call.caller.author
     }
 
     static func get(_ call: inout EndpointCall) -> WebAction {
@@ -41,10 +44,7 @@ struct AckEndpoint {
         }
         return .inspect { context in
             let now = context.now.wall
-            let page = AckPage(
-                linked: LinkedAlerts(link, in: context.view, at: now),
-                user: options.interface.user(of: request),
-                now: now)
+            let page = AckPage(linked: LinkedAlerts(link, in: context.view, at: now), user: user, now: now)
             if let absence = page.linked.absence {
                 return .answer(page.nothing(absence, isPressed: isPressed))
             }
@@ -67,6 +67,7 @@ struct AckEndpoint {
             case .refused(Alertmanager.nothingToAcknowledge), .notFound, .done, .alerts:
                 page.question(409, problem: "the alerts have changed meanwhile; open the link again")
             case .refused(let text): page.question(400, problem: text)
+            case .forbidden(let text): page.question(403, problem: text)
             case .unavailable(let text): page.question(503, problem: text)
             }
         }
@@ -96,7 +97,7 @@ struct AckEndpoint {
                 sizeLimit: options.interface.maxSilenceBytes)
         else { throw APIError(text: "these alerts have neither a common label nor names") }
         var named = draft
-        named.user = options.interface.user(of: request)
+        named.user = user
         return named
     }
 }

@@ -1,24 +1,22 @@
-/// Who may make a request, and what it does. Every endpoint declares this.
-package enum Access: Sendable, Equatable {
-    package enum Right: String, Sendable {
-        /// Changes nothing.
-        case read
-        /// Posts alerts.
-        case send
-        /// Creates, changes or expires silences and acknowledgements. `--web.read-only` refuses it.
-        case silence
-        /// Loads the configuration again.
-        case reload
-    }
+package import AMCore
 
-    /// A user of the web configuration file; anybody, if it has no users.
+/// Who may make a request, and what it does. Every endpoint declares this, and `WebGate` enforces it.
+package enum Access: Sendable, Equatable {
+    package typealias Right = AccessRules.Right
+
+    /// A caller with this right. Without an access file: a user of the web configuration file, or anybody if
+    /// it has no users.
     case user(Right)
     /// Whoever has the link. The endpoint checks the signature in its path, and no user is asked for.
     case signed(Right)
+    /// Probes and preflight requests, whose senders have no credentials. Without an access file they need a
+    /// user, as with Alertmanager.
+    case open
 
     package var right: Right {
         switch self {
         case .user(let right), .signed(let right): right
+        case .open: .read
         }
     }
 

@@ -60,10 +60,10 @@ extension Endpoint {
 
     /// `PageRouter` finds these.
     static let management = [
-        Endpoint(.get, "/-/healthy", access: .user(.read), isProbe: true, ManagementEndpoint.probe),
-        Endpoint(.head, "/-/healthy", access: .user(.read), isProbe: true, ManagementEndpoint.probe),
-        Endpoint(.get, "/-/ready", access: .user(.read), isProbe: true, ManagementEndpoint.probe),
-        Endpoint(.head, "/-/ready", access: .user(.read), isProbe: true, ManagementEndpoint.probe),
+        Endpoint(.get, "/-/healthy", access: .open, ManagementEndpoint.probe),
+        Endpoint(.head, "/-/healthy", access: .open, ManagementEndpoint.probe),
+        Endpoint(.get, "/-/ready", access: .open, ManagementEndpoint.probe),
+        Endpoint(.head, "/-/ready", access: .open, ManagementEndpoint.probe),
         Endpoint(.post, "/-/reload", access: .user(.reload), ManagementEndpoint.reload),
         Endpoint(.get, "/metrics", access: .user(.read), ManagementEndpoint.metrics),
     ]

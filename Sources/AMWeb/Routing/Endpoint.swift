@@ -40,10 +40,8 @@ struct Endpoint: Sendable {
     private let isOfOwnAPI: Bool
     private let handler: Handler
 
-    /// - Parameter isProbe: Whether it is a health check. One that is refused because others read would have
-    ///   a healthy server restarted.
     init(
-        _ method: Method, _ path: String, access: Access, feature: Feature? = nil, isProbe: Bool = false,
+        _ method: Method, _ path: String, access: Access, feature: Feature? = nil,
         _ handler: @escaping Handler
     ) {
         self.method = method.rawValue
@@ -53,7 +51,8 @@ struct Endpoint: Sendable {
         self.handler = handler
         stem = String(path.prefix { $0 != ":" && $0 != "{" })
         isOfOwnAPI = path.hasPrefix(Self.ownRoot)
-        isQueued = isOfOwnAPI || isProbe
+        // A probe that is refused because others read would have a healthy server restarted.
+        isQueued = isOfOwnAPI || access == .open
     }
 
     var hasParameter: Bool { stem != path }
@@ -98,22 +97,18 @@ struct EndpointCall {
     let request: HTTPRequest
     /// The value of the path's parameter; empty if it has none.
     let parameter: String
-    /// The user of basic authentication, if one was checked.
-    let basicUser: String?
+    let caller: Caller
     var reader: QueryReader
 
-    init(_ app: WebApp, _ request: HTTPRequest, _ target: RequestTarget, parameter: String, user: String?) {
+    init(_ app: WebApp, _ request: HTTPRequest, _ target: RequestTarget, parameter: String, caller: Caller) {
         self.app = app
         self.request = request
         self.parameter = parameter
-        basicUser = user
+        self.caller = caller
         reader = QueryReader(dialect: app.options.dialect, query: QueryParameters(target.query))
     }
 
     var options: WebOptions { app.options }
     var query: QueryParameters { reader.query }
     var revalidation: Revalidation { Revalidation(request, options) }
-
-    /// Whom the history names for a change.
-    var actor: String? { options.interface.user(of: request) ?? basicUser }
 }

@@ -17,9 +17,8 @@ enum LinkRouter {
             }
         }
         let token = String(target.path.dropFirst(prefix.count + endpoint.stem.count))
-        // No password is checked for a link, so a user that the request names does not count.
-        return RouteMatch(endpoint.access) { _ in
-            endpoint.route(EndpointCall(app, request, target, parameter: token, user: nil))
+        return RouteMatch(endpoint.access) { caller in
+            endpoint.route(EndpointCall(app, request, target, parameter: token, caller: caller))
         }
     }
 }

@@ -61,8 +61,8 @@ struct PageRouter {
             return RouteMatch(.user(.read)) { _ in serve(known, path) }
         }
         let parameter = path.dropFirst(prefix.count + known.path.count).prefix { $0 != "/" }
-        return RouteMatch(endpoint.access) { user in
-            endpoint.route(EndpointCall(app, request, target, parameter: String(parameter), user: user))
+        return RouteMatch(endpoint.access) { caller in
+            endpoint.route(EndpointCall(app, request, target, parameter: String(parameter), caller: caller))
         }
     }
 

@@ -158,9 +158,11 @@ extension Simulation {
         var inputs: [Input] = []
         while let silence = silences.last, silence.window.from <= now.wall {
             silences.removeLast()
-            let draft = SilenceDraft(
+            var draft = SilenceDraft(
                 matchers: silence.matchers, startsAt: silence.window.from, endsAt: silence.window.to,
                 createdBy: silence.createdBy, comment: silence.comment, annotations: silence.annotations)
+            // A suite says which silences exist, whoever was allowed to make them.
+            draft.permission = .unlimited
             if let text = draft.requestError(now: now.wall) {
                 outcome.refusals.append(SourceError(silence.place, text))
             } else {

@@ -58,11 +58,15 @@ extension OutputFormats {
                 [times] + Self.people(record, action, silence) + [isExtended ? silence.id : ""]
             )
         case .config("loaded"): return (.init("server started"), "", [])
-        case .config("failed"): return (.init("reload failed", .red), "", [])
-        case .config(let action): return (.init(action), "", [])
+        case .config("failed"): return (.init("reload failed", .red), "", Self.requester(record))
+        case .config(let action): return (.init(action), "", Self.requester(record))
         case .member(let action, let name, let address): return (.init("member " + action), name, [address])
         case .other(let kind): return (.init(kind), "", [])
         }
+    }
+
+    private static func requester(_ record: APIHistoryRecord) -> [String] {
+        record.changedBy.isEmpty ? [] : ["by " + record.changedBy]
     }
 
     /// Who changed a silence, then its author and comment. The author must not seem to have ended it.

@@ -80,7 +80,8 @@ extension EngineScene {
         let id = request()
         turn([.setSilence(draft, id)])
         switch replies[id] {
-        case .silence(let text), .refused(let text), .unavailable(let text), .inMemory(let text, _):
+        case .silence(let text), .refused(let text), .forbidden(let text), .unavailable(let text),
+            .inMemory(let text, _):
             return text
         default: return ""
         }

@@ -1,0 +1,57 @@
+package import AMBytes
+
+/// The file of `--web.access-file`. AMConfig reads it and AMWeb applies it; the engine does not know it.
+package struct AccessRules: Sendable {
+    /// What a caller may do.
+    package enum Right: String, Sendable, CaseIterable {
+        /// Posts alerts.
+        case send
+        /// Changes nothing.
+        case read
+        /// Creates, changes or expires silences and acknowledgements. `--web.read-only` refuses it.
+        case silence
+        /// Makes silences that `SilencePolicy` refuses.
+        case override
+        /// Loads the configuration again.
+        case reload
+    }
+
+    /// Whom a grant is for.
+    package enum Subject: Sendable, Hashable {
+        /// Also those without credentials.
+        case anyone
+        case signedIn
+        case token(String)
+        case user(String)
+        case group(String)
+    }
+
+    package struct Grant: Sendable {
+        package var subjects: Set<Subject> = []
+        package var rights: Set<Right> = []
+        /// What confines `silence` and `override`; empty: nothing does.
+        package var matchers: [Matcher] = []
+
+        package init() {}
+    }
+
+    /// A proxy that signs users in and names them in headers.
+    package struct Proxy: Sendable {
+        /// Where its requests come from.
+        package var networks: [(address: IPAddress, bits: Int)] = []
+        package var userHeader = ""
+        /// Empty: it names no groups.
+        package var groupsHeader = ""
+
+        package init() {}
+    }
+
+    /// The names of tokens, by the SHA-256 digests of their texts.
+    package var tokens: [[UInt8]: String] = [:]
+    package var proxy: Proxy?
+    /// The other origins whose pages may call the API. Shape: as browsers write the header `Origin`.
+    package var origins: Set<String> = []
+    package var grants: [Grant] = []
+
+    package init() {}
+}

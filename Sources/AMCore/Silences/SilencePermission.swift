@@ -1,0 +1,69 @@
+internal import AMText
+
+/// Which silences a client may create, change and expire.
+package struct SilencePermission: Sendable, Equatable {
+    /// A silence lies within a scope if it pins each label of the scope's matchers, to values that they
+    /// accept. Every silence lies within a scope without matchers.
+    package typealias Scope = [Matcher]
+
+    /// A silence must lie within one of these.
+    package var scopes: [Scope]
+    /// The policy does not apply to a silence within one of these.
+    package var overrides: [Scope]
+
+    /// All silences that the policy allows.
+    package static let standard = SilencePermission(scopes: [[]], overrides: [])
+    package static let unlimited = SilencePermission(scopes: [[]], overrides: [[]])
+
+    package init(scopes: [Scope], overrides: [Scope]) {
+        self.scopes = scopes
+        self.overrides = overrides
+    }
+
+    /// Why the client may not touch a silence; nil: it may.
+    /// - Parameter isStored: Whether the silence exists already, or is the posted one.
+    package func refusal(of silence: Silence, isStored: Bool) -> String? {
+        if silence.lies(within: scopes) { return nil }
+        let allowed = scopes.map(\.listText).joined(separator: " or ")
+        return "the right silence is confined to \(allowed): "
+            + (isStored ? "the silence \(silence.id) does not" : "the silence must")
+            + " pin these labels to such values, with = or with =~ and a list such as a|b"
+    }
+
+    package func overridesPolicy(for silence: Silence) -> Bool { silence.lies(within: overrides) }
+}
+
+extension Silence {
+    /// Whether each of its matcher sets has `=` with a value, or `=~` with a list of values, for this label.
+    func pins(_ label: String) -> Bool {
+        matcherSets.allSatisfy { $0.contains { $0.name.sameBytes(as: label) && $0.pinnedValues != nil } }
+    }
+
+    fileprivate func lies(within scopes: [SilencePermission.Scope]) -> Bool {
+        if scopes.isEmpty { return false }
+        if scopes.contains(where: \.isEmpty) { return true }
+        let labels = Set(scopes.joined().map(\.name))
+        return matcherSets.allSatisfy { set in
+            let pins = set.filter { labels.contains($0.name) }.compactMap { matcher in
+                matcher.pinnedValues.map { (label: matcher.name, values: $0) }
+            }
+            return scopes.contains { scope in
+                scope.allSatisfy { limit in
+                    pins.contains { pin in
+                        pin.label.sameBytes(as: limit.name) && pin.values.allSatisfy { limit.matches($0) }
+                    }
+                }
+            }
+        }
+    }
+}
+
+extension SilenceMatcher {
+    /// The only values that it accepts; nil: they cannot be listed, or the label may be missing.
+    fileprivate var pinnedValues: [String]? {
+        guard case .matcher(let matcher) = self, op == .equal || op == .regexp,
+            let values = matcher.listedValues, !values.isEmpty, !values.contains("")
+        else { return nil }
+        return values
+    }
+}

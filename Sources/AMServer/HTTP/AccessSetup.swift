@@ -1,0 +1,56 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMSystem
+import AMText
+import AMWeb
+
+/// Keeps the file of `--web.access-file` in force.
+struct AccessSetup: Sendable {
+    /// Empty: there is none.
+    private let path: String
+    private let file: AccessFile
+    private let control: WebAccessControl
+    private let log: @Sendable (LogLine) -> Void
+
+    /// Reads the file for the first time.
+    init(
+        _ options: ServerOptions, _ features: FeatureFlags, _ control: WebAccessControl,
+        log: @escaping @Sendable (LogLine) -> Void
+    ) throws(StartFailure) {
+        path = options.accessFile
+        file = AccessFile(dialect: features.dialect) { IPAddress(literal: $0) }
+        self.control = control
+        self.log = log
+        guard path.isEmpty || options.interface.userHeader.isEmpty else {
+            throw StartFailure(
+                "--web.user-header believes every sender, so it cannot be used with --web.access-file: "
+                    + "name the header under proxy in that file")
+        }
+        do throws(LoadFailure) {
+            try load()
+        } catch {
+            throw StartFailure(error.text)
+        }
+    }
+
+    /// Reads the file again. If it is wrong, the old rules stay. New ones do not wait for the configuration
+    /// to load: a mistake in a route must not keep a leaked token valid.
+    func reload() throws(LoadFailure) {
+        do throws(LoadFailure) {
+            try load()
+        } catch {
+            log(LogLine(.error, "Loading the access file failed", [LogField("err", error.text)]))
+            throw error
+        }
+    }
+
+    private func load() throws(LoadFailure) {
+        guard !path.isEmpty else { return }
+        do throws(ConfigError) {
+            control.use(try file.read(path: path, files: .system))
+        } catch {
+            throw LoadFailure(step: .reading, text: "--web.access-file: \(error.text)")
+        }
+    }
+}

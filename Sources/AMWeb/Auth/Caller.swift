@@ -1,0 +1,34 @@
+internal import AMBytes
+package import AMCore
+
+/// Who has made a request, and what they may do.
+package struct Caller: Sendable {
+    /// Whom the history names for a change: a user, or `token:NAME`; nil: nobody is known.
+    package var name: String?
+    /// The user who replaces the posted author of a silence; nil: that author stays.
+    package var author: String?
+    package var rights: Set<Access.Right> = [.send, .read, .silence, .reload]
+    package var silences = SilencePermission.standard
+    var origin = CrossOrigin.any
+    /// The check of a password that has admitted the request, if one did.
+    var proof = BasicAuthCache()
+
+    /// A caller of a server without an access file.
+    /// - Parameter user: The one that `--web.user-header` names.
+    init(named user: String?) {
+        name = user
+        author = user
+    }
+
+    /// A caller with what all grants to these subjects add up to.
+    init(_ subjects: Set<AccessRules.Subject>, _ rules: AccessRules) {
+        let grants = rules.grants.filter { !$0.subjects.isDisjoint(with: subjects) }
+        func scopes(of right: Access.Right) -> [SilencePermission.Scope] {
+            var seen: Set<SilencePermission.Scope> = []
+            let all = grants.filter { $0.rights.contains(right) }.map(\.matchers)
+            return all.contains(where: \.isEmpty) ? [[]] : all.filter { seen.insert($0).inserted }
+        }
+        rights = Set(grants.flatMap(\.rights))
+        silences = SilencePermission(scopes: scopes(of: .silence), overrides: scopes(of: .override))
+    }
+}

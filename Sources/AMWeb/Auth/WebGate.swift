@@ -1,0 +1,154 @@
+package import AMBytes
+package import AMCore
+internal import AMText
+
+/// Decides who has made a request and whether it may pass. This is the only check of an endpoint's `Access`.
+package struct WebGate: Sendable {
+    package enum Decision: Sendable {
+        case allowed(Caller)
+        case denied(HTTPResponse)
+        /// A password must be compared with its hash, which is slow. Decide again with the result.
+        case needsBcrypt(WebSecurity.PasswordCheck)
+    }
+
+    package var security = WebSecurity()
+    /// nil: there is no access file, and every user may do everything but override.
+    package var rules: AccessRules?
+    /// The value of `--web.user-header`.
+    private let userHeader: String
+    private let address: @Sendable (String) -> IPAddress?
+
+    /// - Parameter address: Parses an IP address.
+    package init(userHeader: String = "", address: @escaping @Sendable (String) -> IPAddress?) {
+        self.userHeader = userHeader
+        self.address = address
+    }
+
+    /// - Parameter passwords: The results of earlier comparisons.
+    package func decide(_ request: HTTPRequest, needing access: Access, _ passwords: BasicAuthCache)
+        -> Decision
+    {
+        guard let rules else { return decideByUsers(request, access, passwords) }
+        let origin = CrossOrigin(request, listed: rules.origins)
+        if origin == .refused, CrossOrigin.isChangeFromElsewhere(request, isLink: access.isSigned) {
+            let text =
+                "a page of another origin may not send this request: origins of the access file lacks it"
+            return deny(403, text, origin)
+        }
+        let identity: Identity
+        switch access {
+        case .open, .signed: identity = proxyUser(request, rules.proxy) ?? Identity()
+        case .user:
+            switch identify(request, rules, passwords) {
+            case .known(let found): identity = found
+            case .wrong: return deny(401, "the token, or the user and password, are wrong", origin)
+            case .needsBcrypt(let question): return .needsBcrypt(question)
+            }
+        }
+        var caller = Caller(identity.subjects, rules)
+        (caller.name, caller.author) = (identity.name, identity.user)
+        (caller.origin, caller.proof) = (origin, identity.proof)
+        guard case .user(let right) = access, !caller.rights.contains(right) else { return .allowed(caller) }
+        guard let name = caller.name else {
+            return deny(401, "this request needs the right \(right.rawValue), and has no credentials", origin)
+        }
+        return deny(
+            403, "this request needs the right \(right.rawValue), which \(name) does not have", origin)
+    }
+
+    /// Whether a request that is still being answered would be allowed again. It compares no password: one
+    /// whose hash has changed counts as wrong.
+    package func stillAllows(_ request: HTTPRequest, needing access: Access, of caller: Caller) -> Bool {
+        if case .allowed = decide(request, needing: access, caller.proof) { true } else { false }
+    }
+
+    private func decideByUsers(_ request: HTTPRequest, _ access: Access, _ passwords: BasicAuthCache)
+        -> Decision
+    {
+        var caller = Caller(named: request.user(in: userHeader))
+        if access.isSigned || security.users.isEmpty { return .allowed(caller) }
+        switch basicUser(request, passwords) {
+        case .known(let identity):
+            (caller.name, caller.proof) = (caller.name ?? identity.name, identity.proof)
+            return .allowed(caller)
+        case .wrong: return .denied(security.unauthorized)
+        case .needsBcrypt(let question): return .needsBcrypt(question)
+        }
+    }
+
+    private func deny(_ status: Int, _ text: String, _ origin: CrossOrigin) -> Decision {
+        var answer = origin.mark(Responses.problem(status, text), hasOrigin: true)
+        if status == 401 { answer.headers.add("WWW-Authenticate", "Basic") }
+        return .denied(security.marked(answer))
+    }
+
+    // Who asks.
+
+    /// By default that of a request without credentials.
+    private struct Identity {
+        var name: String?
+        var user: String?
+        var subjects: Set<AccessRules.Subject> = [.anyone]
+        var proof = BasicAuthCache()
+
+        init() {}
+
+        init(token: String) {
+            name = "token:" + token
+            subjects = [.anyone, .signedIn, .token(token)]
+        }
+
+        init(user: String, groups: [String] = []) {
+            (name, self.user) = (user, user)
+            subjects = Set([.anyone, .signedIn, .user(user)] + groups.map(AccessRules.Subject.group))
+        }
+    }
+
+    private enum Identification {
+        case known(Identity)
+        case wrong
+        case needsBcrypt(WebSecurity.PasswordCheck)
+    }
+
+    private func identify(
+        _ request: HTTPRequest, _ rules: AccessRules, _ passwords: BasicAuthCache
+    ) -> Identification {
+        // A proxy may pass on the credentials with which it has signed the user in.
+        if let user = proxyUser(request, rules.proxy) { return .known(user) }
+        guard let header = request.headers["Authorization"], !header.isEmpty else {
+            return .known(Identity())
+        }
+        let isBearer = String(header.prefix(7)).equalsIgnoringASCIICase("Bearer ")
+        let token =
+            isBearer
+            ? String(header.dropFirst(7)).trimmingWhiteSpace() : BasicCredentials.read(request)?.password
+        // The time of this search can tell only of digests, from which no token follows.
+        if let name = token.flatMap({ rules.tokens[Digest.sha256($0)] }) {
+            return .known(Identity(token: name))
+        }
+        return security.users.isEmpty ? .wrong : basicUser(request, passwords)
+    }
+
+    private func basicUser(_ request: HTTPRequest, _ passwords: BasicAuthCache) -> Identification {
+        guard let (user, question) = security.passwordCheck(of: request) else { return .wrong }
+        guard let isMatch = passwords[question.key] else { return .needsBcrypt(question) }
+        guard isMatch, question.isKnownUser else { return .wrong }
+        var identity = Identity(user: user)
+        identity.proof.remember(question.key, isMatch: true)
+        return .known(identity)
+    }
+
+    private func proxyUser(_ request: HTTPRequest, _ proxy: AccessRules.Proxy?) -> Identity? {
+        guard let proxy, let user = request.user(in: proxy.userHeader),
+            let sender = (try? HostPort(request.remote)).flatMap({ address($0.host) }),
+            proxy.networks.contains(where: { $0.address.shares(bits: $0.bits, with: sender) })
+        else { return nil }
+        let groups = request.headers.values(proxy.groupsHeader).last?.split(separator: ",") ?? []
+        return Identity(user: user, groups: groups.map { String($0).trimmingWhiteSpace() })
+    }
+}
+
+extension HTTPRequest {
+    /// The user that a proxy has named. The last header counts: a proxy may add its own to the client's.
+    func user(in header: String) -> String? { headers.values(header).last.flatMap { $0.isEmpty ? nil : $0 } }
+}

@@ -1,0 +1,106 @@
+import AMBytes
+import AMConfig
+import AMText
+import Testing
+
+@testable import AMServer
+
+/// The file of `--web.access-file` while the server runs.
+@Suite struct AccessServerTests {
+    private static let plain = "route: {receiver: team}\nreceivers: [{name: team}]"
+    private static let (admin, viewer) = ("amst_of-the-admin", "amst_of-the-viewer")
+
+    private static func rules(viewerCan rights: String = "read") -> String {
+        """
+        tokens: {admin: ['\(AccessFile.hash(of: admin))'], viewer: ['\(AccessFile.hash(of: viewer))']}
+        proxy: {networks: ['::1', 127.0.0.0/8], user_header: X-User}
+        grants:
+          - {to: [token:admin, user:lead], can: [send, read, silence, reload]}
+          - {to: [token:viewer], can: [\(rights)]}
+        """
+    }
+
+    private static func start(_ rules: String = rules(), _ flags: [String] = []) throws -> TestNode {
+        let folder = TestFolder()
+        folder.write("access.yml", rules)
+        return try TestNode(plain, ["--web.access-file=\(folder.path)/access.yml"] + flags, in: folder)
+    }
+
+    private static func bearer(_ token: String) -> [HTTPFields.Field] {
+        [.init("Authorization", "Bearer " + token)]
+    }
+
+    @Test func `a wrong file leaves the old one in force, and no token is shown`() async throws {
+        let node = try Self.start()
+        node.folder.write("access.yml", "tokens: {admin: [\(Self.admin)]}")
+        let reload = try await node.send("POST", "/-/reload", "", Self.bearer(Self.admin))
+        var shown = [reload]
+        for path in ["/api/amserver/v1/status", "/api/amserver/v1/history", "/api/v2/status", "/metrics"] {
+            shown.append(try await node.send("GET", path, "", Self.bearer(Self.viewer)))
+        }
+        shown.append(try await node.send("GET", "/metrics", "", Self.bearer("amst_wrong")))
+        node.server.stop()
+        #expect(shown.map(\.status) == [500, 200, 200, 200, 200, 401])
+        #expect(
+            reload.text.contains("--web.access-file: \(node.folder.path)/access.yml:1:18: tokens: expected"))
+        #expect(shown[1].text.contains(#""success":false"#))
+        #expect(node.log.messages.contains { $0.hasPrefix("ERROR \"Loading the access file failed\"") })
+        #expect((shown.map(\.text) + node.log.all).filter { $0.contains("amst_") } == [])
+    }
+
+    @Test func `a reload takes a right away and ends its streams, even if the configuration is wrong`()
+        async throws
+    {
+        let node = try Self.start()
+        let streams = [Self.admin, Self.viewer].map { token in
+            RequestHandlerTests.SilentClient(
+                node.server.addresses[0], "/api/amserver/v1/stream",
+                header: "Host: x\r\nAuthorization: Bearer " + token)
+        }
+        for stream in streams { #expect(stream.read(until: "event: alerts")) }
+        node.folder.write("access.yml", Self.rules(viewerCan: "send"))
+        node.folder.write("alertmanager.yml", "route: [")
+        #expect(try await node.send("GET", "/metrics", "", Self.bearer(Self.viewer)).status == 200)
+        #expect(try await node.send("POST", "/-/reload", "", Self.bearer(Self.admin)).status == 500)
+        #expect(try await node.send("GET", "/metrics", "", Self.bearer(Self.viewer)).status == 403)
+        _ = try await node.send(
+            "POST", "/api/v2/alerts", #"[{"labels":{"alertname":"A"}}]"#, Self.bearer(Self.admin))
+        #expect(streams[0].read(until: "event: alerts"))
+        #expect(!streams[1].read(until: "event: heartbeat"))
+        for stream in streams { stream.end() }
+        node.server.stop()
+    }
+
+    @Test func `the history names who has reloaded and silenced, also after a restart`() async throws {
+        let node = try Self.start()
+        let silence = """
+            {"matchers":[{"name":"a","value":"b","isRegex":false}],"createdBy":"posted","comment":"c",
+            "startsAt":"2020-01-01T00:00:00Z","endsAt":"2200-01-01T00:00:00Z"}
+            """
+        for headers in [Self.bearer(Self.admin), [.init("X-User", "lead")]] {
+            _ = try await node.send("POST", "/-/reload", "", headers)
+            _ = try await node.send("POST", "/api/v2/silences", silence, headers)
+        }
+        node.server.stop()
+        let again = try TestNode(Self.plain, in: node.folder)
+        let page = try await again.get("/api/amserver/v1/history").text
+        again.server.stop()
+        let records = try JSONValue(parsing: Array(page.utf8))["records"]?.array ?? []
+        let found = records.filter { $0["action"]?.string != "loaded" }.map { record in
+            ["action", "changedBy", "createdBy"].compactMap { record[$0]?.string }.joined(separator: " ")
+        }
+        #expect(
+            found.sorted() == [
+                "created lead lead", "created token:admin posted", "reloaded lead", "reloaded token:admin",
+            ])
+    }
+
+    @Test func `a wrong file or a header that anybody can set prevents the start`() {
+        let wrong = #expect(throws: StartFailure.self) { try Self.start(Self.rules(viewerCan: "write")) }
+        #expect(wrong?.text.contains("access.yml:5:32: can: expected one of") == true)
+        let both = #expect(throws: StartFailure.self) {
+            try Self.start(Self.rules(), ["--web.user-header=X"])
+        }
+        #expect(both?.text.hasPrefix("--web.user-header believes every sender") == true)
+    }
+}
