@@ -10,6 +10,8 @@ package struct HistoryRecord: Sendable, Equatable {
         package var fingerprint: Fingerprint
         package var labels: LabelSet
         package var isResolved: Bool
+        /// Those that say what it is about; only in the records of its start and its end.
+        package var annotations: LabelSet = [:]
 
         package init(fingerprint: Fingerprint, labels: LabelSet, isResolved: Bool) {
             self.fingerprint = fingerprint
