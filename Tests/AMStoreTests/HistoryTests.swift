@@ -258,11 +258,33 @@ import Testing
         #expect(try names(file) { $0.isPartial = true } == ["some"])
     }
 
-    @Test func `a folder of format 1 opens whole and takes new records`() throws {
-        for name in ["amserver.db", "history.db"] {
-            folder.write(name, try VectorFile.read("storage/history-1/" + name))
+    @Test func `the start and the end of an alert keep what it is about`() throws {
+        let long = String(repeating: "x", count: 5000)
+        let body = AlertBody(
+            labels: ["n": "a"],
+            annotations: ["description": long, "other": "o", "runbook_url": "http://r", "summary": "é"],
+            generatorURL: "http://g")
+        let told = EventAlert(body.fingerprint, body, times)
+        let file = try file()
+        let events = [alert(["n": "b"]), .alertCreated(told), .alertEnded(told)]
+        try file.append([EventBatch(events, at: now)], at: now)
+        let annotations = try file.page(HistoryQuery(), at: now) { false }.records.compactMap { record in
+            if case .alert(let alert, _, _) = record.content { alert.annotations } else { nil }
         }
-        let then = Timestamp(seconds: 1_798_241_400)
+        let kept: LabelSet = [
+            "description": Truncate.bytes(long, 1000).text, "runbook_url": "http://r", "summary": "é",
+        ]
+        #expect(annotations == [kept, kept, [:]])
+    }
+
+    @Test(arguments: [(1, 1_798_241_400), (2, 1_798_254_175)])
+    func `a folder of an earlier format opens whole and takes new records`(format: Int, writtenAt: Int64)
+        throws
+    {
+        for name in ["amserver.db", "history.db"] {
+            folder.write(name, try VectorFile.read("storage/history-\(format)/" + name))
+        }
+        let then = Timestamp(seconds: writtenAt)
         let old = ["expired by ops", "created by ops", "db failed", "db delivered", "db1", "loaded"]
         func words(_ file: HistoryFile, _ query: HistoryQuery = HistoryQuery()) throws -> [String] {
             try file.page(query, at: then) { false }.records.map { record in
@@ -292,9 +314,9 @@ import Testing
     }
 
     @Test func `the file of a newer version is left as it is`() throws {
-        try Database(path: folder.path + "/history.db").run("PRAGMA user_version = 3")
+        try Database(path: folder.path + "/history.db").run("PRAGMA user_version = 4")
         let (bytes, history) = (folder.read("history.db"), history())
-        #expect(throws: HistoryFailure(folder.path + "/history.db: a newer version wrote it, in format 3")) {
+        #expect(throws: HistoryFailure(folder.path + "/history.db: a newer version wrote it, in format 4")) {
             try history.page(HistoryQuery()).get()
         }
         history.close()

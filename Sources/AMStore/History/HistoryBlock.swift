@@ -75,8 +75,10 @@ final class HistoryBlock {
         case .notification, .failure:
             return notification(&fields, maxAlerts: maxAlerts).map { .notification($0) }
         case .alert:
-            let alert = alert(&fields)
-            return .alert(alert, startsAt: fields.moment(), endsAt: alert.isResolved ? fields.moment() : nil)
+            var alert = alert(&fields)
+            let (start, end) = (fields.moment(), alert.isResolved ? fields.moment() : nil)
+            if fields.hasMore { alert.annotations = labels(&fields) }
+            return .alert(alert, startsAt: start, endsAt: end)
         case .silence: return silence(&fields).map { .silence($0) }
         case .config:
             guard let action = ConfigurationEvent(rawValue: text(&fields)) else { return nil }

@@ -104,6 +104,10 @@ private struct RecordEncoder {
     private static let mostFingerprints = 10_000
     /// Limit: the text of a failure, that of who was not reached, and the name of a user. Unit: bytes.
     private static let longestText = 500
+    /// The annotations that say what an alert is about and what to do.
+    private static let keptAnnotations = ["description", "message", "runbook", "runbook_url", "summary"]
+    /// Limit: the text of one of them. Unit: bytes.
+    private static let longestAnnotation = 1000
 
     /// Returns: the list of alerts that the fields refer to.
     mutating func encode(_ event: Event) -> HistoryAlertList? {
@@ -150,6 +154,21 @@ private struct RecordEncoder {
         fields.byte(isResolved ? 1 : 0)
         fields.moment(alert.times.startsAt)
         if isResolved { fields.moment(alert.times.endsAt) }
+        alert.body.details.withUnsafeBytes { addAnnotations(ofDetails: $0) }
+    }
+
+    /// They end the record, and are left out if there are none.
+    private mutating func addAnnotations(ofDetails details: UnsafeRawBufferPointer) {
+        var cursor = BodyCursor(details)
+        var kept: [Label] = []
+        for _ in 0..<(cursor.varint() ?? 0) {
+            guard let name = cursor.text(), let value = cursor.text(), !value.isEmpty,
+                let known = Self.keptAnnotations.first(where: { $0.utf8.elementsEqual(name) })
+            else { continue }
+            let text = String(decoding: value, as: UTF8.self)
+            kept.append(Label(known, Truncate.bytes(text, Self.longestAnnotation).text))
+        }
+        if !kept.isEmpty { add(LabelSet(kept)) }
     }
 
     private mutating func add(_ event: NotificationEvent) -> HistoryAlertList? {

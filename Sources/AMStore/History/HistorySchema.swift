@@ -5,7 +5,7 @@ import Glibc
 /// The tables of `history.db`, and how it is opened. A change to the tables, or to the bytes of a block,
 /// raises `version`.
 enum HistorySchema {
-    static let version: Int64 = 2
+    static let version: Int64 = 3
     /// SQLite's file layer that takes no locks.
     static let layerWithoutLocks = "unix-none"
 
@@ -20,7 +20,7 @@ enum HistorySchema {
         PRAGMA mmap_size = 0; PRAGMA cell_size_check = ON; PRAGMA trusted_schema = OFF
         """
 
-    /// Brings an empty file or one of format 1 to this version, inside a transaction.
+    /// Brings an empty file or one of an earlier format to this version, inside a transaction.
     ///
     /// Of a block, `id` and `last` are the sequences of its first and last record; times are in milliseconds.
     /// One without `data` stands for records that were lost. Of a list, `block` is the last one that refers

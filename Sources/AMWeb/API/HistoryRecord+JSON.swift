@@ -17,6 +17,7 @@ extension HistoryRecord {
         case .alert(let alert, let startsAt, let endsAt):
             begin(.alert)
             out.add(alert)
+            if !alert.annotations.labels.isEmpty { out.add("annotations", alert.annotations) }
             out.text("startsAt", startsAt.apiText())
             if let endsAt { out.text("endsAt", endsAt.apiText()) }
         case .silence(let change):
@@ -91,7 +92,7 @@ extension JSONObject {
         add("annotations", silence.annotations)
     }
 
-    private mutating func add(_ key: String, _ labels: LabelSet) {
+    fileprivate mutating func add(_ key: String, _ labels: LabelSet) {
         var bytes: [UInt8] = []
         JSONText.append(labels, to: &bytes)
         raw(key, bytes)
