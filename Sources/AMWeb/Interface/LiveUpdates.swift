@@ -120,6 +120,7 @@ package final class LiveUpdates: Sendable {
         if let cluster = view.cluster {
             digest.add(cluster.isReady ? 1 : 0)
             digest.add(cluster.peers.map(\.name))
+            digest.add(cluster.failedPeers)
             digest.add(cluster.warnings)
         }
         return digest

@@ -31,6 +31,7 @@ enum ServerStateEndpoint {
             out.time("startedAt", options.startedAt)
             out.object("reload", reload(context))
             out.object("counts", counts(context.view, at: context.now.wall))
+            if let cluster = context.view.cluster { out.integer("failedPeers", cluster.failedPeers) }
             out.object("storage", storage(context.view, options, bytes: files.size()))
             if let history = files.historyStats() { out.object("history", history.json) }
             out.object("flags", JSONObject(sorting: options.interface.flags.map { ($0.key, $0.value) }))
