@@ -77,7 +77,7 @@ until_ready "${ports[0]}" $! || fail "Prometheus did not start"
 
 echo "Prometheus    http://127.0.0.1:${ports[0]}/alerts"
 echo "Alertmanager  http://127.0.0.1:${ports[1]}/"
-echo "Two alerts fire for twelve seconds of every half minute; one of them inhibits the other."
+echo "Six alerts keep firing. Two more fire for twelve seconds of every half minute; one inhibits the other."
 if [ -z "$once" ]; then
     echo "Ctrl-C stops all."
     wait $receiver || fail "the receiver ended"

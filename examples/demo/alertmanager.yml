@@ -10,7 +10,7 @@ route:
 
 inhibit_rules:
   # While the disk of an instance is full, its slow requests are not notified.
-  - source_matchers: [alertname = DiskFull]
+  - source_matchers: [alertname = NodeFilesystemAlmostOutOfSpace]
     target_matchers: [alertname = SlowRequests]
     equal: [instance]
 

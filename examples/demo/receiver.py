@@ -27,7 +27,9 @@ class Receiver(http.server.BaseHTTPRequestHandler):
         print("%s  %-8s  %s" % (time.strftime("%H:%M:%S"), message["status"], name), flush=True)
         for alert in message["alerts"]:
             labels = ", ".join("%s=%s" % item for item in sorted(alert["labels"].items()) if item[0] != "alertname")
-            print("            %s  (%s)" % (alert["annotations"].get("summary", ""), labels), flush=True)
+            texts = alert["annotations"]
+            line = texts.get("description") or "%s  (%s)" % (texts.get("summary", ""), labels)
+            print("            " + line, flush=True)
         if name == "SlowRequests":
             print("            this alert should be inhibited", flush=True)
             if ONCE:
