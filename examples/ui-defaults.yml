@@ -22,7 +22,7 @@ watchdog: Watchdog          # the wall board warns if no alert has this name
 board_label: team           # the wall board has a card for each value
 
 # Silences
-narrow_labels: [pod, instance, container]      # switched off in a silence made from an alert
+narrow_labels: [uid]        # switched off in a silence made from an alert, which then holds for any value
 silence_duration: 2h
 silence_warning_count: 50   # warn about a silence that matches more alerts
 ack_duration: 30m

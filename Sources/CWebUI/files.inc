@@ -27,6 +27,12 @@ static const unsigned char ui_css_history_css[] = {
 static const unsigned char ui_css_panel_css[] = {
 #embed "ui/css/panel.css"
 };
+static const unsigned char ui_css_receiver_css[] = {
+#embed "ui/css/receiver.css"
+};
+static const unsigned char ui_css_report_css[] = {
+#embed "ui/css/report.css"
+};
 static const unsigned char ui_css_routes_css[] = {
 #embed "ui/css/routes.css"
 };
@@ -66,6 +72,9 @@ static const unsigned char ui_js_actions_silences_js[] = {
 static const unsigned char ui_js_actions_write_js[] = {
 #embed "ui/js/actions/write.js"
 };
+static const unsigned char ui_js_components_alert_buttons_js[] = {
+#embed "ui/js/components/alert-buttons.js"
+};
 static const unsigned char ui_js_components_content_js[] = {
 #embed "ui/js/components/content.js"
 };
@@ -81,11 +90,20 @@ static const unsigned char ui_js_components_filter_box_js[] = {
 static const unsigned char ui_js_components_filter_chips_js[] = {
 #embed "ui/js/components/filter-chips.js"
 };
+static const unsigned char ui_js_components_freshness_js[] = {
+#embed "ui/js/components/freshness.js"
+};
 static const unsigned char ui_js_components_lane_js[] = {
 #embed "ui/js/components/lane.js"
 };
+static const unsigned char ui_js_components_line_js[] = {
+#embed "ui/js/components/line.js"
+};
 static const unsigned char ui_js_components_signs_js[] = {
 #embed "ui/js/components/signs.js"
+};
+static const unsigned char ui_js_components_story_js[] = {
+#embed "ui/js/components/story.js"
 };
 static const unsigned char ui_js_components_toast_js[] = {
 #embed "ui/js/components/toast.js"
@@ -125,6 +143,12 @@ static const unsigned char ui_js_data_preferences_js[] = {
 };
 static const unsigned char ui_js_data_query_js[] = {
 #embed "ui/js/data/query.js"
+};
+static const unsigned char ui_js_data_resolved_js[] = {
+#embed "ui/js/data/resolved.js"
+};
+static const unsigned char ui_js_data_shared_stream_js[] = {
+#embed "ui/js/data/shared-stream.js"
 };
 static const unsigned char ui_js_data_store_js[] = {
 #embed "ui/js/data/store.js"
@@ -207,14 +231,26 @@ static const unsigned char ui_js_model_groups_js[] = {
 static const unsigned char ui_js_model_labels_js[] = {
 #embed "ui/js/model/labels.js"
 };
+static const unsigned char ui_js_model_lines_js[] = {
+#embed "ui/js/model/lines.js"
+};
+static const unsigned char ui_js_model_peers_js[] = {
+#embed "ui/js/model/peers.js"
+};
 static const unsigned char ui_js_model_records_js[] = {
 #embed "ui/js/model/records.js"
+};
+static const unsigned char ui_js_model_report_js[] = {
+#embed "ui/js/model/report.js"
 };
 static const unsigned char ui_js_model_routes_js[] = {
 #embed "ui/js/model/routes.js"
 };
 static const unsigned char ui_js_model_selectors_js[] = {
 #embed "ui/js/model/selectors.js"
+};
+static const unsigned char ui_js_model_sent_js[] = {
+#embed "ui/js/model/sent.js"
 };
 static const unsigned char ui_js_model_settings_js[] = {
 #embed "ui/js/model/settings.js"
@@ -228,8 +264,17 @@ static const unsigned char ui_js_model_silence_draft_js[] = {
 static const unsigned char ui_js_model_silence_preview_js[] = {
 #embed "ui/js/model/silence-preview.js"
 };
+static const unsigned char ui_js_model_silence_scope_js[] = {
+#embed "ui/js/model/silence-scope.js"
+};
 static const unsigned char ui_js_model_silence_js[] = {
 #embed "ui/js/model/silence.js"
+};
+static const unsigned char ui_js_model_story_js[] = {
+#embed "ui/js/model/story.js"
+};
+static const unsigned char ui_js_other_pages_js[] = {
+#embed "ui/js/other-pages.js"
 };
 static const unsigned char ui_js_pages_alerts_details_js[] = {
 #embed "ui/js/pages/alerts/details.js"
@@ -249,6 +294,9 @@ static const unsigned char ui_js_pages_alerts_notified_js[] = {
 static const unsigned char ui_js_pages_alerts_page_js[] = {
 #embed "ui/js/pages/alerts/page.js"
 };
+static const unsigned char ui_js_pages_alerts_resolved_js[] = {
+#embed "ui/js/pages/alerts/resolved.js"
+};
 static const unsigned char ui_js_pages_alerts_row_js[] = {
 #embed "ui/js/pages/alerts/row.js"
 };
@@ -267,14 +315,23 @@ static const unsigned char ui_js_pages_history_lanes_js[] = {
 static const unsigned char ui_js_pages_history_page_js[] = {
 #embed "ui/js/pages/history/page.js"
 };
+static const unsigned char ui_js_pages_history_report_js[] = {
+#embed "ui/js/pages/history/report.js"
+};
 static const unsigned char ui_js_pages_history_table_js[] = {
 #embed "ui/js/pages/history/table.js"
 };
 static const unsigned char ui_js_pages_history_time_range_js[] = {
 #embed "ui/js/pages/history/time-range.js"
 };
-static const unsigned char ui_js_pages_index_js[] = {
-#embed "ui/js/pages/index.js"
+static const unsigned char ui_js_pages_on_call_js[] = {
+#embed "ui/js/pages/on-call.js"
+};
+static const unsigned char ui_js_pages_receiver_group_js[] = {
+#embed "ui/js/pages/receiver/group.js"
+};
+static const unsigned char ui_js_pages_receiver_page_js[] = {
+#embed "ui/js/pages/receiver/page.js"
 };
 static const unsigned char ui_js_pages_routes_inhibitions_js[] = {
 #embed "ui/js/pages/routes/inhibitions.js"
@@ -305,6 +362,9 @@ static const unsigned char ui_js_pages_silence_form_page_js[] = {
 };
 static const unsigned char ui_js_pages_silence_form_preview_js[] = {
 #embed "ui/js/pages/silence-form/preview.js"
+};
+static const unsigned char ui_js_pages_silence_form_scope_js[] = {
+#embed "ui/js/pages/silence-form/scope.js"
 };
 static const unsigned char ui_js_pages_silences_list_js[] = {
 #embed "ui/js/pages/silences/list.js"
@@ -350,6 +410,8 @@ static const am_webui_file files[] = {
     {"css/frame.css", "text/css; charset=utf-8", ui_css_frame_css, sizeof ui_css_frame_css},
     {"css/history.css", "text/css; charset=utf-8", ui_css_history_css, sizeof ui_css_history_css},
     {"css/panel.css", "text/css; charset=utf-8", ui_css_panel_css, sizeof ui_css_panel_css},
+    {"css/receiver.css", "text/css; charset=utf-8", ui_css_receiver_css, sizeof ui_css_receiver_css},
+    {"css/report.css", "text/css; charset=utf-8", ui_css_report_css, sizeof ui_css_report_css},
     {"css/routes.css", "text/css; charset=utf-8", ui_css_routes_css, sizeof ui_css_routes_css},
     {"css/signs.css", "text/css; charset=utf-8", ui_css_signs_css, sizeof ui_css_signs_css},
     {"css/silence-form.css", "text/css; charset=utf-8", ui_css_silence_form_css, sizeof ui_css_silence_form_css},
@@ -363,13 +425,17 @@ static const am_webui_file files[] = {
     {"js/actions/clipboard.js", "text/javascript; charset=utf-8", ui_js_actions_clipboard_js, sizeof ui_js_actions_clipboard_js},
     {"js/actions/silences.js", "text/javascript; charset=utf-8", ui_js_actions_silences_js, sizeof ui_js_actions_silences_js},
     {"js/actions/write.js", "text/javascript; charset=utf-8", ui_js_actions_write_js, sizeof ui_js_actions_write_js},
+    {"js/components/alert-buttons.js", "text/javascript; charset=utf-8", ui_js_components_alert_buttons_js, sizeof ui_js_components_alert_buttons_js},
     {"js/components/content.js", "text/javascript; charset=utf-8", ui_js_components_content_js, sizeof ui_js_components_content_js},
     {"js/components/controls.js", "text/javascript; charset=utf-8", ui_js_components_controls_js, sizeof ui_js_components_controls_js},
     {"js/components/dialog.js", "text/javascript; charset=utf-8", ui_js_components_dialog_js, sizeof ui_js_components_dialog_js},
     {"js/components/filter-box.js", "text/javascript; charset=utf-8", ui_js_components_filter_box_js, sizeof ui_js_components_filter_box_js},
     {"js/components/filter-chips.js", "text/javascript; charset=utf-8", ui_js_components_filter_chips_js, sizeof ui_js_components_filter_chips_js},
+    {"js/components/freshness.js", "text/javascript; charset=utf-8", ui_js_components_freshness_js, sizeof ui_js_components_freshness_js},
     {"js/components/lane.js", "text/javascript; charset=utf-8", ui_js_components_lane_js, sizeof ui_js_components_lane_js},
+    {"js/components/line.js", "text/javascript; charset=utf-8", ui_js_components_line_js, sizeof ui_js_components_line_js},
     {"js/components/signs.js", "text/javascript; charset=utf-8", ui_js_components_signs_js, sizeof ui_js_components_signs_js},
+    {"js/components/story.js", "text/javascript; charset=utf-8", ui_js_components_story_js, sizeof ui_js_components_story_js},
     {"js/components/toast.js", "text/javascript; charset=utf-8", ui_js_components_toast_js, sizeof ui_js_components_toast_js},
     {"js/data/alert-facts.js", "text/javascript; charset=utf-8", ui_js_data_alert_facts_js, sizeof ui_js_data_alert_facts_js},
     {"js/data/clock.js", "text/javascript; charset=utf-8", ui_js_data_clock_js, sizeof ui_js_data_clock_js},
@@ -383,6 +449,8 @@ static const am_webui_file files[] = {
     {"js/data/navigation.js", "text/javascript; charset=utf-8", ui_js_data_navigation_js, sizeof ui_js_data_navigation_js},
     {"js/data/preferences.js", "text/javascript; charset=utf-8", ui_js_data_preferences_js, sizeof ui_js_data_preferences_js},
     {"js/data/query.js", "text/javascript; charset=utf-8", ui_js_data_query_js, sizeof ui_js_data_query_js},
+    {"js/data/resolved.js", "text/javascript; charset=utf-8", ui_js_data_resolved_js, sizeof ui_js_data_resolved_js},
+    {"js/data/shared-stream.js", "text/javascript; charset=utf-8", ui_js_data_shared_stream_js, sizeof ui_js_data_shared_stream_js},
     {"js/data/store.js", "text/javascript; charset=utf-8", ui_js_data_store_js, sizeof ui_js_data_store_js},
     {"js/data/stream.js", "text/javascript; charset=utf-8", ui_js_data_stream_js, sizeof ui_js_data_stream_js},
     {"js/dom/h.js", "text/javascript; charset=utf-8", ui_js_dom_h_js, sizeof ui_js_dom_h_js},
@@ -410,29 +478,40 @@ static const am_webui_file files[] = {
     {"js/model/explain.js", "text/javascript; charset=utf-8", ui_js_model_explain_js, sizeof ui_js_model_explain_js},
     {"js/model/groups.js", "text/javascript; charset=utf-8", ui_js_model_groups_js, sizeof ui_js_model_groups_js},
     {"js/model/labels.js", "text/javascript; charset=utf-8", ui_js_model_labels_js, sizeof ui_js_model_labels_js},
+    {"js/model/lines.js", "text/javascript; charset=utf-8", ui_js_model_lines_js, sizeof ui_js_model_lines_js},
+    {"js/model/peers.js", "text/javascript; charset=utf-8", ui_js_model_peers_js, sizeof ui_js_model_peers_js},
     {"js/model/records.js", "text/javascript; charset=utf-8", ui_js_model_records_js, sizeof ui_js_model_records_js},
+    {"js/model/report.js", "text/javascript; charset=utf-8", ui_js_model_report_js, sizeof ui_js_model_report_js},
     {"js/model/routes.js", "text/javascript; charset=utf-8", ui_js_model_routes_js, sizeof ui_js_model_routes_js},
     {"js/model/selectors.js", "text/javascript; charset=utf-8", ui_js_model_selectors_js, sizeof ui_js_model_selectors_js},
+    {"js/model/sent.js", "text/javascript; charset=utf-8", ui_js_model_sent_js, sizeof ui_js_model_sent_js},
     {"js/model/settings.js", "text/javascript; charset=utf-8", ui_js_model_settings_js, sizeof ui_js_model_settings_js},
     {"js/model/severity.js", "text/javascript; charset=utf-8", ui_js_model_severity_js, sizeof ui_js_model_severity_js},
     {"js/model/silence-draft.js", "text/javascript; charset=utf-8", ui_js_model_silence_draft_js, sizeof ui_js_model_silence_draft_js},
     {"js/model/silence-preview.js", "text/javascript; charset=utf-8", ui_js_model_silence_preview_js, sizeof ui_js_model_silence_preview_js},
+    {"js/model/silence-scope.js", "text/javascript; charset=utf-8", ui_js_model_silence_scope_js, sizeof ui_js_model_silence_scope_js},
     {"js/model/silence.js", "text/javascript; charset=utf-8", ui_js_model_silence_js, sizeof ui_js_model_silence_js},
+    {"js/model/story.js", "text/javascript; charset=utf-8", ui_js_model_story_js, sizeof ui_js_model_story_js},
+    {"js/other-pages.js", "text/javascript; charset=utf-8", ui_js_other_pages_js, sizeof ui_js_other_pages_js},
     {"js/pages/alerts/details.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_js, sizeof ui_js_pages_alerts_details_js},
     {"js/pages/alerts/headline.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_headline_js, sizeof ui_js_pages_alerts_headline_js},
     {"js/pages/alerts/list-view.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_list_view_js, sizeof ui_js_pages_alerts_list_view_js},
     {"js/pages/alerts/list.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_list_js, sizeof ui_js_pages_alerts_list_js},
     {"js/pages/alerts/notified.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_notified_js, sizeof ui_js_pages_alerts_notified_js},
     {"js/pages/alerts/page.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_page_js, sizeof ui_js_pages_alerts_page_js},
+    {"js/pages/alerts/resolved.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_resolved_js, sizeof ui_js_pages_alerts_resolved_js},
     {"js/pages/alerts/row.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_row_js, sizeof ui_js_pages_alerts_row_js},
     {"js/pages/alerts/suppressions.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_suppressions_js, sizeof ui_js_pages_alerts_suppressions_js},
     {"js/pages/alerts/toolbar.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_toolbar_js, sizeof ui_js_pages_alerts_toolbar_js},
     {"js/pages/board.js", "text/javascript; charset=utf-8", ui_js_pages_board_js, sizeof ui_js_pages_board_js},
     {"js/pages/history/lanes.js", "text/javascript; charset=utf-8", ui_js_pages_history_lanes_js, sizeof ui_js_pages_history_lanes_js},
     {"js/pages/history/page.js", "text/javascript; charset=utf-8", ui_js_pages_history_page_js, sizeof ui_js_pages_history_page_js},
+    {"js/pages/history/report.js", "text/javascript; charset=utf-8", ui_js_pages_history_report_js, sizeof ui_js_pages_history_report_js},
     {"js/pages/history/table.js", "text/javascript; charset=utf-8", ui_js_pages_history_table_js, sizeof ui_js_pages_history_table_js},
     {"js/pages/history/time-range.js", "text/javascript; charset=utf-8", ui_js_pages_history_time_range_js, sizeof ui_js_pages_history_time_range_js},
-    {"js/pages/index.js", "text/javascript; charset=utf-8", ui_js_pages_index_js, sizeof ui_js_pages_index_js},
+    {"js/pages/on-call.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_js, sizeof ui_js_pages_on_call_js},
+    {"js/pages/receiver/group.js", "text/javascript; charset=utf-8", ui_js_pages_receiver_group_js, sizeof ui_js_pages_receiver_group_js},
+    {"js/pages/receiver/page.js", "text/javascript; charset=utf-8", ui_js_pages_receiver_page_js, sizeof ui_js_pages_receiver_page_js},
     {"js/pages/routes/inhibitions.js", "text/javascript; charset=utf-8", ui_js_pages_routes_inhibitions_js, sizeof ui_js_pages_routes_inhibitions_js},
     {"js/pages/routes/intervals.js", "text/javascript; charset=utf-8", ui_js_pages_routes_intervals_js, sizeof ui_js_pages_routes_intervals_js},
     {"js/pages/routes/page.js", "text/javascript; charset=utf-8", ui_js_pages_routes_page_js, sizeof ui_js_pages_routes_page_js},
@@ -443,6 +522,7 @@ static const am_webui_file files[] = {
     {"js/pages/silence-form/matchers.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_matchers_js, sizeof ui_js_pages_silence_form_matchers_js},
     {"js/pages/silence-form/page.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_page_js, sizeof ui_js_pages_silence_form_page_js},
     {"js/pages/silence-form/preview.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_preview_js, sizeof ui_js_pages_silence_form_preview_js},
+    {"js/pages/silence-form/scope.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_scope_js, sizeof ui_js_pages_silence_form_scope_js},
     {"js/pages/silences/list.js", "text/javascript; charset=utf-8", ui_js_pages_silences_list_js, sizeof ui_js_pages_silences_list_js},
     {"js/pages/silences/lookup.js", "text/javascript; charset=utf-8", ui_js_pages_silences_lookup_js, sizeof ui_js_pages_silences_lookup_js},
     {"js/pages/silences/row.js", "text/javascript; charset=utf-8", ui_js_pages_silences_row_js, sizeof ui_js_pages_silences_row_js},

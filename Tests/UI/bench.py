@@ -104,7 +104,7 @@ def measure_alerts(browser: Browser, count: int) -> dict[str, float]:
         figures["expand"] = median(list(key_times(page, ["H", "L"] * 5))[1::2])
         figures["tasks"], figures["elements"] = page.evaluate("stopwatch.scroll()")
         figures["details"] = median(list(key_times(page, ["j", "o", "Escape"] * 5))[1::3])
-        return figures | {"size": compressed_size() / 1000}
+        return figures | {"size": compressed_size(server.direct_url) / 1000}
 
 
 def measure_silences(browser: Browser) -> dict[str, float]:
@@ -114,6 +114,25 @@ def measure_silences(browser: Browser) -> dict[str, float]:
         return figures | {"key": typing_time(page, "change-1234", "instance=old-77")}
 
 
+def measure_slow_line(browser: Browser) -> list[float]:
+    """The first and the second visit to the shop, at 150 ms of latency and 10 Mbit/s."""
+    with Deployment() as server:
+        server.with_shop()
+        page = browser.new_page(viewport={"width": 390, "height": 844})
+        page.add_init_script(path=Path(__file__).with_name("stopwatch.js"))
+        devtools = page.context.new_cdp_session(page)
+        devtools.send("Network.enable")
+        line = {"offline": False, "latency": 150, "downloadThroughput": 1.25e6, "uploadThroughput": 1.25e6}
+        devtools.send("Network.emulateNetworkConditions", line)
+        times = []
+        for _ in range(2):
+            page.goto(server.direct_url)
+            times.append(page.evaluate("stopwatch.firstRow"))
+            page.wait_for_timeout(1000)
+            page.goto("about:blank")
+        return times
+
+
 def main(factor: float) -> None:
     with chromium() as browser:
         few, many, silences = (
@@ -121,6 +140,7 @@ def main(factor: float) -> None:
             measure_alerts(browser, 20_000),
             measure_silences(browser),
         )
+        visits = measure_slow_line(browser)
     exceeded = []
 
     def cells(value: float, unit: str, budget: int | None) -> str:
@@ -136,6 +156,9 @@ def main(factor: float) -> None:
     print("\n| | 10,000 silences | budget |\n| --- | ---: | ---: |")
     for name, (title, unit, limit) in SILENCE_CASES.items():
         print(f"| {title} | {cells(silences[name], unit, limit)} |")
+    print("\n| at 150 ms of latency | 48 alerts | budget |\n| --- | ---: | ---: |")
+    for title, time, limit in zip(("first", "second"), visits, (2000, 1000), strict=True):
+        print(f"| first rows, {title} visit | {cells(time, 'ms', limit)} |")
     if exceeded:
         sys.exit(f"over budget: {', '.join(exceeded)}")
 

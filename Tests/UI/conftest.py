@@ -27,7 +27,7 @@ def browser() -> Iterator[Browser]:
 def shop() -> Iterator[Deployment]:
     """For tests that change nothing."""
     with Deployment(SHOP_DEFAULTS) as deployment:
-        yield deployment.with_shop()
+        yield deployment.with_resolved().with_shop()
 
 
 @pytest.fixture

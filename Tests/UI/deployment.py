@@ -5,6 +5,7 @@ import json
 import os
 import re
 import shutil
+import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
@@ -14,7 +15,7 @@ from typing import Any, Self
 from playwright.sync_api import Browser, expect, sync_playwright
 
 from proxy import Listener, Proxy, Receiver
-from samples import SHOP, Json, shop_alerts, shop_silences
+from samples import SHOP, Json, alert, shop_alerts, shop_silences
 from server_process import Server
 
 ROOT = Path(__file__).parents[2]
@@ -73,11 +74,27 @@ class Deployment(contextlib.ExitStack):
         self.post_alerts(shop_alerts())
         return self
 
+    def with_resolved(self) -> Self:
+        """Adds an alert of the shop that has come and gone. `resolved` is its fingerprint."""
+        first = next(one for one in shop_alerts() if one["labels"].get("provider"))
+        labels = first["labels"] | {"provider": "bankpay", "cluster": "prod-us-1", "team": "platform"}
+        texts = {name: text.replace("cardgate", "bankpay") for name, text in first["annotations"].items()}
+        self.post_alerts([alert(labels, -25, 120, **texts)])
+        self.resolved = self.fingerprint(provider="bankpay")
+        self.await_record(f"kind=notification&receiver=pager&fingerprint={self.resolved}")
+        self.post_alerts([alert(labels, -25, 0, **texts)])
+        return self
+
+    def await_record(self, query: str) -> None:
+        """Returns once the history has such a record."""
+        path, end = f"{self.prefix}/api/amserver/v1/history?{query}", time.monotonic() + PATIENCE / 1000
+        while not json.loads(self.server.json("GET", path, None, PATIENCE / 1000)[1])["records"]:
+            assert time.monotonic() < end, f"no record with {query}"
+            time.sleep(0.05)
+
     def fingerprint(self, **labels: str) -> str:
         return next(
-            str(alert["fingerprint"])
-            for alert in self.api("alerts")
-            if labels.items() <= alert["labels"].items()
+            str(one["fingerprint"]) for one in self.api("alerts") if labels.items() <= one["labels"].items()
         )
 
     def silences(self, comment: str = "") -> list[Json]:

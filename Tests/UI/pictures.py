@@ -6,27 +6,28 @@ import sys
 from pathlib import Path
 
 from PIL import Image
-from playwright.sync_api import Page
 
 from deployment import ROOT, SHOP_DEFAULTS, Deployment, chromium, night_zone
 from samples import alert, in_minutes, shop_alerts, shop_silences, silence
 from screens import visit_screens
 
+ON_A_PHONE = {("receiver", "light"), ("silence-form", "dark")}
 MANUAL = {("alerts", "light"), ("details", "dark"), ("silence-form", "light"), ("history", "dark")}
 
 
 def fill(shop: Deployment) -> None:
     """The shop with a day of resolved alerts and two acknowledgements."""
     dice = random.Random(1)
-    shop.post_silences(shop_silences())
+    shop.with_resolved().post_silences(shop_silences())
     for earliest in (-1400, -1050, -700, -400):
-        recent = [one for one in shop_alerts()[1:] if one["startsAt"] > in_minutes(-100)]
+        recent = [one for one in shop_alerts()[3:] if one["startsAt"] > in_minutes(-100)]
         for one in dice.sample(recent, 9):
             start = earliest + dice.randrange(180)
-            shop.post_alerts([alert(one["labels"], start)])
-            shop.post_alerts([alert(one["labels"], start, start + dice.randrange(15, 110))])
+            for end in (120, start + dice.randrange(15, 110)):
+                shop.post_alerts([alert(one["labels"], start, end, **one["annotations"])])
     shop.post_alerts(shop_alerts())
-    for matchers, author in (("instance=pg-orders-3", "oncall-db"), ("alertname=NodeDown", "oncall-infra")):
+    for matchers, author in (("instance=pg-orders-3", "oncall-db"), ("effect=NoSchedule", "oncall-infra")):
+        shop.await_record(f"kind=notification&receiver=pager&filter={matchers}")
         shop.api(
             "silences",
             silence(matchers, end=43, author=author, comment="Acknowledged")
@@ -34,25 +35,35 @@ def fill(shop: Deployment) -> None:
         )
 
 
-def save(page: Page, path: Path) -> None:
+def save(path: Path, *shots: bytes) -> None:
+    """Several shots stand side by side."""
+    parts, gap = [Image.open(io.BytesIO(shot)) for shot in shots], 24
+    picture = Image.new("RGB", (len(parts) * (parts[0].width + gap) - gap, parts[0].height), "white")
+    for index, part in enumerate(parts):
+        picture.paste(part, (index * (part.width + gap), 0))
     path.parent.mkdir(parents=True, exist_ok=True)
-    picture = Image.open(io.BytesIO(page.screenshot(animations="disabled")))
     picture.quantize(method=Image.Quantize.MAXCOVERAGE, kmeans=1).save(path, optimize=True)
 
 
 def main(folder: Path | None) -> None:
     with chromium() as browser, Deployment(SHOP_DEFAULTS) as shop:
         fill(shop)
-        page = browser.new_page(timezone_id=night_zone(), locale="en-GB")
-        for width in (1440, 768, 390) if folder else (1440,):
+        phone = []
+        for width in (1440, 768, 390) if folder else (1440, 390):
+            page = browser.new_page(timezone_id=night_zone(), locale="en-GB", has_touch=width < 1440)
             page.set_viewport_size({"width": width, "height": 860})
             for name in visit_screens(page, shop):
                 for theme in ("light", "dark"):
                     page.emulate_media(color_scheme=theme)
                     if folder:
-                        save(page, folder / f"{name}-{width}-{theme}.png")
-                    elif (name, theme) in MANUAL:
-                        save(page, ROOT / f"docs/images/{name}.png")
+                        save(folder / f"{name}-{width}-{theme}.png", page.screenshot(animations="disabled"))
+                    elif width == 1440 and (name, theme) in MANUAL:
+                        save(ROOT / f"docs/images/{name}.png", page.screenshot(animations="disabled"))
+                    elif width == 390 and (name, theme) in ON_A_PHONE:
+                        phone.append(page.screenshot(animations="disabled"))
+            page.close()
+        if phone:
+            save(ROOT / "docs/images/phone.png", *phone)
 
 
 if __name__ == "__main__":

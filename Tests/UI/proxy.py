@@ -4,17 +4,30 @@ import contextlib
 import gzip
 import http.client
 import mimetypes
+import re
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from urllib.parse import urlsplit
 
 SOURCES = Path(__file__).parents[2] / "Sources/CWebUI/ui"
 POLICY = "default-src 'self'; img-src 'self' data:; style-src 'self'"
 
 
-def compressed_size() -> int:
-    """Of all files of the interface, each compressed by itself as the server does."""
-    return sum(len(gzip.compress(file.read_bytes(), 6)) for file in SOURCES.rglob("*.*"))
+def compressed_size(url: str) -> int:
+    """Of all files that a browser may load from the server, as they are sent."""
+
+    def load(path: str) -> bytes:
+        with contextlib.closing(http.client.HTTPConnection(urlsplit(url).netloc)) as server:
+            server.request("GET", f"/{path}", headers={"Accept-Encoding": "gzip"})
+            answer = server.getresponse()
+            assert answer.status == 200, path
+            return answer.read()
+
+    page = load("")
+    paths = re.findall(r'<(?:link|script) [^>]*(?:href|src)="([^"]+)"', gzip.decompress(page).decode())
+    later = [paths[-1].replace("main.js", "other-pages.js"), "js/data/json-worker.js"]
+    return len(page) + sum(len(load(path)) for path in [*paths, *later])
 
 
 class Handler(BaseHTTPRequestHandler):

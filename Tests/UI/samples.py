@@ -1,6 +1,8 @@
 """Alerts and silences in the form of the API: those of a small shop, and generated ones in any number."""
 
 import csv
+import tomllib
+import uuid
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -42,12 +44,18 @@ def silence(
 
 def shop_alerts() -> list[Json]:
     """48 alerts. With the shop's silences 31 fire, 8 are silenced, 5 inhibited and 4 muted."""
+    shop = tomllib.loads((SHOP / "alerts.toml").read_text())
     alerts = []
-    for row in _table("alerts.tsv"):
-        labels = _pairs(row["labels"])
-        texts = {name: row[name] for name in ("summary", "description") if row[name]}
-        texts["runbook_url"] = f"https://runbooks.example.com/{labels['alertname']}"
-        alerts.append(alert(labels, -int(row["minutes"]), 120, **texts))
+    for name, rule in shop["rules"].items():
+        shared = f"{shop['sources']['all']} {shop['sources'].get(rule.get('source'), '')} {rule['labels']}"
+        for entry in rule["alerts"]:
+            minutes, _, own = entry.partition(" ")
+            labels = _pairs(f"alertname={name} {shared} {own}")
+            if name.startswith("KubePod"):
+                labels["uid"] = str(uuid.uuid5(uuid.NAMESPACE_DNS, labels["pod"]))
+            texts = {key: rule[key].format(**labels) for key in ("summary", "description") if key in rule}
+            texts["runbook_url"] = f"https://runbooks.example.com/{name}"
+            alerts.append(alert(labels, -int(minutes), 120, **texts))
     return alerts
 
 

@@ -12,10 +12,9 @@ def visit_screens(page: Page, shop: Deployment) -> Iterator[str]:
     every_state = "silenced=true&inhibited=true&muted=true"
     screens = {
         "alerts": ("alerts", ".day"),
-        "details": (
-            f"alert/{shop.fingerprint(alertname='CheckoutErrorRate', cluster='eu-1')}",
-            ".explanation p",
-        ),
+        "receiver": ("alerts?receiver=pager", ".standing li"),
+        "details": (f"alert/{shop.fingerprint(route='/checkout/pay')}", ".explanation p"),
+        "resolved": (f"alert/{shop.resolved}", ".timeline"),
         "table": (f"alerts?view=table&filter=team!=search&{every_state}", ".table .row"),
         "inhibited": (
             f"alert/{shop.fingerprint(broker='3')}?active=false&{every_state}",
@@ -23,10 +22,16 @@ def visit_screens(page: Page, shop: Deployment) -> Iterator[str]:
         ),
         "invalid-filter": ("alerts?filter=team=~(", ".empty"),
         "silences": ("silences", ".silence"),
-        "silence": (f"silences/{shop.silences('Backup')[0]['id']}", ".result .row"),
-        "silence-form": ("silences/new?filter={team=db,cluster=eu-1}&off=instance=pg-orders-3", ".share"),
+        "silence": (f"silences/{shop.silences('Backup')[0]['id']}", ".result .entry"),
+        "silence-form": (
+            f"silences/new?filter=alertname=KubePodCrashLooping&alert={shop.fingerprint(pod='indexer-0')}",
+            ".share",
+        ),
+        "silence-rows": ("silences/new", ".matcher"),
         "history": ("history", ".lane u.planned"),
-        "history-table": ("history?view=table", ".record"),
+        "history-table": ("history?view=table", "#records .record"),
+        "report": ("history?view=report&range=7d", ".columns"),
+        "on-call": ("on-call", ".shift-day"),
         "routes": ("routes?labels=severity=critical,team=db", ".route.taken"),
         "inhibitions": ("routes?tab=inhibitions", ".targets"),
         "intervals": ("routes?tab=intervals", ".week"),
@@ -38,5 +43,5 @@ def visit_screens(page: Page, shop: Deployment) -> Iterator[str]:
         page.goto(f"{shop.url}/#/{link}")
         expect(page.locator(last_part).first).to_be_attached()
         # Its arrival moves the page.
-        expect(page.locator(".banner, .board .bad")).to_be_attached()
+        expect(page.locator(".banner, .board .bad, .sent")).to_be_attached()
         yield name

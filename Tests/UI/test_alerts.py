@@ -1,6 +1,7 @@
 """The list of alerts, its filter, and the details of one."""
 
 import json
+import re
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -15,18 +16,19 @@ def test_no_alert_then_one_then_none(page: Page, empty: Deployment) -> None:
     shows(page, "h1", "All quiet")
     empty.post_alerts([alert({"alertname": "Lonely"})])
     expect(page).to_have_title("(1) Alerts · AMServer")
-    shows(page, "h1", "1 other")
+    shows(page, "h1", "1 without severity")
     expect(page.locator("#tab-icon[href*='%3E1%3C']")).to_be_attached()
     rows(page).get_by_role("link").click()
     empty.post_alerts([alert({"alertname": "Lonely"}, end=0)])
-    shows(page, "#details", "Lonely has resolved", "Started firing", "Resolved")
+    shows(page, "#details", "Lonely", "Resolved at", "Started firing", "Resolved")
 
 
 def test_links_of_alertmanager(page: Page, shop: Deployment) -> None:
     for link, count in {
-        "receiver=chat-db": 5,
-        "filter={alertname=&quot;NodeDown&quot;}": 1,
-        'filter={team="db",+cluster="eu-1"}&silenced=true': 8,
+        "receiver=chat-db&active=true": 5,
+        "receiver=chat-(db|payments)": 7,
+        "filter={alertname=&quot;KubeNodeUnreachable&quot;}": 1,
+        'filter={team="db",+cluster="prod-eu-1"}&silenced=true': 8,
         "active=false&muted=true": 4,
         "receiver=[": 0,
     }.items():
@@ -71,15 +73,54 @@ def test_labels_filter_and_an_empty_list_says_why(page: Page, shop: Deployment) 
     click(page, "Show 2 silenced")
     expect(rows(page)).to_have_count(2)
     click(page, "Remove backup")
-    rows(page).get_by_role("button", name="cardgate").click(modifiers=["Shift"])
-    shows(page, ".filter", 'provider!="cardgate"', "47 of 48")
+    add_filter(page, "certificate")
+    rows(page).get_by_role("button", name="api.example.com").click(modifiers=["Shift"])
+    shows(page, ".filter", 'host!="api.example.com"', "1 of 48")
+
+
+def test_lines_say_which_one_and_no_name_is_cut(page: Page, shop: Deployment) -> None:
+    cut = "(all) => all.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent)"
+    page.set_viewport_size({"width": 1440, "height": 2400})
+    for link, names in {
+        "alerts?view=groups": ".group h2 b",
+        "alerts?view=table": ".row > b",
+        "history": ".lane-name > :first-child",
+    }.items():
+        visit(page, shop.url, link)
+        shows(page, "main", "KubeDeploymentReplicasMismatch")
+        assert page.locator(names).evaluate_all(cut) == [], link
+    visit(page, shop.url, "alerts?view=table")
+    expect(rows(page)).to_have_count(31)
+    lines = page.locator(".row .about").all_inner_texts()
+    assert len(set(lines)) == len(lines)
+    assert [line for line in lines if re.search("prod-eu-1|kube-state-metrics|10250", line)] == []
+
+
+def test_a_stock_kube_prometheus_is_all_quiet(page: Page, empty: Deployment) -> None:
+    empty.post_alerts(
+        [alert({"alertname": name, "severity": "none"}) for name in ("Watchdog", "InfoInhibitor")]
+    )
+    for link, place in {"alerts": "h1", "board": ".calm"}.items():
+        visit(page, empty.url, link)
+        shows(page, place, "All quiet")
+
+
+def test_back_returns_to_the_place_in_the_list(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url)
+    shows(page, ".banner", "failing")
+    page.evaluate("scrollTo(0, 900)")
+    press(page, "g", "t")
+    shows(page, "main", "Configuration")
+    page.go_back()
+    expect(rows(page).first).to_be_attached()
+    assert page.evaluate("scrollY") == 900
 
 
 def test_order_grouping_and_layout(page: Page, shop: Deployment) -> None:
     visit(page, shop.url)
     expect(page.locator(".notified").first).to_contain_text("ago")
     click(page, "Most severe first", "Newest first", "Notification groups", "By cluster")
-    expect(page.locator(".group h2 b")).to_have_text(["cluster=us-1", "cluster=eu-1"])
+    expect(page.locator(".group h2 b")).to_have_text(["cluster=prod-us-1", "cluster=prod-eu-1"])
     expect(rows(page).first).to_contain_text("QueueNotDrained")
     click(page, "Table")
     visit(page, shop.url)
@@ -88,12 +129,12 @@ def test_order_grouping_and_layout(page: Page, shop: Deployment) -> None:
 
 def test_the_keyboard_reaches_everything(page: Page, shop: Deployment) -> None:
     visit(page, shop.url)
-    press(page, "j", "j")
-    shows(page, ".position", "2 of 31")
+    press(page, *"jjj")
+    shows(page, ".position", "3 of 31")
     press(page, "Enter")
     expect(page.locator("#details")).to_be_focused()
     press(page, "j")
-    shows(page, "#details h2", "cardgate")
+    shows(page, "#details", "cardgate")
     press(page, "Escape", "c")
     shows(page, ":focus", "cardgate")
     assert copied(page) == f"{shop.url}/#/alert/{shop.fingerprint(provider='cardgate')}"
@@ -102,10 +143,18 @@ def test_the_keyboard_reaches_everything(page: Page, shop: Deployment) -> None:
     press(page, "l", "?", "Escape")
     shows(page, ":focus", "cardgate")
     press(page, "x", "j", "X", "s")
+    click(page, "Edit matchers")
     expect(page.get_by_label("Value of alertname")).to_have_value(
         "PaymentProviderDown|PostgresReplicationLag"
     )
-    for key, title in {"s": "Silences", "h": "History", "r": "Routes", "t": "Status", "a": "Alerts"}.items():
+    for key, title in {
+        "s": "Silences",
+        "h": "History",
+        "o": "On call",
+        "r": "Routes",
+        "t": "Status",
+        "a": "Alerts",
+    }.items():
         press(page, "g", key)
         expect(page).to_have_title(f"(30) {title} · AMServer")
 
@@ -117,7 +166,7 @@ def test_details_say_who_was_notified_or_why_not(page: Page, shop: Deployment) -
             ["pager was last notified", "chat-payments cannot be notified", "Escalates to backup"],
         ),
         ({"database": "crm"}, ["Silenced by oncall-db", "Silence ends"]),
-        ({"broker": "3"}, ["Inhibited by NodeDown", "with the same cluster and node"]),
+        ({"broker": "3"}, ["Inhibited by KubeNodeUnreachable", "with the same cluster and node"]),
         ({"job_name": "sales-report"}, ["because of the time interval migration"]),
     ]:
         visit(page, shop.url, f"alert/{shop.fingerprint(**labels)}")
@@ -148,8 +197,10 @@ def test_an_acknowledgement_holds_exactly_the_selection(page: Page, empty: Deplo
         press(page, "a")
     [renewed] = empty.silences()
     assert renewed["id"] == first["id"] and renewed["endsAt"] > first["endsAt"]
+    press(page, "A")
+    shows(page, ".toast", "4 alerts acknowledged")
     visit(page, empty.url, "silences/new?filter=alertname=A")
-    expect(page.locator(".result h2 + p")).to_have_text("4 other.")
+    expect(page.locator(".result h2 + p")).to_have_text("4 without severity.")
 
 
 def test_text_of_alerts_stays_text(page: Page, empty: Deployment) -> None:

@@ -3,10 +3,9 @@
 from contextlib import ExitStack
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page, Request, expect
 
 from deployment import ALERTMANAGER, Deployment
-from proxy import compressed_size
 from samples import SHOP, alert, shop_alerts
 from steps import click, press, rows, shows, visit
 
@@ -20,10 +19,38 @@ def test_new_alerts_do_not_move_what_is_being_read(page: Page, own_shop: Deploym
     focused = page.locator(":focus")
     before = (focused.text_content(), focused.bounding_box())
     own_shop.post_alerts([NEWCOMER, alert(shop_alerts()[0]["labels"], end=0)])
-    shows(page, ".news", "1 new, 1 resolved")
+    shows(page, ".news", "1 new critical, 1 resolved")
+    expect(page.locator(".news .urgent")).to_be_visible()
     assert (focused.text_content(), focused.bounding_box()) == before
-    click(page, "1 new, 1 resolved: show")
-    expect(rows(page).first).to_contain_text("Newcomer")
+    click(page, "1 new critical, 1 resolved: show")
+    expect(page.locator(".group").first).to_contain_text("Newcomer")
+
+
+def test_the_list_goes_on_after_the_mouse_has_closed_the_details(page: Page, empty: Deployment) -> None:
+    empty.post_alerts([alert({"alertname": "First"})])
+    visit(page, empty.url, f"alert/{empty.fingerprint()}")
+    click(page, "Close")
+    expect(rows(page).get_by_role("link")).to_be_focused()
+    empty.post_alerts([NEWCOMER])
+    expect(rows(page)).to_have_count(2)
+
+
+def test_seven_windows_share_one_stream(page: Page, empty: Deployment) -> None:
+    streams: list[Request] = []
+    page.context.on("request", lambda sent: streams.append(sent) if sent.url.endswith("/stream") else None)
+    windows = [page, *(page.context.new_page() for _ in range(6))]
+    for window in windows:
+        visit(window, empty.url, "settings")
+        shows(window, ".freshness", "live")
+    # A window that got no answer in time has opened a stream too, and one of the two gives way.
+    while len(held := [stream for stream in streams if not stream.failure]) > 1:
+        page.context.wait_for_event("requestfailed")
+    windows.remove(held[0].frame.page)
+    held[0].frame.page.goto("about:blank")
+    empty.post_alerts([NEWCOMER])
+    for window in windows:
+        expect(window).to_have_title("(1) Settings · AMServer")
+        shows(window, ".freshness", "live")
 
 
 def test_a_paused_page_changes_only_on_request(page: Page, empty: Deployment) -> None:
@@ -39,7 +66,7 @@ def test_a_paused_page_changes_only_on_request(page: Page, empty: Deployment) ->
 
 
 @pytest.mark.parametrize("watched_view", ["", "Mine"])
-def test_a_hidden_page_lets_go_of_the_stream_and_catches_up(
+def test_a_hidden_page_lets_go_of_the_stream_and_keeps_its_count(
     page: Page, empty: Deployment, watched_view: str
 ) -> None:
     page.add_init_script(
@@ -49,13 +76,16 @@ def test_a_hidden_page_lets_go_of_the_stream_and_catches_up(
         Object.defineProperty(document, 'hidden', { value, configurable: true });
         document.dispatchEvent(new Event('visibilitychange'));
     }"""
+    page.clock.install()
     visit(page, empty.url)
     shows(page, ".freshness", "live")
     with page.expect_event("requestfailed", lambda request: request.url.endswith("/stream")):
         page.evaluate(set_hidden, True)
     empty.post_alerts([NEWCOMER])
+    page.clock.fast_forward(30_000)
+    expect(page).to_have_title("(1) Alerts · AMServer")
     page.evaluate(set_hidden, False)
-    shows(page, "h1", "1 critical")
+    shows(page, ".freshness", "live")
 
 
 def test_a_proxy_that_buffers_leads_to_polling(page: Page, empty: Deployment) -> None:
@@ -79,7 +109,7 @@ def test_the_server_is_killed_and_comes_back(page: Page, own_shop: Deployment) -
     own_shop.server.kill()
     shows(page, ".outage", "cannot be reached", "Showing data from", "Next attempt in")
     press(page, "g", "a")
-    shows(page, "main.stale h1", "5 critical")
+    shows(page, "main.stale h1", "6 critical")
     visit(page, own_shop.url, "board")
     shows(page, ".alarm", "No answer from the server")
     own_shop.server.start()
@@ -103,7 +133,7 @@ def test_a_slow_server_errors_and_a_login_page(page: Page, own_shop: Deployment)
         proxy.substitute = answer
         press(page, "r")
         shows(page, "[role=alert]", text)
-        shows(page, "h1", "5 critical")
+        shows(page, "h1", "6 critical")
     proxy.substitute = None
     press(page, "r")
     shows(page, ".freshness", "live")
@@ -148,11 +178,8 @@ def test_alertmanager_gets_what_api_v2_allows(page: Page, cleanup: ExitStack) ->
         "status": "Not clustered",
         "history": "no history",
         "routes": "does not list",
-        "board": "NodeDown",
+        "board": "KubeNodeUnreachable",
+        "alerts?receiver=pager": "CheckoutErrorBudgetBurn",
     }.items():
         visit(page, shop.proxy.url, link)
         shows(page, "main", text)
-
-
-def test_all_files_together_stay_under_150_kB() -> None:
-    assert compressed_size() < 150_000

@@ -28,7 +28,7 @@ def test_the_link_in_a_notification_finds_the_alerts_of_members_and_steps(
         "duty": ["db-down"],
     }.items():
         visit(page, team.url, f"alerts?receiver={receiver}")
-        expect(page.locator(".group h2 b")).to_have_text(names)
+        expect(page.locator(".sent-group h2")).to_have_text(names)
 
 
 def test_an_alert_escalates_is_acknowledged_and_given_back(page: Page, team: Deployment) -> None:
@@ -52,6 +52,8 @@ def test_an_alert_escalates_is_acknowledged_and_given_back(page: Page, team: Dep
 def test_a_failing_step_is_not_blamed_on_the_receiver(page: Page, team: Deployment) -> None:
     visit(page, team.url)
     page.get_by_role("link", name="broken failing").click()
+    shows(page, ".standing .bad", "Failing since", "403")
+    click(page, "Show in the list of alerts")
     expect(rows(page)).to_have_count(1)
     shows(page, ".notified .bad", "broken")
     press(page, "j", "o")
@@ -63,7 +65,16 @@ def test_the_history_shows_what_is_planned_and_what_a_member_got(page: Page, tea
     for title in ("Escalated to eu-2", "Escalates to everyone"):
         expect(page.locator(f"#lanes u[title*='{title}']")).to_be_attached()
     team.post_alerts([alert({"alertname": "db-down", "team": "db"}, end=0)])
-    expect(page.locator("#lanes a")).to_have_accessible_name("other, resolved db-down")
+    expect(page.locator("#lanes a")).to_have_accessible_name("none, resolved db-down")
+
+
+def test_the_shifts_of_a_week(page: Page, team: Deployment) -> None:
+    visit(page, team.url, "on-call")
+    shows(page, "h1", "eu-1 and eu-2 are on call")
+    duty = page.locator(".rotation", has_text="duty")
+    expect(duty.locator(".shift-day")).to_have_text(["eu-1"] * 7)
+    visit(page, team.url, "on-call?start=2050-01-01T12:00Z")
+    expect(duty.locator(".shift-day")).to_have_text(["eu-2"] * 7)
 
 
 def test_routes_are_found_by_member_and_say_who_is_on_call(page: Page, team: Deployment) -> None:

@@ -16,9 +16,9 @@ from steps import click, copied, press, rows, shows, visit
 def test_the_history_is_zoomed_moved_and_filtered(page: Page, own_shop: Deployment) -> None:
     for end in (10, -150):
         own_shop.post_alerts([alert({"alertname": "Earlier"}, start=-180, end=end)])
-    visit(page, own_shop.url, "history?range=1h&filter=alertname=~Earlier|NodeDown")
+    visit(page, own_shop.url, "history?range=1h&filter=alertname=~Earlier|KubeNodeUnreachable")
     lanes = page.locator("#lanes a")
-    expect(lanes).to_have_text(["NodeDown us-1"])
+    expect(lanes).to_have_text(["KubeNodeUnreachable"])
     press(page, "-", "-")
     expect(lanes).to_have_count(2)
     page.mouse.move(500, 600)
@@ -29,6 +29,14 @@ def test_the_history_is_zoomed_moved_and_filtered(page: Page, own_shop: Deployme
     expect(page).to_have_url(re.compile("start=.*end="))
     click(page, "6 h", "Table")
     shows(page, "#records", "pager notified", "after 30 min")
+    click(page, "Delivered")
+    expect(page.locator("#records")).not_to_contain_text("after 30 min")
+    click(page, "Report")
+    expect(page.locator(".bars").first.locator("tbody th")).to_contain_text(["KubeNodeUnreachable"])
+    shows(page, ".report", "1 of 1 page came between 22:00 and 07:00")
+    page.get_by_label("From").fill("2020-01-06T09:00")
+    page.get_by_label("To", exact=True).fill("2020-01-07T12:00")
+    shows(page, "h1", "0 new alerts from 2020-01-06 09:00 to 2020-01-07 12:00")
 
 
 @pytest.mark.parametrize("zone", ["Europe/Berlin"])
@@ -41,6 +49,9 @@ def test_labels_are_tried_on_the_routes(page: Page, shop: Deployment) -> None:
     shows(page, ".result", "muted until 2037-03-30 09:00")
     click(page, "Copy amtool command")
     assert copied(page).endswith("""config routes test 'severity="critical"' 'team="sales"'""")
+    node = "ip-10-0-7-113.eu-west-1.compute.internal"
+    page.get_by_label("Labels", exact=True).fill(f"cluster: prod-eu-1\nnode: {node}")
+    shows(page, ".result", "but is inhibited now", "Inhibited by KubeNodeUnreachable")
     click(page, "Inhibition")
     shows(page, ".rule", "5 alerts inhibited")
     click(page, "Time intervals")
@@ -50,13 +61,14 @@ def test_labels_are_tried_on_the_routes(page: Page, shop: Deployment) -> None:
 def test_status_of_a_cluster_and_a_failed_reload(page: Page, cleanup: ExitStack) -> None:
     peer = f"127.0.0.1:{free_port()}"
     first = cleanup.enter_context(Deployment(cluster=peer))
-    cleanup.enter_context(Deployment(f"--cluster.peer={peer}", cluster=f"127.0.0.1:{free_port()}"))
+    second = cleanup.enter_context(Deployment(f"--cluster.peer={peer}", cluster=f"127.0.0.1:{free_port()}"))
     first.server.write("alertmanager.yml", "route: {receiver: nobody}")
     first.server.request("POST", "/-/reload")
     visit(page, first.url, "status")
     shows(page, "main", "last reload failed", "nobody", "(this server)", "<secret>")
     expect(page.locator(".facts dt", has_text="127.0.0.1")).to_have_count(2)
-    shows(page, ".on-call", "phone-1 until", "phone-2 until")
+    second.server.kill()
+    shows(page, "main", "2 problems", "1 peer is lost: 127.0.0.1:", "Alone")
     page.get_by_label("Search the configuration").fill("name: chat-db")
     click(page.locator(".found").first, "chat-db")
     expect(page.locator(".route strong")).to_have_text(["mail-platform", "chat-db"])
@@ -75,7 +87,9 @@ def test_settings_of_alertmanager_are_read_once(page: Page, shop: Deployment) ->
 def test_settings_take_effect(page: Page, shop: Deployment) -> None:
     visit(page, shop.url, "settings")
     click(page, "Import")
-    page.get_by_label("Exported settings").fill('{"severities": ["info"], "keyboardShortcuts": false}')
+    page.get_by_label("Exported settings").fill(
+        '{"severities": ["info", "warning"], "keyboardShortcuts": false}'
+    )
     click(page, "Import", "Dark", "Dense", "Absolute", "12 hours")
     page.get_by_label("Default filter").fill("team=search")
     click(page, "AMServer")

@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from deployment import ALERTMANAGER, AMSERVER, Deployment
-from samples import Json, many_silences
+from samples import Json, many_silences, silence
 from steps import add_filter, click, press, shows, visit
 
 
@@ -27,9 +27,11 @@ def minutes(one: Json) -> int:
 def test_create_edit_extend_expire_recreate(page: Page, cleanup: ExitStack, program: str) -> None:
     shop = cleanup.enter_context(Deployment(program=program)).with_shop()
     visit(page, shop.proxy.url, f"alert/{shop.fingerprint(instance='pg-orders-4')}")
-    click(page, "Silence")
-    expect(page.get_by_label("Use instance")).not_to_be_checked()
-    shows(page, ".result", "2 alerts will be silenced", "instance (2)")
+    click(page.locator("#details"), "Silence")
+    shows(page, ".result", "1 alert will be silenced")
+    page.get_by_role("button", name="pg-orders-4", pressed=True).click()
+    shows(page, ".reach", "on any instance")
+    shows(page, ".result", "2 alerts will be silenced", "pg-orders-4, pg-stock-2")
     page.get_by_label("Comment").fill("Vacuum")
     page.get_by_label("Created by").fill("eu-1")
     click(page, "4 h", "Silence for 4 h")
@@ -62,8 +64,8 @@ def test_create_edit_extend_expire_recreate(page: Page, cleanup: ExitStack, prog
 
 @pytest.mark.failing_requests
 def test_the_form_says_why_it_does_not_save(page: Page, own_shop: Deployment) -> None:
-    visit(page, own_shop.url, "alerts?filter=team=~.*,@age>1h")
-    click(page, "Silence these", "Silence for 2 h")
+    visit(page, own_shop.url, "silences/new?filter=team=~.*,@age>1h")
+    click(page, "Silence for 2 h")
     expect(page.locator("#problems")).to_be_focused()
     shows(page, "#problems", "parts of the filter")
     expect(page.get_by_label("Comment")).to_have_accessible_description("Say why in the comment.")
@@ -72,6 +74,24 @@ def test_the_form_says_why_it_does_not_save(page: Page, own_shop: Deployment) ->
     click(page, "Remove", "Silence for 2 h")
     shows(page, "#problems", "empty string")
     assert own_shop.silences("Everything") == []
+
+
+def test_silence_these_takes_the_alerts_that_fields_have_found(page: Page, shop: Deployment) -> None:
+    visit(page, shop.url, "alerts?filter=@receiver=chat-db,replica")
+    click(page, "Silence these")
+    shows(page, ".result", "3 alerts will be silenced")
+
+
+def test_an_edit_does_not_revive_a_silence_without_a_word(page: Page, empty: Deployment) -> None:
+    id = empty.api("silences", silence("a=1"))["silenceID"]
+    visit(page, empty.url, f"silences/{id}/edit")
+    page.get_by_label("Comment").fill("Longer")
+    empty.server.request("DELETE", f"/api/v2/silence/{id}")
+    click(page, "Save")
+    shows(page, "#problems", "expired meanwhile")
+    assert empty.silences() == []
+    page.get_by_role("button", name="Silence for").click()
+    shows(page, ".toast", "Silenced until")
 
 
 def test_matchers_are_pasted_and_values_chosen(page: Page, shop: Deployment) -> None:
@@ -84,8 +104,8 @@ def test_matchers_are_pasted_and_values_chosen(page: Page, shop: Deployment) -> 
     expect(page.get_by_label("Value of host")).to_have_value(r"api\.example\.com|www\.example\.com")
     shows(page, ".result", "2 alerts will be silenced")
     click(page, "Remove host", "Match any team", "Show more")
-    shows(page, ".result", "matches every alert", "6 critical alerts")
-    expect(page.locator(".result .row")).to_have_count(48)
+    shows(page, ".result", "matches every alert", "7 critical alerts")
+    expect(page.locator(".result .entry")).to_have_count(48)
 
 
 @pytest.mark.parametrize("zone", ["Europe/Berlin"])

@@ -114,7 +114,7 @@ interface ApiRoute {
 
 interface ApiRouteTest {
   steps: { route: number; result: "taken" | "passed" | "failed"; matcher?: ApiMatcher }[];
-  matches: { route: number; receiver: string; groupKey: string; mutedBy: string[]; mutedUntil?: string }[];
+  matches: { route: number; receiver: string; groupLabels: Labels; mutedBy: string[]; mutedUntil?: string }[];
   silencedBy: string[];
 }
 
@@ -165,12 +165,14 @@ interface ApiServerStatus {
   counts: { groups: number; receivers: number };
   storage: { path: string; sizeBytes: number; retention: number; failure?: string };
   history?: { failure?: string };
+  /** Only in a cluster. */
+  failedPeers?: number;
   flags: Record<string, string>;
 }
 
 interface ApiOnCall {
   receiver: string;
-  shifts: { member: string; endsAt: string | null }[];
+  shifts: { member: string; startsAt: string | null; endsAt: string | null }[];
 }
 
 interface NotificationRecord {
@@ -178,14 +180,16 @@ interface NotificationRecord {
   time: string;
   receiver: string;
   integration: string;
+  groupKey: string;
   groupLabels: Labels;
+  firing: number;
   reason?: string;
   outcome: "delivered" | "failed";
   error?: string;
   unreached?: string;
   seconds?: number;
   byPeer?: boolean;
-  alerts: { fingerprint: string; labels: Labels }[];
+  alerts: { fingerprint: string; labels: Labels; status: "firing" | "resolved" }[];
 }
 
 interface AlertRecord {
@@ -194,6 +198,7 @@ interface AlertRecord {
   status: "firing" | "resolved";
   fingerprint: string;
   labels: Labels;
+  annotations?: Labels;
   startsAt: string;
   endsAt?: string;
 }

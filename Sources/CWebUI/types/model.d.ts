@@ -5,6 +5,7 @@ type AlertList = import("../ui/js/pages/alerts/list.js").AlertList;
 type Group = import("../ui/js/model/groups.js").Group;
 type Silence = import("../ui/js/model/silence.js").Silence;
 type SilenceDraft = import("../ui/js/model/silence-draft.js").SilenceDraft;
+type Story = import("../ui/js/model/story.js").Story;
 type Calendar = import("../ui/js/text/calendar.js").Calendar;
 
 interface Matcher {
@@ -35,6 +36,19 @@ interface Severity {
   rank: number;
   level: string;
   color?: string;
+}
+
+/** An alert, firing or resolved. */
+interface Described {
+  labels: Labels;
+  annotations: Labels;
+}
+
+/** What stands for an alert in a list. */
+interface AlertLine {
+  text: string;
+  /** Those worth showing, the most telling first, each with where its value ends in the text. */
+  labels: { name: string; value: string; end: number }[];
 }
 
 /** The place of an alert in a notification group. API v2 does not name the route. */
@@ -84,6 +98,8 @@ interface AlertFacts {
   records: HistoryRecord[];
   rules: ApiInhibition[];
   historyError?: string;
+  /** Whether it has more notifications than were loaded. */
+  isCut?: boolean;
 }
 
 interface Address {

@@ -2,10 +2,10 @@
 # Alertmanager gets this file without the lines that are marked "own".
 route:
   receiver: mail-platform
-  group_by: [alertname, cluster]
+  group_by: [alertname, cluster, namespace]
   group_wait: 0s
   routes:
-    - {matchers: [severity="critical"], receiver: pager, repeat_interval: 1h, continue: true,
+    - {matchers: [severity=~"critical|page"], receiver: pager, repeat_interval: 1h, continue: true,
        escalate: [{after: 15m, receiver: backup}],  # own
       }
     - {matchers: [team="data"], receiver: mail-data, group_by: [team], mute_time_intervals: [migration]}
@@ -26,8 +26,8 @@ receivers:
   - {name: phone-2, webhook_configs: *working}
   - {name: backup, on_call: [{receivers: [phone-1, phone-2], start: '2026-01-05 09:00'}]}  # own
 inhibit_rules:
-  - source_matchers: [alertname="NodeDown"]
-    target_matchers: [alertname!="NodeDown"]
+  - source_matchers: [alertname="KubeNodeUnreachable"]
+    target_matchers: [alertname!="KubeNodeUnreachable"]
     equal: [cluster, node]
 time_intervals:
   - {name: migration, time_intervals: [{years: ['2020:2099']}]}

@@ -9,13 +9,17 @@ import {
   episodeSegments,
   overlaySegments,
 } from "../../../Sources/CWebUI/ui/js/model/episodes.js";
-import { condenseEvents, explainGroup } from "../../../Sources/CWebUI/ui/js/model/explain.js";
+import { condenseEvents, describeRest, explainGroup } from "../../../Sources/CWebUI/ui/js/model/explain.js";
 import { describeChanges, groupAlerts } from "../../../Sources/CWebUI/ui/js/model/groups.js";
 import { DEFAULT_SETTINGS } from "../../../Sources/CWebUI/ui/js/model/settings.js";
-import { SeverityScale } from "../../../Sources/CWebUI/ui/js/model/severity.js";
+import {
+  countSeverities,
+  SeverityScale,
+  severityCount,
+} from "../../../Sources/CWebUI/ui/js/model/severity.js";
 import { Calendar, isoTime } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
 import { DAY, HOUR } from "../../../Sources/CWebUI/ui/js/text/duration.js";
-import { makeAlert, makeSilence, NOON } from "./samples.js";
+import { makeAlert, makeSilence, NOON, STANDARD_SCALE } from "./samples.js";
 
 const ack = makeSilence("a=1", { annotations: { amserver_ack: "true" } });
 
@@ -37,6 +41,9 @@ test("what needs attention most comes first", () => {
   const sorted = [
     makeAlert(critical),
     makeAlert(critical, [ack]),
+    makeAlert({ severity: "warn" }),
+    makeAlert({ severity: "unheard-of" }),
+    makeAlert({ severity: "unheard-of" }, [ack]),
     makeAlert({ severity: "info" }),
     makeAlert({}),
     makeAlert(critical, [makeSilence("b=1")]),
@@ -52,15 +59,71 @@ test("an operator's own severities get signs by their rank", () => {
   });
   deepEqual(
     ["P1", "warning", "P3", "P9"].map((p) => scale.of({ p }).level),
-    ["critical", "warning", "warning", "none"],
+    ["critical", "warning", "warning", "other"],
+  );
+});
+
+test("the usual severities are known, in any spelling", () => {
+  for (const [level, words] of Object.entries({
+    critical: "page P1 fatal CRITICAL sev-1",
+    error: "high P2",
+    warning: "warn P3 ticket",
+    info: "P4 p5 low",
+    other: "business constructor",
+  })) {
+    for (const severity of words.split(" "))
+      deepEqual(STANDARD_SCALE.of({ severity }).level, level, severity);
+  }
+});
+
+test("a level that the operator's list lacks ranks between its neighbours", () => {
+  const scale = new SeverityScale({ ...DEFAULT_SETTINGS, severities: ["warning", "info"] });
+  const sorted = ["page", "high", "warning", "business", "info", ""];
+  deepEqual(
+    sorted.toReversed().sort((a, b) => scale.named(a).rank - scale.named(b).rank),
+    sorted,
+  );
+});
+
+test("words for one level count together, and an unknown one by itself", () => {
+  const alerts = ["page", "critical", "P3", "P3", "a", "b"].map((severity) => makeAlert({ severity }));
+  deepEqual(
+    countSeverities(alerts).map(([severity, count]) => severityCount(severity, count)),
+    ["2 critical", "2 P3", "1 a", "1 b"],
+  );
+});
+
+test("the rest of a group is named with the step that comes next", () => {
+  const next = [{ receiver: "backup", member: "us-2", at: isoTime(NOON + HOUR), if: "unacknowledged" }];
+  const group = {
+    key: "",
+    route: 0,
+    receiver: "pager",
+    labels: {},
+    mutedBy: [],
+    waiting: "",
+    integrations: [],
+  };
+  const calendar = new Calendar("UTC", false, () => NOON);
+  deepEqual(
+    [
+      describeRest(2, [{ ...group, escalation: { since: "", next } }], calendar),
+      describeRest(1, [group], calendar),
+      describeRest(0, [group], calendar),
+    ],
+    [
+      "2 other alerts of the group are not acknowledged, so it still escalates to us-2 (backup) at 13:00.",
+      "1 other alert of the group is not acknowledged, so it is still notified.",
+      "",
+    ],
   );
 });
 
 test("groups follow the server or any labels", () => {
   const alerts = ["A1", "B1", "B2"].map(([alertname, zone]) => makeAlert({ alertname, zone, job: "j" }));
   deepEqual(
-    groupAlerts(alerts, null, "count").map(({ common }) => common),
-    [{ alertname: "B", job: "j" }, { alertname: "A" }],
+    groupAlerts(alerts, null, "count").map(({ labels }) => labels),
+    [{ alertname: "B" }, { alertname: "A" }],
   );
   deepEqual(
     groupAlerts(alerts, ["zone"]).map(({ labels }) => labels.zone),
@@ -71,7 +134,8 @@ test("groups follow the server or any labels", () => {
 test("changes to a list are counted by kind", () => {
   const [stays, resolves, leaves, comes] = [..."abcd"].map((a) => makeAlert({ a }));
   resolves.resolve();
-  deepEqual(describeChanges([stays, resolves, leaves], [comes, stays]), "1 new, 1 resolved, 1 changed");
+  deepEqual(describeChanges([stays, resolves, leaves], [comes, stays]).text, "1 new, 1 resolved, 1 changed");
+  deepEqual(describeChanges([], [makeAlert({ severity: "page" }), comes]).text, "1 new critical, 1 more");
 });
 
 test("a lane shows the worst state of each moment, and what is planned", () => {

@@ -1,7 +1,10 @@
 // The part of Node.js that the tests use.
 
 declare module "node:test" {
-  export function test(name: string, body: () => void): void;
+  interface Context {
+    mock: { timers: { enable(options: { apis: string[] }): void; tick(milliseconds: number): void } };
+  }
+  export function test(name: string, body: (context: Context) => void): void;
 }
 
 declare module "node:assert/strict" {

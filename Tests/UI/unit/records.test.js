@@ -2,7 +2,14 @@
 
 import { deepEqual } from "node:assert/strict";
 import { test } from "node:test";
-import { describeRecord } from "../../../Sources/CWebUI/ui/js/model/records.js";
+import { lostPeers } from "../../../Sources/CWebUI/ui/js/model/peers.js";
+import { describeRecord, foldFailures } from "../../../Sources/CWebUI/ui/js/model/records.js";
+import { buildReport } from "../../../Sources/CWebUI/ui/js/model/report.js";
+import { byLatestMessage, sentGroups } from "../../../Sources/CWebUI/ui/js/model/sent.js";
+import { storiesOf } from "../../../Sources/CWebUI/ui/js/model/story.js";
+import { Calendar } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
+import { DAY, MINUTE } from "../../../Sources/CWebUI/ui/js/text/duration.js";
+import { ackRecord, firedRecords, makeAlert, NOON, STANDARD_SCALE, sentRecord } from "./samples.js";
 
 const time = "2026-03-27T12:00:00Z";
 
@@ -29,16 +36,105 @@ test("who changed a silence is told from its author", () => {
 });
 
 test("a partial delivery names whom it missed", () => {
-  const { title, note } = describeRecord({
-    kind: "notification",
-    time,
-    receiver: "db",
-    integration: "email[0]",
-    groupLabels: {},
-    outcome: "delivered",
-    unreached: "db@example.org",
-    alerts: [],
-  });
+  const { title, note } = describeRecord(
+    sentRecord(0, {}, { receiver: "db", integration: "email[1]", unreached: "db@example.org" }),
+  );
   deepEqual(title, "db notified in part");
-  deepEqual(note, "email[0] did not reach db@example.org");
+  deepEqual(note, "email[1] did not reach db@example.org");
 });
+
+const DISK = { alertname: "Disk", severity: "page" };
+const LOAD = { alertname: "Load", severity: "warning" };
+
+test("failed attempts are folded for each group, until one is delivered", () => {
+  const failures = [1, 2, 3, 5, 6].map((minute) => sentRecord(minute, DISK, { outcome: "failed" }));
+  const records = [...failures, sentRecord(4, DISK), sentRecord(2.5, LOAD, { outcome: "failed" })];
+  deepEqual(
+    foldFailures(records).map(({ count, since }) => `${count} since ${(since - NOON) / MINUTE}`),
+    ["2 since 5", "1 since 4", "3 since 1", "1 since 2.5"],
+  );
+});
+
+test("each time that an alert fired is a story of its own", () => {
+  const records = [
+    ...firedRecords(20, 30, DISK),
+    ...firedRecords(0, 10, DISK),
+    ...[sentRecord(21, DISK), sentRecord(11, DISK, { firing: 0 }), sentRecord(1, DISK)],
+    ackRecord(2, "alertname=Disk"),
+    ackRecord(22, "alertname=Other"),
+  ];
+  const stories = storiesOf("Disk-page", records, STANDARD_SCALE);
+  deepEqual(
+    stories.map(({ events }) => events.toSorted((a, b) => a.at - b.at).map(({ title }) => title)),
+    [
+      ["Started firing", "pager notified", "Resolved"],
+      ["Started firing", "pager notified", "Acknowledged by eu-1", "Resolved", "pager notified of the end"],
+    ],
+  );
+  deepEqual(stories[0].annotations, { summary: "Disk is Full" });
+});
+
+test("the page of a receiver begins with what it heard of last, even if that has resolved", () => {
+  const sent = [
+    { notifications: [sentRecord(30, DISK)], records: firedRecords(29, 32, DISK) },
+    { notifications: [sentRecord(0, LOAD)], records: [] },
+  ];
+  const alerts = [makeAlert({ alertname: "Unsent" }), makeAlert(LOAD)];
+  const groups = byLatestMessage(sentGroups("pager", alerts, () => undefined, sent, STANDARD_SCALE));
+  deepEqual(
+    groups.map(({ labels, alerts, stories }) => [labels.alertname, alerts.length, stories.length]),
+    [
+      ["Disk", 0, 1],
+      ["Load", 1, 0],
+      ["Unsent", 1, 0],
+    ],
+  );
+});
+
+test("the report counts noise, pages by night and the time to acknowledge", () => {
+  const records = [
+    ...[sentRecord(0, DISK), sentRecord(5, DISK, { reason: "not acknowledged" }), sentRecord(3, LOAD)],
+    ...[sentRecord(14 * 60, DISK), sentRecord(4, DISK, { outcome: "failed" }), sentRecord(-2000, LOAD)],
+    ...[
+      ackRecord(7, "alertname=Disk"),
+      ackRecord(8, "severity=page", "eu-2"),
+      ackRecord(9, "alertname=None"),
+    ],
+    ...firedRecords(0, 10, DISK),
+  ];
+  const calendar = new Calendar("UTC", false, () => NOON + DAY);
+  const report = buildReport(records, { from: NOON, to: NOON + DAY }, STANDARD_SCALE, calendar);
+  deepEqual(report.names, [
+    { name: "Disk", notifications: 3, escalations: 1, fired: 1, lasted: 10 * MINUTE },
+    { name: "Load", notifications: 1, escalations: 0, fired: 0, lasted: undefined },
+  ]);
+  deepEqual(report.receivers, [{ name: "pager", delivered: 4, escalations: 1, failed: 1 }]);
+  deepEqual(
+    report.days.map(({ day, night }) => [day, night]),
+    [
+      [2, 1],
+      [0, 0],
+    ],
+  );
+  deepEqual([report.waits, report.authors], [[7 * MINUTE], [["eu-1", 1]]]);
+});
+
+for (const [changes, failed, count, addresses] of /** @type {const} */ ([
+  ["+a +b -a", 1, 1, "a"],
+  ["+a -a +a", 0, 0, ""],
+  ["+a -a +c", 1, 0, ""],
+  ["+a +b -a -b +c", 2, 1, "b"],
+  ["", 1, 1, ""],
+])) {
+  test(`of ${failed} failed peers ${count} are lost after "${changes}"`, () => {
+    /** @type {ServerRecord[]} */
+    const records = (changes.match(/\S+/g) ?? []).map(([sign, address]) => ({
+      kind: "member",
+      time,
+      action: sign === "+" ? "joined" : "left",
+      address,
+    }));
+    const lost = lostPeers(failed, records.toReversed());
+    deepEqual([lost.count, lost.known.map(({ address }) => address).join()], [count, addresses]);
+  });
+}

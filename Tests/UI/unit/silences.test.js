@@ -11,6 +11,7 @@ import { DEFAULT_SETTINGS, parseSettings } from "../../../Sources/CWebUI/ui/js/m
 import { describeExpiry, parseSilences } from "../../../Sources/CWebUI/ui/js/model/silence.js";
 import { SilenceDraft } from "../../../Sources/CWebUI/ui/js/model/silence-draft.js";
 import { previewLocally, silenceWarnings } from "../../../Sources/CWebUI/ui/js/model/silence-preview.js";
+import { describeReach, scopesOf } from "../../../Sources/CWebUI/ui/js/model/silence-scope.js";
 import { isoTime } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
 import { DAY, WEEK } from "../../../Sources/CWebUI/ui/js/text/duration.js";
 import { makeAlert, makeSilence, NOON } from "./samples.js";
@@ -111,3 +112,40 @@ test("an import names what is wrong", () => {
     /: timeZone, views, x\./,
   );
 });
+
+test("a silence says its reach in a sentence", () => {
+  const alerts = ["a", "b"].map((instance) => makeAlert({ alertname: "Disk", instance, team: "db" }));
+  deepEqual(
+    [
+      describeReach(parseFilter("alertname=Disk instance=a team=db"), alerts.slice(0, 1)),
+      describeReach(parseFilter("alertname=Disk team=db"), alerts.slice(0, 1)),
+      describeReach(parseFilter("team!=web instance=~a|b"), alerts),
+    ],
+    [
+      "Silences only this alert. The same on another instance still notifies.",
+      "Silences every Disk alert with team db, on any instance, also those that start later.",
+      "Silences every alert with instance like a|b and team other than web, also those that start later.",
+    ],
+  );
+});
+
+test("a group without labels is not offered as a scope", () => {
+  deepEqual(
+    [makeAlert({ alertname: "A", a: "1" }), makeAlert({ a: "1" })].map((alert) =>
+      scopesOf(alert, []).map(({ id }) => id),
+    ),
+    [["alert", "group", "name"], ["alert"]],
+  );
+});
+
+for (const text of [
+  'a=1\nb="x: y"',
+  '{a="1", b="x: y"}',
+  "labels:\n  a: 1\n  b: 'x: y'",
+  '{"a": 1, "b": "x: y"}',
+  '{\n  "labels": {"a": "1", "b": "x: y"}\n}',
+  "Labels:\n - a = 1\n - b = x: y",
+]) {
+  test(`labels are read from ${JSON.stringify(text)}`, () =>
+    deepEqual(parseLabels(text), { labels: { a: "1", b: "x: y" }, problem: undefined }));
+}

@@ -66,6 +66,13 @@ test("a moment names its day unless that is today", () => {
   deepEqual(new Calendar("Asia/Kolkata", true).clock(NOON), "5:30\u00a0pm");
 });
 
+test("the end of a period names its day unless it is that of the start", () => {
+  deepEqual(
+    [HOUR, 27 * HOUR].map((length) => berlin.span({ from: NOON - DAY, to: NOON - DAY + length })),
+    ["Thu 13:00 to 14:00", "Thu 13:00 to today 16:00"],
+  );
+});
+
 test("the week begins on the chosen day", () => {
   deepEqual(
     ["monday", "saturday"].map((day) => berlin.day(berlin.startOfWeek(NOON, day))),

@@ -7,7 +7,7 @@ import { store } from "./data/store.js";
 import { elementById } from "./dom/layout.js";
 import { mount, redraw } from "./dom/render.js";
 import { checkIconPolicy, frameView } from "./frame/frame.js";
-import { loadOtherPages } from "./frame/router.js";
+import { addPages } from "./frame/router.js";
 import { notifyOfNewAlerts } from "./frame/saved-views.js";
 import { handleShortcut } from "./frame/shortcuts.js";
 import { SECOND } from "./text/duration.js";
@@ -41,7 +41,12 @@ document.addEventListener("visibilitychange", () => {
   tick();
 });
 
+// Another window has to take over the stream.
+addEventListener("pagehide", () => connection.endStream());
+addEventListener("pageshow", ({ persisted }) => persisted && connection.refresh());
+
 const firstData = connection.refresh().then(tick);
-if (address.page === "alerts") await firstData;
-loadOtherPages();
+// The alerts come first; the code of the other pages follows while they are being read.
+if (address.page === "alerts" || address.page === "receiver") await firstData;
+addPages(import("./other-pages.js").then((module) => module.OTHER_PAGES));
 checkIconPolicy();

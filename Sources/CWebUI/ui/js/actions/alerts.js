@@ -3,17 +3,21 @@
 import { askForText } from "../components/dialog.js";
 import { showToast } from "../components/toast.js";
 import { now } from "../data/clock.js";
+import { serverGroup } from "../data/groups.js";
 import { serverUrl } from "../data/navigation.js";
-import { changeSettings, settings } from "../data/preferences.js";
+import { calendar, changeSettings, settings } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { equalMatchers, matcherToApi, sortMatchers, writeSelector } from "../filter/matcher.js";
 import { withQuery } from "../model/address.js";
 import { unique } from "../model/collections.js";
+import { describeRest } from "../model/explain.js";
+import { leadingGroup, membersOf, unacknowledged } from "../model/groups.js";
 import { coveringMatchers, exactSelectors } from "../model/selectors.js";
+import { scopesOf } from "../model/silence-scope.js";
 import { isoTime } from "../text/calendar.js";
 import { formatDuration, SECOND } from "../text/duration.js";
 import { alertAsMarkdown, alertAsText, amtoolCommand } from "../text/export.js";
-import { plural } from "../text/words.js";
+import { joinPresent, plural } from "../text/words.js";
 import { copyMenu } from "./clipboard.js";
 import { applyChanges, createSilence, updateSilence } from "./write.js";
 
@@ -58,21 +62,36 @@ function postAcknowledgements(alerts) {
   const renewals = unique(alerts.flatMap((alert) => alert.acknowledgement ?? [])).map(
     (silence) => () => updateSilence(silence, { endsAt: isoTime(Math.max(end, silence.endsAt)) }),
   );
-  applyChanges(
-    [...creations, ...renewals],
-    `${plural(alerts.length, "alert")} acknowledged for ${formatDuration(duration)}`,
-  );
+  const done = `${plural(alerts.length, "alert")} acknowledged for ${formatDuration(duration)}`;
+  applyChanges([...creations, ...renewals], joinPresent([done, restOfGroup(alerts)], ". "));
 }
 
 /**
- * The form for a silence on these alerts. Labels that are usually too narrow are switched off.
+ * What goes on in the first group of which these alerts are only a part.
  * @param {Alert[]} alerts
  */
-export function silenceLink(alerts) {
+export function restOfGroup(alerts) {
+  const taken = new Set(alerts);
+  for (const [alert] of Map.groupBy(alerts, ({ groupKey }) => groupKey).values()) {
+    const group = leadingGroup(alert, store.routes);
+    const open = group ? unacknowledged(membersOf(store.alerts, group)).filter((one) => !taken.has(one)) : [];
+    if (group && open.length) return describeRest(open.length, [serverGroup(group)], calendar);
+  }
+  return "";
+}
+
+/**
+ * The form for a silence on these alerts. From one alert it offers wider scopes too.
+ * @param {Alert[]} alerts
+ */
+export function silenceLink(alerts, scope = "alert") {
+  const alert = alerts.length === 1 ? alerts[0].id : null;
+  const wider = scope !== "alert" && scopesOf(alerts[0], store.routes).find(({ id }) => id === scope);
+  if (wider) return withQuery("#/silences/new", { filter: writeSelector(wider.matchers), alert });
   const { on = [], off } = Object.groupBy(sortMatchers(coveringMatchers(alerts)), ({ name }) =>
     settings.narrowLabels.includes(name) ? "off" : "on",
   );
-  return withQuery("#/silences/new", { filter: writeSelector(on), off: off && writeSelector(off) });
+  return withQuery("#/silences/new", { filter: writeSelector(on), off: off && writeSelector(off), alert });
 }
 
 /** @param {Alert} alert */

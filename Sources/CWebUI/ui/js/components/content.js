@@ -93,13 +93,15 @@ export function matcherChips(matchers) {
 /**
  * The past above, what will happen below, and the present between them.
  * @param {TimelineEvent[]} past
- * @param {TimelineEvent[]} coming
+ * @param {TimelineEvent[]} [coming] without it, all is over and there is no present
  */
 export function timeline(past, coming) {
-  const [before, after] = [past, coming].map((events) => events.toSorted((a, b) => a.at - b.at));
+  const [before, after] = [past, coming ?? []].map((events) => events.toSorted((a, b) => a.at - b.at));
+  /** @type {TimelineEvent[]} */
+  const present = coming ? [{ at: now(), title: "Now", tone: "now" }] : [];
   return h(
     "ol.timeline",
-    [...before, { at: now(), title: "Now", tone: "now" }, ...after].map(({ at, title, note, tone }) =>
+    [...before, ...present, ...after].map(({ at, title, note, tone }) =>
       h(
         "li",
         { class: tone },

@@ -4,7 +4,6 @@ import { h } from "../dom/h.js";
 import { withQuery } from "../model/address.js";
 import { countSeverities } from "../model/severity.js";
 import { formatNumber } from "../text/words.js";
-import { ageText } from "./content.js";
 import { icon } from "./controls.js";
 
 /**
@@ -40,21 +39,6 @@ export function tally(alerts) {
  * @param {string} state
  */
 export const swatch = (state) => h("span.swatch", { class: state });
-
-/**
- * An alert in one short line that leads to its details.
- * @param {Alert} alert
- * @param {Props} [link]
- */
-export function alertLine(alert, link) {
-  return h(
-    "div.row.short",
-    { class: [alert.state !== "firing" && "suppressed"] },
-    alertSign(alert),
-    h("a.summary", { href: `#/alert/${alert.id}`, title: alert.name, ...link }, alert.summary),
-    ageText(alert.startsAt),
-  );
-}
 
 /**
  * The alerts in any state that a filter finds.

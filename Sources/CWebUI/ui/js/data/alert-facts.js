@@ -1,15 +1,16 @@
 // Gathers what the server knows about one alert.
 
-import { equalMatchers, writeMatcher } from "../filter/matcher.js";
 import { recordedSilences } from "../model/episodes.js";
 import { isoTime } from "../text/calendar.js";
 import { WEEK } from "../text/duration.js";
 import { messageOf } from "../text/words.js";
 import { now } from "./clock.js";
-import { fetchRecords } from "./history.js";
+import { fetchRecords, labelsFilter } from "./history.js";
 import { API_OWN, getJson } from "./http.js";
 import { Query } from "./query.js";
 import { store } from "./store.js";
+
+const MOST_NOTIFICATIONS = 500;
 
 export const alertFacts = new Query(fetchFacts);
 
@@ -19,38 +20,42 @@ export const alertFacts = new Query(fetchFacts);
  */
 async function fetchFacts(fingerprint) {
   const alert = store.alertsById.get(fingerprint);
-  // Very long values would not fit into a URL.
-  const filter = equalMatchers(alert?.labels ?? {})
-    .map(writeMatcher)
-    .filter((text) => text.length < 200);
+  const filter = labelsFilter(alert?.labels ?? {});
   const [groups, rules, history] = await Promise.all([
-    alert && store.has("groups") ? fetchGroups(fingerprint, filter) : [],
+    alert && store.has("groups") ? fetchOwnGroups(fingerprint, filter) : [],
     alert?.raw.status.inhibitedBy.length && store.has("inhibitions")
       ? getJson(`${API_OWN}/inhibitions`, { fingerprint })
       : [],
     // Who is notified matters most when the disk fails, and the history with it.
-    fetchHistory(fingerprint, filter).catch((error) => ({ records: [], historyError: messageOf(error) })),
+    fetchOwnRecords(fingerprint).catch((error) => ({ records: [], historyError: messageOf(error) })),
   ]);
   return { groups, rules, ...history };
 }
 
 /**
+ * Asks for each kind by itself, so that a failing receiver cannot push out the rest.
  * @param {string} fingerprint
- * @param {string[]} filter
  */
-async function fetchHistory(fingerprint, filter) {
-  const alert = store.alertsById.get(fingerprint);
-  const [records, silences] = await Promise.all([
-    /^[0-9a-f]{16}$/.test(fingerprint)
-      ? fetchRecords({ fingerprint, maxAlerts: 0, start: isoTime(now() - WEEK) }, 500)
-      : [],
-    alert ? fetchRecords({ kind: "silence", filter, start: alert.raw.startsAt }, 50) : [],
+async function fetchOwnRecords(fingerprint) {
+  if (!/^[0-9a-f]{16}$/.test(fingerprint)) return { records: [] };
+  const query = { fingerprint, maxAlerts: 0, start: isoTime(now() - WEEK) };
+  const [changes, ...attempts] = await Promise.all([
+    fetchRecords({ ...query, kind: "alert" }, 200),
+    fetchRecords({ ...query, kind: "notification", outcome: "delivered" }, MOST_NOTIFICATIONS),
+    fetchRecords({ ...query, kind: "notification", outcome: "failed" }, MOST_NOTIFICATIONS),
   ]);
+  const labels = (store.alertsById.get(fingerprint) ?? changes.find((one) => one.kind === "alert"))?.labels;
+  const silences = labels
+    ? await fetchRecords({ kind: "silence", filter: labelsFilter(labels), start: query.start }, 100)
+    : [];
   const own = silences.filter((record) => {
     const [silence] = recordedSilences([record]);
-    return alert && silence.matches(alert.labels) && !silence.leavesOut(alert.id);
+    return labels && silence.matches(labels) && !silence.leavesOut(fingerprint);
   });
-  return { records: [...records, ...own] };
+  return {
+    records: [...changes, ...attempts.flat(), ...own],
+    isCut: attempts.some((list) => list.length === MOST_NOTIFICATIONS),
+  };
 }
 
 /**
@@ -58,7 +63,7 @@ async function fetchHistory(fingerprint, filter) {
  * @param {string} fingerprint
  * @param {string[]} filter
  */
-async function fetchGroups(fingerprint, filter) {
+async function fetchOwnGroups(fingerprint, filter) {
   /** @type {[ApiGroup[], {alert: ApiAlert, groups: ApiGroup[]}[]]} */
   const [groups, explained] = await Promise.all([
     getJson(`${API_OWN}/groups`, { fingerprint }),

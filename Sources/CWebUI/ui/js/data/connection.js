@@ -40,10 +40,12 @@ class Connection {
 
   /** "live", "off" or an interval. Nobody attends to a wall board, so it always updates. */
   get mode() {
-    // Browsers open six connections to a server, which the streams of hidden tabs would use up.
-    if (document.hidden) return settings.notifyView && !this.isPaused ? "10s" : "off";
-    if (address.page === "board") return "live";
-    return this.isPaused ? "off" : settings.refresh;
+    const chosen = this.isPaused ? "off" : settings.refresh;
+    const wanted = address.page === "board" ? "live" : chosen;
+    if (!document.hidden) return wanted;
+    // A hidden tab may be frozen at any time, so it must not hold the stream. Its title is still read.
+    if (settings.notifyView && !this.isPaused) return "10s";
+    return wanted === "off" ? "off" : "30s";
   }
 
   /** Loads everything now. */
@@ -63,7 +65,7 @@ class Connection {
     const wantsStream =
       mode === "live" && !outage && store.has("stream") && now() - this.#streamFailedAt > MINUTE;
     if (wantsStream) this.#closeStream ??= openStream(this.#onEvent, this.#onStreamFailure);
-    else this.#endStream();
+    else this.endStream();
     clearTimeout(this.#timer);
     if (wantsStream || mode === "off" || !(store.isLoaded || outage)) return;
     const due = outage?.retryAt ?? this.updatedAt + (parseDuration(mode) || POLL_INTERVAL);
@@ -84,11 +86,12 @@ class Connection {
 
   #onStreamFailure = () => {
     this.#streamFailedAt = now();
-    this.#endStream();
+    this.endStream();
     this.#poll();
   };
 
-  #endStream() {
+  /** Until the next `schedule`. */
+  endStream() {
     this.#closeStream?.();
     this.#closeStream = undefined;
     this.isLive = false;

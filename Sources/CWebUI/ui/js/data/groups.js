@@ -7,14 +7,14 @@ import { Query } from "./query.js";
 import { store } from "./store.js";
 
 /** @param {{route?: number, labels: Labels}} group */
-const keyOf = ({ route, labels }) => `${route} ${labelsKey(labels)}`;
+const groupId = ({ route, labels }) => `${route} ${labelsKey(labels)}`;
 
-const groups = new Query(async () => {
+const serverGroups = new Query(async () => {
   /** @type {ApiGroup[]} */
   const list = await getJson(`${API_OWN}/groups`);
   // A long list is loaded less often.
-  groups.shortestAge = (list.length > 50 ? 15 : 2) * SECOND;
-  return new Map(list.map((group) => [keyOf(group), group]));
+  serverGroups.shortestAge = (list.length > 50 ? 15 : 2) * SECOND;
+  return new Map(list.map((group) => [groupId(group), group]));
 });
 
 /**
@@ -22,5 +22,9 @@ const groups = new Query(async () => {
  * @param {Membership} membership
  */
 export function serverGroup(membership) {
-  return store.has("groups") ? groups.read(null)?.get(keyOf(membership)) : undefined;
+  return store.has("groups") ? serverGroups.read(null)?.get(groupId(membership)) : undefined;
 }
+
+/** Whether `serverGroup` has nothing more to wait for. */
+export const areGroupsKnown = () =>
+  !store.has("groups") || Boolean(serverGroups.read(null) ?? serverGroups.error);

@@ -1,5 +1,6 @@
 // Reads the server's history.
 
+import { equalMatchers, writeMatcher } from "../filter/matcher.js";
 import { memoize } from "../model/collections.js";
 import { episodeSegments, pastEpisodes, recordedSilences } from "../model/episodes.js";
 import { labelsKey, pickLabels } from "../model/labels.js";
@@ -34,6 +35,15 @@ export async function fetchRecords(query, most = MOST_RECORDS, onDamage) {
   } while (cursor && records.length < most);
   return records.slice(0, most);
 }
+
+/**
+ * The parameter `filter` for these labels, without very long values, which would not fit into a URL.
+ * @param {Labels} labels
+ */
+export const labelsFilter = (labels) =>
+  equalMatchers(labels)
+    .map(writeMatcher)
+    .filter((text) => text.length < 200);
 
 /**
  * Prepares records for lanes.

@@ -1,5 +1,7 @@
 // Parses answers: large ones in a worker, so that the page keeps responding.
 
+import { serverUrl } from "./navigation.js";
+
 const LARGE = 1_000_000;
 
 /** @param {Response} response */
@@ -12,7 +14,7 @@ export async function readJson(response) {
 
 /** @param {ArrayBuffer} bytes */
 async function parseInWorker(bytes) {
-  const worker = new Worker(new URL("json-worker.js", import.meta.url));
+  const worker = new Worker(`${serverUrl}js/data/json-worker.js`);
   /** @type {unknown[]} */
   const list = [];
   return new Promise((resolve, reject) => {

@@ -13,17 +13,57 @@ let revision;
 let routeGeneration = -1;
 let silencesTag = '"none"';
 let isAlertmanager = false;
+/**
+ * The answers that the first screen needs. They are asked for together, before it is known whether the server
+ * has them, since each round trip counts on a slow line.
+ * @type {Map<string, ReturnType<typeof getJson>> | undefined}
+ */
+let firstAnswers;
 
 /**
  * @param {Set<string>} topics "status", "alerts", "silences"
  * @param {string} [announced] the revision of alerts that the stream has named
  */
 export async function loadTopics(topics, announced) {
+  firstAnswers ??= new Map(["alerts", "routes", "failures", "silences"].map(askEarly));
+  try {
+    await loadInOrder(topics, announced);
+  } finally {
+    firstAnswers.clear();
+  }
+}
+
+/**
+ * @param {string} name
+ * @returns {[string, ReturnType<typeof getJson>]}
+ */
+function askEarly(name) {
+  const answer = name === "silences" ? fetchSilences() : getJson(`${API_OWN}/${name}`);
+  // Whoever needs the answer sees its error.
+  answer.catch(() => {});
+  return [name, answer];
+}
+
+/**
+ * @param {string} name
+ * @param {QueryValues} [query]
+ */
+function getOwn(name, query) {
+  const early = firstAnswers?.get(name);
+  firstAnswers?.delete(name);
+  return early ?? getJson(`${API_OWN}/${name}`, query);
+}
+
+/**
+ * @param {Set<string>} topics
+ * @param {string} [announced]
+ */
+async function loadInOrder(topics, announced) {
   if (topics.has("status") && !isAlertmanager) await loadStatus();
   const wantsAlerts = topics.has("alerts") && !(announced && announced === revision);
   const [alerts, silences] = await Promise.all([
     wantsAlerts && (store.has("alerts") ? fetchChanges(announced) : fetchGroups()),
-    topics.has("silences") && fetchSilences(),
+    topics.has("silences") && ((!isAlertmanager && firstAnswers?.get("silences")) || fetchSilences()),
   ]);
   if (silences) {
     store.setSilences(silences.list);
@@ -50,13 +90,13 @@ async function loadStatus() {
   if (server?.now) adjustClock(server.now, { from: askedAt, to: Date.now() });
   setOperatorSettings(store.server.defaults);
   [store.failures] = await Promise.all([
-    store.has("failures") ? getJson(`${API_OWN}/failures`) : [],
+    store.has("failures") ? getOwn("failures") : [],
     store.has("routes") && loadRoutes(),
   ]);
 }
 
 async function loadRoutes() {
-  const { generation, route } = await getJson(`${API_OWN}/routes`);
+  const { generation, route } = await getOwn("routes");
   routeGeneration = generation;
   store.routes = flattenRoutes(route);
 }
@@ -64,7 +104,7 @@ async function loadRoutes() {
 /** @param {string} [until] */
 async function fetchChanges(until) {
   /** @type {ApiAlertChanges} */
-  const answer = await getJson(`${API_OWN}/alerts`, revision ? { since: revision, until } : {});
+  const answer = await getOwn("alerts", revision ? { since: revision, until } : {});
   if (answer.generation !== routeGeneration) await loadRoutes();
   const changed = answer.alerts.map((raw) => ({
     raw,

@@ -5,6 +5,12 @@ import { parseAddress, withQuery } from "../model/address.js";
 
 export let address = parseAddress(location.hash);
 
+/** Names the entry of the browser's history, to which Back and Forward may return. */
+export let visit = nameVisit();
+
+/** Whether Back stays within the interface. */
+export let hasNavigated = false;
+
 /** Sends "change". */
 export const addressEvents = new EventTarget();
 
@@ -14,6 +20,7 @@ export const serverUrl = new URL(".", location.origin + location.pathname).href;
 /** @param {string} link a fragment */
 export function navigate(link, { replace = false } = {}) {
   if (link === location.hash) return;
+  hasNavigated ||= !replace;
   if (replace) history.replaceState(null, "", link);
   else history.pushState(null, "", link);
   readAddress();
@@ -51,14 +58,26 @@ export function chosenInQuery(name, choices, fallback = Object.keys(choices)[0])
   return Object.hasOwn(choices, value) ? value : fallback;
 }
 
+/** @returns {number} */
+function nameVisit() {
+  if (!history.state?.visit) history.replaceState({ visit: Math.random() }, "");
+  return history.state.visit;
+}
+
 function readAddress() {
+  visit = nameVisit();
   const next = parseAddress(location.hash);
   // An unchanged query stays the same object, so that opening an alert does not filter the list again.
   address = String(next.query) === String(address.query) ? { ...next, query: address.query } : next;
   addressEvents.dispatchEvent(new Event("change"));
 }
 
+// The router restores the position, once the page is as long as it was.
+history.scrollRestoration = "manual";
+
 addEventListener("hashchange", () => {
+  // Only an entry that is new has no name yet.
+  hasNavigated = !history.state;
   readAddress();
   redraw();
 });

@@ -1,7 +1,8 @@
 // What the server has told us. Lists are replaced when anything in them changes, so views can memoize on them.
 
 import { Alert, byPriority } from "../model/alert.js";
-import { indexBy } from "../model/collections.js";
+import { indexBy, Memo } from "../model/collections.js";
+import { LineWriter } from "../model/lines.js";
 import { Silence } from "../model/silence.js";
 import { now } from "./clock.js";
 import { settings, severityScale } from "./preferences.js";
@@ -18,7 +19,7 @@ class Store extends EventTarget {
    */
   alerts = [];
   /**
-   * The firing alerts, without the watchdog.
+   * The firing alerts, without those that fire when all is well.
    * @type {Alert[]}
    */
   firing = [];
@@ -42,6 +43,13 @@ class Store extends EventTarget {
   routes = [];
   /** @type {ApiFailure[]} */
   failures = [];
+  /** @type {Memo<LineWriter>} */
+  #lines = new Memo();
+
+  /** Says of each alert what tells it from the others. */
+  get lines() {
+    return this.#lines.get([this.turnover, settings], () => new LineWriter(this.alerts, settings));
+  }
 
   /**
    * Whether the server has a feature beyond API v2.
@@ -104,8 +112,10 @@ class Store extends EventTarget {
   /** Renews the lists after any change, and sends "change". */
   index() {
     this.alerts = this.alerts.toSorted(byPriority);
-    this.firing = this.alerts.filter((alert) => alert.state === "firing" && alert.name !== settings.watchdog);
-    this.watchdog = this.alerts.find((alert) => alert.name === settings.watchdog);
+    this.firing = this.alerts.filter(
+      (alert) => alert.state === "firing" && !severityScale.isRoutine(alert.labels),
+    );
+    this.watchdog = this.alerts.find((alert) => alert.name === (settings.watchdog || "Watchdog"));
     this.alertsBySilence = indexBy(
       this.alerts.filter((alert) => alert.silences.length),
       (alert) => alert.raw.status.silencedBy,

@@ -2,6 +2,8 @@
 
 import { SECOND } from "../text/duration.js";
 import { API_OWN } from "./http.js";
+import { serverUrl } from "./navigation.js";
+import { SharedStream } from "./shared-stream.js";
 
 const EVENTS = ["alerts", "silences", "status", "notifications", "heartbeat"];
 /** The server speaks at once. If nothing arrives, a proxy buffers the stream. */
@@ -15,6 +17,15 @@ const NEXT_EVENT_WITHIN = 35 * SECOND;
  * @param {() => void} onFailure
  */
 export function openStream(onEvent, onFailure) {
+  const stream = new SharedStream(new BroadcastChannel(serverUrl), listenToServer, onEvent, onFailure);
+  return () => stream.close();
+}
+
+/**
+ * @param {(topic: string, revision?: string) => void} onEvent
+ * @param {() => void} onFailure
+ */
+function listenToServer(onEvent, onFailure) {
   const source = new EventSource(`${API_OWN}/stream`);
   let deadline = setTimeout(onFailure, FIRST_EVENT_WITHIN);
   source.onerror = onFailure;

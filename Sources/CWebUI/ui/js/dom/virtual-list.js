@@ -86,6 +86,11 @@ export class VirtualList {
     return Boolean(document.getElementById(this.id)?.contains(document.activeElement));
   }
 
+  /** A click leaves the focus in the list too, and for good. */
+  get hasKeyboardFocus() {
+    return this.hasFocus && Boolean(document.activeElement?.matches(":focus-visible"));
+  }
+
   #top() {
     return document.getElementById(this.id)?.getBoundingClientRect().top ?? 0;
   }

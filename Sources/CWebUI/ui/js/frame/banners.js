@@ -13,11 +13,13 @@ import { plural } from "../text/words.js";
 
 const MOST_FAILURES = 2;
 
-export function banners() {
+/** @param {boolean} onlyOutage */
+export function banners(onlyOutage) {
+  const { outage } = connection;
   return h(
     "aside",
     { "aria-label": "Problems" },
-    connection.outage ? outageBanner(connection.outage) : [failureBanners(), watchdogBanner()],
+    outage ? outageBanner(outage) : !onlyOutage && [failureBanners(), watchdogBanner()],
   );
 }
 
@@ -25,7 +27,7 @@ export function banners() {
 function outageBanner({ error, retryAt }) {
   return h(
     "div.banner.outage",
-    icon("close"),
+    icon("problem"),
     h("strong", { role: "alert" }, error),
     h(
       "span",
@@ -44,7 +46,7 @@ function failureBanners() {
       .map(({ receiver, name, since, error }) =>
         h(
           "div.banner",
-          icon("close"),
+          icon("problem"),
           h(
             "strong",
             h(
@@ -57,7 +59,11 @@ function failureBanners() {
         ),
       ),
     more > 0 &&
-      h("div.banner", icon("close"), h("a", { href: "#/status" }, `and ${plural(more, "more integration")}`)),
+      h(
+        "div.banner",
+        icon("problem"),
+        h("a", { href: "#/status" }, `and ${plural(more, "more integration")}`),
+      ),
   ];
 }
 
@@ -68,7 +74,7 @@ function watchdogBanner() {
     !store.watchdog &&
     h(
       "div.banner",
-      icon("close"),
+      icon("problem"),
       h("strong", `${settings.watchdog} is not firing`),
       h("span", "Alerts may not be reaching this server."),
     )

@@ -3,26 +3,28 @@
 import { icon, iconButton } from "../components/controls.js";
 import { openMenu } from "../components/dialog.js";
 import { filterTerms } from "../components/filter-chips.js";
+import { freshness } from "../components/freshness.js";
 import { severitySign } from "../components/signs.js";
 import { connection } from "../data/connection.js";
 import { address, navigate } from "../data/navigation.js";
-import { calendar, toggleTheme } from "../data/preferences.js";
+import { toggleTheme } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { focusOn } from "../dom/render.js";
 import { writeFilter } from "../filter/terms.js";
 import { withQuery } from "../model/address.js";
-import { capitalize, formatNumber } from "../text/words.js";
+import { formatNumber } from "../text/words.js";
 import { savedViewsMenu } from "./saved-views.js";
 import { showShortcuts } from "./shortcut-list.js";
 
 const TABS = [
-  { page: "alerts", key: "a" },
-  { page: "silences", key: "s" },
-  { page: "history", key: "h", isOptional: true },
-  { page: "routes", key: "r", isOptional: true },
-  { page: "status", key: "t" },
-];
+  { page: "alerts", label: "Alerts", key: "a" },
+  { page: "silences", label: "Silences", key: "s" },
+  { page: "history", label: "History", key: "h", isOptional: true },
+  { page: "oncall", label: "On call", key: "o", isOptional: true },
+  { page: "routes", label: "Routes", key: "r", isOptional: true },
+  { page: "status", label: "Status", key: "t" },
+].map((tab) => ({ ...tab, link: `#/${tab.label.toLowerCase().replace(" ", "-")}` }));
 
 export const availableTabs = () => TABS.filter(({ page, isOptional }) => !isOptional || store.has(page));
 
@@ -35,6 +37,7 @@ export function topBar() {
   const current = address.page.startsWith("silence") ? "silences" : address.page;
   return h(
     "header.bar",
+    { class: [address.page === "receiver" && "tabs-only"] },
     h("button.skip", { onclick: () => focusOn("main") }, "Skip to content"),
     h(
       "a.brand",
@@ -45,12 +48,12 @@ export function topBar() {
     h(
       "nav",
       { "aria-label": "Pages" },
-      availableTabs().map(({ page }) =>
+      availableTabs().map(({ page, label, link }) =>
         h(
           "a",
-          { href: `#/${page}`, "aria-current": page === current ? "page" : undefined },
+          { href: link, "aria-current": page === current ? "page" : undefined },
           icon(page),
-          capitalize(page),
+          label,
           counts[page] > 0 && h("span.count", formatNumber(counts[page])),
         ),
       ),
@@ -64,22 +67,6 @@ export function topBar() {
       store.canWrite && h("a.button.not-phone", { href: "#/silences/new" }, "New silence"),
       store.server.readOnly && h("span.faint.not-phone", "Read-only"),
     ),
-  );
-}
-
-function freshness() {
-  const { outage, isPaused, isLive, updatedAt, mode } = connection;
-  if (!updatedAt) return null;
-  const time = calendar.moment(updatedAt);
-  const prefix = isLive ? "live," : "as of";
-  return h(
-    "button.freshness",
-    {
-      class: [outage && "old", mode === "off" && "paused"],
-      title: isPaused ? "Resume updates (p)" : "Pause updates (p)",
-      onclick: () => connection.togglePause(),
-    },
-    `${isPaused ? "paused," : prefix} ${time}`,
   );
 }
 

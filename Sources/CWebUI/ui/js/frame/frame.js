@@ -30,7 +30,7 @@ export function frameView() {
   const isBoard = address.page === "board" && store.isLoaded;
   updateTab(page.title);
   return [
-    !isBoard && [topBar(), banners()],
+    !isBoard && [topBar(), banners(address.page === "receiver")],
     h(
       "main",
       { key: address.page, id: "main", tabindex: -1, class: [connection.outage && !isBoard && "stale"] },

@@ -10,6 +10,7 @@ import { h } from "../dom/h.js";
 import { writeFilter } from "../filter/terms.js";
 import { termsOfQuery } from "../model/address.js";
 import { alertsOfView, groupingOfQuery, statesOfQuery, viewLink } from "../model/alert-query.js";
+import { lineText } from "../model/lines.js";
 import { formatNumber, plural } from "../text/words.js";
 
 /**
@@ -71,7 +72,7 @@ export function notifyOfNewAlerts() {
   if (settings.sound) beep();
   if (window.Notification?.permission !== "granted") return;
   const notification = new Notification(`${watched.name}: ${plural(added.length, "new alert")}`, {
-    body: added[0].summary,
+    body: `${added[0].name}: ${lineText(store.lines.lineOf(added[0]))}`,
     tag: added[0].id,
   });
   notification.onclick = () => {

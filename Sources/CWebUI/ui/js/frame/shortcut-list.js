@@ -12,7 +12,7 @@ const SHORTCUTS = {
   "H L": "Collapse, expand all",
   "x X": "Select alert, group",
   s: "Silence",
-  a: "Acknowledge",
+  "a A": "Acknowledge alert, group",
   e: "Extend silence by 1 h",
   u: "Undo",
   c: "Copy link",
@@ -24,6 +24,7 @@ const SHORTCUTS = {
   "g a": "Alerts",
   "g s": "Silences",
   "g h": "History",
+  "g o": "On call",
   "g r": "Routes",
   "g t": "Status",
 };

@@ -42,11 +42,11 @@ export function handleShortcut(event) {
   }
   if (key.length === 1 && !settings.keyboardShortcuts) return;
   const tab = previousKey === "g" && availableTabs().find((one) => one.key === key);
-  const action = tab ? () => navigate(`#/${tab.page}`) : (currentPage().shortcuts?.[key] ?? GLOBAL[key]);
+  const action = tab ? () => navigate(tab.link) : (currentPage().shortcuts?.[key] ?? GLOBAL[key]);
   previousKey = key;
   if (!action) return;
   event.preventDefault();
   // A key that is held down must not write to the server again and again.
-  if (!(event.repeat && "ae".includes(key))) action(event);
+  if (!(event.repeat && "aAe".includes(key))) action(event);
   redraw();
 }

@@ -12,6 +12,7 @@ const PAGES = [
   [/^\/silences\/([^/]+)\/edit$/, "silenceForm"],
   [/^\/silences\/([^/]+)$/, "silence"],
   [/^\/history$/, "history"],
+  [/^\/on-call$/, "oncall"],
   [/^\/routes$/, "routes"],
   [/^\/status$/, "status"],
   [/^\/settings$/, "settings"],
@@ -20,6 +21,8 @@ const PAGES = [
 
 const LINK_PARAMETER =
   /^(filter|receiver|silenced|inhibited|muted|active|group|customGrouping|comment|duration|createdBy)=/;
+/** With any of these, a link asks for the list of alerts. */
+const LIST_PARAMETERS = "filter off active silenced inhibited muted customGrouping view sort".split(" ");
 const QUOTE_ENTITY = /&(?:amp;)?(?:quot|#34|#x22);/gi;
 
 /**
@@ -27,10 +30,22 @@ const QUOTE_ENTITY = /&(?:amp;)?(?:quot|#34|#x22);/gi;
  * @returns {Address}
  */
 export function parseAddress(fragment) {
-  const [start, query = ""] = fragment.replace(/^#/, "").split(/\?(.*)/s);
+  const [start, search = ""] = fragment.replace(/^#/, "").split(/\?(.*)/s);
   const path = start.replace(/\/$/, "") || "/";
   const [pattern, page = "unknown"] = PAGES.find(([one]) => one.test(path)) ?? [];
-  return { page, id: pattern?.exec(path)?.[1] ?? "", path, query: parseQuery(query) };
+  const [id, query] = [pattern?.exec(path)?.[1] ?? "", parseQuery(search)];
+  return { page: page === "alerts" && !id && linkedReceiver(query) ? "receiver" : page, id, path, query };
+}
+
+/**
+ * The receiver, if the link is that of a notification: it names one and asks for nothing else.
+ * @param {URLSearchParams} query
+ */
+export function linkedReceiver(query) {
+  const [pattern = "", another] = query.getAll("receiver");
+  const isPattern = /[*|]|\.\+/.test(pattern.replace(/\\\W/g, "")) || !compileRegex(pattern);
+  if (another || isPattern || LIST_PARAMETERS.some((name) => query.has(name))) return "";
+  return pattern.replace(/\\(\W)/g, "$1");
 }
 
 /**

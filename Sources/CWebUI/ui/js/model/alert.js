@@ -68,8 +68,9 @@ export class Alert {
     else if (mutedBy?.length) this.state = "muted";
     else this.state = "firing";
     this.acknowledgement = this.state === "firing" ? this.silences[0] : undefined;
+    // Ranks differ by an eighth or more.
     this.priority =
-      (this.state === "firing" ? 0 : 1000) + 2 * this.severity.rank + (this.acknowledgement ? 1 : 0);
+      (this.state === "firing" ? 0 : 1000) + this.severity.rank + (this.acknowledgement ? 1 / 16 : 0);
   }
 
   resolve() {
@@ -89,6 +90,11 @@ export class Alert {
   /** The state, with acknowledged alerts told apart. */
   get condition() {
     return this.acknowledgement ? "acknowledged" : this.state;
+  }
+
+  /** Whether it is critical and nobody has it. */
+  get isUrgent() {
+    return this.condition === "firing" && this.severity.level === "critical";
   }
 
   get searchText() {
@@ -115,7 +121,7 @@ export class Alert {
         // A notification links to the name of the member or the step that got it.
         return unique([...this.receivers, ...this.memberships.flatMap(({ recipients }) => recipients ?? [])]);
       case "severity":
-        return [this.severity.name];
+        return unique([this.severity.name, this.severity.level]);
       case "fingerprint":
         return [this.id];
       case "silenced-by":

@@ -1,6 +1,6 @@
 // Why somebody was notified of an alert or not, what has happened to it, and what comes next.
 
-import { capitalize, joinPresent, listWords } from "../text/words.js";
+import { capitalize, joinPresent, listWords, plural } from "../text/words.js";
 import { unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { deliveryTitle, describeRecord } from "./records.js";
@@ -44,12 +44,15 @@ export function recipientsOf({ receiver, onCall = receiver, integrations }, sinc
  * @param {Alert} alert
  * @param {ApiGroup} group
  * @param {Calendar} calendar
+ * @param {number} open how many other alerts of the group fire and are not acknowledged
  */
-export function explainGroup(alert, group, calendar) {
+export function explainGroup(alert, group, calendar, open = 0) {
   const { own, others } = recipientsOf(group, alert.startsAt);
   const who = group.onCall ? `${group.onCall} (${group.receiver})` : group.receiver;
   if (group.mutedBy.length)
     return [`${who} is not notified because of the time interval ${listWords(group.mutedBy)}.`];
+  if (alert.condition !== "firing" && open)
+    return [`${who} is still notified of ${plural(open, "other alert")} of this group.`];
   if (alert.condition !== "firing") return [`${who} is not notified while the alert is ${alert.condition}.`];
   return [{ ...own, name: who }, ...others].map(({ name, integrations, failed, toldAt }) => {
     if (integrations.length === 0) return `${name} has no integrations, so nothing is sent.`;
@@ -57,6 +60,33 @@ export function explainGroup(alert, group, calendar) {
     if (wasIncluded(alert, group, toldAt)) return `${name} was last notified at ${calendar.moment(toldAt)}.`;
     return `${name} is yet to be notified: ${WAITING[group.waiting] ?? WAITING.group_interval}.`;
   });
+}
+
+/**
+ * "escalates to phone-1 (backup) at 04:03", or nothing if no step is to come.
+ * @param {(ApiGroup | undefined)[]} groups
+ * @param {Calendar} calendar
+ */
+export function nextEscalation(groups, calendar) {
+  const [step] = groups
+    .flatMap((group) => group?.escalation?.next ?? [])
+    .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
+  if (!step) return "";
+  const who = step.member ? `${step.member} (${step.receiver})` : step.receiver;
+  return `escalates to ${who} at ${calendar.moment(step.at)}`;
+}
+
+/**
+ * What goes on after some alerts of a group were acknowledged.
+ * @param {number} open how many of its alerts fire and are not acknowledged
+ * @param {(ApiGroup | undefined)[]} groups
+ * @param {Calendar} calendar
+ */
+export function describeRest(open, groups, calendar) {
+  if (open === 0) return "";
+  const rest = `${plural(open, "other alert")} of the group ${open === 1 ? "is" : "are"} not acknowledged`;
+  const escalation = nextEscalation(groups, calendar);
+  return escalation ? `${rest}, so it still ${escalation}.` : `${rest}, so it is still notified.`;
 }
 
 /**
@@ -74,7 +104,16 @@ const wasIncluded = (alert, { state = "active" }, toldAt) => state === "active" 
  * @returns {TimelineEvent[]}
  */
 export function pastEvents(alert, { groups, records }, now) {
-  const attempts = records.filter((record) => record.kind === "notification").map(describeRecord);
+  const failing = groups.flatMap(({ integrations }) =>
+    integrations.flatMap((one) => one.failed?.error ?? []),
+  );
+  // An error that lasts stands in the explanation above.
+  const attempts = records
+    .filter((record) => record.kind === "notification")
+    .map((record) => ({
+      ...describeRecord(record),
+      ...(failing.includes(record.error ?? "") && { note: undefined }),
+    }));
   const ended = recordedSilences(records).filter(
     ({ id, endsAt, startsAt }) =>
       !alert.raw.status.silencedBy.includes(id) &&
@@ -120,9 +159,10 @@ export function condenseEvents(events) {
 /**
  * @param {Alert} alert
  * @param {AlertFacts} facts
+ * @param {(group: ApiGroup) => number} openIn how many other alerts of a group are not acknowledged
  * @returns {TimelineEvent[]}
  */
-export function comingEvents(alert, { groups }) {
+export function comingEvents(alert, { groups }, openIn) {
   /** @type {TimelineEvent[]} */
   const events = alert.silences.map((silence) => ({
     at: silence.endsAt,
@@ -136,7 +176,9 @@ export function comingEvents(alert, { groups }) {
     ...groups.flatMap((group) => {
       if (group.mutedUntil)
         return { at: Date.parse(group.mutedUntil), title: `${group.receiver} is no longer muted` };
-      return plannedNotifications(alert, group);
+      if (alert.condition === "firing" || openIn(group) === 0) return plannedNotifications(alert, group);
+      const note = `for ${plural(openIn(group), "other alert")} of the group`;
+      return escalations(group).map((event) => ({ ...event, note }));
     }),
   ];
 }

@@ -1,11 +1,11 @@
 // Sorts and groups alerts for a list. Every alert is listed once, however many receivers it has.
 
 import { compareText, formatNumber, joinPresent } from "../text/words.js";
-import { commonLabels, pickLabels } from "./labels.js";
+import { pickLabels } from "./labels.js";
 
 export class Group {
-  /** @type {Labels | undefined} */
-  #common;
+  /** @type {boolean | undefined} */
+  #isUniform;
 
   /**
    * @param {string} key
@@ -23,10 +23,11 @@ export class Group {
     return this.groupBy ? pickLabels(first.labels, this.groupBy) : (first.memberships[0]?.labels ?? {});
   }
 
-  /** The labels that stand in the heading instead of in each row. */
-  get common() {
-    this.#common ??= this.alerts.length > 1 ? commonLabels(this.alerts) : this.labels;
-    return this.#common;
+  /** The severity, if all its alerts have the same. */
+  get severity() {
+    const [{ severity }] = this.alerts;
+    this.#isUniform ??= this.alerts.every((alert) => alert.severity === severity);
+    return this.#isUniform ? severity : undefined;
   }
 
   get worst() {
@@ -68,16 +69,54 @@ export function groupAlerts(alerts, groupBy, order = "severity") {
 }
 
 /**
- * "3 new, 1 resolved", or nothing if both lists have the same alerts.
+ * The alerts in one notification group.
+ * @param {Alert[]} alerts
+ * @param {Membership} group
+ */
+export function membersOf(alerts, { route, receiver, labels }) {
+  const pairs = Object.entries(labels);
+  return alerts.filter(
+    (alert) =>
+      pairs.every(([name, value]) => alert.labels[name] === value) &&
+      alert.memberships.some(
+        (one) =>
+          one.route === route && one.receiver === receiver && Object.keys(one.labels).length === pairs.length,
+      ),
+  );
+}
+
+/**
+ * Those that fire and that nobody has acknowledged.
+ * @param {Alert[]} alerts
+ */
+export const unacknowledged = (alerts) => alerts.filter(({ condition }) => condition === "firing");
+
+/**
+ * The group that people are paged for: the one that escalates, or else the first.
+ * @param {Alert} alert
+ * @param {ApiRoute[]} routes by id
+ * @returns {Membership | undefined}
+ */
+export function leadingGroup({ memberships }, routes) {
+  return memberships.find(({ route }) => route !== undefined && routes[route]?.escalate) ?? memberships[0];
+}
+
+/**
+ * "3 new, 1 resolved", or nothing if both lists have the same alerts; with the worst of the new ones.
  * @param {Alert[]} listed
- * @param {Alert[]} current
+ * @param {Alert[]} current by priority
  */
 export function describeChanges(listed, current) {
   const gone = new Set(listed);
-  const added = current.filter((alert) => !gone.delete(alert)).length;
+  const added = current.filter((alert) => !gone.delete(alert));
+  const urgent = added.filter(({ isUrgent }) => isUrgent).length;
   const resolved = [...gone].filter((alert) => alert.state === "resolved").length;
-  const counts = { new: added, resolved, changed: gone.size - resolved };
-  return joinPresent(
-    Object.entries(counts).map(([word, count]) => count && `${formatNumber(count)} ${word}`),
-  );
+  const counts = {
+    "new critical": urgent,
+    [urgent ? "more" : "new"]: added.length - urgent,
+    resolved,
+    changed: gone.size - resolved,
+  };
+  const parts = Object.entries(counts).map(([word, count]) => count && `${formatNumber(count)} ${word}`);
+  return { text: joinPresent(parts), worst: added.at(0) };
 }

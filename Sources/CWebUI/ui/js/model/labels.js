@@ -43,10 +43,12 @@ export const labelsText = (labels) =>
 /**
  * What a group with these labels is called.
  * @param {Labels} labels
+ * @param {(name: string, value: string) => boolean} [saysNothing] labels to leave out beside a name
  */
-export function groupTitle({ alertname, ...others }) {
-  if (alertname) return { title: alertname, subtitle: Object.values(others).join(", ") };
-  return { title: labelsText(others) || "Ungrouped", subtitle: "" };
+export function groupTitle({ alertname, ...others }, saysNothing) {
+  if (!alertname) return { title: labelsText(others) || "Ungrouped", subtitle: "" };
+  const telling = Object.entries(others).filter(([name, value]) => !saysNothing?.(name, value));
+  return { title: alertname, subtitle: telling.map((pair) => pair.join(" ")).join(", ") };
 }
 
 /**

@@ -1,7 +1,7 @@
 // The records of the history in words, and as something to filter.
 
-import { formatDuration, SECOND } from "../text/duration.js";
-import { formatNumber, joinPresent } from "../text/words.js";
+import { formatDuration } from "../text/duration.js";
+import { joinPresent } from "../text/words.js";
 import { indexBy, unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { labelsText } from "./labels.js";
@@ -21,8 +21,9 @@ export function describeRecord(record) {
   const at = Date.parse(record.time);
   switch (record.kind) {
     case "notification": {
-      const { receiver, integration, error, unreached, reason, seconds, byPeer } = record;
-      const took = seconds !== undefined && `${formatNumber(Math.round(seconds * SECOND))}\u00a0ms`;
+      const { receiver, error, unreached, reason, byPeer } = record;
+      // The index says something only from the second integration of a kind.
+      const integration = record.integration.replace("[0]", "");
       if (record.outcome === "failed")
         return {
           at,
@@ -39,8 +40,8 @@ export function describeRecord(record) {
         };
       return {
         at,
-        title: deliveryTitle(receiver, reason),
-        note: joinPresent([integration, reason, took, byPeer && "by a peer"]),
+        title: record.firing ? deliveryTitle(receiver, reason) : `${receiver} notified of the end`,
+        note: joinPresent([record.firing && reason, `by ${integration}`, byPeer && "from a peer"]),
       };
     }
     case "alert": {
@@ -75,11 +76,47 @@ function silenceNote({ action, changedBy, byServer, createdBy, comment }) {
   return joinPresent([actor && `by ${actor}`, `author ${author}`]);
 }
 
+export const isEscalation = (reason = "") => /^(not acknowledged|notification failed)/.test(reason);
+
 /** @param {string} receiver */
 export function deliveryTitle(receiver, reason = "") {
-  return /^(not acknowledged|notification failed)/.test(reason)
-    ? `Escalated to ${receiver}`
-    : `${receiver} notified`;
+  return isEscalation(reason) ? `Escalated to ${receiver}` : `${receiver} notified`;
+}
+
+/**
+ * The newest first. The failed attempts of one integration for one group become one entry, until it delivers.
+ * @param {HistoryRecord[]} records
+ */
+export function foldFailures(records) {
+  /** @typedef {TimelineEvent & {record: HistoryRecord, count: number, since: number}} Entry */
+  /** @type {Map<string, Entry>} */
+  const failing = new Map();
+  return records
+    .map((record) => ({ ...describeRecord(record), record }))
+    .sort((a, b) => b.at - a.at)
+    .flatMap((event) => {
+      const { record } = event;
+      const entry = { ...event, count: 1, since: event.at };
+      if (record.kind !== "notification") return entry;
+      const key = JSON.stringify([record.receiver, record.integration, record.groupKey]);
+      const later = failing.get(key);
+      if (record.outcome !== "failed") failing.delete(key);
+      else if (!later) failing.set(key, entry);
+      else {
+        Object.assign(later, { count: later.count + 1, since: event.at });
+        return [];
+      }
+      return entry;
+    });
+}
+
+/**
+ * The switch of the history that shows a record.
+ * @param {HistoryRecord} record
+ */
+export function recordKind(record) {
+  if (record.kind === "notification") return record.outcome;
+  return record.kind === "config" || record.kind === "member" ? "server" : record.kind;
 }
 
 /**
@@ -129,7 +166,7 @@ function filterableRecord(record, scale, sent) {
       return joinPresent([title, note, labelsText(labels)]).toLowerCase();
     },
     field(name) {
-      if (name === "severity") return [scale.of(labels).name];
+      if (name === "severity") return unique([scale.of(labels).name, scale.of(labels).level]);
       if (name === "fingerprint" && fingerprint) return [fingerprint];
       if (name === "receiver" && record.kind === "notification") return [record.receiver];
       if (name === "receiver" && fingerprint)

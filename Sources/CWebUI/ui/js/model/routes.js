@@ -1,6 +1,6 @@
 // The route tree.
 
-import { labelsTest, matcherFromApi } from "../filter/matcher.js";
+import { labelsTest, labelValue, matcherFromApi } from "../filter/matcher.js";
 import { parseFilter } from "../filter/parse.js";
 import { writeTerm } from "../filter/terms.js";
 
@@ -36,11 +36,73 @@ export function pruneRoutes(route, isWanted) {
 }
 
 /**
- * Reads typed labels, one per line or as a selector.
+ * The matchers that an alert has to pass on its way to a route.
+ * @param {ApiRoute[]} routes by id
+ * @param {number} [id]
+ * @returns {Matcher[]}
+ */
+export function pathMatchers(routes, id) {
+  if (id === undefined || !routes[id]) return [];
+  const parent = routes.find((route) => route.routes.some((child) => child.id === id));
+  return [...pathMatchers(routes, parent?.id), ...routes[id].matchers.map(matcherFromApi)];
+}
+
+/**
+ * The inhibition rules that would hold an alert with these labels now, each with a source.
+ * @param {Labels} labels
+ * @param {ApiInhibition[]} rules
+ * @param {Alert[]} alerts
+ */
+export function inhibitorsOf(labels, rules, alerts) {
+  return rules.flatMap(({ sourceMatchers, targetMatchers, equal }) => {
+    const [isSource, isTarget] = [sourceMatchers, targetMatchers].map((matchers) =>
+      labelsTest(matchers.map(matcherFromApi)),
+    );
+    if (!isTarget(labels)) return [];
+    // Alerts that are on both sides of a rule do not inhibit each other.
+    const source = alerts.find(
+      (alert) =>
+        isSource(alert.labels) &&
+        !(isSource(labels) && isTarget(alert.labels)) &&
+        equal.every((name) => labelValue(alert.labels, name) === labelValue(labels, name)),
+    );
+    return source ?? [];
+  });
+}
+
+/**
+ * Labels as JSON, also within an alert, as one line each.
+ * @param {string} text
+ */
+function linesOfJson(text) {
+  try {
+    const value = JSON.parse(text);
+    return Object.entries(value.labels ?? value).map((pair) =>
+      pair.map((part) => JSON.stringify(String(part))).join("="),
+    );
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Turns `a: b` of YAML and `- a = b` of the default messages into a matcher.
+ * @param {string} line
+ */
+function asMatcher(line) {
+  if (/^\s*labels:\s*$/i.test(line)) return "";
+  const [, name, value] = /^\s*(?:- )?([\w.-]+|"[^"]*")(?:: +| = )(.*?)\s*$/.exec(line) ?? [];
+  if (!name) return line;
+  return `${name}=${/^["']/.test(value) ? value.replace(/,$/, "") : JSON.stringify(value)}`;
+}
+
+/**
+ * Reads typed or pasted labels: one per line, a selector, YAML, JSON, or the lines of a notification.
  * @param {string} text
  */
 export function parseLabels(text) {
-  const terms = text.split("\n").flatMap(parseFilter);
+  const lines = (text.trim().startsWith("{") && linesOfJson(text)) || text.split("\n").map(asMatcher);
+  const terms = lines.flatMap(parseFilter);
   const wrong = terms.find((term) => term.kind !== "label" || term.operator !== "=");
   return {
     labels: Object.fromEntries(terms.map(({ name, value }) => [name, value])),

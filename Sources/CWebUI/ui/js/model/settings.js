@@ -24,7 +24,8 @@ export const DEFAULT_SETTINGS = {
   hiddenLabels: [],
   /** @type {string[]} */
   firstLabels: [],
-  narrowLabels: ["pod", "instance", "container"],
+  /** @type {string[]} */
+  narrowLabels: [],
   filter: "",
   silenceDuration: 7200,
   silenceWarningCount: 20,

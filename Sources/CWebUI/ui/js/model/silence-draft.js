@@ -1,6 +1,6 @@
 // What the silence form holds, and what keeps it from being saved.
 
-import { matcherToApi } from "../filter/matcher.js";
+import { equalMatchers, matcherToApi, sortMatchers } from "../filter/matcher.js";
 import { parseFilter } from "../filter/parse.js";
 import { isoTime, parseTime } from "../text/calendar.js";
 import { parseDuration, SECOND, writeDuration } from "../text/duration.js";
@@ -73,6 +73,19 @@ export class SilenceDraft {
     draft.end = silence.endsAt;
     draft.createdBy = silence.raw.createdBy;
     return draft;
+  }
+
+  /**
+   * Switches these on, and the alert's other labels off.
+   * @param {Matcher[]} matchers
+   * @param {Labels} labels
+   */
+  choose(matchers, labels) {
+    const others = equalMatchers(labels).filter(({ name }) => !matchers.some((one) => one.name === name));
+    this.rows = sortMatchers([...matchers, ...others]).map((matcher) => ({
+      ...matcher,
+      enabled: matchers.includes(matcher),
+    }));
   }
 
   addRow() {

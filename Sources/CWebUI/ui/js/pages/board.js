@@ -3,23 +3,23 @@
 import { timeText } from "../components/content.js";
 import { icon } from "../components/controls.js";
 import { filterTerms } from "../components/filter-chips.js";
+import { shortTitle, wholeLine } from "../components/line.js";
 import { alertSign, severitySign, swatch } from "../components/signs.js";
 import { now } from "../data/clock.js";
 import { connection } from "../data/connection.js";
 import { address, navigate } from "../data/navigation.js";
-import { calendar, settings } from "../data/preferences.js";
+import { calendar, settings, severityScale } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { applyFilter, writeFilter } from "../filter/terms.js";
 import { unique } from "../model/collections.js";
 import { groupAlerts } from "../model/groups.js";
-import { groupTitle } from "../model/labels.js";
 import { countSeverities, severityCount } from "../model/severity.js";
 import { roughDuration } from "../text/duration.js";
 import { formatNumber, listWords, plural } from "../text/words.js";
 
-/** Five rows of four. The tile of a critical group takes two. */
-const CELLS = 20;
+/** Four rows of six. The tile of a critical group takes three, any other two. */
+const CELLS = 24;
 
 /** @implements {Page} */
 export class BoardPage {
@@ -29,7 +29,9 @@ export class BoardPage {
   view() {
     const terms = filterTerms().on;
     const label = address.query.get("by") ?? settings.boardLabel;
-    const alerts = applyFilter(store.alerts, terms, now()).filter(({ name }) => name !== settings.watchdog);
+    const alerts = applyFilter(store.alerts, terms, now()).filter(
+      ({ labels }) => !severityScale.isRoutine(labels),
+    );
     const firing = alerts.filter(({ state }) => state === "firing");
     const groups = groupAlerts(alerts, label ? [label] : null);
     const shown = fittingGroups(groups);
@@ -60,7 +62,7 @@ export class BoardPage {
             store.failures.length > 0 &&
               h(
                 "span.bad",
-                icon("close"),
+                icon("problem"),
                 `${listWords(unique(store.failures.map(({ receiver }) => receiver)))} failing`,
               ),
             terms.length > 0 && h("span", writeFilter(terms)),
@@ -95,23 +97,28 @@ const lookOf = ({ state, severity }) => (state === "firing" ? severity.level : "
 function fittingGroups(groups) {
   let used = 0;
   return groups.slice(0, CELLS).filter(({ worst }) => {
-    used += lookOf(worst) === "critical" ? 2 : 1;
+    const width = lookOf(worst) === "critical" ? 3 : 2;
+    // A tile that does not fit into a row begins the next.
+    used = (used % 6) + width > 6 ? Math.ceil(used / 6) * 6 + width : used + width;
     return used <= CELLS;
   });
 }
 
 /** @param {Group} group */
 function tile({ key, worst, alerts, labels }) {
-  const { title, subtitle } = groupTitle(labels);
+  const { title, subtitle } = shortTitle(labels);
   const owner = worst.acknowledgement?.raw.createdBy;
   return h(
     "article.tile",
     { key, class: [lookOf(worst), owner && "acknowledged"] },
     alertSign(worst),
-    h("b", title),
+    h("b.tile-name", { style: { "--letters": title.length } }, title),
+    h(
+      "p",
+      alerts.length > 1 && h("strong", `${plural(alerts.length, "alert")}: `),
+      wholeLine(store.lines.lineOf(worst), labels),
+    ),
+    h("span.place.cut-off", owner ? [icon("acknowledged", "acknowledged by"), " ", owner] : subtitle),
     timeText(worst.startsAt, roughDuration(now() - worst.startsAt)),
-    h("p", alerts.length > 1 && h("strong", `${plural(alerts.length, "alert")}: `), worst.summary),
-    lookOf(worst) === "critical" &&
-      h("i.cut-off", owner ? [icon("acknowledged", "acknowledged by"), " ", owner] : subtitle),
   );
 }

@@ -82,7 +82,7 @@ function times() {
 const alerts = () => [
   field("filter", "Default filter", "Applies when you open the start page"),
   field("severityLabel", "Severity label"),
-  field("severities", "Severities", "The most severe first"),
+  field("severities", "Severities", "The most severe first. Usual words such as page or P1 are known"),
   row(
     "Severity colours",
     "",
@@ -95,7 +95,11 @@ const alerts = () => [
   field("columns", "Columns", "Labels that have a column in the table"),
   field("firstLabels", "Labels to put first"),
   field("hiddenLabels", "Labels to hide", "The details always show them"),
-  field("narrowLabels", "Narrow labels", "Switched off at first when you silence an alert"),
+  field(
+    "narrowLabels",
+    "Narrow labels",
+    "Left out at first when you silence an alert, so that it holds for any value",
+  ),
 ];
 
 function views() {

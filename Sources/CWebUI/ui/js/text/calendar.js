@@ -125,6 +125,16 @@ export class Calendar {
   }
 
   /**
+   * "Thu 09:41 to Fri 12:41". The end names its day unless that is the day of the start.
+   * @param {Period} period
+   */
+  span({ from, to }) {
+    if (this.#dayNumber(from) === this.#dayNumber(to)) return `${this.moment(from)} to ${this.clock(to)}`;
+    const isToday = this.#dayNumber(to) === this.#dayNumber(this.now());
+    return `${this.moment(from)} to ${isToday ? "today " : ""}${this.moment(to)}`;
+  }
+
+  /**
    * Date and time in this zone and in UTC.
    * @param {number} time
    */

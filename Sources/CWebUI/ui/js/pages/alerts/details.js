@@ -1,19 +1,15 @@
 // One alert: what is wrong, why it is quiet, who was notified, and what comes next.
 
-import { acknowledge, copyAlertMenu, silenceLink } from "../../actions/alerts.js";
-import {
-  externalLink,
-  linkedText,
-  matcherChips,
-  pairs,
-  timeline,
-  timeText,
-} from "../../components/content.js";
-import { button, icon, iconButton } from "../../components/controls.js";
+import { acknowledge, copyAlertMenu, restOfGroup } from "../../actions/alerts.js";
+import { acknowledgeButton, linkButtons, silenceButton } from "../../components/alert-buttons.js";
+import { linkedText, matcherChips, pairs, timeline, timeText } from "../../components/content.js";
+import { button, iconButton } from "../../components/controls.js";
 import { menuButton } from "../../components/dialog.js";
 import { labelFilterProps } from "../../components/filter-chips.js";
 import { lane, timeScale } from "../../components/lane.js";
+import { labelWords, shortTitle } from "../../components/line.js";
 import { alertSign } from "../../components/signs.js";
+import { endingText, storySign } from "../../components/story.js";
 import { alertFacts } from "../../data/alert-facts.js";
 import { now } from "../../data/clock.js";
 import { lastDay, recentHistory } from "../../data/history.js";
@@ -25,12 +21,17 @@ import { equalMatchers, matcherFromApi, writeMatcher } from "../../filter/matche
 import { withQuery } from "../../model/address.js";
 import { memoize } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
-import { comingEvents, condenseEvents, explainGroup, pastEvents } from "../../model/explain.js";
-import { groupTitle, orderedLabels } from "../../model/labels.js";
+import { comingEvents, explainGroup, pastEvents } from "../../model/explain.js";
+import { leadingGroup, membersOf, unacknowledged } from "../../model/groups.js";
+import { orderedLabels } from "../../model/labels.js";
+import { textsOf } from "../../model/lines.js";
 import { describeRecord } from "../../model/records.js";
+import { storiesOf } from "../../model/story.js";
 import { formatDuration } from "../../text/duration.js";
 import { joinPresent } from "../../text/words.js";
 import { suppressions } from "./suppressions.js";
+
+const MOST_EARLIER = 5;
 
 const querySuffix = memoize((/** @type {URLSearchParams} */ query) => withQuery("", {}, query));
 
@@ -43,6 +44,8 @@ export const closeDetails = () => navigate(linkWith({}, "/alerts"));
 export function detailsPanel(id) {
   const alert = store.alertsById.get(id);
   const facts = alertFacts.read(id) ?? { groups: [], records: [], rules: [] };
+  const stories = alert ? [] : storiesOf(id, facts.records, severityScale);
+  const [story] = stories;
   return h(
     "section.panel",
     { id: "details", tabindex: -1, "aria-label": "Details" },
@@ -53,6 +56,7 @@ export function detailsPanel(id) {
         h("strong.tone", { class: [alert.state === "firing" && alert.severity.level] }, alert.severity.name),
         h("span.soft", timeText(alert.startsAt, `for ${formatDuration(now() - alert.startsAt)}`)),
       ],
+      story && [storySign(story), h("strong", story.severity.name), h("span.soft", "resolved")],
       h(
         "span.end",
         alert && menuButton("Copy", () => copyAlertMenu(alert), { class: "bare" }),
@@ -60,7 +64,7 @@ export function detailsPanel(id) {
       ),
     ),
     h("p.bad", alertFacts.error || facts.historyError),
-    alert ? knownAlert(alert, facts) : unknownAlert(facts.records),
+    alert ? knownAlert(alert, facts) : resolvedAlert(stories, facts),
   );
 }
 
@@ -76,25 +80,28 @@ const section = (title, ...content) => h("section", h("h3", title), content);
  */
 function knownAlert(alert, facts) {
   const { summary, description, ...others } = alert.annotations;
-  const labels = orderedLabels(alert.labels, ["alertname", ...settings.firstLabels]);
   const recent = recentHistory();
   const episodes = [currentEpisode(alert), ...pastEpisodes(facts.records, severityScale)];
   const attempts = facts.records.filter(({ kind }) => kind === "notification").map(describeRecord);
+  const openIn = (/** @type {ApiGroup} */ group) =>
+    unacknowledged(membersOf(store.alerts, group)).filter((other) => other !== alert).length;
+  const rest = alert.condition !== "firing" && restOfGroup([alert]);
   return [
-    h("h2.title", summary?.trim() ? linkedText(summary) : alert.name),
-    summary?.trim() &&
-      h("p.faint", joinPresent([alert.name, groupTitle(alert.memberships[0]?.labels ?? {}).subtitle])),
-    description && h("p.text", linkedText(description)),
+    aboutAlert(alert, shortTitle(alert.memberships[0]?.labels ?? {}).subtitle),
     actionButtons(alert),
+    rest && h("p.outcome", rest),
     suppressions(alert, facts),
+    section("Labels", labelChips(alert)),
     section(
       "Notifications",
-
       h(
         "div.explanation",
-        facts.groups.flatMap((group) => explainGroup(alert, group, calendar)).map((text) => h("p", text)),
+        facts.groups
+          .flatMap((group) => explainGroup(alert, group, calendar, openIn(group)))
+          .map((text) => h("p", text)),
       ),
-      timeline(pastEvents(alert, facts, now()), comingEvents(alert, facts)),
+      cutNote(facts),
+      timeline(pastEvents(alert, facts, now()), comingEvents(alert, facts, openIn)),
     ),
     recent &&
       section(
@@ -102,10 +109,6 @@ function knownAlert(alert, facts) {
         lane(episodes.flatMap(recent.segmentsOf), lastDay(), attempts),
         timeScale(lastDay(), 5),
       ),
-    section(
-      "Labels",
-      pairs(labels.map(([name, value]) => [name, h("button", labelFilterProps(name, value), value)])),
-    ),
     Object.keys(others).length > 0 &&
       section("Annotations", pairs(Object.entries(others).map(([name, text]) => [name, linkedText(text)]))),
     section(
@@ -124,22 +127,59 @@ function knownAlert(alert, facts) {
   ];
 }
 
-/** @param {Alert} alert */
-function actionButtons(alert) {
-  const { runbook_url, runbook, dashboard_url, dashboard } = alert.annotations;
-  const links = {
-    Runbook: runbook_url ?? runbook,
-    Dashboard: dashboard_url ?? dashboard,
-    Source: alert.raw.generatorURL,
-  };
+/**
+ * @param {Alert | Story} alert
+ * @param {string} [place]
+ */
+function aboutAlert(alert, place) {
+  const { summary, detail } = textsOf(alert);
+  return [
+    h("h2.title", summary ? linkedText(summary) : alert.name),
+    h("p.faint", joinPresent([summary && alert.name, place])),
+    detail && h("p.text", linkedText(detail)),
+  ];
+}
+
+/**
+ * The telling labels first.
+ * @param {Described} alert
+ */
+function labelChips(alert) {
+  const telling = store.lines.lineOf(alert).labels.map(({ name }) => name);
   return h(
-    "div.actions",
-    store.canAcknowledge &&
-      alert.condition === "firing" &&
-      button("Acknowledge", () => acknowledge([alert]), { class: "main" }),
-    store.canWrite && h("a.button", { href: silenceLink([alert]) }, "Silence"),
-    Object.entries(links).map(([label, url]) => externalLink(url, [label, icon("out")], { class: "button" })),
+    "div.matchers.label-chips",
+    orderedLabels(alert.labels, [...settings.firstLabels, ...telling]).map(([name, value]) =>
+      h("button.chip", labelFilterProps(name, value), h("span.pair", labelWords({ name, value }))),
+    ),
   );
+}
+
+/** @param {AlertFacts} facts */
+const cutNote = ({ isCut }) =>
+  isCut && h("p.small.faint.cut-note", "Earlier attempts are only in the history.");
+
+/**
+ * People are paged for the group, so that is what the main button takes.
+ * @param {Alert} alert
+ */
+function actionButtons(alert) {
+  const group = leadingGroup(alert, store.routes);
+  const members = group && alert.state === "firing" ? membersOf(store.alerts, group) : [alert];
+  const hasOthers = members.some((other) => other !== alert && other.state === "firing");
+  return [
+    h(
+      "div.actions.handle",
+      acknowledgeButton(members, { class: "main" }),
+      store.canAcknowledge &&
+        hasOthers &&
+        button("Only this one", () => acknowledge([alert]), {
+          title: "Acknowledge only this alert (a)",
+          disabled: alert.condition !== "firing",
+        }),
+      silenceButton([alert]),
+      linkButtons(alert.annotations, alert.raw.generatorURL),
+    ),
+  ];
 }
 
 /**
@@ -156,14 +196,32 @@ function routeLine(alert, { receiver, route }) {
   );
 }
 
-/** @param {HistoryRecord[]} records */
-function unknownAlert(records) {
-  const last = records.find((record) => record.kind === "alert");
-  if (!last)
+/**
+ * @param {Story[]} stories
+ * @param {AlertFacts} facts
+ */
+function resolvedAlert([story, ...earlier], facts) {
+  if (!story)
     return [h("h2.title", "Resolved or unknown"), h("p.text", "No alert with this fingerprint is firing.")];
+  const ending = (/** @type {Story} */ one) => `${joinPresent([endingText(one), one.handling], ". ")}.`;
   return [
-    h("h2.title", `${last.labels.alertname ?? "The alert"} has resolved`),
-    section("History", timeline(condenseEvents(records.map(describeRecord)), [])),
-    section("Labels", pairs(Object.entries(last.labels))),
+    aboutAlert(story),
+    h("p.outcome", ending(story)),
+    h("div.actions.handle", linkButtons(story.annotations)),
+    section("What happened", cutNote(facts), timeline(story.events)),
+    section("Labels", labelChips(story)),
+    earlier.length > 0 &&
+      section(
+        "Earlier",
+        earlier
+          .slice(0, MOST_EARLIER)
+          .map((one) => h("div.earlier", h("p.soft", ending(one)), timeline(one.events))),
+        earlier.length > MOST_EARLIER &&
+          h(
+            "a.link",
+            { href: `#/history?range=7d&filter=@fingerprint=${story.id}` },
+            "Show all in the history",
+          ),
+      ),
   ];
 }

@@ -15,16 +15,16 @@ import { countSeverities, severityCount } from "../../model/severity.js";
 import { MINUTE, SECOND } from "../../text/duration.js";
 import { formatNumber } from "../../text/words.js";
 
-const SLOTS = 96;
+const DAY_SLOTS = 96;
 
 /** @type {Memo<Child>} */
-const drawn = new Memo();
+const drawnHeadline = new Memo();
 /** @type {Memo<Child>} */
-const chart = new Memo();
+const drawnChart = new Memo();
 
 export function headline() {
   const past = recentHistory()?.episodes;
-  return drawn.get([store.alerts, past, Math.floor(now() / (5 * SECOND))], () =>
+  return drawnHeadline.get([store.alerts, past, Math.floor(now() / (5 * SECOND))], () =>
     h(
       "div.headline",
       h(
@@ -32,7 +32,7 @@ export function headline() {
         h("h1", { "aria-live": "polite" }, store.firing.length ? severityLinks() : "All quiet"),
         h("p", situation()),
       ),
-      past && chart.get([past, store.firing.length, Math.floor(now() / MINUTE)], () => dayChart(past)),
+      past && drawnChart.get([past, store.firing.length, Math.floor(now() / MINUTE)], () => dayChart(past)),
     ),
   );
 }
@@ -46,7 +46,11 @@ function severityLinks() {
         href: withQuery("#/alerts", { filter: `@severity=${quoteIfNeeded(severity.name)}` }),
       },
       severitySign(severity),
-      severityCount(severity, count),
+      h(
+        "span",
+        formatNumber(count),
+        h("span.word", severityCount(severity, count).slice(formatNumber(count).length)),
+      ),
     ),
   );
 }
@@ -59,20 +63,16 @@ function situation() {
     return [watchdog ? `Nothing is firing except ${watchdog.name}. ` : "Nothing is firing. ", rest];
   const latest = firing.reduce((a, b) => (b.startsAt > a.startsAt ? b : a));
   return [
-    store.has("ack") && unacknowledged(),
-    "Latest: ",
-    h("bdi", latest.name),
-    ", ",
-    ageText(latest.startsAt, " ago"),
-    ". ",
+    store.has("ack") && unacknowledgedNote(),
+    h("span.not-phone", "Latest: ", h("bdi", latest.name), ", ", ageText(latest.startsAt, " ago"), ". "),
     rest,
   ];
 }
 
-function unacknowledged() {
-  const [{ severity }] = store.firing;
-  if (severity.rank > 0) return null;
-  const count = store.firing.filter((alert) => alert.priority === 0).length;
+function unacknowledgedNote() {
+  const [[severity]] = countSeverities(store.firing);
+  if (severity.level !== "critical") return null;
+  const count = store.firing.filter(({ isUrgent }) => isUrgent).length;
   if (count === 0) return `All ${severity.name} alerts are acknowledged. `;
   const filter = `@severity=${quoteIfNeeded(severity.name)} @state=unacknowledged`;
   return [
@@ -88,11 +88,11 @@ function unacknowledged() {
 function dayChart(past) {
   const period = lastDay();
   const bySeverity = Map.groupBy([...past, ...store.firing.map(currentEpisode)], ({ severity }) => severity);
-  const heights = new Array(SLOTS).fill(0);
+  const heights = new Array(DAY_SLOTS).fill(0);
   const layers = [...bySeverity]
     .sort(([a], [b]) => a.rank - b.rank)
     .map(([{ level, color }, episodes]) => {
-      const bars = countPerSlot(episodes, period, SLOTS).map((count, slot) => {
+      const bars = countPerSlot(episodes, period, DAY_SLOTS).map((count, slot) => {
         heights[slot] += count;
         return count ? `M${slot} ${-heights[slot]}h.76v${count}h-.76z` : "";
       });
@@ -104,7 +104,7 @@ function dayChart(past) {
     { href: "#/history", title: "Alerts in the last 24 hours" },
     h(
       "svg",
-      { viewBox: `0 ${-top} ${SLOTS} ${top}`, preserveAspectRatio: "none", "aria-hidden": true },
+      { viewBox: `0 ${-top} ${DAY_SLOTS} ${top}`, preserveAspectRatio: "none", "aria-hidden": true },
       layers,
     ),
     timeScale(period, 5),

@@ -1,28 +1,32 @@
 // Draws the list of alerts, as groups or as a table.
 
+import { acknowledgeButton, silenceButton } from "../../components/alert-buttons.js";
 import { lane } from "../../components/lane.js";
-import { tally } from "../../components/signs.js";
+import { severityWord, shortTitle } from "../../components/line.js";
+import { severitySign, tally } from "../../components/signs.js";
 import { now } from "../../data/clock.js";
 import { lastDay, recentHistory } from "../../data/history.js";
 import { address } from "../../data/navigation.js";
-import { calendar, settings } from "../../data/preferences.js";
+import { calendar, settings, severityScale } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
-import { isNarrow } from "../../dom/layout.js";
-import { clamp, Memo } from "../../model/collections.js";
+import { isNarrow, isPhone, widestName } from "../../dom/layout.js";
+import { clamp, Memo, memoize } from "../../model/collections.js";
 import { currentEpisode } from "../../model/episodes.js";
-import { groupTitle, labelsKey, labelsText, pickLabels } from "../../model/labels.js";
+import { labelsKey, labelsText, pickLabels } from "../../model/labels.js";
 import { MINUTE } from "../../text/duration.js";
 import { formatNumber, joinPresent, plural } from "../../text/words.js";
 import { notifiedList, notifiedPhrase } from "./notified.js";
-import { alertRow, cursorProps, shownLabels } from "./row.js";
+import { alertRow, cursorProps } from "./row.js";
 import { groupHeadings, tableHeadings } from "./toolbar.js";
+
+const nameWidth = memoize((/** @type {Alert[]} */ alerts) => widestName(alerts.map(({ name }) => name)));
 
 /** @param {AlertList} list */
 export function alertListView(list) {
-  const { row, padding, heading } = list.sizes;
+  const { row, padding, heading, footer } = list.sizes;
   const hasExtras = !list.isTable && !address.id && !isNarrow();
-  const columns = settings.columns.map(() => "minmax(0, 3fr)").join(" ");
+  const columns = settings.columns.map(() => "minmax(0, 6.5rem)").join(" ");
   return h(
     "div",
     {
@@ -31,15 +35,14 @@ export function alertListView(list) {
         "--row": `${row}px`,
         "--padding": `${padding}px`,
         "--heading": `${heading}px`,
+        "--footer": `${footer}px`,
         "--label-columns": columns,
+        "--name-column": list.isTable ? `clamp(9rem, ${nameWidth(list.alerts)}px, 32cqw)` : undefined,
       },
+      onpointerup: () => list.hold(),
     },
     list.isTable ? tableHeadings() : groupHeadings(list, hasExtras),
-    h(
-      "div.news",
-      { "aria-live": "polite" },
-      list.news && h("button", { onclick: () => list.showNews() }, `${list.news}: show`),
-    ),
+    h("div.news", { "aria-live": "polite" }, newsButton(list)),
     list.groups.view((group, props, visible) => {
       if (list.isTable) return h("div", { ...props, key: group.key }, rowsView(list, group, visible));
       const { worst } = group;
@@ -53,12 +56,31 @@ export function alertListView(list) {
             list.rowCount(group) > 5 && "tall",
           ],
         },
-        groupHeader(list, group),
-        h("div", rowsView(list, group, visible), restButton(list, group)),
+        h(
+          "div.members",
+          groupHeader(list, group),
+          rowsView(list, group, visible),
+          restButton(list, group),
+          footer > 0 && h("div.group-foot", notifiedPhrase(group), groupButtons(group)),
+        ),
         hasExtras && [store.has("history") && groupLane(group), notifiedList(group)],
       );
     }),
     h("p.position", { "aria-live": "polite" }, cursorPosition(list)),
+  );
+}
+
+/** @param {AlertList} list */
+function newsButton(list) {
+  const { text, worst } = list.news ?? {};
+  return (
+    text &&
+    h(
+      "button",
+      { class: [worst?.isUrgent && "urgent"], onclick: () => list.showNews() },
+      worst && severitySign(worst.severity),
+      `${text}: show`,
+    )
   );
 }
 
@@ -88,24 +110,41 @@ function rowsView(list, group, visible) {
  * @param {Group} group
  */
 function groupHeader(list, group) {
-  const { title, subtitle } = groupTitle(group.labels);
+  const { title, subtitle } = shortTitle(group.labels);
   const isOpen = list.rowCount(group) > 0;
   const count = group.alerts.length > 1 && plural(group.alerts.length, "alert");
-  const shared = shownLabels(group.common, group.labels).map(([, value]) => value);
   return h(
-    "h2",
+    "div.group-head",
     h(
-      "button",
-      {
-        tabindex: -1,
-        "aria-expanded": isOpen,
-        title: labelsText(group.common),
-        onclick: () => list.fold(group, isOpen),
-      },
-      h("b.cut-off", title),
-      h("span.cut-off", joinPresent([subtitle, count, ...shared])),
+      "h2",
+      h(
+        "button",
+        {
+          tabindex: -1,
+          "aria-expanded": isOpen,
+          title: labelsText(group.labels),
+          onclick: () => list.fold(group, isOpen),
+        },
+        h("b.cut-off", title),
+        group.severity && severityWord(group.severity),
+        h("span.cut-off", joinPresent([subtitle, !isPhone() && count])),
+      ),
     ),
-    isNarrow() && notifiedPhrase(group),
+    !isPhone() && [isNarrow() && notifiedPhrase(group), groupButtons(group)],
+  );
+}
+
+/**
+ * The keyboard has `A` and `X` for them, so the list stays one stop for Tab.
+ * @param {Group} group
+ */
+function groupButtons({ alerts, worst }) {
+  if (severityScale.isRoutine(worst.labels) || worst.state === "resolved") return null;
+  const firing = alerts.filter(({ state }) => state !== "resolved");
+  return h(
+    "div.group-buttons",
+    acknowledgeButton(firing, { tabindex: -1, class: [!worst.isUrgent && "bare"] }),
+    silenceButton(firing, { tabindex: -1, class: "bare" }),
   );
 }
 
@@ -159,6 +198,8 @@ function cursorPosition({ cursor, cursorGroup, groups, alerts }) {
   const before = groups.items
     .slice(0, groups.items.indexOf(cursorGroup))
     .reduce((sum, group) => sum + group.alerts.length, 0);
-  const place = `${formatNumber(before + cursorGroup.alerts.indexOf(cursor) + 1)} of ${formatNumber(alerts.length)}`;
+  const place = [before + cursorGroup.alerts.indexOf(cursor) + 1, alerts.length]
+    .map(formatNumber)
+    .join(" of ");
   return `${place}, ${cursor.severity.name} since ${calendar.full(cursor.startsAt)}`;
 }

@@ -1,14 +1,17 @@
 // The state of the list of alerts: what is listed, folded, selected and under the cursor.
 
+import { now } from "../../data/clock.js";
 import { address, chosenInQuery, navigate } from "../../data/navigation.js";
 import { changeSettings, settings } from "../../data/preferences.js";
-import { isNarrow, isPhone, isTouch, rem } from "../../dom/layout.js";
+import { store } from "../../data/store.js";
+import { isNarrow, isPhone, isTouch, rem, windowWidth } from "../../dom/layout.js";
 import { focusOn, redraw } from "../../dom/render.js";
 import { VirtualList } from "../../dom/virtual-list.js";
 import { groupingOfQuery } from "../../model/alert-query.js";
 import { clamp, Memo, memoize } from "../../model/collections.js";
 import { describeChanges, Group, groupAlerts, sortAlerts } from "../../model/groups.js";
 import { SETTING_CHOICES } from "../../model/settings.js";
+import { SECOND } from "../../text/duration.js";
 import { detailsLink } from "./details.js";
 import { notifiedLineCount } from "./notified.js";
 
@@ -20,6 +23,9 @@ export const ORDERS = {
   count: "Most alerts first",
 };
 
+/** How long the list stands still after a click in it. */
+const HOLD_TIME = 10 * SECOND;
+
 export class AlertList {
   /** @type {Alert[]} */
   alerts = [];
@@ -28,8 +34,11 @@ export class AlertList {
    * @type {VirtualList<Group>}
    */
   groups = new VirtualList("alert-list", "Alerts");
-  /** What has changed since, while the list stands still to be read. */
-  news = "";
+  /**
+   * What has changed since, while the list stands still to be read.
+   * @type {ReturnType<typeof describeChanges> | undefined}
+   */
+  news;
   /** @type {Set<Alert>} */
   selected = new Set();
   /** @type {Alert | undefined} */
@@ -44,6 +53,7 @@ export class AlertList {
   #allFolded = settings.expandAll ? false : undefined;
   /** @type {string | undefined} */
   #request;
+  #heldUntil = 0;
   #changes = memoize(describeChanges);
   /** @type {Memo<Group[]>} */
   #grouped = new Memo();
@@ -54,12 +64,22 @@ export class AlertList {
 
   /** In pixels. */
   get sizes() {
-    const heading = rem(isTouch() ? 2.5 : 1.75);
-    if (isPhone()) return { row: rem(2.875), padding: rem(0.25), heading };
+    if (isPhone()) {
+      const footer = store.canWrite || store.has("groups") ? rem(3) : 0;
+      return { row: rem(this.isTable ? 4.25 : 4), padding: rem(0.25), heading: rem(2), footer };
+    }
     const isDense = settings.density === "dense";
     const row = rem(isDense ? 1.5 : isTouch() ? 2.75 : 2);
-    if (isNarrow()) return { row, padding: rem(0.25), heading };
-    return { row, padding: rem(isDense ? 0.125 : 0.5), heading: 0 };
+    return { row, padding: rem(isDense ? 0.125 : 0.375), heading: rem(isTouch() ? 2.75 : 1.75), footer: 0 };
+  }
+
+  /** About how many characters of a line are seen beside its labels. */
+  get room() {
+    if (isPhone()) return this.isTable ? 45 : 60;
+    const panel = address.id && !isNarrow() ? 29 : 0;
+    const extras = panel || isNarrow() ? 0 : 26;
+    const columns = this.isTable ? 26 + 7 * settings.columns.length : extras;
+    return (windowWidth() / rem(1) - panel - columns - 18) * 2;
   }
 
   get cursorGroup() {
@@ -76,17 +96,18 @@ export class AlertList {
   }
 
   /**
-   * New data waits while the list is scrolled or has the focus; a new request does not.
+   * New data waits while the list is scrolled, has the keyboard or was just clicked; a new request does not.
    * @param {Alert[]} alerts
    * @param {string} request
    */
   update(alerts, request) {
     const isNewRequest = request !== this.#request;
-    const isBeingRead = this.alerts.length > 0 && (this.groups.hasFocus || scrollY > rem(2));
+    const isBeingRead =
+      this.alerts.length > 0 && (this.groups.hasKeyboardFocus || scrollY > rem(2) || now() < this.#heldUntil);
     if (isNewRequest || !isBeingRead) this.alerts = alerts;
     if (isNewRequest && !address.id && this.cursor && !alerts.includes(this.cursor)) this.cursor = undefined;
     this.#request = request;
-    this.news = alerts === this.alerts ? "" : this.#changes(this.alerts, alerts);
+    this.news = alerts === this.alerts ? undefined : this.#changes(this.alerts, alerts);
     const { isTable, sizes } = this;
     const groups = this.#grouped.get([this.alerts, request, isTable], () => {
       const order = chosenInQuery("sort", ORDERS);
@@ -98,6 +119,10 @@ export class AlertList {
     this.groups.setItems(groups, (group) =>
       isTable ? group.alerts.length * sizes.row : this.#heightOf(group, sizes),
     );
+  }
+
+  hold() {
+    this.#heldUntil = now() + HOLD_TIME;
   }
 
   showNews() {
@@ -169,9 +194,9 @@ export class AlertList {
    * @param {Group} group
    * @param {AlertList["sizes"]} sizes
    */
-  #heightOf(group, { row, padding, heading }) {
+  #heightOf(group, { row, padding, heading, footer }) {
     const rows = Math.min(this.rowCount(group) + 1, group.alerts.length) * row;
-    const beside = heading ? 0 : row + rem(Math.max(0.625, 1.25 * (notifiedLineCount(group) - 1)));
-    return heading + Math.max(rows, beside) + 2 * padding + 1;
+    const beside = isNarrow() ? 0 : rem(0.5 + 1.25 * notifiedLineCount(group));
+    return Math.max(heading + rows + footer, beside) + 2 * padding + 1;
   }
 }

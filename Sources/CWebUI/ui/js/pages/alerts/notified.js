@@ -10,7 +10,7 @@ import { h } from "../../dom/h.js";
 import { unique } from "../../model/collections.js";
 import { recipientsOf } from "../../model/explain.js";
 
-/** @typedef {{receiver: string, mark?: Child, text?: Child, error?: string}} Line */
+/** @typedef {{receiver: string, mark?: Child, text?: Child, error?: string, isStep?: boolean}} Line */
 
 const MOST_LINES = 4;
 
@@ -54,15 +54,14 @@ export function notifiedList(group) {
  */
 export function notifiedPhrase(group) {
   const states = group.groupBy ? [] : receiverStates(group);
-  const state = states.find(({ error }) => error) ?? states[0];
+  const state = states.find(({ error }) => error) ?? states.find(({ isStep }) => isStep) ?? states[0];
   return (
     state &&
     h(
       "span.brief",
       { class: [state.error && "bad"] },
       state.mark,
-      h("span.not-phone", state.receiver),
-      state.error ? "failing" : state.text,
+      h("span", h("span.cut-off", state.receiver), h("span", state.error ? "failing" : state.text)),
     )
   );
 }
@@ -72,7 +71,7 @@ export function notifiedPhrase(group) {
  * @param {Group} group
  * @returns {Line[]}
  */
-function receiverStates({ worst }) {
+function receiverStates({ worst, alerts }) {
   const groups = new Map(
     worst.memberships.map((membership) => [membership.receiver, serverGroup(membership)]),
   );
@@ -80,9 +79,11 @@ function receiverStates({ worst }) {
   return [
     ...Array.from(groups, ([receiver, group]) => ({
       receiver: group?.onCall ? `${group.onCall} (${receiver})` : receiver,
-      ...(group && stateOf(group, worst)),
+      ...(group && deliveryState(group, worst)),
     })),
-    ...(escalating && worst.condition === "firing" ? escalationLines(escalating).slice(0, 1) : []),
+    ...(escalating && alerts.some(({ condition }) => condition === "firing")
+      ? escalationLines(escalating).slice(0, 1)
+      : []),
   ];
 }
 
@@ -102,6 +103,7 @@ function escalationLines(group) {
       receiver: member ? `${member} (${receiver})` : receiver,
       mark: icon("waiting", "escalates to"),
       text: `due ${calendar.moment(at)}`,
+      isStep: true,
     })),
   ];
 }
@@ -110,7 +112,7 @@ function escalationLines(group) {
  * @param {ApiGroup} group
  * @param {Alert} worst
  */
-function stateOf(group, worst) {
+function deliveryState(group, worst) {
   const { own } = recipientsOf(group);
   if (group.mutedUntil)
     return { mark: swatch("muted"), text: `not until ${calendar.moment(group.mutedUntil)}` };
@@ -126,7 +128,7 @@ function stateOf(group, worst) {
 function lastAttempt({ failed, toldAt }) {
   if (!failed) return { mark: icon("done", "notified"), text: ageText(toldAt, " ago") };
   return {
-    mark: icon("close"),
+    mark: icon("problem"),
     text: `failing since ${calendar.moment(failed.since ?? failed.at)}`,
     error: failed.error,
   };

@@ -21,6 +21,7 @@ import { closeDetails, detailsLink, detailsPanel } from "./details.js";
 import { headline } from "./headline.js";
 import { AlertList } from "./list.js";
 import { alertListView } from "./list-view.js";
+import { ResolvedMatches } from "./resolved.js";
 import { layoutChoice, silenceTheseButton, stateSwitches } from "./toolbar.js";
 
 /** @implements {Page} */
@@ -31,6 +32,7 @@ export class AlertsPage {
   #list = new AlertList();
   /** @type {Memo<Alert[]>} */
   #shown = new Memo();
+  #resolved = new ResolvedMatches();
   #openId = "";
 
   /** @type {Shortcuts} */
@@ -51,6 +53,7 @@ export class AlertsPage {
     c: () => copyText("Link", this.#list.cursor ? alertUrl(this.#list.cursor) : location.href),
     s: () => this.#silence(),
     a: () => this.#acknowledge(),
+    A: () => this.#acknowledge(this.#list.cursorGroup?.alerts ?? []),
     e: () => this.#extend(),
     Escape: () => (address.id ? closeDetails() : this.#list.selected.clear()),
   };
@@ -73,7 +76,7 @@ export class AlertsPage {
       h(
         "div.tools",
         this.#filter.view(store.alerts),
-        silenceTheseButton(this.#filter.text),
+        silenceTheseButton(this.#filter.text, shown),
         stateSwitches(matching, states),
         layoutChoice(list),
       ),
@@ -108,7 +111,8 @@ export class AlertsPage {
           changeQuery({ [stateParameter(state)]: "true" }),
         ),
     );
-    if (this.#filter.terms.length) return this.#filter.nothingFound(store.alerts, "alerts", switches);
+    if (this.#filter.terms.length)
+      return [this.#resolved.view(), this.#filter.nothingFound(store.alerts, "alerts", switches)];
     return emptyState(
       store.firing.length ? "No alerts in these states" : "Nothing is firing",
       `As of ${calendar.moment(connection.updatedAt)}.`,
@@ -122,11 +126,10 @@ export class AlertsPage {
     if (store.canWrite && targets.length) navigate(silenceLink(targets));
   }
 
-  #acknowledge() {
-    const { targets, selected } = this.#list;
+  #acknowledge(targets = this.#list.targets) {
     if (!store.canAcknowledge || targets.length === 0) return;
     acknowledge(targets);
-    selected.clear();
+    this.#list.selected.clear();
   }
 
   #extend() {

@@ -3,21 +3,23 @@
 import { ageText } from "../../components/content.js";
 import { icon } from "../../components/controls.js";
 import { labelFilterProps } from "../../components/filter-chips.js";
+import { labelWords, lineWords, severityWord } from "../../components/line.js";
 import { alertSign, swatch } from "../../components/signs.js";
 import { now } from "../../data/clock.js";
 import { address } from "../../data/navigation.js";
-import { settings, severityScale } from "../../data/preferences.js";
+import { settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { isPhone } from "../../dom/layout.js";
 import { listItem } from "../../dom/virtual-list.js";
 import { labelValue } from "../../filter/matcher.js";
 import { toggleAll } from "../../model/collections.js";
-import { labelsText, orderedLabels, pickLabels } from "../../model/labels.js";
+import { labelsText, pickLabels } from "../../model/labels.js";
+import { labelsBeside } from "../../model/lines.js";
 import { roughDuration, SECOND } from "../../text/duration.js";
 import { detailsLink } from "./details.js";
 
-const MOST_LABELS = 4;
+const MOST_LABELS = 2;
 const HIGHLIGHT_TIME = 2 * SECOND;
 
 /**
@@ -31,10 +33,13 @@ export function alertRow(list, group, alert, index) {
   const isSelected = list.selected.has(alert);
   const elsewhere = list.isTable
     ? pickLabels(alert.labels, hasColumns ? settings.columns : [])
-    : group.common;
+    : group.labels;
+  const line = store.lines.lineOf(alert);
+  // A note on the state takes room from the text.
+  const room = list.room - (alert.condition === "firing" || isPhone() ? 0 : 30);
+  const labels = labelsBeside(line, room, elsewhere).slice(0, room < 70 ? 1 : MOST_LABELS);
   const classes = [
     alert.state !== "firing" && "suppressed",
-    alert.priority === 0 && "urgent",
     (isSelected || alert.id === address.id) && "selected",
     now() - alert.changedAt < HIGHLIGHT_TIME && "changed",
   ];
@@ -53,22 +58,21 @@ export function alertRow(list, group, alert, index) {
     ),
     hasColumns && h("b.cut-off", alert.name),
     h(
-      "a.summary",
-      { href: detailsLink(alert.id), title: labelsText(alert.labels), ...cursorProps(list, alert) },
-      !hasColumns && !group.labels.alertname && h("b", alert.name),
-      alert.summary,
+      "div.about",
+      h(
+        "a.summary",
+        { href: detailsLink(alert.id), title: labelsText(alert.labels), ...cursorProps(list, alert) },
+        !hasColumns && !group.labels.alertname && h("span.name", alert.name),
+        line.text ? lineWords(line) : (hasColumns || group.labels.alertname) && alert.name,
+      ),
+      h(
+        "div.labels",
+        (list.isTable || !group.severity) && severityWord(alert.severity),
+        labels.map(labelButton),
+        conditionNote(alert),
+      ),
     ),
     hasColumns && settings.columns.map((name) => h("span.soft.cut-off", labelValue(alert.labels, name))),
-    h(
-      "div.labels",
-      alert.condition !== "firing" &&
-        h(
-          "span.reason",
-          alert.state !== "resolved" && !alert.acknowledgement && swatch(alert.state),
-          h("span.cut-off", conditionText(alert)),
-        ),
-      shownLabels(alert.labels, elsewhere).slice(0, MOST_LABELS).map(labelButton),
-    ),
     hasColumns && h("span.receivers.cut-off", alert.receivers.join(", ")),
     ageText(alert.startsAt),
   );
@@ -91,33 +95,34 @@ export function cursorProps(list, alert) {
   };
 }
 
-/**
- * The labels that are neither hidden nor shown elsewhere.
- * @param {Labels} labels
- * @param {Labels} elsewhere
- */
-export function shownLabels(labels, elsewhere) {
-  const hidden = ["alertname", ...settings.hiddenLabels, ...Object.keys(elsewhere)];
-  if (severityScale.of(labels).rank < settings.severities.length) hidden.push(settings.severityLabel);
-  return orderedLabels(labels, settings.firstLabels).filter(([name]) => !hidden.includes(name));
+/** @param {Alert} alert */
+function conditionNote(alert) {
+  return (
+    alert.condition !== "firing" &&
+    h(
+      "span.reason",
+      alert.state !== "resolved" && !alert.acknowledgement && swatch(alert.state),
+      h("span.cut-off", conditionText(alert)),
+    )
+  );
 }
 
 /**
  * On a phone the whole row is one target.
- * @param {string[]} label
+ * @param {{name: string, value: string}} label
  */
-function labelButton([name, value]) {
-  const text = [h("i", name), value];
+function labelButton({ name, value }) {
+  const text = labelWords({ name, value });
   return isPhone()
-    ? h("span.cut-off", text)
-    : h("button.cut-off", { tabindex: -1, ...labelFilterProps(name, value) }, text);
+    ? h("span.pair.cut-off", text)
+    : h("button.pair.cut-off", { tabindex: -1, ...labelFilterProps(name, value) }, text);
 }
 
 /**
  * Why nobody is notified, in few words.
  * @param {Alert} alert
  */
-function conditionText({ condition, silences, raw: { status } }) {
+export function conditionText({ condition, silences, raw: { status } }) {
   const silence = silences.find((one) => one.isAcknowledgement === (condition === "acknowledged"));
   if (condition === "inhibited")
     return `inhibited by ${store.alertsById.get(status.inhibitedBy[0])?.name ?? "another alert"}`;

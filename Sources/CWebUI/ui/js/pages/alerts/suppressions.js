@@ -4,6 +4,7 @@ import { expireSilences, extendMenu } from "../../actions/silences.js";
 import { linkedText, matcherChips, timeText } from "../../components/content.js";
 import { textButton } from "../../components/controls.js";
 import { openMenu } from "../../components/dialog.js";
+import { wholeLine } from "../../components/line.js";
 import { now } from "../../data/clock.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
@@ -37,7 +38,7 @@ function silenceBox(silence) {
       ", ",
       timeText(silence.endsAt, `${formatDuration(silence.endsAt - now())} left`),
     ),
-    h("p.soft", linkedText(silence.raw.comment)),
+    silence.raw.comment !== "Acknowledged" && h("p.soft", linkedText(silence.raw.comment)),
     h(
       "div.actions",
       store.canWrite && [
@@ -61,7 +62,7 @@ function inhibitionBox(id, rules) {
   return h(
     "div.suppression.inhibited",
     h("p", h("strong", "Inhibited by "), h("a.link", { href: detailsLink(id) }, source?.name ?? id)),
-    h("p.soft", source?.summary),
+    source && h("p.soft", wholeLine(store.lines.lineOf(source))),
     applying.map(inhibitionRule),
   );
 }

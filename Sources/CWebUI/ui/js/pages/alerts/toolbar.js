@@ -1,10 +1,11 @@
 // The controls above the list: states, layout, order and grouping.
 
-import { choice, icon } from "../../components/controls.js";
+import { silenceLink } from "../../actions/alerts.js";
+import { button, choice, icon } from "../../components/controls.js";
 import { askForText, menuButton } from "../../components/dialog.js";
 import { filterTerms } from "../../components/filter-chips.js";
 import { swatch } from "../../components/signs.js";
-import { address, changeQuery, chosenInQuery } from "../../data/navigation.js";
+import { address, changeQuery, chosenInQuery, navigate } from "../../data/navigation.js";
 import { changeSettings, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
@@ -69,17 +70,19 @@ export function layoutChoice(list) {
   );
 }
 
-/** @param {string} typed what is in the filter box besides the chips */
-export function silenceTheseButton(typed) {
+/**
+ * A filter of labels becomes the silence. Any other cannot, so the silence is for the alerts that it finds.
+ * @param {string} typed what is in the filter box besides the chips
+ * @param {Alert[]} shown
+ */
+export function silenceTheseButton(typed, shown) {
   const { on } = filterTerms();
+  const terms = [...on, ...parseFilter(typed)];
+  const isOfLabels = terms.every(({ kind }) => kind === "label");
+  const link = () =>
+    isOfLabels ? withQuery("#/silences/new", { filter: writeFilter(terms) }) : silenceLink(shown);
   return (
-    store.canWrite &&
-    on.some((term) => !term.error) &&
-    h(
-      "a.button",
-      { href: withQuery("#/silences/new", { filter: writeFilter([...on, ...parseFilter(typed)]) }) },
-      "Silence these",
-    )
+    store.canWrite && on.length > 0 && shown.length > 0 && button("Silence these", () => navigate(link()))
   );
 }
 
@@ -92,8 +95,12 @@ export function groupHeadings(list, hasExtras) {
   const label = groupBy ? `Grouped by ${groupBy.join(", ") || "nothing"}` : "Notification groups";
   return h(
     "div.headings",
-    menuButton(label, () => groupingMenu(list)),
-    h("div.row-headings", h("span"), orderButton(), h("span", "Labels"), ageHeading()),
+    h(
+      "div.group-headings",
+      menuButton(label, () => groupingMenu(list)),
+      orderButton(),
+      ageHeading(),
+    ),
     hasExtras && [
       store.has("history") && h("span", "Last 24 h"),
       h("span", store.has("groups") && !groupBy ? "Notified" : "Receivers"),
@@ -108,7 +115,7 @@ export function tableHeadings() {
       "div.row-headings",
       h("span"),
       orderButton(),
-      ["Summary", ...settings.columns, "Labels"].map((name) => h("span.cut-off", name)),
+      ["Summary", ...settings.columns].map((name) => h("span.cut-off", name)),
       h("span.receivers", "Receivers"),
       ageHeading(),
     ),

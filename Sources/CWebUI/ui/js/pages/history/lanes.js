@@ -1,19 +1,22 @@
 // The history as one lane for each group or alert name, the most severe first.
 
 import { lane, percentOf, timeScale } from "../../components/lane.js";
+import { shortTitle } from "../../components/line.js";
 import { alertSign, severitySign, swatch } from "../../components/signs.js";
 import { now } from "../../data/clock.js";
 import { serverGroup } from "../../data/groups.js";
 import { indexRecords } from "../../data/history.js";
+import { linkWith } from "../../data/navigation.js";
 import { calendar, severityScale } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
-import { elementById, isNarrow, isPhone, rem } from "../../dom/layout.js";
+import { elementById, isNarrow, isPhone, rem, widestName } from "../../dom/layout.js";
 import { VirtualList } from "../../dom/virtual-list.js";
+import { equalMatchers, writeSelector } from "../../filter/matcher.js";
 import { STATES } from "../../model/alert.js";
 import { indexBy, memoize, unique } from "../../model/collections.js";
 import { plannedNotifications } from "../../model/explain.js";
-import { groupTitle, labelsKey, pickLabels } from "../../model/labels.js";
+import { labelsKey, pickLabels } from "../../model/labels.js";
 import { describeRecord, recordSubjects } from "../../model/records.js";
 
 /** @typedef {{records: HistoryRecord[], episodes: Episode[]}} Shown */
@@ -46,23 +49,26 @@ export class HistoryLanes {
       episodes.some(({ from, to }) => from < period.to && to > period.from),
     );
     if (lanes.length === 0) return null;
-    const [height, ticks] = isPhone() ? [rem(3), 5] : [rem(1.875), isNarrow() ? 6 : 12];
+    const [height, ticks] = isPhone() ? [rem(3.25), 5] : [rem(2.5), isNarrow() ? 6 : 12];
     this.#list.setItems(lanes, () => height);
     return h(
       "div.lanes",
-      this.range.gestures(() => elementById("plot").getBoundingClientRect()),
+      {
+        ...this.range.gestures(() => elementById("plot").getBoundingClientRect()),
+        style: { "--widest": `${widestName(lanes.map(({ title }) => title))}px` },
+      },
       h("div.axis.lane-row", h("span.small.faint.not-phone", "Most severe first"), timeScale(period, ticks)),
       plotLines(all, period, ticks),
-      this.#list.view(({ key, title, subtitle, episodes, firing, marks }, props) => {
-        const [{ id, severity, alert }] = episodes;
+      this.#list.view(({ key, labels, title, subtitle, episodes, firing, marks }, props) => {
+        const [{ severity, alert }] = episodes;
         return h(
           "div.lane-row",
           { ...props, key },
           h(
             "a",
-            { href: `#/alert/${id}` },
+            { href: linkWith({ filter: writeSelector(equalMatchers(labels)), view: "table" }) },
             alert ? alertSign(alert) : severitySign(severity, `${severity.name}, resolved`, "resolved"),
-            h("span.cut-off", title, " ", h("span.faint", subtitle)),
+            h("span.lane-name", h("span.cut-off", title), " ", h("span.small.faint.cut-off", subtitle)),
           ),
           lane(
             episodes.flatMap(segmentsOf),
@@ -107,7 +113,8 @@ function buildLanes({ records, episodes }, laneLabels) {
   );
   return Array.from(byLane, ([key, members]) => ({
     key,
-    ...groupTitle(laneLabels(members[0].labels)),
+    labels: laneLabels(members[0].labels),
+    ...shortTitle(laneLabels(members[0].labels)),
     episodes: members,
     firing: firstOfEachGroup(members.flatMap(({ alert }) => (alert?.condition === "firing" ? alert : []))),
     marks: marks.get(key) ?? [],

@@ -1,7 +1,7 @@
-// The history: what fired, who was notified and what changed, as lanes or as a table.
+// The history: what fired, who was notified and what changed, as lanes, as a table or in figures.
 
 import { emptyState, pageHead } from "../../components/content.js";
-import { choice, iconButton } from "../../components/controls.js";
+import { button, choice, iconButton } from "../../components/controls.js";
 import { FilterBox } from "../../components/filter-box.js";
 import { filterTerms } from "../../components/filter-chips.js";
 import { now } from "../../data/clock.js";
@@ -15,16 +15,25 @@ import { writeMatcher } from "../../filter/matcher.js";
 import { Alert } from "../../model/alert.js";
 import { countBy, memoize, unique } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
-import { filterableRecords } from "../../model/records.js";
+import { filterableRecords, recordKind } from "../../model/records.js";
 import { isoTime } from "../../text/calendar.js";
 import { MINUTE, SECOND } from "../../text/duration.js";
-import { plural } from "../../text/words.js";
+import { plural, splitList } from "../../text/words.js";
 import { HistoryLanes, laneLegend } from "./lanes.js";
+import { HistoryReport } from "./report.js";
 import { HistoryTable } from "./table.js";
 import { TimeRange } from "./time-range.js";
 
-const RANGES = { "1h": "1 h", "6h": "6 h", "24h": "24 h", "7d": "7 d" };
-const LAYOUTS = { groups: "Groups", names: "Names", table: "Table" };
+const RANGES = { "1h": "1 h", "6h": "6 h", "24h": "24 h", "7d": "7 d", "30d": "30 d" };
+const LAYOUTS = { groups: "Groups", names: "Names", table: "Table", report: "Report" };
+/** By `recordKind`. */
+const KINDS = {
+  alert: "Alerts",
+  delivered: "Delivered",
+  failed: "Failed",
+  silence: "Silences",
+  server: "Server",
+};
 
 /** @implements {Page} */
 export class HistoryPage {
@@ -37,6 +46,8 @@ export class HistoryPage {
   #split = memoize(splitEntries);
   #lanes = new HistoryLanes(this.#range);
   #table = new HistoryTable();
+  #report = new HistoryReport();
+  #ofKinds = memoize(recordsOfKinds);
 
   /** @type {Shortcuts} */
   shortcuts = {
@@ -50,21 +61,18 @@ export class HistoryPage {
     if (!store.has("history")) return pageHead("This server keeps no history");
     const { period } = this.#range;
     const layout = chosenInQuery("view", LAYOUTS);
-    const answer = this.#query.read(historyRequest(period)) ?? this.#query.latest;
+    const answer = this.#query.read(historyRequest(period, layout)) ?? this.#query.latest;
     if (!answer) return pageHead("History", this.#query.error || "Loading…");
     const entries = this.#entries(answer.records, store.alerts);
     const shown = this.#split(this.#filter.apply(entries));
-    const content =
-      layout === "table"
-        ? this.#table.view(shown.records, period)
-        : this.#lanes.view(shown, answer.records, layout);
+    const content = this.#content(layout, shown, answer.records);
     const nothing = () =>
       this.#filter.terms.length
         ? this.#filter.nothingFound(entries, "events")
         : emptyState("Nothing happened in this period", null);
     return [
       pageHead(
-        heading(shown, period),
+        historyHeading(shown, period),
         [
           notificationCounts(shown.records, period),
           answer.isCut && " There are more records than are shown: narrow the period or filter by a label. ",
@@ -78,8 +86,58 @@ export class HistoryPage {
         this.#filter.view(entries),
         choice("Layout", LAYOUTS, layout, (view) => changeQuery({ view })),
       ),
+      h("div.find-bar.period-bar", this.#dateFields(), layout === "table" && kindSwitches()),
       h("div.split", content || nothing()),
-      layout !== "table" && laneLegend(),
+      (layout === "groups" || layout === "names") && laneLegend(),
+    ];
+  }
+
+  /**
+   * @param {string} layout
+   * @param {ReturnType<typeof splitEntries>} shown
+   * @param {HistoryRecord[]} all
+   */
+  #content(layout, shown, all) {
+    const { period } = this.#range;
+    if (layout === "table")
+      return this.#table.view(this.#ofKinds(shown.records, address.query.get("kind") ?? ""), period);
+    if (layout !== "report") return this.#lanes.view(shown, all, layout);
+    return this.#report.view(this.#withSilences(shown.records, all), period);
+  }
+
+  /** An acknowledgement counts for the alerts that it took, also if the filter is about their receiver. */
+  #withSilences = memoize((/** @type {HistoryRecord[]} */ shown, /** @type {HistoryRecord[]} */ all) =>
+    unique([...shown, ...all.filter(({ kind }) => kind === "silence")]),
+  );
+
+  #dateFields() {
+    const { from, to } = this.#range.period;
+    /**
+     * @param {string} label
+     * @param {"start" | "end"} name
+     * @param {string} value
+     */
+    const field = (label, name, value) =>
+      h(
+        "label.date",
+        h("span.soft", label),
+        h("input.field", {
+          type: "datetime-local",
+          value,
+          onchange: ({ target }) => {
+            const time = calendar.fromField(target.value);
+            // While a year is typed, it passes through the first centuries.
+            if (target.value && !(time > 0)) return;
+            changeQuery(
+              { range: null, start: isoTime(from), [name]: time ? isoTime(time) : null },
+              { replace: true },
+            );
+          },
+        }),
+      );
+    return [
+      field("From", "start", calendar.toField(from)),
+      field("To", "end", calendar.toField(address.query.has("end") ? to : now())),
     ];
   }
 
@@ -88,7 +146,7 @@ export class HistoryPage {
     const evening = calendar.dayAt(now(), calendar.dayAt(now(), 0, 18) < now() ? 0 : -1, 18);
     return [
       h(
-        "a.button",
+        "a.button.since",
         { href: linkWith({ start: isoTime(evening), end: null, range: null }) },
         `Since ${calendar.clock(evening)}`,
       ),
@@ -99,7 +157,7 @@ export class HistoryPage {
         (value) => changeQuery({ range: value, start: null, end: null }),
       ),
       h(
-        "div",
+        "div.not-phone",
         iconButton("left", "Earlier", () => range.pan(-0.25)),
         iconButton("minus", "Zoom out", () => range.zoom(2)),
         iconButton("plus", "Zoom in", () => range.zoom(0.5)),
@@ -109,11 +167,38 @@ export class HistoryPage {
   }
 }
 
+/** None that is pressed means all. */
+function kindSwitches() {
+  const chosen = splitList(address.query.get("kind") ?? "");
+  return h(
+    "div.presets",
+    { role: "group", "aria-label": "Show only" },
+    h("span.soft.not-phone", "Show only"),
+    Object.entries(KINDS).map(([kind, label]) => {
+      const toggled = chosen.includes(kind) ? chosen.filter((one) => one !== kind) : [...chosen, kind];
+      return button(label, () => changeQuery({ kind: toggled.join() || null }), {
+        class: "bare",
+        "aria-pressed": chosen.includes(kind),
+      });
+    }),
+  );
+}
+
+/**
+ * @param {HistoryRecord[]} records
+ * @param {string} kinds with commas; empty for all
+ */
+function recordsOfKinds(records, kinds) {
+  const chosen = splitList(kinds);
+  return chosen.length ? records.filter((record) => chosen.includes(recordKind(record))) : records;
+}
+
 /**
  * Rounded outwards, so that small movements need no request.
  * @param {Period} period
+ * @param {string} layout
  */
-function historyRequest({ from, to }) {
+function historyRequest({ from, to }, layout) {
   const step = 15 * MINUTE;
   return {
     start: isoTime(Math.floor(from / step) * step),
@@ -121,6 +206,7 @@ function historyRequest({ from, to }) {
     filter: filterTerms()
       .on.filter(({ kind }) => kind === "label")
       .map(writeMatcher),
+    isReport: layout === "report",
   };
 }
 
@@ -128,7 +214,8 @@ function historyRequest({ from, to }) {
  * Asks for each kind by itself, so that one failing receiver cannot push out the alerts.
  * @param {ReturnType<typeof historyRequest>} request
  */
-async function fetchHistory({ start, end, filter }) {
+async function fetchHistory({ start, end, filter, isReport }) {
+  const notifications = { kind: "notification", start, end, filter };
   let isDamaged = false;
   /** @param {QueryValues} query */
   const fetchKind = (query) =>
@@ -138,7 +225,8 @@ async function fetchHistory({ start, end, filter }) {
   const lists = await Promise.all([
     // Without an end: an alert that resolved later may have fired in the period.
     fetchKind({ kind: "alert", start, filter }),
-    fetchKind({ kind: "notification", start, end, filter, maxAlerts: filter.length ? 100 : 10 }),
+    fetchKind({ ...notifications, outcome: "delivered", maxAlerts: filter.length || isReport ? 100 : 10 }),
+    fetchKind({ ...notifications, outcome: "failed", maxAlerts: filter.length ? 100 : 10 }),
     fetchKind({ kind: "silence,config,member", start }),
   ]);
   return { records: lists.flat(), isDamaged, isCut: lists.some((list) => list.length === MOST_RECORDS) };
@@ -166,13 +254,13 @@ function splitEntries(entries) {
  * @param {{episodes: Episode[]}} shown
  * @param {Period} period
  */
-function heading({ episodes }, { from, to }) {
+function historyHeading({ episodes }, { from, to }) {
   const count = plural(
     episodes.filter((episode) => episode.from >= from && episode.from <= to).length,
     "new alert",
   );
   return to < now()
-    ? `${count} from ${calendar.moment(from)} to ${calendar.moment(to)}`
+    ? `${count} from ${calendar.span({ from, to })}`
     : `${count} since ${calendar.moment(from)}`;
 }
 
@@ -187,5 +275,6 @@ function notificationCounts(records, period) {
     (record) =>
       record.kind === "notification" && record.time >= start && record.time <= end && record.outcome,
   );
-  return `${plural(counts.get("delivered") ?? 0, "notification")} sent, ${plural(counts.get("failed") ?? 0, "attempt")} failed.`;
+  const sent = plural(counts.get("delivered") ?? 0, "notification");
+  return `${sent} sent, ${plural(counts.get("failed") ?? 0, "attempt")} failed.`;
 }

@@ -1,19 +1,24 @@
 // The history as one line for each record, the newest first.
 
 import { timeText } from "../../components/content.js";
+import { shortTitle, wholeLine } from "../../components/line.js";
+import { calendar, settings } from "../../data/preferences.js";
 import { h } from "../../dom/h.js";
 import { isNarrow, rem } from "../../dom/layout.js";
 import { VirtualList } from "../../dom/virtual-list.js";
-import { matcherFromApi, writeSelector } from "../../filter/matcher.js";
+import { matcherFromApi, sortMatchers } from "../../filter/matcher.js";
 import { memoize } from "../../model/collections.js";
-import { groupTitle } from "../../model/labels.js";
-import { describeRecord, recordSubjects } from "../../model/records.js";
+import { LineWriter } from "../../model/lines.js";
+import { foldFailures, recordSubjects } from "../../model/records.js";
+import { formatNumber, joinPresent } from "../../text/words.js";
 
 export class HistoryTable {
-  /** @type {VirtualList<TimelineEvent & {record: HistoryRecord}>} */
+  /** @type {VirtualList<ReturnType<typeof foldFailures>[number]>} */
   #list = new VirtualList("records", "Events");
-  #events = memoize((/** @type {HistoryRecord[]} */ records) =>
-    records.map((record) => ({ ...describeRecord(record), record })).sort((a, b) => b.at - a.at),
+  #events = memoize(foldFailures);
+  #lines = memoize(
+    (/** @type {HistoryRecord[]} */ records) =>
+      new LineWriter(records.filter((record) => record.kind === "alert").map(describedOf), settings),
   );
 
   /**
@@ -22,33 +27,54 @@ export class HistoryTable {
    * @param {Period} period
    */
   view(records, { from, to }) {
-    const events = this.#events(records).filter(({ at }) => at >= from && at <= to);
+    const events = this.#events(records).filter(({ at, since }) => at >= from && since <= to);
     if (events.length === 0) return null;
     const height = rem(isNarrow() ? 4.75 : 2.25);
     this.#list.setItems(events, () => height);
-    return this.#list.view(({ at, title, note, tone, record }, props) =>
+    return h(
+      "div",
       h(
-        "div.record",
-        props,
-        timeText(at),
-        h("b.cut-off", { class: [tone && "bad"] }, title),
-        h("span.cut-off", subjectLink(record)),
-        h("span.soft.cut-off", { title: note }, note),
+        "div.record.heads",
+        { "aria-hidden": true },
+        ["Time", "Event", "About", "Details"].map((name) => h("span", name)),
       ),
+      this.#list.view(({ at, title, note, tone, record, count, since }, props) => {
+        const details = joinPresent([count > 1 && `since ${calendar.moment(since)}`, note]);
+        return h(
+          "div.record",
+          props,
+          timeText(at),
+          h("b.cut-off", { class: [tone && "bad"] }, title, count > 1 && ` ${formatNumber(count)} times`),
+          h("span.cut-off", subjectLink(record, this.#lines(records))),
+          h("span.soft.cut-off", { title: details }, details),
+        );
+      }),
     );
   }
 }
 
-/** @param {HistoryRecord} record */
-function subjectLink(record) {
-  if (record.kind === "silence")
-    return h("a", { href: `#/silences/${record.id}` }, writeSelector(record.matchers.map(matcherFromApi)));
+/** @type {Labels} */
+const NO_ANNOTATIONS = {};
+
+/** @param {AlertRecord} record */
+const describedOf = ({ labels, annotations = NO_ANNOTATIONS }) => ({ labels, annotations });
+
+/**
+ * @param {HistoryRecord} record
+ * @param {LineWriter} lines
+ */
+function subjectLink(record, lines) {
+  if (record.kind === "silence") {
+    const matchers = sortMatchers(record.matchers.map(matcherFromApi));
+    const text = matchers.map(({ name, operator, value }) => name + operator + value).join(", ");
+    return h("a", { href: `#/silences/${record.id}` }, text);
+  }
   if (record.kind !== "alert" && record.kind !== "notification") return null;
   const [{ fingerprint }] = recordSubjects(record);
-  const { title, subtitle } = groupTitle(record.kind === "alert" ? record.labels : record.groupLabels);
+  const { title, subtitle } = shortTitle(record.kind === "alert" ? record.labels : record.groupLabels);
   return [
     fingerprint ? h("a", { href: `#/alert/${fingerprint}` }, title) : title,
     " ",
-    h("span.faint", subtitle),
+    h("span.soft", record.kind === "alert" ? wholeLine(lines.lineOf(describedOf(record))) : subtitle),
   ];
 }

@@ -7,8 +7,8 @@ import { fractionOf } from "../../model/episodes.js";
 import { isoTime, parseTime } from "../../text/calendar.js";
 import { DAY, MINUTE, parseDuration } from "../../text/duration.js";
 
-const SHORTEST = 5 * MINUTE;
-const LONGEST = 90 * DAY;
+const SHORTEST_PERIOD = 5 * MINUTE;
+const LONGEST_PERIOD = 90 * DAY;
 /** Browsers limit how often the address may change, so it waits until a gesture rests. */
 const SETTLE_TIME = 200;
 
@@ -28,9 +28,9 @@ export class TimeRange {
    */
   get period() {
     const [start, end, range] = ["start", "end", "range"].map((name) => address.query.get(name) ?? "");
-    const from = parseTime(start) || now() - Math.min(parseDuration(range) || DAY, LONGEST);
+    const from = parseTime(start) || now() - Math.min(parseDuration(range) || DAY, LONGEST_PERIOD);
     const to = parseTime(end) || now() + (now() - from) / 8;
-    return this.#moving ?? { from, to: clamp(to, from + SHORTEST, from + 2 * LONGEST) };
+    return this.#moving ?? { from, to: clamp(to, from + SHORTEST_PERIOD, from + 2 * LONGEST_PERIOD) };
   }
 
   /**
@@ -40,7 +40,7 @@ export class TimeRange {
   zoom(factor, anchor) {
     const { from, to } = this.period;
     const fixed = anchor ?? (to > now() ? fractionOf(now(), { from, to }) : 0.5);
-    const length = clamp((to - from) * factor, SHORTEST, LONGEST);
+    const length = clamp((to - from) * factor, SHORTEST_PERIOD, LONGEST_PERIOD);
     const start = from + (to - from - length) * fixed;
     this.#show({ from: start, to: start + length });
   }

@@ -1,7 +1,7 @@
 // The inhibition rules, and what each of them inhibits now.
 
 import { emptyState, pendingNote } from "../../components/content.js";
-import { alertLine } from "../../components/signs.js";
+import { alertLine } from "../../components/line.js";
 import { API_OWN, getJson } from "../../data/http.js";
 import { Query } from "../../data/query.js";
 import { store } from "../../data/store.js";

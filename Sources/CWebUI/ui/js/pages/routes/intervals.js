@@ -69,11 +69,12 @@ function intervalSection({ interval, zone, start }) {
         ["Time zone", zone.zone],
         ["Mutes", receivers(interval.mutes)],
         ["Activates", receivers(interval.activates)],
+        ["Routes", interval.mutes.length + interval.activates.length === 0 && "none uses it"],
       ]),
     ),
     h(
       "div.week",
-      days.map((day) => dayRow(day, spans, zone)),
+      days.map((day) => dayRow(day, spans, zone, interval.mutes.length > 0)),
     ),
   );
 }
@@ -82,8 +83,9 @@ function intervalSection({ interval, zone, start }) {
  * @param {Period} day
  * @param {Period[]} spans
  * @param {Calendar} zone
+ * @param {boolean} mutes
  */
-function dayRow(day, spans, zone) {
+function dayRow(day, spans, zone, mutes) {
   const parts = spans
     .map(({ from, to }) => ({ from: Math.max(from, day.from), to: Math.min(to, day.to) }))
     .filter(({ from, to }) => from < to);
@@ -95,7 +97,7 @@ function dayRow(day, spans, zone) {
     h(isToday ? "b" : "span", zone.day(day.from)),
     h(
       "div.lane",
-      parts.map((part) => h("i.muted", { style: placeIn(part, day) })),
+      parts.map((part) => h(mutes ? "i.muted" : "i.hours", { style: placeIn(part, day) })),
       isToday && h("u.now", { style: { left: percentOf(now(), day) } }),
     ),
     h("span.small.soft", times.join(", ")),

@@ -10,7 +10,7 @@ import { intervalList } from "./intervals.js";
 import { RouteTest } from "./test.js";
 import { RouteTree } from "./tree.js";
 
-const TABS = { routes: "Routes", inhibitions: "Inhibition", intervals: "Time intervals" };
+const ROUTE_TABS = { routes: "Routes", inhibitions: "Inhibition", intervals: "Time intervals" };
 
 /** @implements {Page} */
 export class RoutesPage {
@@ -24,8 +24,8 @@ export class RoutesPage {
         "This server does not list its routes",
         h("a", { href: "#/status" }, "Show its configuration"),
       );
-    const tab = chosenInQuery("tab", TABS);
-    const tabs = choice("Part of the configuration", TABS, tab, (value) => changeQuery({ tab: value }));
+    const tab = chosenInQuery("tab", ROUTE_TABS);
+    const tabs = choice("Part of the configuration", ROUTE_TABS, tab, (value) => changeQuery({ tab: value }));
     if (tab === "inhibitions")
       return [
         pageHead("What inhibits what", "While a source alert fires, its targets notify nobody.", tabs),
@@ -33,7 +33,11 @@ export class RoutesPage {
       ];
     if (tab === "intervals")
       return [
-        pageHead("When routes are muted", "This week, in the time zone of each interval.", tabs),
+        pageHead(
+          "When time intervals apply",
+          "They mute routes or set the hours of shifts. This week, each in its own time zone.",
+          tabs,
+        ),
         h("div.split", intervalList()),
       ];
     const trial = this.#test.run();

@@ -10,7 +10,9 @@ import { Query } from "../../data/query.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { equalMatchers, writeMatcher } from "../../filter/matcher.js";
-import { parseLabels } from "../../model/routes.js";
+import { unique } from "../../model/collections.js";
+import { labelsText } from "../../model/labels.js";
+import { inhibitorsOf, parseLabels } from "../../model/routes.js";
 import { isoTime, parseTime } from "../../text/calendar.js";
 import { amtoolCommand } from "../../text/export.js";
 import { plural } from "../../text/words.js";
@@ -18,11 +20,14 @@ import { mutedNote } from "./tree.js";
 
 const MOST_EXAMPLES = 15;
 
+/** @typedef {ApiRouteTest & {onCall: ApiOnCall[], rules: ApiInhibition[]}} TestResult */
+
 export class RouteTest {
-  /** @type {Query<{labels: Labels, at?: string}, ApiRouteTest & {onCall: ApiOnCall[]}>} */
+  /** @type {Query<{labels: Labels, at?: string}, TestResult>} */
   #query = new Query(async (body) => ({
     ...(await postJson(`${API_OWN}/routes/test`, body)),
     onCall: store.has("oncall") ? await getJson(`${API_OWN}/oncall`, { start: body.at }) : [],
+    rules: await getJson(`${API_OWN}/inhibitions`, { limit: 0 }),
   }));
 
   run() {
@@ -41,7 +46,7 @@ export class RouteTest {
       changeQuery({ at: at ? isoTime(at) : null }, { replace: true });
     };
     return h(
-      "section.panel.result",
+      "section.panel.result.trial",
       { "aria-label": "Test" },
       h("h2", "Test labels"),
       h("textarea.field.mono", {
@@ -49,7 +54,7 @@ export class RouteTest {
         rows: 5,
         spellcheck: "false",
         autocapitalize: "off",
-        placeholder: "severity=critical\nteam=db",
+        placeholder: "severity=critical\nteam=db\nor paste YAML, JSON or a notification's labels",
         value: address.query.get("labels") ?? "",
         oninput: ({ target }) => changeQuery({ labels: target.value || null }, { replace: true }),
       }),
@@ -78,23 +83,32 @@ function examples() {
 }
 
 /**
- * @param {ApiRouteTest & {onCall: ApiOnCall[]}} result
+ * @param {TestResult} result
  * @param {Labels} labels
  */
-function outcome({ matches, silencedBy, onCall }, labels) {
+function outcome({ matches, silencedBy, onCall, rules }, labels) {
+  const inhibitors = unique(inhibitorsOf(labels, rules, store.alerts));
+  const held = inhibitors.length ? "inhibited" : silencedBy.length && "silenced";
+  const receivers = plural(matches.length, "receiver");
   const members = new Map(onCall.map(({ receiver, shifts }) => [receiver, `${shifts[0].member} is on call`]));
   return [
-    h("h3", `Goes to ${plural(matches.length, "receiver")}`),
+    h("h3", held ? `Would go to ${receivers}, but is ${held} now` : `Goes to ${receivers}`),
     h(
       "ol.stack",
       matches.map((match) =>
         h(
           "li",
           h("p.matchers", h("strong", match.receiver), members.get(match.receiver), mutedNote(match)),
-          h("code.soft", { title: "Group key" }, match.groupKey),
+          h(
+            "p.small.soft",
+            labelsText(match.groupLabels)
+              ? `In the group ${labelsText(match.groupLabels)}`
+              : "In a group without labels",
+          ),
         ),
       ),
     ),
+    inhibitors.map(({ id, name }) => h("a.link", { href: `#/alert/${id}` }, `Inhibited by ${name}`)),
     silencedBy.map((id) =>
       h(
         "a.link",

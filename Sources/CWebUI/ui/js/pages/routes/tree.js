@@ -78,6 +78,7 @@ export class RouteTree {
           routeTitle(route),
         ),
         h("p.small", verdict || routeSettings(route)),
+        !verdict && escalationSteps(route),
         h("div.counts", tally(alertsByRoute(store.alerts).get(route.id) ?? []), groupCount(route)),
       ),
       isOpen &&
@@ -144,9 +145,6 @@ function routeSettings(route) {
     repeatInterval: `repeats every ${time(route.repeatInterval)}`,
     mute: route.muteTimeIntervals.length > 0 && `not during ${listWords(route.muteTimeIntervals)}`,
     active: route.activeTimeIntervals.length > 0 && `only during ${listWords(route.activeTimeIntervals)}`,
-    escalate: route.escalate
-      ?.map((step) => `${step.receiver} after ${time(step.after)} if ${step.if}`)
-      .join(" · "),
   };
   return Object.entries(phrases).map(
     ([name, phrase], index) =>
@@ -154,6 +152,29 @@ function routeSettings(route) {
         index > 0 && " · ",
         route.inherited.includes(name) ? h("span.faint", { title: "Inherited" }, phrase) : h("b", phrase),
       ],
+  );
+}
+
+/** @param {ApiRoute} route */
+function escalationSteps({ escalate }) {
+  return (
+    escalate &&
+    h(
+      "ol.steps.small",
+      escalate.map((step) =>
+        h(
+          "li",
+          icon("waiting"),
+          h(
+            "span",
+            "Escalates to ",
+            h("b", step.receiver),
+            ` after ${writeDuration(step.after * SECOND)} `,
+            step.if === "failed" ? "of failures" : "unless acknowledged",
+          ),
+        ),
+      ),
+    )
   );
 }
 

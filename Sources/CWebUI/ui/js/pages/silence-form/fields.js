@@ -13,6 +13,16 @@ import { capitalize, joinPresent } from "../../text/words.js";
 
 const DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
+/** @param {SilenceDraft} draft */
+export function presetButtons(draft) {
+  return h(
+    "div.presets.ends",
+    endPresets(calendar).map(([end, label]) =>
+      button(label, () => Object.assign(draft, { end }), { "aria-pressed": end === draft.end }),
+    ),
+  );
+}
+
 /**
  * @param {SilenceDraft} draft
  * @param {(id: string) => Props} field
@@ -29,12 +39,6 @@ export function timeFields(draft, field) {
   };
   const remaining = to > from ? writeDuration(Math.ceil((to - from) / MINUTE) * MINUTE) : "";
   return [
-    h(
-      "div.presets",
-      endPresets(calendar).map(([end, label]) =>
-        button(label, () => setEnd(end), { "aria-pressed": end === draft.end }),
-      ),
-    ),
     h(
       "div.times",
       labelled(
@@ -141,30 +145,36 @@ export function reasonFields(draft, field) {
         ...bindText(draft, "createdBy"),
       }),
     ),
-    h(
-      "div.stack",
-      { ...field("annotations"), role: "group", "aria-label": "Annotations", tabindex: -1 },
-      draft.annotations.map((pair, index) =>
-        h(
-          "div.annotation",
-          h("input.field", {
-            "aria-label": `Name of annotation ${index + 1}`,
-            placeholder: "name",
+  ];
+}
 
-            ...bindText(pair, 0),
-          }),
-          h("input.field", {
-            "aria-label": `Text of annotation ${index + 1}`,
-            placeholder: "text",
-            ...bindText(pair, 1),
-          }),
-          iconButton("close", `Remove annotation ${index + 1}`, () => draft.annotations.splice(index, 1)),
-        ),
-      ),
+/**
+ * @param {SilenceDraft} draft
+ * @param {(id: string) => Props} field
+ */
+export function annotationFields(draft, field) {
+  return h(
+    "div.stack",
+    { ...field("annotations"), role: "group", "aria-label": "Annotations", tabindex: -1 },
+    draft.annotations.map((pair, index) =>
       h(
-        "p",
-        textButton("Add annotation", () => draft.annotations.push(["", ""])),
+        "div.annotation",
+        h("input.field", {
+          "aria-label": `Name of annotation ${index + 1}`,
+          placeholder: "name",
+          ...bindText(pair, 0),
+        }),
+        h("input.field", {
+          "aria-label": `Text of annotation ${index + 1}`,
+          placeholder: "text",
+          ...bindText(pair, 1),
+        }),
+        iconButton("close", `Remove annotation ${index + 1}`, () => draft.annotations.splice(index, 1)),
       ),
     ),
-  ];
+    h(
+      "p",
+      textButton("Add annotation", () => draft.annotations.push(["", ""])),
+    ),
+  );
 }

@@ -2,28 +2,31 @@
 
 import { saveSilence, undoChanges } from "../../actions/write.js";
 import { pageHead } from "../../components/content.js";
-import { textButton } from "../../components/controls.js";
+import { button, textButton } from "../../components/controls.js";
 import { showToast } from "../../components/toast.js";
 import { now } from "../../data/clock.js";
 import { connection } from "../../data/connection.js";
-import { address, navigate } from "../../data/navigation.js";
+import { address, hasNavigated, navigate } from "../../data/navigation.js";
 import { calendar, changeSettings, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
+import { isPhone } from "../../dom/layout.js";
 import { focusOn } from "../../dom/render.js";
 import { SilenceDraft } from "../../model/silence-draft.js";
 import { formatDuration } from "../../text/duration.js";
 import { messageOf } from "../../text/words.js";
 import { withSilence } from "../silences/lookup.js";
-import { reasonFields, timeFields } from "./fields.js";
-import { matcherFields } from "./matchers.js";
+import { annotationFields, presetButtons, reasonFields, timeFields } from "./fields.js";
 import { SilencePreview } from "./preview.js";
+import { ScopeFields } from "./scope.js";
 
 /** @implements {Page} */
 export class SilenceFormPage {
   title = address.id ? "Edit silence" : "New silence";
   /** @type {SilenceDraft | undefined} */
   #draft = address.id ? undefined : SilenceDraft.fromLink(address.query, settings);
+  /** @type {ScopeFields | undefined} */
+  #scope;
   #preview = new SilencePreview();
   #wasSubmitted = false;
   #isSaving = false;
@@ -50,11 +53,14 @@ export class SilenceFormPage {
       "aria-invalid": id in problems,
       "aria-describedby": problems[id] && `${id}-problem`,
     });
-    const parts = {
-      What: matcherFields(draft, field),
-      "How long": timeFields(draft, field),
-      Why: reasonFields(draft, field),
-    };
+    this.#scope ??= new ScopeFields(draft);
+    const preview = this.#preview.view(draft);
+    const [what, why] = [this.#scope.view(field), reasonFields(draft, field)];
+    const [times, annotations] = [timeFields(draft, field), annotationFields(draft, field)];
+    // On a phone, what is required comes before all else.
+    const parts = isPhone()
+      ? { What: what, "How long": presetButtons(draft), Why: why, More: [times, annotations] }
+      : { What: what, "How long": [presetButtons(draft), times], Why: [why, annotations] };
     return [
       pageHead(draft.id ? "Edit silence" : "New silence"),
       h(
@@ -70,7 +76,7 @@ export class SilenceFormPage {
         h(
           "section.panel.result",
           { "aria-label": "Preview" },
-          this.#preview.view(draft),
+          preview,
           h(
             "div.actions.submit",
             h(
@@ -78,8 +84,9 @@ export class SilenceFormPage {
               { disabled: this.#isSaving },
               !draft.id && to > from ? `Silence for ${formatDuration(to - from)}` : "Save",
             ),
-            h("a.button.bare", { href: `#/silences/${address.id}` }, "Cancel"),
+            button("Cancel", cancelForm, { class: "bare" }),
             h("strong", this.#preview.summary),
+            this.#preview.caution,
           ),
         ),
       ),
@@ -124,8 +131,18 @@ export class SilenceFormPage {
   }
 }
 
+function cancelForm() {
+  if (hasNavigated) history.back();
+  else navigate(`#/silences/${address.id}`);
+}
+
 /** @param {SilenceDraft} draft */
 async function save(draft) {
+  if (draft.id) await connection.refresh();
+  if (draft.id && !store.silencesById.has(draft.id)) {
+    Object.assign(draft, { id: undefined, start: null });
+    throw new Error("It has expired meanwhile. Save again to create a new silence in its place.");
+  }
   const silence = draft.toApi(now());
   const { id, undo } = await saveSilence(silence);
   if (!draft.id) changeSettings({ creator: silence.createdBy });

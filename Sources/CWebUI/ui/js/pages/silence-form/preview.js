@@ -2,7 +2,8 @@
 
 import { pairs } from "../../components/content.js";
 import { textButton } from "../../components/controls.js";
-import { alertLine, alertsLink, severitySign } from "../../components/signs.js";
+import { alertLines } from "../../components/line.js";
+import { alertsLink, severitySign } from "../../components/signs.js";
 import { now } from "../../data/clock.js";
 import { API_OWN, postJson } from "../../data/http.js";
 import { settings, severityScale } from "../../data/preferences.js";
@@ -11,16 +12,23 @@ import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { isRegex, labelsTest, matcherToApi, writeSelector } from "../../filter/matcher.js";
 import { compileRegex } from "../../filter/regex.js";
+import { frequentValues } from "../../filter/suggest.js";
 import { byPriority, STATES } from "../../model/alert.js";
-import { labelsText } from "../../model/labels.js";
 import { severityCount } from "../../model/severity.js";
 import { previewLocally, silenceWarnings } from "../../model/silence-preview.js";
 import { formatNumber, joinPresent, plural } from "../../text/words.js";
 
 const FIRST_ALERTS = 10;
-const MOST_ALERTS = 200;
+const MOST_PREVIEWED = 200;
+const MOST_VALUES = 3;
+const MOST_DIFFERENCES = 6;
 
 export class SilencePreview {
+  /**
+   * The gravest warning of the last view, for where the preview is out of sight.
+   * @type {Child}
+   */
+  caution;
   #limit = FIRST_ALERTS;
   #query = new Query(fetchPreview);
 
@@ -31,6 +39,7 @@ export class SilencePreview {
   /** @param {SilenceDraft} draft */
   view(draft) {
     const { matchers } = draft;
+    this.caution = null;
     const invalid = matchers.find((matcher) => isRegex(matcher) && !compileRegex(matcher.value));
     if (draft.refused.length) return unavailable("Remove the parts in red first.");
     if (matchers.length === 0) return unavailable("Add a matcher to see which alerts it silences.");
@@ -43,6 +52,16 @@ export class SilencePreview {
     const alerts = preview.alerts
       .flatMap(({ fingerprint }) => store.alertsById.get(fingerprint) ?? [])
       .sort(byPriority);
+    const warnings = silenceWarnings(preview, { duration: to - from, id: draft.id }, settings);
+    const cautions = warnings.map(({ level, text, silenceId }) =>
+      h(
+        "p.caution",
+        severitySign({ level }),
+        silenceId ? h("a", { href: `#/silences/${silenceId}` }, text) : text,
+      ),
+    );
+    const gravest = warnings.find(({ level }) => level === "critical") ?? warnings.at(0);
+    this.caution = gravest && h("p.caution", { "aria-hidden": true }, severitySign(gravest), gravest.text);
     return [
       h(
         "h2",
@@ -50,44 +69,53 @@ export class SilencePreview {
         preview.count ? `${this.summary} will be silenced` : "No alerts match now",
       ),
       preview.count > 0 && shares(preview),
-      silenceWarnings(preview, { duration: to - from, id: draft.id }, settings).map(
-        ({ level, text, silenceId }) =>
-          h(
-            "p.caution",
-            severitySign({ level }),
-            silenceId ? h("a", { href: `#/silences/${silenceId}` }, text) : text,
-          ),
-      ),
-      h(
-        "div",
-        alerts.map((alert) => alertLine(alert, { target: "_blank" })),
-      ),
+      cautions,
+      alertLines(alerts, { target: "_blank" }),
       preview.count > preview.alerts.length && this.#showMore(matchers),
-      preview.count > 1 &&
-        pairs([
-          ["In common", labelsText(preview.commonLabels)],
-          [
-            "Different",
-            Object.entries(preview.differingLabels)
-              .map(([name, count]) => `${name} (${formatNumber(count)})`)
-              .join(", "),
-          ],
-        ]),
+      preview.count > 1 && differences(preview, matchers),
     ];
   }
 
   /** @param {Matcher[]} matchers */
   #showMore(matchers) {
-    if (this.#limit === MOST_ALERTS)
+    if (this.#limit === MOST_PREVIEWED)
       return h(
         "a.link",
         { href: alertsLink(writeSelector(matchers)), target: "_blank" },
         "Show all in a new tab",
       );
     return textButton("Show more", () => {
-      this.#limit = MOST_ALERTS;
+      this.#limit = MOST_PREVIEWED;
     });
   }
+}
+
+/**
+ * The values of the labels in which the alerts differ, those with the fewest first.
+ * @param {ApiPreview} preview
+ * @param {Matcher[]} matchers
+ */
+function differences({ differingLabels }, matchers) {
+  const matches = labelsTest(matchers);
+  const matched = store.alerts.filter(({ labels }) => matches(labels));
+  const telling = new Set(
+    matched
+      .slice(0, MOST_PREVIEWED)
+      .flatMap((alert) => store.lines.lineOf(alert).labels.map(({ name }) => name)),
+  );
+  const rows = Object.keys(differingLabels)
+    .filter((name) => telling.has(name) || name === "alertname")
+    .sort((a, b) => differingLabels[a] - differingLabels[b])
+    .slice(0, MOST_DIFFERENCES)
+    .map((name) => {
+      const values = frequentValues(matched, name).map(([value]) => value);
+      const more = values.length - MOST_VALUES;
+      return [
+        name,
+        values.slice(0, MOST_VALUES).join(", ") + (more > 0 ? ` and ${formatNumber(more)} more` : ""),
+      ];
+    });
+  return rows.length > 0 && [h("h3.faint", "They differ in"), pairs(rows)];
 }
 
 /** @param {string} reason */

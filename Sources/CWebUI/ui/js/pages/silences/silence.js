@@ -3,7 +3,8 @@
 import { copySilencesMenu, extendSilences } from "../../actions/silences.js";
 import { linkedText, matcherChips, pageHead, pairs, timeline } from "../../components/content.js";
 import { menuButton } from "../../components/dialog.js";
-import { alertLine, alertsLink } from "../../components/signs.js";
+import { alertLines } from "../../components/line.js";
+import { alertsLink } from "../../components/signs.js";
 import { now } from "../../data/clock.js";
 import { fetchRecords, recentHistory } from "../../data/history.js";
 import { address, navigate } from "../../data/navigation.js";
@@ -106,10 +107,7 @@ function matchingAlerts(silence) {
     "section.panel.result",
     { "aria-label": "Matching alerts" },
     h("h2", `${silence.state === "active" ? "Holds" : "Would hold"} ${plural(alerts.length, "alert")}`),
-    h(
-      "div",
-      alerts.slice(0, MOST_ALERTS).map((alert) => alertLine(alert)),
-    ),
+    alertLines(alerts.slice(0, MOST_ALERTS)),
     alerts.length > MOST_ALERTS && h("a.link", { href: alertsLink(filter) }, "Show all"),
     resolved > 0 &&
       h(

@@ -1,17 +1,19 @@
-// Whether the server is well, in one line; then who is on call, the facts, and the configuration.
+// Whether the server is well, in one line; then its problems, the facts, and the configuration.
 
 import { pageHead, pairs, timeText } from "../../components/content.js";
 import { now } from "../../data/clock.js";
 import { connection } from "../../data/connection.js";
+import { fetchRecords } from "../../data/history.js";
 import { API_OWN, API_V2, getJson } from "../../data/http.js";
 import { calendar } from "../../data/preferences.js";
 import { Query } from "../../data/query.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { countBy, unique } from "../../model/collections.js";
+import { lostPeers } from "../../model/peers.js";
 import { isoTime } from "../../text/calendar.js";
-import { formatDuration, SECOND, WEEK } from "../../text/duration.js";
-import { formatNumber, joinPresent, plural } from "../../text/words.js";
+import { formatDuration, parseDuration, SECOND } from "../../text/duration.js";
+import { formatNumber, joinPresent, listWords, plural } from "../../text/words.js";
 import { configurationView } from "./configuration.js";
 
 /** @type {Record<string, string>} */
@@ -29,8 +31,8 @@ export class StatusPage {
   view() {
     const answer = this.#query.read(null);
     if (!answer) return pageHead("Status", this.#query.error || "Loading…");
-    const [status, own, onCall] = answer;
-    const problems = problemsOf(status, own);
+    const { status, own, lost } = answer;
+    const problems = [...describeLost(lost), ...problemsOf(status, own)];
     const verdict = problems.length
       ? `The server has ${plural(problems.length, "problem")}`
       : "The server is healthy";
@@ -52,9 +54,7 @@ export class StatusPage {
                 problems.map((text) => h("li.bad", text)),
               ),
             ),
-          onCall.length > 0 &&
-            h("section.strip", h("h2", "On call"), h("dl.on-call", onCall.map(shiftsView))),
-          h("div.facts", serverFacts(status, own), clusterFacts(status.cluster), dataFacts(own)),
+          h("div.facts", serverFacts(status, own), clusterFacts(status.cluster, lost), dataFacts(own)),
           own &&
             h(
               "details.flags",
@@ -70,13 +70,26 @@ export class StatusPage {
   }
 }
 
-/** @returns {Promise<[ApiStatus, ApiServerStatus | undefined, ApiOnCall[]]>} */
-function fetchStatus() {
-  return Promise.all([
+async function fetchStatus() {
+  /** @type {[ApiStatus, ApiServerStatus | undefined]} */
+  const [status, own] = await Promise.all([
     getJson(`${API_V2}/status`),
     store.has("status") ? getJson(`${API_OWN}/status`) : undefined,
-    store.has("oncall") ? getJson(`${API_OWN}/oncall`, { end: isoTime(now() + 5 * WEEK) }) : [],
   ]);
+  const failed = own?.failedPeers ?? 0;
+  const tried = parseDuration(own?.flags["cluster.reconnect-timeout"] ?? "") || Infinity;
+  const start = isoTime(Math.max(Date.parse(status.uptime), now() - tried));
+  // A history that cannot be read is a problem of its own. Every failed peer then counts as lost.
+  const records = failed ? await fetchRecords({ kind: "member", start }, 1000).catch(() => []) : [];
+  return { status, own, lost: lostPeers(failed, records) };
+}
+
+/** @param {ReturnType<typeof lostPeers>} lost */
+function describeLost({ count, known }) {
+  if (count === 0) return [];
+  const which = listWords(known.map(({ address, time }) => `${address} since ${calendar.moment(time)}`));
+  const loss = `${plural(count, "peer is", "peers are")} lost${which && `: ${which}`}.`;
+  return [`${loss} Silences and notifications are not shared with a lost peer.`];
 }
 
 /**
@@ -96,22 +109,6 @@ function problemsOf(status, own) {
     ),
     ...(status.warnings ?? []),
   ].filter(Boolean);
-}
-
-/** @param {ApiOnCall} onCall */
-function shiftsView({ receiver, shifts: [current, next] }) {
-  /** @param {{endsAt: string | null}} shift */
-  const until = ({ endsAt }) => endsAt && [" until ", timeText(endsAt)];
-  return h(
-    "div",
-    h("dt", receiver),
-    h(
-      "dd",
-      h("strong", current.member),
-      h("span.soft", until(current)),
-      next && h("p.soft", `then ${next.member}`, until(next)),
-    ),
-  );
 }
 
 /**
@@ -143,13 +140,22 @@ function serverFacts({ versionInfo, uptime }, own) {
   );
 }
 
-/** @param {ApiStatus["cluster"]} cluster */
-function clusterFacts({ name, status, peers }) {
+/**
+ * @param {ApiStatus["cluster"]} cluster
+ * @param {ReturnType<typeof lostPeers>} lost
+ */
+function clusterFacts({ name, status, peers }, lost) {
+  const isAlone = status === "ready" && peers?.length === 1;
+  const state = isAlone ? "Alone: no peer is connected." : (CLUSTER_STATES[status] ?? status);
   return h(
     "section",
     h("h2", "Cluster"),
     pairs([
-      ["State", CLUSTER_STATES[status] ?? status],
+      [
+        "State",
+        lost.count && !isAlone ? `Incomplete: ${plural(lost.count, "peer is", "peers are")} lost.` : state,
+      ],
+      ...lost.known.map(({ address, time }) => [address, h("span.bad", "lost since ", timeText(time))]),
       ...(peers ?? []).map((peer) => [
         peer.address,
         [h("code", peer.name), peer.name === name && " (this server)"],

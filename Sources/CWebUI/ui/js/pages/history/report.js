@@ -1,0 +1,177 @@
+// The history in figures: what `amtool history --summary` counts, the pages by night, and how soon they were
+// acknowledged.
+
+import { linkWith } from "../../data/navigation.js";
+import { calendar, severityScale } from "../../data/preferences.js";
+import { h } from "../../dom/h.js";
+import { oneOf, writeSelector } from "../../filter/matcher.js";
+import { Memo } from "../../model/collections.js";
+import { ACK_STEPS, buildReport, medianOf, NIGHT } from "../../model/report.js";
+import { formatDuration, MINUTE } from "../../text/duration.js";
+import { formatNumber, plural } from "../../text/words.js";
+
+/** @typedef {ReturnType<typeof buildReport>} Report */
+
+const MOST_BARS = 10;
+const MOST_DAY_LABELS = 8;
+
+export class HistoryReport {
+  /** @type {Memo<Report>} */
+  #report = new Memo();
+
+  /**
+   * Null if there is nothing to draw.
+   * @param {HistoryRecord[]} records
+   * @param {Period} period
+   */
+  view(records, period) {
+    const minutes = [period.from, period.to].map((time) => Math.floor(time / MINUTE));
+    const report = this.#report.get([records, calendar, ...minutes], () =>
+      buildReport(records, period, severityScale, calendar),
+    );
+    if (report.names.length + report.receivers.length === 0) return null;
+    return h("div.report", noiseChart(report), nightChart(report), waitChart(report), receiverChart(report));
+  }
+}
+
+/**
+ * @param {string} title
+ * @param {string} answer
+ * @param {Child[]} content
+ */
+const reportPart = (title, answer, ...content) => h("section", h("h2", title), h("p.soft", answer), content);
+
+/**
+ * A table whose first figure is also a bar.
+ * @param {string[]} heads
+ * @param {[Child, number, ...Child[]][]} rows
+ */
+function barTable(heads, rows) {
+  const most = Math.max(1, ...rows.map(([, value]) => value));
+  return h(
+    "table.bars",
+    h(
+      "thead",
+      h(
+        "tr",
+        heads.map((text, index) => h("th", { scope: "col", class: [index > 1 && "not-phone"] }, text)),
+      ),
+    ),
+    h(
+      "tbody",
+      rows.slice(0, MOST_BARS).map(([name, value, ...others]) =>
+        h(
+          "tr",
+          h("th", { scope: "row" }, name),
+          h("td", h("span.bar-cell", h("i", { style: { "--share": value / most } }), formatNumber(value))),
+          others.map((text) => h("td.not-phone", text)),
+        ),
+      ),
+    ),
+  );
+}
+
+/** @param {Report} report */
+function noiseChart({ names }) {
+  const [top] = names;
+  return reportPart(
+    "The noisiest alerts",
+    top?.notifications
+      ? `${top.name || "An unnamed alert"} was in ${plural(top.notifications, "notification")}.`
+      : "Nobody was notified.",
+    barTable(
+      ["Alert", "Notifications", "Escalated", "Fired", "Typically lasted"],
+      names.map(({ name, notifications, escalations, fired, lasted }) => [
+        h(
+          "a",
+          { href: linkWith({ filter: writeSelector([oneOf("alertname", [name])]), view: "table" }) },
+          name || "Unnamed alert",
+        ),
+        notifications,
+        formatNumber(escalations),
+        formatNumber(fired),
+        lasted === undefined ? "–" : formatDuration(lasted),
+      ]),
+    ),
+    names.length > MOST_BARS &&
+      h("p.small.faint", `and ${plural(names.length - MOST_BARS, "quieter alert")}`),
+  );
+}
+
+/** @param {Report} report */
+function nightChart({ days }) {
+  const night = days.reduce((sum, one) => sum + one.night, 0);
+  const all = days.reduce((sum, one) => sum + one.day, night);
+  const most = Math.max(1, ...days.map((one) => one.day + one.night));
+  const step = Math.ceil(days.length / MOST_DAY_LABELS);
+  const [dusk, dawn] = [NIGHT.from, NIGHT.to].map((hour) =>
+    calendar.clock(calendar.dayAt(calendar.now(), 0, hour)),
+  );
+  return reportPart(
+    "Pages by night",
+    all
+      ? `${formatNumber(night)} of ${plural(all, "page")} came between ${dusk} and ${dawn}.`
+      : "Nobody was paged.",
+    h(
+      "ol.columns",
+      days.map((one, index) => {
+        const text = `${calendar.day(one.start)}: ${one.day} by day, ${one.night} in the night after`;
+        return h(
+          "li",
+          { title: text, "aria-label": text },
+          h("span.small", step === 1 && one.day + one.night > 0 && formatNumber(one.day + one.night)),
+          h("i.by-day", { style: { "--share": one.day / most } }),
+          h("i", { style: { "--share": one.night / most } }),
+          h("span.small.faint.under", index % step === 0 && calendar.day(one.start)),
+        );
+      }),
+    ),
+    h(
+      "p.key.small.soft",
+      h("span", h("i"), "the night after"),
+      h("span", h("i.by-day"), "by day"),
+      h("span", "A page is a delivered notification of a critical alert."),
+    ),
+  );
+}
+
+/** @param {Report} report */
+function waitChart({ waits, authors }) {
+  const median = medianOf(waits);
+  const longest = formatDuration(Math.max(0, ...waits));
+  return reportPart(
+    "Time to acknowledge",
+    median === undefined
+      ? "No notified alert was acknowledged."
+      : `Typically ${formatDuration(median)} after the first notification, at most ${longest}.`,
+    waits.length > 0 &&
+      barTable(
+        ["Within", "Acknowledgements"],
+        ACK_STEPS.map((step, index) => [
+          step < Infinity ? formatDuration(step) : "longer",
+          waits.filter((wait) => wait <= step && wait > (ACK_STEPS[index - 1] ?? -1)).length,
+        ]),
+      ),
+    authors.length > 0 && barTable(["By", "Acknowledgements"], authors),
+  );
+}
+
+/** @param {Report} report */
+function receiverChart({ receivers }) {
+  const failed = receivers.reduce((sum, one) => sum + one.failed, 0);
+  return reportPart(
+    "Receivers",
+    failed ? `${plural(failed, "attempt")} failed.` : "No attempt failed.",
+    barTable(
+      ["Receiver", "Notifications", "Escalated", "Failed attempts"],
+      receivers.map((one) => [
+        one.name,
+        one.delivered,
+        formatNumber(one.escalations),
+        h("span", { class: [one.failed > 0 && "bad"] }, formatNumber(one.failed)),
+      ]),
+    ),
+    receivers.length > MOST_BARS &&
+      h("p.small.faint", `and ${plural(receivers.length - MOST_BARS, "more receiver")}`),
+  );
+}

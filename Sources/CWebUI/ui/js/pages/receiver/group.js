@@ -1,0 +1,130 @@
+// One group on the page of a receiver.
+
+import { acknowledgeButton, linkButtons, silenceButton } from "../../components/alert-buttons.js";
+import { ageText } from "../../components/content.js";
+import { icon } from "../../components/controls.js";
+import { shortTitle, wholeLine } from "../../components/line.js";
+import { alertSign, alertsLink, swatch } from "../../components/signs.js";
+import { endingText, storySign } from "../../components/story.js";
+import { calendar } from "../../data/preferences.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { equalMatchers, writeSelector } from "../../filter/matcher.js";
+import { unique } from "../../model/collections.js";
+import { nextEscalation } from "../../model/explain.js";
+import { unacknowledged } from "../../model/groups.js";
+import { textsOf } from "../../model/lines.js";
+import { recipientIn } from "../../model/sent.js";
+import { capitalize, formatNumber, joinPresent } from "../../text/words.js";
+import { detailsLink } from "../alerts/details.js";
+import { conditionText } from "../alerts/row.js";
+
+const MOST_ENTRIES = 4;
+
+/**
+ * @param {import("../../model/sent.js").SentGroup} group
+ * @param {string} receiver
+ * @param {import("../../model/lines.js").LineWriter} lines
+ */
+export function sentGroupView(group, receiver, lines) {
+  const { key, labels, alerts, stories } = group;
+  const all = [...alerts, ...stories];
+  const [first] = all;
+  const { title, subtitle } = shortTitle(
+    labels.alertname || all.some(({ name }) => name !== first.name)
+      ? labels
+      : { ...labels, alertname: first.name },
+  );
+  const { summary } = textsOf(first);
+  const hasSummary =
+    all.every((one) => textsOf(one).summary === summary) && lines.lineOf(first).text !== summary;
+  const isFiring = alerts[0]?.state === "firing";
+  const hidden = all.length - MOST_ENTRIES;
+  /** @param {Alert | Story} alert */
+  const entry = (alert) =>
+    h(
+      "div.entry",
+      { key: alert.id },
+      "raw" in alert ? alertSign(alert) : storySign(alert),
+      h(
+        "a",
+        { href: detailsLink(alert.id) },
+        (alert.name !== title || !lines.lineOf(alert).text) && h("span.name", alert.name),
+        wholeLine(lines.lineOf(alert), labels),
+        !("raw" in alert) && all.length > 1 && h("span.ending", endingText(alert)),
+      ),
+      "raw" in alert && ageText(alert.startsAt),
+    );
+  return h(
+    "section.sent-group",
+    { key, class: [isFiring && `edge-${first.severity.level}`] },
+    h("h2", title),
+    h(
+      "p.soft",
+      h("strong.tone", { class: [isFiring && first.severity.level] }, first.severity.name),
+      [alerts.length === 0 && "resolved", subtitle].map((part) => part && ` · ${part}`),
+    ),
+    hasSummary && h("p.text", summary),
+    h("div.entries", all.slice(0, MOST_ENTRIES).map(entry)),
+    hidden > 0 &&
+      alerts.length > 0 &&
+      h(
+        "a.link",
+        { href: alertsLink(writeSelector(equalMatchers(labels))) },
+        `and ${formatNumber(hidden)} more`,
+      ),
+    hidden > 0 && alerts.length === 0 && h("p.soft", `and ${formatNumber(hidden)} more`),
+    h(
+      "div.actions.handle",
+      acknowledgeButton(alerts, { class: [alerts[0]?.isUrgent && "main"] }),
+      alerts.length > 0 && silenceButton(alerts),
+      linkButtons(first.annotations),
+    ),
+    h(
+      "ul.standing",
+      standingOf(group, receiver).map(
+        ([mark, text, tone]) => text && h("li", { class: [tone === "bad" && "bad"] }, mark, h("span", text)),
+      ),
+    ),
+  );
+}
+
+/**
+ * Who has the group, what the receiver has heard, and what comes next.
+ * @param {import("../../model/sent.js").SentGroup} group
+ * @param {string} receiver
+ * @returns {Child[][]} marks, texts and tones
+ */
+function standingOf({ alerts, stories, state, sentAt }, receiver) {
+  const open = unacknowledged(alerts).length;
+  const held = alerts.filter(({ condition }) => condition !== "firing");
+  const failed = state && recipientIn(state, receiver)?.failed;
+  const escalation = open > 0 && nextEscalation([state], calendar);
+  const rest = held.some(({ acknowledgement }) => acknowledgement)
+    ? `${formatNumber(open)} ${open === 1 ? "is" : "are"} not acknowledged`
+    : "Nobody has acknowledged it";
+  const ended = {
+    from: Math.min(...stories.map(({ from }) => from)),
+    to: Math.max(...stories.map(({ to }) => to)),
+  };
+  return [
+    [icon("done"), alerts.length === 0 && `${endingText(ended)}.`],
+    ...unique(stories.map(({ handling }) => handling)).map((text) => [
+      icon("acknowledged"),
+      alerts.length === 0 && text && `${text}.`,
+    ]),
+    ...Array.from(Map.groupBy(held, conditionText), ([text, [alert]]) => [
+      alert.acknowledgement ? icon("acknowledged") : swatch(alert.state),
+      `${capitalize(text)}.`,
+    ]).slice(0, 3),
+    [icon("waiting"), store.has("ack") && open > 0 && `${joinPresent([rest, escalation], ". It ")}.`],
+    [
+      icon("problem"),
+      failed && `Failing since ${calendar.moment(failed.since ?? failed.at)}: ${failed.error}`,
+      "bad",
+    ],
+    sentAt
+      ? [icon("done"), ["Last sent ", ageText(sentAt, " ago"), "."]]
+      : [icon("minus"), state && !failed && `Not sent to ${receiver} so far.`],
+  ];
+}

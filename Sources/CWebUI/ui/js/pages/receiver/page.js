@@ -1,0 +1,105 @@
+// Where the link in a notification leads: what this receiver was sent, who has it, and what can be done.
+
+import { emptyState } from "../../components/content.js";
+import { freshness } from "../../components/freshness.js";
+import { areGroupsKnown, serverGroup } from "../../data/groups.js";
+import { address, navigate } from "../../data/navigation.js";
+import { settings, severityScale } from "../../data/preferences.js";
+import { Query } from "../../data/query.js";
+import { fetchSent } from "../../data/resolved.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { quoteIfNeeded } from "../../filter/terms.js";
+import { linkedReceiver, withQuery } from "../../model/address.js";
+import { Memo } from "../../model/collections.js";
+import { LineWriter } from "../../model/lines.js";
+import { byLatestMessage, sentGroups } from "../../model/sent.js";
+import { plural } from "../../text/words.js";
+import { sentGroupView } from "./group.js";
+
+/** @typedef {import("../../model/sent.js").SentGroup} SentGroup */
+
+const MOST_GROUPS = 20;
+
+/** @implements {Page} */
+export class ReceiverPage {
+  #name = linkedReceiver(address.query);
+  title = this.#name;
+  #sent = new Query(fetchSent);
+  /**
+   * The keys of the groups in the order in which they first stood, so that none moves under a finger.
+   * @type {string[]}
+   */
+  #order = [];
+  /** @type {Memo<LineWriter>} */
+  #lines = new Memo();
+
+  /** @type {Shortcuts} */
+  shortcuts = { Escape: () => navigate("#/alerts") };
+
+  view() {
+    const name = this.#name;
+    const filter = `@receiver=${quoteIfNeeded(name)}`;
+    const sent = store.has("history") ? this.#sent.read(name) : [];
+    const isKnown = [areGroupsKnown(), sent || this.#sent.error].every(Boolean);
+    const groups = isKnown
+      ? this.#inOrder(sentGroups(name, store.alerts, serverGroup, sent ?? [], severityScale))
+      : [];
+    const lines = this.#lines.get(
+      [store.lines, sent],
+      () => new LineWriter([...store.alerts, ...groups.flatMap(({ stories }) => stories)], settings),
+    );
+    const hidden = groups.length - MOST_GROUPS;
+    return h(
+      "div.split",
+      h(
+        "div.sent",
+        h("header", h("h1", h("span", "Sent to "), name), h("span.phone-only", freshness())),
+        this.#sent.error && h("p.note.bad", `Resolved alerts are missing: ${this.#sent.error}`),
+        groups.slice(0, MOST_GROUPS).map((group) => sentGroupView(group, name, lines)),
+        isKnown && groups.length === 0 && nothingSent(name),
+        !isKnown && h("p.note.soft", "Loading…"),
+        h(
+          "footer",
+          h(
+            "a.link",
+            { href: withQuery("#/alerts", { filter }) },
+            hidden > 0 ? `Show ${plural(hidden, "more group")} in the list` : "Show in the list of alerts",
+          ),
+          store.has("history") &&
+            h("a.link", { href: withQuery("#/history", { filter, view: "table" }) }, "Show its history"),
+        ),
+      ),
+    );
+  }
+
+  /** @param {SentGroup[]} groups */
+  #inOrder(groups) {
+    const known = new Set(this.#order);
+    const [byKey, added] = [
+      new Map(groups.map((group) => [group.key, group])),
+      byLatestMessage(groups).filter(({ key }) => !known.has(key)),
+    ];
+    // A new critical group comes first: it is the next page.
+    const { first = [], last = [] } = Object.groupBy(added, ({ alerts }) =>
+      known.size && alerts[0]?.isUrgent ? "first" : "last",
+    );
+    this.#order = [...first.map(({ key }) => key), ...this.#order, ...last.map(({ key }) => key)];
+    return this.#order.flatMap((key) => byKey.get(key) ?? []);
+  }
+}
+
+/** @param {string} name */
+function nothingSent(name) {
+  const isRouted = store.routes.some(
+    ({ receiver, recipients }) => receiver === name || recipients?.includes(name),
+  );
+  if (store.has("routes") && !isRouted)
+    return emptyState("No route leads to this receiver", "It may have been renamed.");
+  return emptyState(
+    "Nothing is firing for this receiver",
+    store.has("history")
+      ? "The history has no resolved alert of the last week for it either."
+      : "This server keeps no history of resolved alerts.",
+  );
+}
