@@ -16,21 +16,25 @@ struct Pages {
     /// Whether there is a file with this path below `Sources/CWebUI/ui`.
     static func contains(_ path: String) -> Bool { am_webui_find(path, path.utf8.count) != nil }
 
-    /// The file with this path below `Sources/CWebUI/ui`.
+    /// The page, one of the joined files that it loads, or the file with this path below `Sources/CWebUI/ui`.
     func file(_ path: String) -> HTTPResponse {
-        guard let file = am_webui_find(path, path.utf8.count)?.pointee else {
+        let joined = JoinedInterface.shared
+        let found = path == "index.html" ? joined.page : joined.file(at: path)
+        guard let file = found ?? InterfaceFile(embedded: path) else {
             return Responses.error(404, "404 page not found")
         }
-        let bytes = UnsafeRawBufferPointer(start: file.bytes, count: file.count)
-        var digest = ContentDigest()
-        digest.add(bytes: bytes)
-        var response = Revalidation(request, options).respond(digest) {
-            let headers = HTTPFields([.init("Content-Type", String(cString: file.media_type))])
-            let whole = HTTPResponse(status: 200, headers: headers, body: .bytes(Array(bytes)))
-            return Compression.isWanted(request) ? Compression.compress(whole, above: 256) : whole
+        var response = Revalidation(request, options).respond(file.digest) {
+            let headers = HTTPFields([.init("Content-Type", file.mediaType)])
+            var whole = HTTPResponse(status: 200, headers: headers, body: .bytes(file.bytes))
+            guard Compression.isWanted(request) else { return whole }
+            guard let compressed = file.compressed else { return Compression.compress(whole, above: 256) }
+            whole.body = .bytes(compressed)
+            whole.headers.add("Content-Encoding", "gzip")
+            return whole
         }
-        // Names do not change with the content, so the browser must revalidate.
-        response.headers.add("Cache-Control", "no-cache")
+        // Other names do not change with the content, so the browser must revalidate.
+        let isNamedByContent = path.hasPrefix(joined.folder)
+        response.headers.add("Cache-Control", isNamedByContent ? "max-age=31536000, immutable" : "no-cache")
         response.headers["Vary"] = "Accept-Encoding"
         response.headers.add("Content-Security-Policy", Self.securityPolicy)
         response.headers.add("Referrer-Policy", "same-origin")

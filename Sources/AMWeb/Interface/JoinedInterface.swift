@@ -1,0 +1,116 @@
+internal import AMCore
+
+/// The web interface in four files instead of more than a hundred: the page, its styles, the scripts of the
+/// first screen, and those of the other pages. It is put together at the first request.
+struct JoinedInterface: Sendable {
+    static let shared = JoinedInterface()
+
+    private static let stylesPath = "css/all.css"
+    private static let firstScript = "js/main.js"
+    /// Loaded by the first script, and in the same folder.
+    private static let otherScript = "js/other-pages.js"
+
+    let page: InterfaceFile
+    /// By path below `folder`.
+    let files: [String: InterfaceFile]
+    /// `assets/DIGEST/`. It changes with the files, so browsers may keep them for good.
+    let folder: String
+
+    private init() {
+        let page = InterfaceFile.lines(of: "index.html")
+        let links = page.filter { $0.hasPrefix("<link rel=\"stylesheet\"") }
+        let styles = links.flatMap { InterfaceFile.lines(of: String($0.split(separator: "\"")[3])) }
+        let first = JoinedModules(Self.firstScript)
+        files = [
+            Self.stylesPath: InterfaceFile("css", lines: styles),
+            Self.firstScript: InterfaceFile("javascript", lines: first.lines),
+            Self.otherScript: InterfaceFile(
+                "javascript", lines: JoinedModules(Self.otherScript, after: first).lines),
+        ]
+        var digest = ContentDigest()
+        for (_, file) in files.sorted(by: { $0.key < $1.key }) { digest.add(file.digest.value) }
+        let folder = "assets/\(String(digest.value, radix: 16))/"
+        self.folder = folder
+        self.page = InterfaceFile(
+            "html",
+            lines: page.compactMap { line in
+                if line.hasPrefix("<script ") {
+                    return "<script type=\"module\" src=\"\(folder)\(Self.firstScript)\"></script>"
+                }
+                if line == links.first {
+                    return "<link rel=\"stylesheet\" href=\"\(folder)\(Self.stylesPath)\">"
+                }
+                return links.contains(line) ? nil : line
+            })
+    }
+
+    /// The file at `assets/DIGEST/PATH`, for any digest: while a cluster is upgraded, the page may have come
+    /// from a node of another version.
+    func file(at path: String) -> InterfaceFile? {
+        let parts = path.split(separator: "/", maxSplits: 2)
+        return parts.count == 3 && parts[0] == "assets" ? files[String(parts[2])] : nil
+    }
+}
+
+/// An ES module and all that it imports as one module, in the order in which a browser would run them.
+/// Shape: the modules have only imports of the form `import { a, b } from "./path.js";`, and no two of them
+/// declare the same name at their top level. The browser tests check both.
+private struct JoinedModules {
+    private(set) var lines: [Substring] = []
+    private let entry: String
+    private var paths: Set<String> = []
+    /// The modules that an earlier script has, and the names that this one takes from them.
+    private let earlierPaths: Set<String>
+    private var earlierNames: Set<Substring> = []
+
+    /// - Parameter earlier: A script in the same folder, whose modules are imported from it.
+    init(_ entry: String, after earlier: JoinedModules? = nil) {
+        self.entry = entry
+        earlierPaths = earlier?.paths ?? []
+        add(entry)
+        guard let file = earlier?.entry.split(separator: "/").last else { return }
+        lines.insert("import { \(earlierNames.sorted().joined(separator: ", ")) } from \"./\(file)\";", at: 0)
+    }
+
+    private mutating func add(_ path: String) {
+        guard paths.insert(path).inserted else { return }
+        var body: [Substring] = []
+        var statement = ""
+        for line in Self.code(of: path) {
+            guard !statement.isEmpty || line.hasPrefix("import {") else {
+                body.append(line)
+                continue
+            }
+            statement += line
+            guard line.hasSuffix(";") else { continue }
+            follow(statement, in: path)
+            statement = ""
+        }
+        lines += body
+    }
+
+    /// The lines of a module without indentation, and without those that are only a comment.
+    private static func code(of path: String) -> [Substring] {
+        var isInComment = false
+        return InterfaceFile.lines(of: path).compactMap { indented in
+            let line = Substring(indented.utf8.drop { $0 == UInt8(ascii: " ") })
+            guard isInComment || line == "/**" else {
+                let isComment = line.hasPrefix("//") || line.hasPrefix("/** ") && line.hasSuffix(" */")
+                return isComment ? nil : line
+            }
+            isInComment = line != "*/"
+            return nil
+        }
+    }
+
+    private mutating func follow(_ statement: String, in importer: String) {
+        var path = importer.split(separator: "/").dropLast()
+        for part in statement.split(separator: "\"")[1].split(separator: "/") where part != "." {
+            if part == ".." { path.removeLast() } else { path.append(part) }
+        }
+        let imported = path.joined(separator: "/")
+        guard earlierPaths.contains(imported) else { return add(imported) }
+        let names = statement.split { $0 == "{" || $0 == "}" }[1]
+        earlierNames.formUnion(names.split { $0 == "," || $0 == " " })
+    }
+}

@@ -1,0 +1,55 @@
+"""How the files of the interface reach the browser: joined by the server, and kept."""
+
+import re
+from collections import Counter
+from urllib.request import ProxyHandler, build_opener
+
+from playwright.sync_api import Page, Route
+
+from deployment import Deployment
+from proxy import SOURCES, compressed_size
+from steps import shows, visit
+
+MODULES = {file: file.read_text() for file in SOURCES.rglob("*.js") if "worker" not in file.name}
+
+
+def test_the_modules_can_be_joined(page: Page) -> None:
+    """They share one scope then, in which a name must not hide another, nor one of the browser."""
+    declaration = r"(?m)^(?:export )?(?:async )?(?:const|let|function|class) (\S+?)[ (;]"
+    names = Counter(name for text in MODULES.values() for name in re.findall(declaration, text))
+    assert [name for name, count in names.items() if count > 1 or not name.isidentifier()] == []
+    assert page.evaluate("(names) => names.filter((name) => name in window)", list(names)) == []
+    for file, text in MODULES.items():
+        rest = re.sub(r'(?m)^import \{\s*\w+(,\s*\w+)*,?\s*\} from "\.[\w./-]+";$', "", text)
+        assert not re.search(r"(?m)^import|^export (default|[{*])|import\.meta", rest), file
+
+
+def test_a_visit_loads_four_files_and_the_next_only_the_page(page: Page, shop: Deployment) -> None:
+    fetched = """() => performance.getEntriesByType('resource')
+        .filter(({ name, transferSize }) => transferSize > 0 && /[.](js|css)$/.test(name))
+        .map(({ name }) => name.split('/').at(-1)).sort()"""
+    for files in (["all.css", "main.js", "other-pages.js"], []):
+        page.goto("about:blank")
+        visit(page, shop.direct_url, "status")
+        shows(page, "main", "Configuration")
+        assert page.evaluate(fetched) == files
+
+
+def test_the_first_data_is_asked_for_at_once(page: Page, shop: Deployment) -> None:
+    held: list[Route] = []
+    page.route("**/v1/bootstrap", lambda route: held.append(route))
+    with page.expect_request("**/v1/alerts"), page.expect_request("**/v1/silences?*"):
+        page.goto(shop.url)
+    shows(page, "main", "Waiting for the server")
+    held[0].continue_()
+    page.unroute("**/v1/bootstrap")
+    shows(page, "h1", "6 critical")
+
+
+def test_files_under_the_digest_of_another_version_are_not_kept(shop: Deployment) -> None:
+    with build_opener(ProxyHandler({})).open(f"{shop.direct_url}/assets/0/js/main.js") as answer:
+        assert answer.headers["Cache-Control"] == "no-cache"
+
+
+def test_all_files_together_stay_under_150_kB(shop: Deployment) -> None:
+    assert compressed_size(shop.direct_url) < 150_000
