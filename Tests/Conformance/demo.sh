@@ -70,8 +70,9 @@ children+=($receiver)
     --web.listen-address="127.0.0.1:${ports[1]}" --cluster.listen-address= 2>"$folder/amserver.log" &
 children+=($!)
 until_ready "${ports[1]}" $! || fail "the server did not start"
+# Prometheus drops what fires before it has found the server, and would send it again only after a minute.
 "$prometheus" --config.file="$folder/prometheus.yml" --storage.tsdb.path="$folder/prometheus" \
-    --web.listen-address="127.0.0.1:${ports[0]}" 2>"$folder/prometheus.log" &
+    --rules.alert.resend-delay=5s --web.listen-address="127.0.0.1:${ports[0]}" 2>"$folder/prometheus.log" &
 children+=($!)
 until_ready "${ports[0]}" $! || fail "Prometheus did not start"
 

@@ -76,7 +76,7 @@ def many_alerts(count: int, value: int = 90) -> list[Json]:
                 "cluster": f"zone-{n // 20 % 4}",
                 "severity": ("critical", "warning", "warning", "info")[n % 4],
                 "instance": f"host-{n}",
-                "namespace": f"space-{n % 37}",
+                "namespace": f"space-{n % 20}",
                 "job": "node",
             },
             start=-1 - n % 600,

@@ -24,7 +24,8 @@ def visit_screens(page: Page, shop: Deployment) -> Iterator[str]:
         "silences": ("silences", ".silence"),
         "silence": (f"silences/{shop.silences('Backup')[0]['id']}", ".result .entry"),
         "silence-form": (
-            f"silences/new?filter=alertname=KubePodCrashLooping&alert={shop.fingerprint(pod='indexer-0')}",
+            "silences/new?filter=alertname=NodeFilesystemAlmostOutOfSpace,cluster=prod-eu-1,namespace=monitoring"
+            f"&alert={shop.fingerprint(mountpoint='/var/log')}",
             ".share",
         ),
         "silence-rows": ("silences/new", ".matcher"),

@@ -51,7 +51,7 @@ export function sentGroupView(group, receiver, lines) {
         { href: detailsLink(alert.id) },
         (alert.name !== title || !lines.lineOf(alert).text) && h("span.name", alert.name),
         wholeLine(lines.lineOf(alert), labels),
-        !("raw" in alert) && all.length > 1 && h("span.ending", endingText(alert)),
+        !("raw" in alert) && alerts.length > 0 && h("span.ending", endingText(alert)),
       ),
       "raw" in alert && ageText(alert.startsAt),
     );
