@@ -101,7 +101,8 @@ import Testing
             source.copyAll(to: folder)
             let journal = try folder.open(Self.options(layer))
             layer.failWrites(after: budget)
-            let isDone = Self.isDone { () throws(JournalFailure) in _ = try journal.load() }
+            let isLoaded = Self.isDone { () throws(JournalFailure) in _ = try journal.load() }
+            let isDone = isLoaded && journal.failure == nil
             let left = TestFolder()
             folder.copyAll(to: left)
             journal.close()

@@ -23,6 +23,7 @@ struct DocumentJoin {
             "inhibit_rules": .appended,
             "time_intervals": .named("time interval"),
             "templates": .appended,
+            "silence_policy": .once,
         ]
     }
 

@@ -155,6 +155,11 @@ struct ConfigFolderTests {
         #expect(try TeamFiles(added: ["a.yml": file]).load().ownKeys == [])
     }
 
+    @Test func `the policy for silences may be in a file of the folder`() throws {
+        let files = TeamFiles(added: ["policy.yml": "silence_policy: {max_duration: 1h}"])
+        #expect(try files.load().settings.silencePolicy != nil)
+    }
+
     @Test func `a key for one file only is taken once`() throws {
         func join(_ texts: String...) throws(ConfigError) -> String? {
             func parsed(_ index: Int) throws(ConfigError) -> YAMLDocument {
