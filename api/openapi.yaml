@@ -1315,6 +1315,9 @@ components:
       required: [startsAt]
       properties:
         kind: {const: alert}
+        annotations:
+          $ref: "#/components/schemas/Labels"
+          description: Its summary, description and run book.
         startsAt: {$ref: "#/components/schemas/Time"}
         endsAt: {$ref: "#/components/schemas/Time"}
     SilenceRecord:
@@ -1620,6 +1623,9 @@ components:
         version: {type: string, description: AMServer's own.}
         now: {$ref: "#/components/schemas/Time"}
         startedAt: {$ref: "#/components/schemas/Time"}
+        failedPeers:
+          $ref: "#/components/schemas/Count"
+          description: In a cluster, the addresses of peers that left or failed and are tried again.
         reload:
           description: The last attempt, and the configuration that is in force.
           type: object
