@@ -58,7 +58,12 @@ final class Checkpointer: Sendable {
                 // A connection finds the log when it first reads.
                 try database.run("PRAGMA schema_version; PRAGMA synchronous = FULL; PRAGMA mmap_size = 0")
                 hasBegun = true
-                _ = try database.checkpoint()
+                do throws(SQLiteFailure) { _ = try database.checkpoint() } catch {
+                    guard error.isBusy else { throw error }
+                    // A checkpoint gives up while a commit writes the index's header. A read waits.
+                    try database.run("PRAGMA schema_version")
+                    _ = try database.checkpoint()
+                }
                 // SQLite leaves this to the pass that copies the last page, which is the writer's.
                 try database.synchronizeFile()
                 isCopied = true
