@@ -18,7 +18,8 @@ def test_new_alerts_do_not_move_what_is_being_read(page: Page, own_shop: Deploym
     press(page, *"j" * 20)
     focused = page.locator(":focus")
     before = (focused.text_content(), focused.bounding_box())
-    own_shop.post_alerts([NEWCOMER, alert(shop_alerts()[0]["labels"], end=0)])
+    # Made now, since it has to be the newest however long the tests have run.
+    own_shop.post_alerts([alert(NEWCOMER["labels"]), alert(shop_alerts()[0]["labels"], end=0)])
     shows(page, ".news", "1 new critical, 1 resolved")
     expect(page.locator(".news .urgent")).to_be_visible()
     assert (focused.text_content(), focused.bounding_box()) == before
