@@ -20,7 +20,7 @@ struct StormRunTests {
 
     private static let spoilers: [String: @Sendable (inout Settings) -> Void] = [
         "the robot was blocked": robots { $0.destination = nil },
-        "did not keep the pause": robots { $0.pause = .milliseconds(3_050) },
+        "the pause was not kept": robots { $0.pause = .milliseconds(3_050) },
         "waited too long": robots { $0.pause = .seconds(5) },
         "never notified": robots { $0.pause = .hours(1) },
         "the end was never notified": robots { $0.sendResolved = false },

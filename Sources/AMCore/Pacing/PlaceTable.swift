@@ -31,15 +31,15 @@ struct PlaceTable: Sendable {
     /// The lines of a configuration, without places. Those that existed before keep their times.
     init(_ receivers: [Receiver], after old: PlaceTable) {
         let known = Dictionary(uniqueKeysWithValues: old.lines.map { ($0.key, $0) })
-        var indices: [Line.Key: Int] = [:]
+        var indexByKey: [Line.Key: Int] = [:]
         for receiver in receivers {
             for integration in receiver.integrations where integration.pause > .zero {
                 let key = Line.Key(integration, of: receiver)
-                let index = indices[key] ?? lines.count
+                let index = indexByKey[key] ?? lines.count
                 if index == lines.count {
                     var line = known[key] ?? Line(key)
                     line.removeTickets()
-                    (line.pause, line.dueAt, indices[key]) = (.zero, nil, index)
+                    (line.pause, line.dueAt, indexByKey[key]) = (.zero, nil, index)
                     lines.append(line)
                 }
                 lines[index].pause = max(lines[index].pause, integration.pause)

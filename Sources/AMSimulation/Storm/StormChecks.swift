@@ -35,7 +35,7 @@ struct StormChecks {
             let early = zip(starts, starts.dropFirst()).first {
                 $1 - $0 < StormRun.pause - 0.1 && !wasInterrupted($0)
             }
-            if let early { faults.append("node \(machine) did not keep the pause at \(early.1)") }
+            if let early { faults.append("the pause was not kept by \(machine) at \(early.1)") }
         }
     }
 
