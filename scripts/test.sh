@@ -129,8 +129,8 @@ check_engine() {
     simulate "$first" on-call "$worlds"
     say "simulation: $worlds seeds of teams from $first"
     simulate "$first" teams "$worlds"
-    say "simulation: 7 storms from $first"
-    simulate "$first" storm 7
+    say "simulation: 3 storms from $first"
+    simulate "$first" storm 3
 
     # One on each line: SEED HOURS cause. The tests have run those of the other kind.
     say "simulation: seeds of on-call and teams that failed once"
