@@ -237,6 +237,12 @@ static const unsigned char ui_js_model_lines_js[] = {
 static const unsigned char ui_js_model_peers_js[] = {
 #embed "ui/js/model/peers.js"
 };
+static const unsigned char ui_js_model_permission_js[] = {
+#embed "ui/js/model/permission.js"
+};
+static const unsigned char ui_js_model_pins_js[] = {
+#embed "ui/js/model/pins.js"
+};
 static const unsigned char ui_js_model_records_js[] = {
 #embed "ui/js/model/records.js"
 };
@@ -260,6 +266,9 @@ static const unsigned char ui_js_model_severity_js[] = {
 };
 static const unsigned char ui_js_model_silence_draft_js[] = {
 #embed "ui/js/model/silence-draft.js"
+};
+static const unsigned char ui_js_model_silence_policy_js[] = {
+#embed "ui/js/model/silence-policy.js"
 };
 static const unsigned char ui_js_model_silence_preview_js[] = {
 #embed "ui/js/model/silence-preview.js"
@@ -362,6 +371,9 @@ static const unsigned char ui_js_pages_silence_form_page_js[] = {
 };
 static const unsigned char ui_js_pages_silence_form_preview_js[] = {
 #embed "ui/js/pages/silence-form/preview.js"
+};
+static const unsigned char ui_js_pages_silence_form_rules_js[] = {
+#embed "ui/js/pages/silence-form/rules.js"
 };
 static const unsigned char ui_js_pages_silence_form_scope_js[] = {
 #embed "ui/js/pages/silence-form/scope.js"
@@ -480,6 +492,8 @@ static const am_webui_file files[] = {
     {"js/model/labels.js", "text/javascript; charset=utf-8", ui_js_model_labels_js, sizeof ui_js_model_labels_js},
     {"js/model/lines.js", "text/javascript; charset=utf-8", ui_js_model_lines_js, sizeof ui_js_model_lines_js},
     {"js/model/peers.js", "text/javascript; charset=utf-8", ui_js_model_peers_js, sizeof ui_js_model_peers_js},
+    {"js/model/permission.js", "text/javascript; charset=utf-8", ui_js_model_permission_js, sizeof ui_js_model_permission_js},
+    {"js/model/pins.js", "text/javascript; charset=utf-8", ui_js_model_pins_js, sizeof ui_js_model_pins_js},
     {"js/model/records.js", "text/javascript; charset=utf-8", ui_js_model_records_js, sizeof ui_js_model_records_js},
     {"js/model/report.js", "text/javascript; charset=utf-8", ui_js_model_report_js, sizeof ui_js_model_report_js},
     {"js/model/routes.js", "text/javascript; charset=utf-8", ui_js_model_routes_js, sizeof ui_js_model_routes_js},
@@ -488,6 +502,7 @@ static const am_webui_file files[] = {
     {"js/model/settings.js", "text/javascript; charset=utf-8", ui_js_model_settings_js, sizeof ui_js_model_settings_js},
     {"js/model/severity.js", "text/javascript; charset=utf-8", ui_js_model_severity_js, sizeof ui_js_model_severity_js},
     {"js/model/silence-draft.js", "text/javascript; charset=utf-8", ui_js_model_silence_draft_js, sizeof ui_js_model_silence_draft_js},
+    {"js/model/silence-policy.js", "text/javascript; charset=utf-8", ui_js_model_silence_policy_js, sizeof ui_js_model_silence_policy_js},
     {"js/model/silence-preview.js", "text/javascript; charset=utf-8", ui_js_model_silence_preview_js, sizeof ui_js_model_silence_preview_js},
     {"js/model/silence-scope.js", "text/javascript; charset=utf-8", ui_js_model_silence_scope_js, sizeof ui_js_model_silence_scope_js},
     {"js/model/silence.js", "text/javascript; charset=utf-8", ui_js_model_silence_js, sizeof ui_js_model_silence_js},
@@ -522,6 +537,7 @@ static const am_webui_file files[] = {
     {"js/pages/silence-form/matchers.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_matchers_js, sizeof ui_js_pages_silence_form_matchers_js},
     {"js/pages/silence-form/page.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_page_js, sizeof ui_js_pages_silence_form_page_js},
     {"js/pages/silence-form/preview.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_preview_js, sizeof ui_js_pages_silence_form_preview_js},
+    {"js/pages/silence-form/rules.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_rules_js, sizeof ui_js_pages_silence_form_rules_js},
     {"js/pages/silence-form/scope.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_scope_js, sizeof ui_js_pages_silence_form_scope_js},
     {"js/pages/silences/list.js", "text/javascript; charset=utf-8", ui_js_pages_silences_list_js, sizeof ui_js_pages_silences_list_js},
     {"js/pages/silences/lookup.js", "text/javascript; charset=utf-8", ui_js_pages_silences_lookup_js, sizeof ui_js_pages_silences_lookup_js},

@@ -58,6 +58,17 @@ interface ApiBootstrap {
   defaults: Partial<Settings>;
   now?: string;
   user?: string;
+  /** Missing with a server that knows no rights. */
+  can?: ("override" | "read" | "reload" | "send" | "silence")[];
+  confinedTo?: Partial<Record<"silence" | "override", { matchers: ApiMatcher[] }[]>>;
+  silencePolicy?: ApiSilencePolicy;
+}
+
+interface ApiSilencePolicy {
+  maxDuration?: number;
+  commentPattern?: string;
+  requireOneOf?: string[];
+  maxAlerts?: number;
 }
 
 interface ApiFailure {
@@ -74,6 +85,8 @@ interface ApiIntegration {
   told?: { at: string; reason?: string };
   failed?: { at: string; since?: string; error: string };
   repeatAt?: string;
+  /** Only while a notification waits for the `pause` of the integration. */
+  place?: { position: number; since: string };
 }
 
 interface ApiGroup {
@@ -217,6 +230,7 @@ interface ServerRecord {
   time: string;
   action: string;
   address?: string;
+  changedBy?: string;
 }
 
 type HistoryRecord = NotificationRecord | AlertRecord | SilenceRecord | ServerRecord;

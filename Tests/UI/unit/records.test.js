@@ -138,3 +138,10 @@ for (const [changes, failed, count, addresses] of /** @type {const} */ ([
     deepEqual([lost.count, lost.known.map(({ address }) => address).join()], [count, addresses]);
   });
 }
+
+test("a reload names who has asked for it", () => {
+  deepEqual(
+    describeRecord({ kind: "config", time, action: "reloaded", changedBy: "token:ci" }).note,
+    "by token:ci",
+  );
+});

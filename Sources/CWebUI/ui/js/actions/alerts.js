@@ -13,7 +13,7 @@ import { unique } from "../model/collections.js";
 import { describeRest } from "../model/explain.js";
 import { leadingGroup, membersOf, unacknowledged } from "../model/groups.js";
 import { coveringMatchers, exactSelectors } from "../model/selectors.js";
-import { scopesOf } from "../model/silence-scope.js";
+import { longestDuration } from "../model/silence-policy.js";
 import { isoTime } from "../text/calendar.js";
 import { formatDuration, SECOND } from "../text/duration.js";
 import { alertAsMarkdown, alertAsText, amtoolCommand } from "../text/export.js";
@@ -22,12 +22,14 @@ import { copyMenu } from "./clipboard.js";
 import { applyChanges, createSilence, updateSilence } from "./write.js";
 
 /**
- * Acknowledges exactly these alerts, and renews the acknowledgements that they have.
+ * Acknowledges exactly these alerts as far as the user may, and renews the acknowledgements that they have.
  * @param {Alert[]} alerts
  */
 export function acknowledge(alerts) {
-  const firing = alerts.filter((alert) => alert.state === "firing");
-  if (firing.length === 0) showToast("Only firing alerts can be acknowledged");
+  const own = store.permission.own(alerts);
+  const firing = own.filter((alert) => alert.state === "firing");
+  if (own.length === 0) showToast(store.permission.explanation);
+  else if (firing.length === 0) showToast("Only firing alerts can be acknowledged");
   else if (store.user) postAcknowledgements(firing);
   else {
     askForText({ title: "Who is working on it?", label: "Your name", action: "Acknowledge" }, (creator) => {
@@ -39,30 +41,43 @@ export function acknowledge(alerts) {
 
 /** @param {Alert[]} alerts */
 function postAcknowledgements(alerts) {
-  const duration = settings.ackDuration * SECOND;
-  const end = now() + duration;
-  const fresh = new Set(alerts.filter((alert) => !alert.acknowledgement));
-  const selectors = fresh.size
-    ? exactSelectors(
-        [...fresh],
-        store.alerts.filter((alert) => !fresh.has(alert)),
-      )
-    : [];
+  const renewable = unique(alerts.flatMap((alert) => alert.acknowledgement ?? [])).filter((silence) =>
+    store.canChange([silence]),
+  );
+  const fresh = new Set(
+    alerts.filter(({ acknowledgement }) => !acknowledgement || !renewable.includes(acknowledgement)),
+  );
+  const others = store.alerts.filter((alert) => !fresh.has(alert));
+  const selectors = store.permission.divide([...fresh]).flatMap((part) => exactSelectors(part, others));
+  const wanted = settings.ackDuration * SECOND;
+  const duration = [...selectors, ...renewable.map(({ matchers }) => matchers)].reduce(
+    (least, matchers) => Math.min(least, store.longestFor(matchers)),
+    wanted,
+  );
+  const start = now();
+  const end = start + duration;
   const creations = selectors.map(
     (matchers) => () =>
       createSilence({
         matchers: matchers.map(matcherToApi),
-        startsAt: isoTime(now()),
+        startsAt: isoTime(start),
         endsAt: isoTime(end),
         createdBy: store.user,
         comment: "Acknowledged",
         annotations: { amserver_ack: "true" },
       }),
   );
-  const renewals = unique(alerts.flatMap((alert) => alert.acknowledgement ?? [])).map(
-    (silence) => () => updateSilence(silence, { endsAt: isoTime(Math.max(end, silence.endsAt)) }),
+  const renewals = renewable.map(
+    (silence) => () =>
+      updateSilence(silence, {
+        endsAt: isoTime(Math.max(Math.min(end, store.latestEndOf(silence)), silence.endsAt)),
+      }),
   );
-  const done = `${plural(alerts.length, "alert")} acknowledged for ${formatDuration(duration)}`;
+  const done = joinPresent([
+    `${plural(alerts.length, "alert")} acknowledged for ${formatDuration(duration)}`,
+    duration < wanted && "the most that max_duration allows",
+    duration > longestDuration(store.policy) && "which overrides max_duration",
+  ]);
   applyChanges([...creations, ...renewals], joinPresent([done, restOfGroup(alerts)], ". "));
 }
 
@@ -81,17 +96,25 @@ export function restOfGroup(alerts) {
 }
 
 /**
- * The form for a silence on these alerts. From one alert it offers wider scopes too.
- * @param {Alert[]} alerts
+ * The form for a silence on these alerts, as far as the user may. From one alert it offers wider scopes too.
+ * @param {Alert[]} wanted at least one of them is the user's own
  */
-export function silenceLink(alerts, scope = "alert") {
+export function silenceLink(wanted, scope = "alert") {
+  const { permission } = store;
+  const alerts = permission.forOneSilence(wanted);
   const alert = alerts.length === 1 ? alerts[0].id : null;
-  const wider = scope !== "alert" && scopesOf(alerts[0], store.routes).find(({ id }) => id === scope);
+  const wider =
+    scope !== "alert" && permission.choices(alerts[0], store.routes).find(({ id }) => id === scope);
   if (wider) return withQuery("#/silences/new", { filter: writeSelector(wider.matchers), alert });
-  const { on = [], off } = Object.groupBy(sortMatchers(coveringMatchers(alerts)), ({ name }) =>
-    settings.narrowLabels.includes(name) ? "off" : "on",
-  );
-  return withQuery("#/silences/new", { filter: writeSelector(on), off: off && writeSelector(off), alert });
+  const all = sortMatchers(coveringMatchers(alerts));
+  const wide = all.filter(({ name }) => !settings.narrowLabels.includes(name));
+  const on = sortMatchers(permission.pin(wide, alerts));
+  const off = all.filter(({ name }) => !on.some((one) => one.name === name));
+  return withQuery("#/silences/new", {
+    filter: writeSelector(on),
+    off: off.length ? writeSelector(off) : null,
+    alert,
+  });
 }
 
 /** @param {Alert} alert */

@@ -1,12 +1,14 @@
 // What can be done to one silence or several.
 
 import { askForText, openDialog } from "../components/dialog.js";
+import { showToast } from "../components/toast.js";
 import { now } from "../data/clock.js";
 import { serverUrl } from "../data/navigation.js";
 import { calendar } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { describeExpiry, parseSilences } from "../model/silence.js";
+import { tooLongText } from "../model/silence-policy.js";
 import { isoTime } from "../text/calendar.js";
 import { DAY, formatDuration, HOUR, MINUTE } from "../text/duration.js";
 import { silenceAsCommand } from "../text/export.js";
@@ -22,6 +24,7 @@ const nameOf = (silences) => (silences.length === 1 ? silences[0].noun : plural(
  * @param {number} duration
  */
 export function extendSilences(silences, duration) {
+  if (!store.canChange(silences)) return showToast(store.permission.explanation);
   return applyChanges(
     silences.map((silence) => () => updateSilence(silence, { endsAt: isoTime(silence.endsAt + duration) })),
     `${capitalize(nameOf(silences))} extended by ${formatDuration(duration)}`,
@@ -33,8 +36,11 @@ export function extendSilences(silences, duration) {
  * @returns {MenuItem[]}
  */
 export function extendMenu(silences) {
+  const durations = [30 * MINUTE, HOUR, 2 * HOUR, DAY].filter((duration) =>
+    silences.every((silence) => silence.endsAt + duration <= store.latestEndOf(silence)),
+  );
   return [
-    ...[30 * MINUTE, HOUR, 2 * HOUR, DAY].map((duration) => ({
+    ...durations.map((duration) => ({
       label: `By ${formatDuration(duration)}`,
       action: () => extendSilences(silences, duration),
     })),
@@ -55,6 +61,8 @@ function askForEnd(silences) {
     (text) => {
       const end = calendar.fromField(text);
       if (!(end > now())) throw new Error("Enter a time in the future.");
+      const limited = silences.find((silence) => end > store.latestEndOf(silence));
+      if (limited) throw new Error(tooLongText(store.longestFor(limited.matchers)));
       applyChanges(
         silences.map((silence) => () => updateSilence(silence, { endsAt: isoTime(end) })),
         `Extended until ${calendar.moment(end)}`,

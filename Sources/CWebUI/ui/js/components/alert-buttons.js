@@ -4,45 +4,65 @@
 import { acknowledge, silenceLink } from "../actions/alerts.js";
 import { navigate } from "../data/navigation.js";
 import { store } from "../data/store.js";
+import { h } from "../dom/h.js";
+import { labelsTest } from "../filter/matcher.js";
 import { leadingGroup, membersOf, unacknowledged } from "../model/groups.js";
-import { scopesOf } from "../model/silence-scope.js";
 import { formatNumber } from "../text/words.js";
 import { externalLink } from "./content.js";
 import { button, icon } from "./controls.js";
 
 /**
- * For those of a group's alerts that nobody has acknowledged.
+ * For those of a group's alerts that nobody has acknowledged, as far as they are the user's own.
  * @param {Alert[]} alerts
  * @param {Props} [props]
  */
 export function acknowledgeButton(alerts, props) {
   const firing = alerts.filter(({ state }) => state === "firing").length;
-  const open = unacknowledged(alerts);
-  if (!store.canAcknowledge || firing === 0) return null;
+  const own = store.permission.own(alerts).filter(({ state }) => state === "firing");
+  const open = unacknowledged(own);
+  if (!store.canAcknowledge || own.length === 0) return null;
   if (open.length === 0)
     return button([icon("done"), "Acknowledged"], undefined, { disabled: true, class: "done" });
-  const count = `${open.length === firing ? " all" : " the other"} ${formatNumber(open.length)}`;
+  const count =
+    own.length < firing
+      ? ` ${formatNumber(open.length)} of ${formatNumber(firing)}`
+      : `${open.length === firing ? " all" : " the other"} ${formatNumber(open.length)}`;
   return button(`Acknowledge${firing > 1 ? count : ""}`, () => acknowledge(open), props);
 }
 
 /**
  * For one alert, or for several: their notification group if they have one, or else just these.
- * @param {Alert[]} alerts
+ * @param {Alert[]} wanted
  * @param {Props} [props]
  */
-export function silenceButton(alerts, props) {
+export function silenceButton(wanted, props) {
+  const { permission } = store;
+  const alerts = permission.forOneSilence(wanted);
   const silence = () => {
-    const group = alerts.length > 1 && leadingGroup(alerts[0], store.routes);
-    const members = group ? membersOf(store.alerts, group) : [];
+    const group = wanted.length > 1 && leadingGroup(alerts[0], store.routes);
+    const members = group ? permission.own(membersOf(store.alerts, group)) : [];
     const chosen = new Set(alerts);
+    const scope = permission.choices(alerts[0], store.routes).find(({ id }) => id === "group");
+    const inScope = labelsTest(scope?.matchers ?? []);
     const isGroup =
       members.filter((alert) => chosen.has(alert)).length === chosen.size &&
       members.every((alert) => chosen.has(alert) || alert.state !== "firing") &&
-      scopesOf(alerts[0], store.routes).some(({ id }) => id === "group");
+      scope &&
+      alerts.every(({ labels }) => inScope(labels));
     navigate(isGroup ? silenceLink([alerts[0]], "group") : silenceLink(alerts));
   };
-  return store.canWrite && button("Silence", silence, props);
+  return alerts.length > 0 && button("Silence", silence, props);
 }
+
+/** Stands where the user would look for actions that they do not have. */
+export const permissionNote = () => h("p.soft.permission", store.permission.explanation);
+
+/**
+ * The note, unless the user may act on all of these.
+ * @param {Alert[]} alerts
+ */
+export const noteIfForeign = (alerts) =>
+  store.permission.own(alerts).length < alerts.length && permissionNote();
 
 /**
  * @param {Labels} annotations

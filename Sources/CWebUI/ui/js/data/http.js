@@ -81,5 +81,6 @@ async function refusal(response) {
   const body = await response.json().catch(() => null);
   const reason = typeof body === "string" ? body : body?.message;
   const status = `The server answered ${joinPresent([response.status, response.statusText], " ")}.`;
-  return reason || (response.status === 401 ? `${status} ${SIGN_IN}` : status);
+  if (response.status !== 401) return reason || status;
+  return `${reason ? reason.replace(/\.?$/, ".") : status} ${SIGN_IN}`;
 }

@@ -3,7 +3,9 @@
 import { Alert, byPriority } from "../model/alert.js";
 import { indexBy, Memo } from "../model/collections.js";
 import { LineWriter } from "../model/lines.js";
+import { Permission } from "../model/permission.js";
 import { Silence } from "../model/silence.js";
+import { latestEnd, longestDuration } from "../model/silence-policy.js";
 import { now } from "./clock.js";
 import { settings, severityScale } from "./preferences.js";
 
@@ -45,6 +47,8 @@ class Store extends EventTarget {
   failures = [];
   /** @type {Memo<LineWriter>} */
   #lines = new Memo();
+  /** @type {Memo<Permission>} */
+  #permission = new Memo();
 
   /** Says of each alert what tells it from the others. */
   get lines() {
@@ -59,8 +63,38 @@ class Store extends EventTarget {
     return this.server.features.includes(feature);
   }
 
+  get permission() {
+    return this.#permission.get([this.server], () => new Permission(this.server));
+  }
+
+  get policy() {
+    return this.server.silencePolicy ?? {};
+  }
+
+  /** Whether the user may create any silence at all. */
   get canWrite() {
-    return this.isLoaded && !this.server.readOnly;
+    return this.isLoaded && this.permission.allowsAny;
+  }
+
+  /**
+   * Whether there are silences, and the user may change each.
+   * @param {Silence[]} silences
+   */
+  canChange(silences) {
+    return silences.length > 0 && silences.every(({ matchers }) => this.permission.allows(matchers));
+  }
+
+  /**
+   * How long the user may make such a silence.
+   * @param {Matcher[]} matchers
+   */
+  longestFor(matchers) {
+    return this.permission.overrides(matchers) ? Infinity : longestDuration(this.policy);
+  }
+
+  /** @param {{startsAt: number, matchers: Matcher[]}} silence */
+  latestEndOf({ startsAt, matchers }) {
+    return latestEnd(startsAt, now(), this.longestFor(matchers));
   }
 
   get canAcknowledge() {

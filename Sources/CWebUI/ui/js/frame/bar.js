@@ -65,7 +65,8 @@ export function topBar() {
         iconButton("find", "Find alerts", () => focusOn("filter"), { class: "phone-only" }),
       iconButton("menu", "Menu", (event) => openMenu(event, "Menu", mainMenu)),
       store.canWrite && h("a.button.not-phone", { href: "#/silences/new" }, "New silence"),
-      store.server.readOnly && h("span.faint.not-phone", "Read-only"),
+      !store.permission.allowsAny &&
+        h("span.faint.not-phone", { title: store.permission.explanation }, "Read-only"),
     ),
   );
 }

@@ -1,6 +1,6 @@
 // Why somebody was notified of an alert or not, what has happened to it, and what comes next.
 
-import { capitalize, joinPresent, listWords, plural } from "../text/words.js";
+import { capitalize, formatNumber, joinPresent, listWords, plural } from "../text/words.js";
 import { unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { deliveryTitle, describeRecord } from "./records.js";
@@ -14,11 +14,12 @@ const WAITING = {
   cluster_position: "it is a peer's turn to send first",
   retry: "an attempt is being repeated",
   sending: "the notification is being sent",
+  pause: "its group waits in a line (pause)",
 };
 
 /**
  * The state of the group's receiver or its member on call; then that of each escalation step and former
- * member with an attempt since a time.
+ * member with a place in a line, or with an attempt since a time.
  * @param {ApiGroup} group
  */
 export function recipientsOf({ receiver, onCall = receiver, integrations }, since = 0) {
@@ -29,15 +30,24 @@ export function recipientsOf({ receiver, onCall = receiver, integrations }, sinc
       name,
       integrations: all,
       failed: all.flatMap((one) => (one.failed ? { ...one.failed, by: one.name } : [])).at(0),
+      place: all.flatMap((one) => (one.place ? { ...one.place, by: one.name } : [])).at(0),
       // Infinite for "never".
       toldAt: Math.max(...all.flatMap(({ told }) => (told ? Date.parse(told.at) : []))),
       repeatAt: Math.min(...all.flatMap(({ repeatAt }) => (repeatAt ? Date.parse(repeatAt) : []))),
     };
   });
-  return { own, others: others.filter(({ failed, toldAt }) => failed || toldAt >= since) };
+  return { own, others: others.filter(({ failed, place, toldAt }) => failed || place || toldAt >= since) };
 }
 
 /** @typedef {ReturnType<typeof recipientsOf>["own"]} Recipient */
+
+/**
+ * "waits in the line for dingtalk (pause), at place 3, since 04:03"
+ * @param {NonNullable<Recipient["place"]>} place
+ * @param {Calendar} calendar
+ */
+export const describePlace = ({ by, position, since }, calendar) =>
+  `waits in the line for ${by} (pause), at place ${formatNumber(position)}, since ${calendar.moment(since)}`;
 
 /**
  * One sentence for each recipient of one of the alert's groups.
@@ -54,10 +64,13 @@ export function explainGroup(alert, group, calendar, open = 0) {
   if (alert.condition !== "firing" && open)
     return [`${who} is still notified of ${plural(open, "other alert")} of this group.`];
   if (alert.condition !== "firing") return [`${who} is not notified while the alert is ${alert.condition}.`];
-  return [{ ...own, name: who }, ...others].map(({ name, integrations, failed, toldAt }) => {
+  return [{ ...own, name: who }, ...others].map(({ name, integrations, failed, place, toldAt }) => {
     if (integrations.length === 0) return `${name} has no integrations, so nothing is sent.`;
     if (failed) return `${name} cannot be notified by ${failed.by}: ${failed.error}`;
-    if (wasIncluded(alert, group, toldAt)) return `${name} was last notified at ${calendar.moment(toldAt)}.`;
+    const waits = place && describePlace(place, calendar);
+    if (wasIncluded(alert, group, toldAt))
+      return `${name} was last notified at ${calendar.moment(toldAt)}.${waits ? ` A message ${waits}.` : ""}`;
+    if (waits) return `${name} is yet to be notified: the message ${waits}.`;
     return `${name} is yet to be notified: ${WAITING[group.waiting] ?? WAITING.group_interval}.`;
   });
 }
@@ -221,10 +234,11 @@ export function plannedNotifications(alert, group) {
  * @param {ApiGroup} group
  */
 function nextNotification(alert, group) {
-  const { name, integrations, failed, toldAt, repeatAt } = recipientsOf(group).own;
+  const { name, integrations, failed, place, toldAt, repeatAt } = recipientsOf(group).own;
   const due = group.dueAt ? Date.parse(group.dueAt) : Infinity;
   if (integrations.length === 0) return [];
   if (failed) return [{ at: due, title: `Next attempt to notify ${name}` }];
+  if (place) return [{ at: Infinity, title: `${name} is notified`, note: "when its turn in the line comes" }];
   if (!wasIncluded(alert, group, toldAt)) return [{ at: due, title: `${name} is notified` }];
   if (group.onCall && repeatAt === Infinity)
     return [

@@ -58,6 +58,7 @@ export function describeRecord(record) {
       return {
         at,
         title: CONFIG_TITLES[record.action],
+        note: record.changedBy && `by ${record.changedBy}`,
         tone: record.action === "failed" ? "failed" : undefined,
       };
     case "member":

@@ -1,7 +1,12 @@
 // One alert: what is wrong, why it is quiet, who was notified, and what comes next.
 
 import { acknowledge, copyAlertMenu, restOfGroup } from "../../actions/alerts.js";
-import { acknowledgeButton, linkButtons, silenceButton } from "../../components/alert-buttons.js";
+import {
+  acknowledgeButton,
+  linkButtons,
+  noteIfForeign,
+  silenceButton,
+} from "../../components/alert-buttons.js";
 import { linkedText, matcherChips, pairs, timeline, timeText } from "../../components/content.js";
 import { button, iconButton } from "../../components/controls.js";
 import { menuButton } from "../../components/dialog.js";
@@ -164,8 +169,11 @@ const cutNote = ({ isCut }) =>
  */
 function actionButtons(alert) {
   const group = leadingGroup(alert, store.routes);
-  const members = group && alert.state === "firing" ? membersOf(store.alerts, group) : [alert];
-  const hasOthers = members.some((other) => other !== alert && other.state === "firing");
+  const isOwn = store.permission.own([alert]).length > 0;
+  const members = isOwn && group && alert.state === "firing" ? membersOf(store.alerts, group) : [alert];
+  const hasOthers = store.permission
+    .own(members)
+    .some((other) => other !== alert && other.state === "firing");
   return [
     h(
       "div.actions.handle",
@@ -179,6 +187,7 @@ function actionButtons(alert) {
       silenceButton([alert]),
       linkButtons(alert.annotations, alert.raw.generatorURL),
     ),
+    noteIfForeign(members),
   ];
 }
 

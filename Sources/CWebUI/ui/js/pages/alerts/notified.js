@@ -118,14 +118,15 @@ function deliveryState(group, worst) {
     return { mark: swatch("muted"), text: `not until ${calendar.moment(group.mutedUntil)}` };
   if (group.mutedBy.length) return { mark: swatch("muted"), text: "muted" };
   if (worst.state !== "firing") return { mark: swatch(worst.state), text: worst.state };
-  if (own.failed || (own.toldAt > 0 && group.waiting !== "group_wait")) return lastAttempt(own);
+  if (own.failed || own.place || (own.toldAt > 0 && group.waiting !== "group_wait")) return lastAttempt(own);
   if (own.integrations.length === 0) return { mark: icon("minus"), text: "sends nothing" };
   if (worst.acknowledgement) return { mark: icon("acknowledged"), text: "acknowledged" };
   return { mark: icon("waiting"), text: group.dueAt ? `due ${calendar.moment(group.dueAt)}` : "sending" };
 }
 
 /** @param {import("../../model/explain.js").Recipient} recipient */
-function lastAttempt({ failed, toldAt }) {
+function lastAttempt({ failed, place, toldAt }) {
+  if (place && !failed) return { mark: icon("waiting"), text: `place ${place.position} in line` };
   if (!failed) return { mark: icon("done", "notified"), text: ageText(toldAt, " ago") };
   return {
     mark: icon("problem"),

@@ -3,9 +3,11 @@
 import { acknowledge, alertUrl, silenceLink } from "../../actions/alerts.js";
 import { copyText } from "../../actions/clipboard.js";
 import { extendSilences } from "../../actions/silences.js";
+import { noteIfForeign } from "../../components/alert-buttons.js";
 import { emptyState } from "../../components/content.js";
 import { button, selectionBar, textButton } from "../../components/controls.js";
 import { FilterBox } from "../../components/filter-box.js";
+import { showToast } from "../../components/toast.js";
 import { connection } from "../../data/connection.js";
 import { address, changeQuery, navigate } from "../../data/navigation.js";
 import { calendar } from "../../data/preferences.js";
@@ -67,9 +69,12 @@ export class AlertsPage {
     );
     list.update(shown, `${address.query} ${this.#filter.text}`);
     this.#followDetails();
+    const selected = [...list.selected];
+    const hasOwn = store.permission.own(selected).length > 0;
     const actions = [
-      store.canAcknowledge && button("Acknowledge", () => this.#acknowledge()),
-      store.canWrite && button("Silence", () => this.#silence()),
+      hasOwn && store.canAcknowledge && button("Acknowledge", () => this.#acknowledge()),
+      hasOwn && button("Silence", () => this.#silence()),
+      noteIfForeign(selected),
     ];
     return [
       headline(),
@@ -123,17 +128,18 @@ export class AlertsPage {
 
   #silence() {
     const { targets } = this.#list;
-    if (store.canWrite && targets.length) navigate(silenceLink(targets));
+    if (store.permission.own(targets).length) navigate(silenceLink(targets));
+    else if (targets.length) showToast(store.permission.explanation);
   }
 
   #acknowledge(targets = this.#list.targets) {
-    if (!store.canAcknowledge || targets.length === 0) return;
+    if (!store.has("ack") || targets.length === 0) return;
     acknowledge(targets);
     this.#list.selected.clear();
   }
 
   #extend() {
     const silences = unique(this.#list.targets.flatMap((alert) => alert.silences.slice(0, 1)));
-    if (store.canWrite && silences.length) extendSilences(silences, HOUR);
+    if (silences.length) extendSilences(silences, HOUR);
   }
 }

@@ -41,7 +41,7 @@ function silenceBox(silence) {
     silence.raw.comment !== "Acknowledged" && h("p.soft", linkedText(silence.raw.comment)),
     h(
       "div.actions",
-      store.canWrite && [
+      store.canChange([silence]) && [
         textButton("Extend", (event) => openMenu(event, "Extend", () => extendMenu([silence]))),
         textButton("Expire", () => expireSilences([silence])),
       ],

@@ -9,9 +9,9 @@ import { address, changeQuery, chosenInQuery, navigate } from "../../data/naviga
 import { changeSettings, settings } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
+import { writeSelector } from "../../filter/matcher.js";
 import { parseFilter } from "../../filter/parse.js";
 import { frequentNames } from "../../filter/suggest.js";
-import { writeFilter } from "../../filter/terms.js";
 import { withQuery } from "../../model/address.js";
 import { STATES } from "../../model/alert.js";
 import { groupingOfQuery, groupingValues, stateParameter } from "../../model/alert-query.js";
@@ -79,11 +79,12 @@ export function silenceTheseButton(typed, shown) {
   const { on } = filterTerms();
   const terms = [...on, ...parseFilter(typed)];
   const isOfLabels = terms.every(({ kind }) => kind === "label");
+  const own = on.length ? store.permission.forOneSilence(shown) : [];
   const link = () =>
-    isOfLabels ? withQuery("#/silences/new", { filter: writeFilter(terms) }) : silenceLink(shown);
-  return (
-    store.canWrite && on.length > 0 && shown.length > 0 && button("Silence these", () => navigate(link()))
-  );
+    isOfLabels
+      ? withQuery("#/silences/new", { filter: writeSelector(store.permission.pin(terms, own)) })
+      : silenceLink(own);
+  return own.length > 0 && button("Silence these", () => navigate(link()));
 }
 
 /**

@@ -1,6 +1,11 @@
 // One group on the page of a receiver.
 
-import { acknowledgeButton, linkButtons, silenceButton } from "../../components/alert-buttons.js";
+import {
+  acknowledgeButton,
+  linkButtons,
+  noteIfForeign,
+  silenceButton,
+} from "../../components/alert-buttons.js";
 import { ageText } from "../../components/content.js";
 import { icon } from "../../components/controls.js";
 import { shortTitle, wholeLine } from "../../components/line.js";
@@ -11,7 +16,7 @@ import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { equalMatchers, writeSelector } from "../../filter/matcher.js";
 import { unique } from "../../model/collections.js";
-import { nextEscalation } from "../../model/explain.js";
+import { describePlace, nextEscalation } from "../../model/explain.js";
 import { unacknowledged } from "../../model/groups.js";
 import { textsOf } from "../../model/lines.js";
 import { recipientIn } from "../../model/sent.js";
@@ -77,9 +82,10 @@ export function sentGroupView(group, receiver, lines) {
     h(
       "div.actions.handle",
       acknowledgeButton(alerts, { class: [alerts[0]?.isUrgent && "main"] }),
-      alerts.length > 0 && silenceButton(alerts),
+      silenceButton(alerts),
       linkButtons(first.annotations),
     ),
+    noteIfForeign(alerts),
     h(
       "ul.standing",
       standingOf(group, receiver).map(
@@ -98,7 +104,7 @@ export function sentGroupView(group, receiver, lines) {
 function standingOf({ alerts, stories, state, sentAt }, receiver) {
   const open = unacknowledged(alerts).length;
   const held = alerts.filter(({ condition }) => condition !== "firing");
-  const failed = state && recipientIn(state, receiver)?.failed;
+  const { failed, place } = (state && recipientIn(state, receiver)) ?? {};
   const escalation = open > 0 && nextEscalation([state], calendar);
   const rest = held.some(({ acknowledgement }) => acknowledgement)
     ? `${formatNumber(open)} ${open === 1 ? "is" : "are"} not acknowledged`
@@ -123,6 +129,7 @@ function standingOf({ alerts, stories, state, sentAt }, receiver) {
       failed && `Failing since ${calendar.moment(failed.since ?? failed.at)}: ${failed.error}`,
       "bad",
     ],
+    [icon("waiting"), place && `A message ${describePlace(place, calendar)}.`],
     sentAt
       ? [icon("done"), ["Last sent ", ageText(sentAt, " ago"), "."]]
       : [icon("minus"), state && !failed && `Not sent to ${receiver} so far.`],

@@ -8,6 +8,7 @@ import { h } from "../../dom/h.js";
 import { focusOn } from "../../dom/render.js";
 import { parseRepetition } from "../../model/silence.js";
 import { endPresets } from "../../model/silence-draft.js";
+import { presetsWithin } from "../../model/silence-policy.js";
 import { MINUTE, writeDuration } from "../../text/duration.js";
 import { capitalize, joinPresent } from "../../text/words.js";
 
@@ -15,9 +16,14 @@ const DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 /** @param {SilenceDraft} draft */
 export function presetButtons(draft) {
+  const presets = presetsWithin(
+    endPresets(calendar),
+    store.longestFor(draft.matchers),
+    draft.period(now()).from,
+  );
   return h(
     "div.presets.ends",
-    endPresets(calendar).map(([end, label]) =>
+    presets.map(([end, label]) =>
       button(label, () => Object.assign(draft, { end }), { "aria-pressed": end === draft.end }),
     ),
   );
@@ -89,16 +95,18 @@ function scheduleFields(draft) {
     const chosen = DAYS.filter((day) => days.includes(day) !== (day === toggled)).join();
     draft.setAnnotation("amserver_repeat", chosen && `${chosen} ${days.length ? zone : calendar.zoneName}`);
   };
+  const mayRepeat = store.longestFor(draft.matchers) === Infinity;
   return h(
     "div.schedule",
-    h(
-      "div.presets",
-      { role: "group", "aria-label": "Repeat on" },
-      h("span", "Repeat on"),
-      DAYS.map((day) =>
-        button(capitalize(day), () => toggleDay(day), { "aria-pressed": days.includes(day) }),
+    (mayRepeat || days.length > 0) &&
+      h(
+        "div.presets",
+        { role: "group", "aria-label": "Repeat on" },
+        h("span", "Repeat on"),
+        DAYS.map((day) =>
+          button(capitalize(day), () => toggleDay(day), { "aria-pressed": days.includes(day) }),
+        ),
       ),
-    ),
     h(
       "label",
       h("input", {
@@ -114,8 +122,9 @@ function scheduleFields(draft) {
 /**
  * @param {SilenceDraft} draft
  * @param {(id: string) => Props} field
+ * @param {Child} notes about the comment
  */
-export function reasonFields(draft, field) {
+export function reasonFields(draft, field, notes) {
   /** @param {string} text */
   const useTemplate = (text) => {
     draft.comment = joinPresent([draft.comment, text], "\n");
@@ -131,6 +140,7 @@ export function reasonFields(draft, field) {
         ...bindText(draft, "comment"),
       }),
     ),
+    notes,
     settings.commentTemplates.length > 0 &&
       h(
         "div.presets",

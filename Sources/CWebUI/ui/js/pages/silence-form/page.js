@@ -13,18 +13,21 @@ import { h } from "../../dom/h.js";
 import { isPhone } from "../../dom/layout.js";
 import { focusOn } from "../../dom/render.js";
 import { SilenceDraft } from "../../model/silence-draft.js";
-import { formatDuration } from "../../text/duration.js";
+import { longestDuration } from "../../model/silence-policy.js";
+import { isoTime } from "../../text/calendar.js";
+import { formatDuration, SECOND } from "../../text/duration.js";
 import { messageOf } from "../../text/words.js";
 import { withSilence } from "../silences/lookup.js";
 import { annotationFields, presetButtons, reasonFields, timeFields } from "./fields.js";
 import { SilencePreview } from "./preview.js";
+import { objectionNotes, objectionsTo, obstaclesTo } from "./rules.js";
 import { ScopeFields } from "./scope.js";
 
 /** @implements {Page} */
 export class SilenceFormPage {
   title = address.id ? "Edit silence" : "New silence";
   /** @type {SilenceDraft | undefined} */
-  #draft = address.id ? undefined : SilenceDraft.fromLink(address.query, settings);
+  #draft;
   /** @type {ScopeFields | undefined} */
   #scope;
   #preview = new SilencePreview();
@@ -33,11 +36,14 @@ export class SilenceFormPage {
   #refusal = "";
 
   view() {
-    if (!store.canWrite)
+    if (store.server.readOnly)
       return pageHead("This server is read-only", "Silences cannot be created or changed here.");
+    if (!store.canWrite) return pageHead(this.title, store.permission.explanation);
+    if (!address.id) this.#draft ??= SilenceDraft.fromLink(address.query, settingsWithinPolicy());
     if (this.#draft) return this.#form(this.#draft);
     return withSilence((silence) => {
-      this.#draft = SilenceDraft.fromSilence(silence, settings);
+      if (!store.canChange([silence])) return pageHead(this.title, store.permission.explanation);
+      this.#draft = SilenceDraft.fromSilence(silence, settingsWithinPolicy());
       return this.#form(this.#draft);
     });
   }
@@ -45,7 +51,7 @@ export class SilenceFormPage {
   /** @param {SilenceDraft} draft */
   #form(draft) {
     draft.createdBy = store.server.user || draft.createdBy;
-    const problems = this.#wasSubmitted ? draft.problems(now()) : {};
+    const problems = this.#wasSubmitted ? obstaclesTo(draft) : {};
     const { from, to } = draft.period(now());
     /** @param {string} id */
     const field = (id) => ({
@@ -55,12 +61,15 @@ export class SilenceFormPage {
     });
     this.#scope ??= new ScopeFields(draft);
     const preview = this.#preview.view(draft);
-    const [what, why] = [this.#scope.view(field), reasonFields(draft, field)];
+    const objections = objectionsTo(draft);
+    const what = [this.#scope.view(field), objectionNotes(objections, "matchers")];
+    const howLong = [presetButtons(draft), objectionNotes(objections, "duration")];
+    const why = reasonFields(draft, field, objectionNotes(objections, "comment"));
     const [times, annotations] = [timeFields(draft, field), annotationFields(draft, field)];
     // On a phone, what is required comes before all else.
     const parts = isPhone()
-      ? { What: what, "How long": presetButtons(draft), Why: why, More: [times, annotations] }
-      : { What: what, "How long": [presetButtons(draft), times], Why: [why, annotations] };
+      ? { What: what, "How long": howLong, Why: why, More: [times, annotations] }
+      : { What: what, "How long": [howLong, times], Why: [why, annotations] };
     return [
       pageHead(draft.id ? "Edit silence" : "New silence"),
       h(
@@ -122,7 +131,7 @@ export class SilenceFormPage {
     event.preventDefault();
     this.#wasSubmitted = true;
     this.#refusal = "";
-    if (Object.keys(draft.problems(now())).length === 0) {
+    if (Object.keys(obstaclesTo(draft)).length === 0) {
       this.#isSaving = true;
       this.#refusal = await save(draft).then(() => "", messageOf);
       this.#isSaving = false;
@@ -130,6 +139,12 @@ export class SilenceFormPage {
     focusOn("problems");
   }
 }
+
+/** The form does not begin with a duration that the policy refuses. */
+const settingsWithinPolicy = () => ({
+  ...settings,
+  silenceDuration: Math.min(settings.silenceDuration, longestDuration(store.policy) / SECOND),
+});
 
 function cancelForm() {
   if (hasNavigated) history.back();
@@ -144,6 +159,9 @@ async function save(draft) {
     throw new Error("It has expired meanwhile. Save again to create a new silence in its place.");
   }
   const silence = draft.toApi(now());
+  const latest = store.latestEndOf({ startsAt: Date.parse(silence.startsAt), matchers: draft.matchers });
+  // The longest duration, chosen for a silence that has begun, must not fail on a difference of the clocks.
+  if (typeof draft.end === "string") silence.endsAt = isoTime(Math.min(Date.parse(silence.endsAt), latest));
   const { id, undo } = await saveSilence(silence);
   if (!draft.id) changeSettings({ creator: silence.createdBy });
   await connection.refresh();

@@ -7,7 +7,7 @@ import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { isPhone } from "../../dom/layout.js";
 import { equalMatchers, labelsTest } from "../../filter/matcher.js";
-import { areSameMatchers, describeReach, scopesOf } from "../../model/silence-scope.js";
+import { areSameMatchers, describeReach } from "../../model/silence-scope.js";
 import { matcherFields } from "./matchers.js";
 
 /** On a phone, more chips than these would push the comment off the first screen. */
@@ -35,6 +35,8 @@ export class ScopeFields {
     if (this.#alert && refused.length === 0) draft.choose(matchers, this.#alert.labels);
     if (matchers.length === 0 || refused.length) this.#detail = "rows";
     else this.#detail = isPhone() && draft.rows.length > FEW_CHIPS ? "summary" : "chips";
+    if (matchers.length === 0)
+      draft.rows.unshift(...store.permission.firstMatchers.map((matcher) => ({ ...matcher, enabled: true })));
   }
 
   /** @param {(id: string) => Props} field */
@@ -55,7 +57,7 @@ export class ScopeFields {
   #choice() {
     const alert = this.#alert;
     if (!alert) return null;
-    const scopes = scopesOf(alert, store.routes);
+    const scopes = store.permission.choices(alert, store.routes);
     const fitting = scopes.filter(({ matchers }) => areSameMatchers(matchers, this.#draft.matchers));
     const chosen = fitting.find(({ id }) => id === this.#chosen) ?? fitting[0];
     return choice(

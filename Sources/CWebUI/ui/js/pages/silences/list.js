@@ -10,6 +10,7 @@ import {
   importSilences,
   silencesAsJson,
 } from "../../actions/silences.js";
+import { permissionNote } from "../../components/alert-buttons.js";
 import { emptyState, pageHead, pendingNote } from "../../components/content.js";
 import { button, choice, selectionBar, textButton } from "../../components/controls.js";
 import { menuButton } from "../../components/dialog.js";
@@ -25,7 +26,7 @@ import { VirtualList } from "../../dom/virtual-list.js";
 import { clamp, memoize, toggleAll } from "../../model/collections.js";
 import { Silence } from "../../model/silence.js";
 import { formatDuration, HOUR, SECOND, WEEK } from "../../text/duration.js";
-import { capitalize, formatNumber, plural } from "../../text/words.js";
+import { capitalize, formatNumber, joinPresent, plural } from "../../text/words.js";
 import { silenceRow, silenceRowHeight } from "./row.js";
 
 /** @type {Record<string, (a: Silence, b: Silence) => number>} */
@@ -112,7 +113,13 @@ export class SilencesPage {
     const nextEnd = store.silences.reduce((end, silence) => Math.min(end, silence.endsAt), Infinity);
     return pageHead(
       silenced ? `${plural(silenced, "alert")} silenced` : "No alerts are silenced",
-      nextEnd < Infinity && `The next silence ends in ${formatDuration(nextEnd - now())}.`,
+      joinPresent(
+        [
+          nextEnd < Infinity && `The next silence ends in ${formatDuration(nextEnd - now())}.`,
+          !store.permission.allows([]) && store.permission.explanation,
+        ],
+        " ",
+      ),
       [
         button("Select all", () => this.#selectAll()),
         store.canWrite && [
@@ -179,7 +186,7 @@ export class SilencesPage {
     const targets = this.#selected.length
       ? this.#selected
       : this.#list.items.filter(({ id }) => id === this.#marks.cursor);
-    if (store.canWrite && targets.length && targets[0].state !== "expired") extendSilences(targets, HOUR);
+    if (targets.length && targets[0].state !== "expired") extendSilences(targets, HOUR);
   }
 }
 
@@ -202,13 +209,13 @@ async function fetchExpired() {
  * @param {string} tab
  */
 function bulkActions(silences, tab) {
+  const changes = [
+    menuButton("Extend", () => extendMenu(silences)),
+    button("Expire", () => expireSilences(silences)),
+    button("Comment", () => changeComments(silences)),
+  ];
   return [
-    store.canWrite &&
-      tab !== "expired" && [
-        menuButton("Extend", () => extendMenu(silences)),
-        button("Expire", () => expireSilences(silences)),
-        button("Comment", () => changeComments(silences)),
-      ],
+    tab !== "expired" && (store.canChange(silences) ? changes : permissionNote()),
     menuButton("Copy", () => copySilencesMenu(silences)),
     button("Export", () => downloadJson("silences.json", silencesAsJson(silences))),
   ];

@@ -77,7 +77,7 @@ export function silenceRow(silence, props, marks, isTabStop) {
  * @param {Props} [props]
  */
 export function silenceButtons(silence, props) {
-  if (!store.canWrite) return null;
+  if (!store.canChange([silence])) return null;
   const editing = { href: `#/silences/${silence.id}/edit`, ...props };
   if (silence.state === "expired") return h("a.button", editing, "Recreate");
   return [

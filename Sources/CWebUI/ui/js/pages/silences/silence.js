@@ -1,6 +1,7 @@
 // One silence: what it holds, what it would have matched, and who changed it.
 
 import { copySilencesMenu, extendSilences } from "../../actions/silences.js";
+import { permissionNote } from "../../components/alert-buttons.js";
 import { linkedText, matcherChips, pageHead, pairs, timeline } from "../../components/content.js";
 import { menuButton } from "../../components/dialog.js";
 import { alertLines } from "../../components/line.js";
@@ -31,7 +32,7 @@ export class SilencePage {
   shortcuts = {
     e: () => {
       const silence = store.silencesById.get(address.id);
-      if (silence && store.canWrite) extendSilences([silence], HOUR);
+      if (silence) extendSilences([silence], HOUR);
     },
     Escape: () => navigate("#/silences"),
   };
@@ -39,7 +40,7 @@ export class SilencePage {
   view() {
     return withSilence((silence) => [
       pageHead(heading(silence), scheduleNote(silence), [
-        silenceButtons(silence),
+        silenceButtons(silence) ?? permissionNote(),
         menuButton("Copy", () => copySilencesMenu([silence])),
       ]),
       h(

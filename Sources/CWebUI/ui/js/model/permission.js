@@ -1,0 +1,163 @@
+// Which alerts and silences the user may act on, and how a silence must look for that. The server decides in
+// the end, so whatever cannot be judged here counts as allowed.
+
+import { labelValue, matcherFromApi, oneOf, writeMatcher } from "../filter/matcher.js";
+import { listWords } from "../text/words.js";
+import { unique } from "./collections.js";
+import { LabelLimit, pinnedValues } from "./pins.js";
+import { scopesOf } from "./silence-scope.js";
+
+/** @typedef {LabelLimit[]} Grant without limits, it allows every silence */
+
+export class Permission {
+  #isReadOnly;
+  #grants;
+  #overrides;
+
+  /** @param {Pick<ApiBootstrap, "readOnly" | "can" | "confinedTo">} server */
+  constructor({ readOnly, can = ["silence"], confinedTo }) {
+    /** @param {"silence" | "override"} right */
+    const grantsOf = (right) =>
+      (readOnly || !can.includes(right) ? [] : (confinedTo?.[right] ?? [{ matchers: [] }])).map(
+        ({ matchers }) => matchers.map((matcher) => new LabelLimit(matcherFromApi(matcher))),
+      );
+    this.#isReadOnly = readOnly;
+    this.#grants = grantsOf("silence");
+    this.#overrides = grantsOf("override");
+  }
+
+  get allowsAny() {
+    return this.#grants.length > 0;
+  }
+
+  /** What stands in the place of actions that are not offered. */
+  get explanation() {
+    if (this.#isReadOnly) return "This server is read-only.";
+    if (!this.allowsAny) return "You may look, but not silence or acknowledge.";
+    const labels = this.#grants.map(describeGrant).join(", or with ");
+    return `You may silence and acknowledge only alerts with ${labels}.`;
+  }
+
+  /**
+   * Whether the user may create, change and expire such a silence.
+   * @param {Matcher[]} matchers
+   */
+  allows(matchers) {
+    return liesWithin(this.#grants, matchers);
+  }
+
+  /**
+   * Whether the policy does not apply to such a silence.
+   * @param {Matcher[]} matchers
+   */
+  overrides(matchers) {
+    return liesWithin(this.#overrides, matchers);
+  }
+
+  /**
+   * Those that the user may silence and acknowledge.
+   * @template {{labels: Labels}} T
+   * @param {T[]} alerts
+   */
+  own(alerts) {
+    return alerts.filter(({ labels }) => this.#grants.some((grant) => grantCovers(grant, labels)));
+  }
+
+  /**
+   * The most of them that one silence may hold: one grant must allow all of it.
+   * @template {{labels: Labels}} T
+   * @param {T[]} alerts
+   */
+  forOneSilence(alerts) {
+    return this.#grants
+      .map((grant) => alerts.filter(({ labels }) => grantCovers(grant, labels)))
+      .reduce((most, some) => (some.length > most.length ? some : most), []);
+  }
+
+  /**
+   * Divides the user's own alerts so that the labels which each part has in common pin those of a grant.
+   * @template {{labels: Labels}} T
+   * @param {T[]} alerts
+   */
+  divide(alerts) {
+    const parts = Map.groupBy(this.own(alerts), ({ labels }) =>
+      JSON.stringify(this.#grantOf([{ labels }]).map(({ name }) => [name, labels[name]])),
+    );
+    return [...parts.values()];
+  }
+
+  /**
+   * Narrows matchers to the values that these alerts have, in the labels that a grant wants pinned.
+   * @param {Matcher[]} matchers
+   * @param {{labels: Labels}[]} alerts
+   */
+  pin(matchers, alerts) {
+    if (this.allows(matchers)) return matchers;
+    const missing = unpinnedLabels(this.#grantOf(alerts), matchers);
+    return [
+      ...matchers.filter(({ name }) => !missing.includes(name)),
+      ...missing.map((name) => oneOf(name, unique(alerts.map(({ labels }) => labels[name])).sort())),
+    ];
+  }
+
+  /**
+   * The form's choices for a silence that starts from an alert.
+   * @param {Alert} alert
+   * @param {ApiRoute[]} routes by id
+   */
+  choices(alert, routes) {
+    return scopesOf(alert, routes).map((one) => ({ ...one, matchers: this.pin(one.matchers, [alert]) }));
+  }
+
+  /**
+   * What an empty form begins with. A value stays empty if the grant does not list any.
+   * @returns {Matcher[]}
+   */
+  get firstMatchers() {
+    return (this.#grants[0] ?? []).map(({ name, matcher }) =>
+      pinnedValues(matcher) ? matcher : oneOf(name, [""]),
+    );
+  }
+
+  /**
+   * Names the labels that are missing for the nearest grant. Empty if the silence is allowed.
+   * @param {Matcher[]} matchers
+   */
+  refusal(matchers) {
+    if (this.allows(matchers)) return "";
+    const [missing] = this.#grants
+      .map((grant) => unpinnedLabels(grant, matchers))
+      .sort((a, b) => a.length - b.length);
+    if (!missing) return this.explanation;
+    return `${this.explanation} Set ${listWords(missing)} to such a value, or to a list like a|b.`;
+  }
+
+  /** @param {{labels: Labels}[]} alerts */
+  #grantOf(alerts) {
+    const covers = (/** @type {Grant} */ grant) => alerts.every(({ labels }) => grantCovers(grant, labels));
+    return (alerts.length > 0 && this.#grants.find(covers)) || [];
+  }
+}
+
+/**
+ * @param {Grant[]} grants
+ * @param {Matcher[]} matchers
+ */
+const liesWithin = (grants, matchers) =>
+  grants.some((grant) => grant.every((limit) => limit.isPinnedBy(matchers)));
+
+/**
+ * @param {Grant} grant
+ * @param {Labels} labels
+ */
+const grantCovers = (grant, labels) => grant.every((limit) => limit.accepts(labelValue(labels, limit.name)));
+
+/**
+ * @param {Grant} grant
+ * @param {Matcher[]} matchers
+ */
+const unpinnedLabels = (grant, matchers) =>
+  unique(grant.filter((limit) => !limit.isPinnedBy(matchers)).map(({ name }) => name));
+
+/** @param {Grant} grant */
+const describeGrant = (grant) => listWords(grant.map(({ matcher }) => writeMatcher(matcher)));

@@ -1,0 +1,63 @@
+// Which values a silence pins a label to, as the server judges it for rights and for the policy.
+
+import { isNegative, isRegex } from "../filter/matcher.js";
+import { compileRegex } from "../filter/regex.js";
+
+const MOST_PINNED = 256;
+/** One value of a list: characters that stand for themselves, and escaped signs. */
+const LITERAL = String.raw`(?:[^\\^$.*+?()[\]{}|]|\\[^\w])*`;
+const LITERAL_LIST = new RegExp(`^${LITERAL}(?:\\|${LITERAL})*$`);
+
+/**
+ * The only values that a matcher accepts. Null if it does not pin its label. An empty list if only the server
+ * can tell, as of `db-[12]`: no test fails on that, so the server decides.
+ * @param {Matcher} matcher
+ * @returns {string[] | null}
+ */
+export function pinnedValues(matcher) {
+  if (isNegative(matcher)) return null;
+  if (!isRegex(matcher)) return matcher.value ? [matcher.value] : null;
+  const list = matcher.value.replace(/^\((?:\?:)?([^()]*)\)$/, "$1");
+  if (!LITERAL_LIST.test(list))
+    return /[.*+]/.test(list.replace(/\\Q.*?(?:\\E|$)|\\.|\[(?:\\.|[^\]])*\]/gs, "")) ? null : [];
+  const written = `${list}|`.match(/(?:\\.|[^\\|])*\|/gs) ?? [];
+  const values = new Set(written.map((text) => text.slice(0, -1).replace(/\\(.)/gs, "$1")));
+  return values.has("") || values.size > MOST_PINNED ? null : [...values];
+}
+
+/**
+ * Null if the browser cannot compile a pattern, or might read it otherwise than the server.
+ * @param {string} pattern
+ * @param {boolean} anchored
+ */
+export function reliableRegex(pattern, anchored) {
+  const regex = compileRegex(pattern, { anchored });
+  const needsUnicode = /\\[pP]|\\x\{/.test(pattern);
+  return pattern.includes("[:^") || (needsUnicode && !regex?.unicode) ? null : regex;
+}
+
+/** One matcher of a grant. */
+export class LabelLimit {
+  /** @param {Matcher} matcher */
+  constructor(matcher) {
+    this.matcher = matcher;
+    this.name = matcher.name;
+    this.regex = isRegex(matcher) ? reliableRegex(matcher.value, true) : undefined;
+  }
+
+  /**
+   * Whether a silence may pin the label to this value.
+   * @param {string} value
+   */
+  accepts(value) {
+    if (value === "" || this.regex === null) return value !== "";
+    return (this.regex?.test(value) ?? value === this.matcher.value) !== isNegative(this.matcher);
+  }
+
+  /** @param {Matcher[]} matchers */
+  isPinnedBy(matchers) {
+    return matchers.some(
+      (one) => one.name === this.name && pinnedValues(one)?.every((value) => this.accepts(value)),
+    );
+  }
+}
