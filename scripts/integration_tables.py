@@ -65,7 +65,6 @@ class Declarations:
 
     def __init__(self):
         self.properties, self.initial, self.fields, self.kinds = {}, {}, {}, {}
-        self.pauses = {}
         for folder in ["AMConfig", "AMNotify"]:
             for path in sorted((ROOT / "Sources" / folder).rglob("*.swift")):
                 self.read(path.read_text())
@@ -83,8 +82,6 @@ class Declarations:
         kind = re.search(r'static let kind = "(\w+)"', body)
         if kind:
             self.kinds[kind[1]] = name
-        if pause := re.search(r"static let defaultPause = GoDuration\.milliseconds\(([\d_]+)\)", body):
-            self.pauses[name] = int(pause[1])
         comment = []
         for line in body.split("\n"):
             found = re.match(indent + r"(?:package )?var (\w+)(?:: ([^=]+?))?(?: = (.*))?$", line)
@@ -213,8 +210,6 @@ class Page:
         if heading not in SHARED.values() and "." not in heading:
             if not any(row.startswith("| `timeout` ") for row in rows):
                 rows.append("| `timeout` | duration | `0s` | [See above](#timeouts). |")
-            if pause := self.declarations.pauses.get(name):
-                rows.append(f"| `pause` | duration | `{pause / 1000:g}s` | [See above](#pause). |")
         print(f"\n| `{heading}` | type | default | meaning |\n| --- | --- | --- | --- |")
         print("\n".join(rows))
         for type_name, anchor in inner.items():
