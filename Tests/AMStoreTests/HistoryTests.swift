@@ -277,12 +277,12 @@ import Testing
         #expect(annotations == [kept, kept, [:]])
     }
 
-    @Test(arguments: [(1, 1_798_241_400), (2, 1_798_254_175)])
-    func `a folder of an earlier format opens whole and takes new records`(format: Int, writtenAt: Int64)
+    @Test(arguments: [("storage/history-1", 1_798_241_400), ("storage/history-2", 1_798_254_175)])
+    func `a folder of an earlier format opens whole and takes new records`(saved: String, writtenAt: Int64)
         throws
     {
         for name in ["amserver.db", "history.db"] {
-            folder.write(name, try VectorFile.read("storage/history-\(format)/" + name))
+            folder.write(name, try VectorFile.read("\(saved)/\(name)"))
         }
         let then = Timestamp(seconds: writtenAt)
         let old = ["expired by ops", "created by ops", "db failed", "db delivered", "db1", "loaded"]
