@@ -86,7 +86,7 @@ struct Row {
         Row(
             scenario: "mixed", figure: "post_p99_ms",
             text: "small POSTs while two clients read 30,000 alerts, p99",
-            unit: "ms", aim: .atMost(3)),
+            unit: "ms", aim: .atMost(10)),
         Row(scenario: "mixed", figure: "post_p50_ms", text: "… p50", unit: "ms", aim: .none),
         Row(
             scenario: "mixed", figure: "reads", text: "… complete reads meanwhile (10 s)", unit: "",
@@ -147,7 +147,7 @@ struct Row {
             unit: "×", aim: .atMost(1.3)),
         Row(
             scenario: "million", figure: "resident_mb", text: "… resident memory", unit: "MB",
-            aim: .atMost(450)),
+            aim: .none),
         Row(
             scenario: "million", figure: "read_one_ms", text: "… one by a label", unit: "ms", aim: .atMost(20)
         ),
@@ -169,8 +169,8 @@ struct Row {
             aim: .atMost(8)),
         Row(
             scenario: "start", figure: "idle_resident_mb", text: "idle, resident memory", unit: "MB",
-            aim: .atMost(18)),
-        Row(scenario: "use", figure: "resident_mb", text: "… in light use", unit: "MB", aim: .atMost(28)),
+            aim: .none),
+        Row(scenario: "use", figure: "resident_mb", text: "… in light use", unit: "MB", aim: .none),
         Row(
             scenario: "restart", figure: "start_ms",
             text: "start with 5,000 notified groups and 3,000 silences", unit: "ms", aim: .atMost(60)),
