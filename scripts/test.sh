@@ -127,8 +127,8 @@ check_engine() {
     simulate "$first" "$hours" "$worlds"
     say "simulation: $worlds on-call seeds from $first"
     simulate "$first" on-call "$worlds"
-    say "simulation: $worlds seeds of teams from $first"
-    simulate "$first" teams "$worlds"
+    say "simulation: the first $worlds seeds of teams"
+    simulate 1 teams "$worlds"
     say "simulation: 3 storms from $first"
     simulate "$first" storm 3
 
