@@ -38,11 +38,13 @@ final class Server: Sendable {
         let configuration = try file.loadFirst()
         let external = try ExternalURL.determine(
             options.externalURL, listen: options.listenAddresses.first ?? ":9093")
+        let ackBaseURL = try ExternalURL.baseOfLinks(options.ackURL, external: external.url)
         let interface = try InterfaceSetup(options, zones: zones)
         let accessControl = try WebAccessControl.start(options, log: log)
         let access = try AccessSetup(options, features, accessControl, log: log)
         let services = Services(
-            options, features, sink, zones, externalURL: external.url, started: started)
+            options, features, sink, zones, externalURL: external.url, ackBaseURL: ackBaseURL,
+            started: started)
         let listener = try HTTPServerConfiguration(services, accessControl)
 
         // Then the engine, which notifies from here on.

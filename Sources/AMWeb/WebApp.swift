@@ -48,6 +48,8 @@ package struct WebOptions: Sendable {
     package var namesGroups = false
     /// Whether `--web.ack-key-file` is given.
     package var hasAckLinks = false
+    /// The base of signed links, without a slash at its end: `--web.ack-url`, or else the external URL.
+    package var ackBaseURL = ""
     /// The feature `alert-names-in-metrics`.
     package var namesAlerts = false
     /// The value of `--alerts.per-alertname-limit`.

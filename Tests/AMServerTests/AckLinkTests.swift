@@ -29,6 +29,22 @@ import Testing
         #expect(try await Self.link(node, receiver) == nil)
     }
 
+    @Test func `links have the base of --web.ack-url, and are served below the route prefix`() async throws {
+        let receiver = try TestReceiver()
+        let node = try Self.node(receiver, ["--web.ack-url=https://ack.example.org/pager/"])
+        defer { node.server.stop() }
+        let link = try #require(try await Self.link(node, receiver))
+        #expect(link.hasPrefix("https://ack.example.org/pager/ack/"))
+        #expect(try await node.send("POST", "/ack/\(link.suffix(56))").status == 200)
+    }
+
+    @Test(arguments: [
+        "ack.example.org", "ftp://a", "https://", "https://a/?b", "https://a/#b", "http://a/b c",
+    ])
+    func `a base to which no path can be added is refused`(_ given: String) {
+        #expect(throws: StartFailure.self) { try ExternalURL.baseOfLinks(given, external: "http://am") }
+    }
+
     @Test func `export-state counts the acknowledgements that would become silences`() async throws {
         let receiver = try TestReceiver()
         let node = try Self.node(receiver)

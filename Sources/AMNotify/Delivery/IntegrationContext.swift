@@ -10,6 +10,8 @@ package struct IntegrationContext: Sendable {
     package var readFile: @Sendable (String) async -> Result<[UInt8], TextFailure>
     /// The server's address for users, `--web.external-url`.
     package var externalURL: String
+    /// The base of signed links: `--web.ack-url`, or else `externalURL`.
+    package var ackBaseURL: String
     /// `Alertmanager/VERSION`.
     package var userAgent: String
     /// The time that is left for this attempt. Unit: milliseconds.
@@ -62,6 +64,7 @@ package struct IntegrationContext: Sendable {
         // Editors and shells put a byte-order mark in front of keys, or write them as UTF-16.
         self.readFile = { await readFile($0).map(FileText.unmarked) }
         self.externalURL = externalURL
+        ackBaseURL = externalURL
         self.userAgent = userAgent
         self.millisecondsLeft = millisecondsLeft
         self.log = log

@@ -79,7 +79,7 @@ extension LoadedConfiguration {
         }
         var notification = notification
         if let keys = settings.ackKeys, let link = AckLink(notification, sentAt: context.machine.now()) {
-            notification.ackURL = context.externalURL + AckLink.path + keys.token(for: link)
+            notification.ackURL = context.ackBaseURL + AckLink.path + keys.token(for: link)
         }
         if !notification.routeLabels.isEmpty {
             let group = RouteLabels.Group(

@@ -25,6 +25,7 @@ struct ServerOptions {
     var webConfigFile = ""
     var accessFile = ""
     var ackKeyFile = ""
+    var ackURL = ""
     /// Whether `--web.ui-path` was given: see `DebianFlags`.
     var namesUIPath = false
     var externalURL = ""
@@ -180,6 +181,10 @@ extension ServerOptions {
             .string(
                 "web.ack-key-file", \.ackKeyFile,
                 help: "A file with keys, one a line, that sign acknowledgement links for messages."),
+            .string(
+                "web.ack-url", \.ackURL,
+                help: "The URL under which signed links reach this server; by default --web.external-url."
+            ).placeholder("URL"),
             .string(
                 "web.external-url", \.externalURL,
                 help: "The URL under which people reach this server, for links in messages."),

@@ -11,7 +11,8 @@ extension IntegrationContext {
     /// The context in which integrations run on this machine.
     init(
         _ clients: NetworkClients, _ fallbacks: TemplateFallbacks, _ refusedRecipients: RefusedRecipients,
-        externalURL: String, zone: Zone, log: @escaping @Sendable (LogLine) -> Void
+        externalURL: String, ackBaseURL: String? = nil, zone: Zone,
+        log: @escaping @Sendable (LogLine) -> Void
     ) {
         let client = clients.http
         self.init(
@@ -40,6 +41,7 @@ extension IntegrationContext {
                     return generator.next()
                 },
                 pause: { await Tasks.sleep(for: .milliseconds(Int64($0))) }))
+        self.ackBaseURL = ackBaseURL ?? externalURL
         localZone = zone
         noteTemplateFailure = { fallbacks.note($0, $1) }
         noteRefusedRecipient = { refusedRecipients.note($0, $1, $2) }

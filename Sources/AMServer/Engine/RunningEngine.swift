@@ -47,7 +47,7 @@ final class RunningEngine: Sendable {
         refusedRecipients = RefusedRecipients(log: log)
         integrationContext = IntegrationContext(
             clients, fallbacks, refusedRecipients, externalURL: services.externalURL,
-            zone: services.zones.local, log: log)
+            ackBaseURL: services.ackBaseURL, zone: services.zones.local, log: log)
         spans = SpanExporter(send: { clients.http.send($0, completion: $1) }, log: log)
         spans.use(configuration.collector)
         sender = NotificationSender(configurations, in: integrationContext, spans: spans) {

@@ -32,6 +32,19 @@ enum ExternalURL {
         return (url.description, path)
     }
 
+    /// The base of signed links, without a slash at its end.
+    /// - Parameter given: The value of `--web.ack-url`; empty: the external URL is the base.
+    static func baseOfLinks(_ given: String, external: String) throws(StartFailure) -> String {
+        guard !given.isEmpty else { return external }
+        guard let url = try? GoURL(parsing: given), ["http", "https"].contains(url.scheme), !url.host.isEmpty,
+            !given.utf8.contains(where: { "?# ".utf8.contains($0) })
+        else {
+            throw StartFailure(
+                "--web.ack-url must be an http or https URL without a query, not \(Quote.quote(given))")
+        }
+        return try determine(given, listen: "").url
+    }
+
     /// The host name; `localhost` if there is none.
     static func hostName() -> String {
         var bytes = [UInt8](repeating: 0, count: 256)

@@ -10,6 +10,8 @@ final class Services: Sendable {
     let zones: ZoneDatabase
     /// The URL for links, without a slash at its end.
     let externalURL: String
+    /// The base of signed links, without a slash at its end.
+    let ackBaseURL: String
     let started: Now
     let log: @Sendable (LogLine) -> Void
     /// The number of log lines that were dropped because their reader was too slow.
@@ -19,12 +21,13 @@ final class Services: Sendable {
 
     init(
         _ options: ServerOptions, _ features: FeatureFlags, _ sink: LogSink, _ zones: ZoneDatabase,
-        externalURL: String, started: Now
+        externalURL: String, ackBaseURL: String? = nil, started: Now
     ) {
         self.options = options
         self.features = features
         self.zones = zones
         self.externalURL = externalURL
+        self.ackBaseURL = ackBaseURL ?? externalURL
         self.started = started
         log = { sink.write($0) }
         droppedLogLines = sink.droppedLines
