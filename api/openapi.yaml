@@ -287,6 +287,21 @@ paths:
               schema: {$ref: "#/components/schemas/Bootstrap"}
         default: {$ref: "#/components/responses/NotServed"}
 
+  /api/amserver/v1/escalations:
+    get:
+      operationId: listEscalations
+      summary: List whom each route notifies after what time
+      tags: [On-call]
+      x-right: read
+      x-feature: escalations
+      responses:
+        "200":
+          description: The routes with steps, an on-call receiver or `after`, and their receivers.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/EscalationChains"}
+        default: {$ref: "#/components/responses/NotServed"}
+
   /api/amserver/v1/explain:
     get:
       operationId: explainAlerts
@@ -1206,6 +1221,57 @@ components:
     # On-call
 
     EscalationCondition: {enum: [unacknowledged, failed]}
+    EscalationStep:
+      type: object
+      additionalProperties: false
+      required: [receiver, after, if]
+      properties:
+        receiver: {type: string}
+        after: {$ref: "#/components/schemas/Seconds"}
+        if: {$ref: "#/components/schemas/EscalationCondition"}
+    EscalationChains:
+      type: object
+      additionalProperties: false
+      required: [generation, routes, receivers]
+      properties:
+        generation: {$ref: "#/components/schemas/Generation"}
+        routes:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [id, matchers, receiver, repeatInterval, steps]
+            properties:
+              id: {$ref: "#/components/schemas/RouteID"}
+              matchers: {$ref: "#/components/schemas/Matchers", description: With those of the routes above it.}
+              receiver: {type: string}
+              repeatInterval: {$ref: "#/components/schemas/Seconds"}
+              steps: {type: array, items: {$ref: "#/components/schemas/EscalationStep"}}
+        receivers:
+          description: The receivers of these routes and steps, and the members of the on-call ones.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, integrations]
+            properties:
+              name: {type: string}
+              members: {$ref: "#/components/schemas/Names", description: Only of an on-call receiver.}
+              announce: {$ref: "#/components/schemas/Names", description: Only of an on-call receiver.}
+              integrations:
+                type: array
+                items:
+                  type: object
+                  additionalProperties: false
+                  required: [name, index, after, notifyHandover]
+                  properties:
+                    name: {type: string, description: "Its kind, such as `webhook`."}
+                    index: {type: integer, minimum: 0}
+                    after:
+                      $ref: "#/components/schemas/Seconds"
+                      description: Counted from the first notification, or from the step of its receiver.
+                    notifyHandover: {type: boolean}
+                    ackButton: {type: boolean, description: "Left out unless it has `ack_button`."}
     Escalation:
       description: An escalation that is running.
       type: object
@@ -1403,16 +1469,7 @@ components:
         groupWait: {$ref: "#/components/schemas/Seconds"}
         groupInterval: {$ref: "#/components/schemas/Seconds"}
         repeatInterval: {$ref: "#/components/schemas/Seconds"}
-        escalate:
-          type: array
-          items:
-            type: object
-            additionalProperties: false
-            required: [receiver, after, if]
-            properties:
-              receiver: {type: string}
-              after: {$ref: "#/components/schemas/Seconds"}
-              if: {$ref: "#/components/schemas/EscalationCondition"}
+        escalate: {type: array, items: {$ref: "#/components/schemas/EscalationStep"}}
         inherited:
           description: The settings that equal those of the parent.
           type: array

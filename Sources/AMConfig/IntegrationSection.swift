@@ -101,6 +101,8 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
                 notifyMissed: written?.notifyMissed ?? false)
             reference.notifyAcknowledged = written?.notifyAcknowledged ?? false
             reference.notifyResolvedWhenMuted = written?.notifyResolvedWhenMuted ?? false
+            reference.notifyHandover = written?.notifyHandover ?? false
+            reference.after = written?.after ?? .zero
             reference.timeout = written?.timeout ?? .zero
             reference.pause = written?.pause ?? Entry.defaultPause
             if reference.pause > .zero, let destination = section.destination {

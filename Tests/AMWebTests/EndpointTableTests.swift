@@ -83,7 +83,8 @@ struct EndpointTableTests {
 
     @Test func `history and on-call are features only where the server has them`() throws {
         let always = [
-            "ack", "alerts", "explain", "failures", "groups", "inhibitions", "intervals", "preview", "routes",
+            "ack", "alerts", "escalations", "explain", "failures", "groups", "inhibitions", "intervals",
+            "preview", "routes",
             "status", "stream",
         ]
         var plain = try TestServer()

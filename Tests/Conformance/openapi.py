@@ -62,7 +62,7 @@ receivers:
   on_call: [{receivers: [phone-1, phone-2], start: 2026-01-05 09:00, location: Europe/Berlin}]
 - {name: backup, on_call: [{receivers: [phone-2]}]}
 - {name: phone-1, webhook_configs: [{url: 'HOOK/page'}]}
-- {name: phone-2, webhook_configs: [{url: 'HOOK/page'}]}
+- {name: phone-2, webhook_configs: [{url: 'HOOK/page'}, {url: 'HOOK/page', after: 5m}]}
 - {name: chat, labels: {kind: chat}, webhook_configs: [{url: 'HOOK/chat'}]}
 - {name: tickets, webhook_configs: [{url: 'HOOK/refuse'}]}
 - {name: robot, webhook_configs: [{url: 'HOOK/chat', pause: 1h}]}
@@ -215,6 +215,7 @@ def read(node: Client) -> None:
         node.send("GET", V2 + path, 406, Accept="text/html")
     for path in (
         "bootstrap",
+        "escalations",
         "explain",
         "failures",
         "groups",

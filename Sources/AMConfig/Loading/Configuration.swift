@@ -7,7 +7,7 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package let settings: Settings
     /// Shape: in file order.
     package let receivers: [ConfiguredReceiver<Integration>]
-    /// The receivers that a route names. Shape: unique, in file order.
+    /// The receivers that a route names, or that are told of handovers. Shape: unique, in file order.
     package let usedReceivers: [String]
     /// The globs of `templates`, joined with the folder of the file.
     package let templates: [String]

@@ -93,6 +93,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         let rotations = document.rotations(intervals)
         var used: Set<String> = []
         Self.collectReceivers(of: route, rotations, into: &used)
+        let references = document.receivers.map(receiver)
+        used.formUnion(references.reachedByHandovers(of: rotations).map(\.name))
         for index in document.receivers.indices where used.contains(document.receivers[index].name) {
             document.receivers[index].completeForUse()
         }
@@ -106,13 +108,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         var settings = Settings(
             resolveTimeout: (document.global ?? .standard).resolveTimeout, route: route, inhibitRules: rules,
             timeIntervals: intervals,
-            receivers: zip(document.receivers, receivers).map { written, configured in
-                Receiver(
-                    name: written.name,
-                    labels: LabelSet(
-                        written.labels.filter { $0.key != "name" }.map { Label($0.key, $0.value) }),
-                    integrations: configured.integrations.map(\.reference))
-            })
+            receivers: references)
         settings.rotations = rotations
         settings.silencePolicy = document.silencePolicy
         let places = SourceLocations(decoding.document)
@@ -132,6 +128,14 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
                 ownKeys: decoding.ownKeys.filter { $0.place.file == sources.main.path },
                 templates: { [section] in section.templates(of: $0) },
                 print: { [section] in section.print($0) }))
+    }
+
+    /// A receiver as the engine sees it.
+    private func receiver(_ written: ReceiverSettings) -> Receiver {
+        Receiver(
+            name: written.name,
+            labels: LabelSet(written.labels.filter { $0.key != "name" }.map { Label($0.key, $0.value) }),
+            integrations: configured(written).integrations.map(\.reference))
     }
 
     private func configured(_ receiver: ReceiverSettings) -> ConfiguredReceiver<Integration> {

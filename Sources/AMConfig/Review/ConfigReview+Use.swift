@@ -4,7 +4,9 @@ internal import AMText
 extension ConfigReview {
     /// Finds receivers and time intervals that no route names.
     mutating func reviewUse() {
-        var receivers: Set<[UInt8]> = []
+        let announcing = settings.rotations.filter { !$0.announce.isEmpty }
+        var receivers = Set(
+            announcing.flatMap { [$0.name] + $0.members + $0.announce }.map { Array($0.utf8) })
         let shifts = written.document.receivers.flatMap { $0.shifts ?? [] }
         var intervals = Set(shifts.flatMap(\.activeTimeIntervals).map { Array($0.utf8) })
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in

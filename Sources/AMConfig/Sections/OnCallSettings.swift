@@ -127,6 +127,9 @@ extension DocumentSettings {
                 try Self.within(path) { () throws(ConfigError) in try step.check(isOnCall, own: receiver.name)
                 }
             }
+            try Self.within(ConfigPath().key("receivers").index(place).key("announce")) {
+                () throws(ConfigError) in try receiver.checkAnnounce(isOnCall)
+            }
             guard let shifts = receiver.shifts else { continue }
             let path = ConfigPath().key("receivers").index(place).key("on_call")
             if receiver.entries.contains(where: { !$0.isEmpty }) {
@@ -148,7 +151,21 @@ extension DocumentSettings {
     /// The on-call receivers for the engine.
     func rotations(_ intervals: [NamedTimeInterval]) -> [Rotation] {
         receivers.compactMap { receiver in
-            receiver.shifts.map { Rotation(name: receiver.name, shifts: $0.map { $0.shift(intervals) }) }
+            guard let shifts = receiver.shifts else { return nil }
+            var rotation = Rotation(name: receiver.name, shifts: shifts.map { $0.shift(intervals) })
+            rotation.announce = receiver.announce
+            return rotation
+        }
+    }
+}
+
+extension ReceiverSettings {
+    fileprivate func checkAnnounce(_ isOnCall: [[UInt8]: Bool]) throws(ConfigError) {
+        if shifts == nil, !announce.isEmpty { throw ConfigError("announce needs a receiver with on_call") }
+        for (index, name) in announce.enumerated() where isOnCall[Array(name.utf8)] != false {
+            let problem = isOnCall[Array(name.utf8)] == nil ? "undefined" : "on-call"
+            throw ConfigError(
+                "\(problem) receiver \(Quote.quote(name)) used in announce", at: ConfigPath().index(index))
         }
     }
 }

@@ -9,6 +9,8 @@ struct ReceiverSettings: Sendable {
     var entries: [[(any IntegrationSection)?]] = []
     /// `on_call`; nil: it is an ordinary receiver.
     var shifts: [ShiftSettings]?
+    /// `announce`: the receivers that are told of its handovers.
+    var announce: [String] = []
     /// `escalate`: the steps of the routes that have this receiver and none of their own.
     var escalation: [EscalationStep] = []
 
@@ -28,6 +30,7 @@ struct ReceiverSettings: Sendable {
             fields: [
                 Field("name", \.name, .string, print: .always), Field("labels", \.labels, .map(.string)),
                 Field("on_call", \.shifts, .deferred(.nullableList(ShiftSettings.section.type))).own(),
+                Field("announce", \.announce, .list(.string)).own(),
                 Field("escalate", \.escalation, .deferred(.list(EscalationStep.section.type))).own(),
             ]
                 + fields
@@ -59,6 +62,19 @@ struct ReceiverSettings: Sendable {
                 }
             }
         }
+        try checkDelays(catalogue)
+    }
+
+    /// Refuses a receiver that would notify nobody at once. The time of `after` is counted from that.
+    private func checkDelays<Integration>(_ catalogue: IntegrationCatalogue<Integration>) throws(ConfigError)
+    {
+        let all = zip(catalogue.kinds, entries).flatMap { kind, list in
+            list.compactMap { $0.map { kind.reference($0, 0) } }
+        }
+        guard let first = all.first, all.allSatisfy({ $0.after > .zero }) else { return }
+        throw ConfigError(
+            "every integration of receiver \(Quote.quote(name)) has after: at least one must notify at once",
+            at: ConfigPath().key(first.kind + "_configs").index(0).key("after"))
     }
 
     private mutating func inherit<Integration>(

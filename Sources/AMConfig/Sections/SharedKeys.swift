@@ -11,6 +11,10 @@ struct SharedKeys<Base: IntegrationSection>: Sendable {
     var notifyAcknowledged = false
     /// Whether to report the end of notified alerts even if they are muted by then.
     var notifyResolvedWhenMuted = false
+    /// Whether to report that a turn begins.
+    var notifyHandover = false
+    /// How long alerts must stay unacknowledged before it is notified; zero: it is notified at once.
+    var after = GoDuration.zero
     /// The time limit of one attempt, for the kinds that have none in Alertmanager; zero: none.
     var timeout = GoDuration.zero
     /// The least time between the starts of two attempts, over all groups; nil: the default of the kind.
@@ -34,6 +38,8 @@ extension SharedKeys: IntegrationSection {
                 Field("notify_missed", \SharedKeys.notifyMissed, .bool).own(),
                 Field("notify_acknowledged", \SharedKeys.notifyAcknowledged, .bool).own(),
                 Field("notify_resolved_when_muted", \SharedKeys.notifyResolvedWhenMuted, .bool).own(),
+                Field("notify_handover", \SharedKeys.notifyHandover, .bool).own(),
+                Field("after", \SharedKeys.after, .duration).own(),
                 Field("pause", \SharedKeys.pause, .optional(.textDuration)).own(),
             ])
     }
@@ -47,6 +53,11 @@ extension SharedKeys: IntegrationSection {
         }
         if let pause, pause < .zero || pause > .hours(24) {
             throw ConfigError("pause must be between 0s and 24h", at: ConfigPath().key("pause"))
+        }
+        if notifyHandover, Self.opensIncidents {
+            throw ConfigError(
+                "notify_handover is not possible in \(Self.kind)_configs: the notice would open an incident "
+                    + "that never ends", at: ConfigPath().key("notify_handover"))
         }
         if notifyResolvedWhenMuted, !sendResolved {
             throw ConfigError(

@@ -61,6 +61,8 @@ package struct Rotation: Sendable {
     package var name: String
     /// The first shift that counts decides. Shape: the last one has no intervals.
     package var shifts: [Shift]
+    /// The receivers that are told of each of its handovers.
+    package var announce: [String] = []
 
     package init(name: String, shifts: [Shift]) {
         self.name = name

@@ -101,7 +101,9 @@ extension NotifyReason {
     fileprivate var announcesFiring: Bool {
         switch self {
         case .firstNotification, .newAlertsAdded, .noLongerMuted, .notAcknowledged, .notificationFailed: true
-        case .allAlertsResolved, .someAlertsResolved, .repeatIntervalElapsed, .acknowledged, .unknown: false
+        case .allAlertsResolved, .someAlertsResolved, .repeatIntervalElapsed, .acknowledged, .handover,
+            .unknown:
+            false
         }
     }
 }

@@ -1,7 +1,7 @@
 /// Why a notification is sent.
 package enum NotifyReason: Sendable, Hashable {
     case firstNotification, newAlertsAdded, allAlertsResolved, someAlertsResolved, repeatIntervalElapsed
-    case acknowledged, noLongerMuted, notAcknowledged
+    case acknowledged, noLongerMuted, notAcknowledged, handover
     /// With the integration that failed: `eu-1/sns[0]`.
     indirect case notificationFailed(String)
     case unknown
@@ -9,7 +9,8 @@ package enum NotifyReason: Sendable, Hashable {
     /// One of each kind.
     package static let examples: [NotifyReason] = [
         .firstNotification, .newAlertsAdded, .allAlertsResolved, .someAlertsResolved, .repeatIntervalElapsed,
-        .acknowledged, .noLongerMuted, .notAcknowledged, .notificationFailed("RECEIVER/KIND[0]"), .unknown,
+        .acknowledged, .noLongerMuted, .notAcknowledged, .notificationFailed("RECEIVER/KIND[0]"), .handover,
+        .unknown,
     ]
 
     private static let failurePrefix = "notification failed: "
@@ -36,6 +37,7 @@ package enum NotifyReason: Sendable, Hashable {
         case .noLongerMuted: "no longer muted"
         case .notAcknowledged: "not acknowledged"
         case .notificationFailed(let integration): Self.failurePrefix + integration
+        case .handover: "handover"
         case .unknown: "unknown"
         }
     }

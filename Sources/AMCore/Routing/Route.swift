@@ -61,6 +61,11 @@ package struct IntegrationRef: Sendable, Hashable {
     package var notifyAcknowledged = false
     /// Whether it reports the end of open alerts even if they are muted.
     package var notifyResolvedWhenMuted = false
+    /// Whether it gets the notice of a handover.
+    package var notifyHandover = false
+    /// How long alerts must stay free after its receiver's turn has come before it is notified; zero: it is
+    /// notified at once.
+    package var after = GoDuration.zero
     /// The time limit of one attempt; zero: none, or the integration applies it itself.
     package var timeout = GoDuration.zero
     /// The least time between the starts of two attempts, over all groups; zero: none.

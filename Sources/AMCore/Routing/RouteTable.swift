@@ -20,11 +20,16 @@ package struct RouteTable: Sendable {
         package var recipients: [Receiver] = []
         /// Whether the route or one of its receivers has an on-call key.
         var usesOnCall = false
-        /// Its number among the routes with steps that have its key.
+        /// Whether one of its recipients has an integration with `after`.
+        var hasDelays = false
+        /// Its number among the routes that keep time and that have its key.
         var escalationNumber = 0
         /// The receivers that one route with its key notifies as its own and another one in a step. The log
         /// has one entry for both.
         var sharedReceivers: Set<ByteKey> = []
+
+        /// Whether its groups count the time for which nobody has acknowledged.
+        package var keepsTime: Bool { hasDelays || !route.escalation.isEmpty }
 
         /// Whether a route with this identity, of any configuration, has the same key.
         func hasKey(ofIdentity identity: String) -> Bool { identity.utf8.starts(with: "\(key)|\"".utf8) }
@@ -58,7 +63,7 @@ package struct RouteTable: Sendable {
         // any order, each route is in one list
         for alike in byKey.values where alike.count > 1 {
             var shared = Set<ByteKey>()
-            for (number, i) in alike.filter({ !entries[$0].route.escalation.isEmpty }).enumerated() {
+            for (number, i) in alike.filter({ entries[$0].keepsTime }).enumerated() {
                 entries[i].escalationNumber = number
                 let steps = Set(entries[i].route.escalation.flatMap { members($0.receiver) })
                 let others = alike.filter { $0 != i }.flatMap { members(entries[$0].receiver.name) }
@@ -73,8 +78,11 @@ package struct RouteTable: Sendable {
             entries[i].recipients = entry.route.receiverNames(settings.rotations).compactMap {
                 receivers[ByteKey($0)]
             }
+            entries[i].hasDelays = entries[i].recipients.contains {
+                $0.integrations.contains { $0.after > .zero }
+            }
             entries[i].usesOnCall =
-                entries[i].recipients.count > 1 || entry.route.notifyWhenUnmuted
+                entries[i].recipients.count > 1 || entries[i].hasDelays || entry.route.notifyWhenUnmuted
                 || entry.receiver.integrations.contains {
                     $0.notifyAcknowledged || $0.notifyResolvedWhenMuted
                 }

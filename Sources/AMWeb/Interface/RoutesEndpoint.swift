@@ -75,7 +75,7 @@ struct RoutesEndpoint {
         out.number("groupWait", route.groupWait.inSeconds)
         out.number("groupInterval", route.groupInterval.inSeconds)
         out.number("repeatInterval", route.repeatInterval.inSeconds)
-        if !route.escalation.isEmpty { out.objects("escalate", route.escalation.map(Self.object)) }
+        if !route.escalation.isEmpty { out.objects("escalate", route.escalation.map(JSONObject.init(step:))) }
         out.texts("inherited", parent.map { Self.sharedMembers(route, $0) } ?? [])
         out.texts("muteTimeIntervals", route.muteTimeIntervals)
         out.texts("activeTimeIntervals", route.activeTimeIntervals)
@@ -95,14 +95,6 @@ struct RoutesEndpoint {
             "repeatInterval": route.repeatInterval == parent.repeatInterval,
         ]
         return members.filter(\.value).map(\.key)
-    }
-
-    private static func object(_ step: EscalationStep) -> JSONObject {
-        var out = JSONObject()
-        out.text("receiver", step.receiver)
-        out.number("after", step.after.inSeconds)
-        out.text("if", step.condition.rawValue)
-        return out
     }
 
     private static func object(_ step: RouteStep) -> JSONObject {

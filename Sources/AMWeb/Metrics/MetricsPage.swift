@@ -91,10 +91,11 @@ struct MetricsPage {
         page.add(MetricCatalogue.integrations, Double(used.reduce(0) { $0 + $1.integrations.count }))
     }
 
-    /// The receivers that a route uses, each once. Shape: in the order of the routes.
+    /// The receivers that a route or a handover uses, each once. Shape: in the order of the routes.
     var usedReceivers: [Receiver] {
         var seen: Set<String> = []
-        return view.routes.entries.flatMap(\.recipients).filter { seen.insert($0.name).inserted }
+        let told = view.settings.receivers.reachedByHandovers(of: view.settings.rotations)
+        return (view.routes.entries.flatMap(\.recipients) + told).filter { seen.insert($0.name).inserted }
     }
 
     private func addNotifications(_ page: inout Exposition) {

@@ -26,6 +26,9 @@ extension Endpoint {
     static let ownAPI = [
         Endpoint(.get, ownRoot + "alerts", access: .user(.read), feature: "alerts", AlertChangesEndpoint.get),
         Endpoint(.get, ownRoot + "bootstrap", access: .user(.read), ServerStateEndpoint.bootstrap),
+        Endpoint(
+            .get, ownRoot + "escalations", access: .user(.read), feature: "escalations",
+            EscalationsEndpoint.get),
         Endpoint(.get, ownRoot + "explain", access: .user(.read), feature: "explain", ExplainEndpoint.get),
         Endpoint(
             .get, ownRoot + "failures", access: .user(.read), feature: "failures",
