@@ -28,6 +28,8 @@ package protocol IntegrationSection: Sendable {
     static var defaultPause: GoDuration { get }
     /// Equal for the entries of a kind that share their pause; nil: it shares it with none. It may be secret.
     var destination: String? { get }
+    /// For how long the button of the entry's messages acknowledges; nil: they have none.
+    var ackDuration: GoDuration? { get }
 
     /// Checks the kind's keys of `global` together.
     static func check(_ global: GlobalSettings) throws(ConfigError)
@@ -49,6 +51,7 @@ extension IntegrationSection {
     package var server: String { "" }
     package static var defaultPause: GoDuration { .zero }
     package var destination: String? { nil }
+    package var ackDuration: GoDuration? { nil }
     package static func check(_ global: GlobalSettings) throws(ConfigError) {}
     package mutating func completeForUse() {}
     package func review() -> [ReviewFinding] { [] }
@@ -103,6 +106,7 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
             reference.notifyResolvedWhenMuted = written?.notifyResolvedWhenMuted ?? false
             reference.notifyHandover = written?.notifyHandover ?? false
             reference.after = written?.after ?? .zero
+            reference.ackDuration = section.ackDuration
             reference.timeout = written?.timeout ?? .zero
             reference.pause = written?.pause ?? Entry.defaultPause
             if reference.pause > .zero, let destination = section.destination {

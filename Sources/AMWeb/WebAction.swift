@@ -41,6 +41,8 @@ package struct ResponseContext: Sendable {
     package var configuration: ConfigurationStatus
     /// Renders the labels of a route for a group; called only for routes that have labels.
     package var routeLabels: @Sendable (RouteLabelsRequest) -> LabelSet
+    /// The buttons whose presses do not reach this node. Shape: sentences.
+    package var buttonWarnings: [String] = []
     package init(
         view: AlertmanagerView, now: Now, configuration: ConfigurationStatus,
         routeLabels: @escaping @Sendable (RouteLabelsRequest) -> LabelSet

@@ -27,6 +27,7 @@ extension SharedKeys: IntegrationSection {
     static var opensIncidents: Bool { Base.opensIncidents }
     var server: String { base.server }
     var destination: String? { base.destination }
+    var ackDuration: GoDuration? { base.ackDuration }
 
     /// The keys of the kind, then the shared ones.
     static var section: Section<SharedKeys> {

@@ -51,6 +51,11 @@ package struct AckKeys: Sendable {
     /// Shape: at least one.
     private var secrets: [[UInt8]] = []
 
+    /// A key that everybody knows, for tokens that never leave a simulation.
+    package static let simulated = AckKeys(secrets: [Array("simulated".utf8)])
+
+    private init(secrets: [[UInt8]]) { self.secrets = secrets }
+
     /// Reads one key from each line that is not blank.
     package init(file bytes: [UInt8]) throws(Invalid) {
         guard let text = String(validating: FileText.unmarked(bytes), as: UTF8.self), !text.utf8.contains(0)

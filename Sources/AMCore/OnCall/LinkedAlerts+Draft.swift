@@ -3,19 +3,25 @@ package import AMText
 /// The acknowledgements that the button of a link posts.
 extension LinkedAlerts {
     static let comment = "Acknowledged with the link in a notification."
+    static let buttonComment = "Acknowledged with the button of a notification."
 
     /// The acknowledgement to post: those that a link has made before, extended, and new ones for the alerts
     /// that do not fit into them. All but the first are in `SilenceDraft.furtherParts`.
-    /// - Parameter sizeLimit: That of silences. Unit: bytes; 0: none.
+    /// - Parameters:
+    ///   - channel: Where the button was; nil: on the page of the link.
+    ///   - sizeLimit: That of silences. Unit: bytes; 0: none.
     /// Returns: nil if no matchers describe the alerts.
-    package func draft(by author: String, from now: Timestamp, until end: Timestamp, sizeLimit: Int = 0)
-        -> SilenceDraft?
-    {
+    package func draft(
+        by author: String, via channel: AckChannel? = nil, from now: Timestamp, until end: Timestamp,
+        sizeLimit: Int = 0
+    ) -> SilenceDraft? {
         // The engine lowers this to the latest start that it finds.
         let limit = alerts.contains(where: \.times.hasMovingStart) ? end : link.latestStart
-        let blank = SilenceDraft(
-            matchers: matchers, startsAt: now, endsAt: end, createdBy: author, comment: Self.comment,
+        var blank = SilenceDraft(
+            matchers: matchers, startsAt: now, endsAt: end, createdBy: author,
+            comment: channel == nil ? Self.comment : Self.buttonComment,
             annotations: [SilenceAnnotation.acknowledgement: limit.rfc3339Nano()])
+        blank.annotations.set(SilenceAnnotation.channel, to: channel?.rawValue)
         var parts = extensible.compactMap { Part(extending: $0.silence, like: blank, limit, sizeLimit) }
         let listed = Set(parts.flatMap(\.listed))
         for (alert, labels) in zip(alerts, labelSets) where !listed.contains(alert.fingerprint) {
@@ -71,6 +77,7 @@ private struct Part {
         draft.matchers = earlier.matcherSets.joined().map { .init(name: $0.name, value: $0.value, op: $0.op) }
         draft.endsAt = max(blank.endsAt, earlier.endsAt)
         draft.annotations = earlier.annotations
+        draft.annotations.set(SilenceAnnotation.channel, to: blank.annotations[SilenceAnnotation.channel])
         draft.annotations.set(
             SilenceAnnotation.acknowledgement, to: max(limit, earlier.acknowledgesUpTo ?? limit).rfc3339Nano()
         )

@@ -89,7 +89,7 @@ package struct LinkedAlerts: Sendable {
         }
         let running = holding.sorted().map { (number: $0, silence: view.silences[taken: Int($0)]) }
         if isEachHeld { acknowledgements = running.map(\.silence) }
-        let ofLinks = running.filter { $0.silence.comment == Self.comment }
+        let ofLinks = running.filter { [Self.comment, Self.buttonComment].contains($0.silence.comment) }
         guard !ofLinks.isEmpty else { return }
         var others = Set<Fingerprint>()
         view.alerts.forEach { _, alert in

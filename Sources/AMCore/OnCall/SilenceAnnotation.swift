@@ -8,6 +8,8 @@ package enum SilenceAnnotation {
     package static let acknowledgement = "amserver_ack"
     /// The fingerprints of the only alerts that an acknowledgement holds.
     package static let alerts = "amserver_ack_alerts"
+    /// Where the button was with which an acknowledgement was made: an `AckChannel`.
+    package static let channel = "amserver_ack_via"
     /// It ends when it has matched a firing alert and then none for this long.
     package static let untilResolved = "amserver_until_resolved"
     /// Set by the server: it has matched a firing alert.

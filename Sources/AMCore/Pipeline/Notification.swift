@@ -59,6 +59,8 @@ package struct Notification: Sendable {
     package var reason: NotifyReason
     /// The link that acknowledges its alerts, set when it is sent; empty: none.
     package var ackURL = ""
+    /// The token of that link, for buttons. A server that offers no links sets it too; empty: none.
+    package var ackToken = ""
     /// When the group's timer fired.
     package var flushedAt: Timestamp
     /// The flush in which it first came up, if the integration has a pause. It stays the same for retries.

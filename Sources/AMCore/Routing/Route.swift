@@ -66,6 +66,8 @@ package struct IntegrationRef: Sendable, Hashable {
     /// How long alerts must stay free after its receiver's turn has come before it is notified; zero: it is
     /// notified at once.
     package var after = GoDuration.zero
+    /// For how long the button of its messages acknowledges; nil: they have none.
+    package var ackDuration: GoDuration?
     /// The time limit of one attempt; zero: none, or the integration applies it itself.
     package var timeout = GoDuration.zero
     /// The least time between the starts of two attempts, over all groups; zero: none.
@@ -135,7 +137,7 @@ package struct Settings: Sendable {
     package var receivers: [Receiver]
     /// The shifts of the on-call receivers among them, which have no integrations.
     package var rotations: [Rotation] = []
-    /// The keys of acknowledgement links, which are loaded with the configuration; nil: there are no links.
+    /// The keys of links and buttons, which are loaded with the configuration; nil: there are none.
     package var ackKeys: AckKeys?
     /// A hash of the file's text, by which the nodes of a cluster notice that their files differ; 0: unknown.
     package var contentHash: UInt64 = 0

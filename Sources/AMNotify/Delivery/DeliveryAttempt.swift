@@ -44,6 +44,7 @@ package enum DeliveryAttempt {
         let seen = SeenSecrets(secrets, over: context)
         var observed = seen.observing(to: context)
         if !notification.ackURL.isEmpty { observed.noteSecret(notification.ackURL) }
+        if let token = notification.buttonToken, token != ButtonPress.testToken { observed.noteSecret(token) }
         let (http, now, kind) = (context.http, context.machine.now, notification.integration.kind)
         let owner = IntegrationID(notification).name
         observed.http = { request in

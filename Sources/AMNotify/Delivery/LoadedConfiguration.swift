@@ -18,12 +18,15 @@ package final class LoadedConfiguration: Sendable {
     private let integrations: [IntegrationID: any Integration]
     private let labels: RouteLabels
     private let redactor: SecretRedactor
+    private let offersLinks: Bool
 
     /// Creates the integrations of some receivers; nil: of those that a route names.
+    /// - Parameter offersLinks: false: `ackKeys` sign the tokens of buttons alone.
     /// Throws: the first receiver whose integrations cannot be created, with the errors of all of them.
     package init(
         _ configuration: Configuration<any Integration>, _ resources: IntegrationResources,
-        receivers: Set<String>? = nil, collector: TraceCollector? = nil, ackKeys: AckKeys? = nil
+        receivers: Set<String>? = nil, collector: TraceCollector? = nil, ackKeys: AckKeys? = nil,
+        offersLinks: Bool = true
     ) throws(ReceiverError) {
         var settings = configuration.settings
         settings.contentHash = Self.hash(configuration.source)
@@ -31,6 +34,7 @@ package final class LoadedConfiguration: Sendable {
         settings.tracedFraction = collector?.samplingFraction
         self.settings = settings
         self.collector = collector
+        self.offersLinks = offersLinks
         eventRecorder = configuration.eventRecorder
         original = configuration.original
         statusWarnings = configuration.statusWarnings
@@ -79,7 +83,8 @@ extension LoadedConfiguration {
         }
         var notification = notification
         if let keys = settings.ackKeys, let link = AckLink(notification, sentAt: context.machine.now()) {
-            notification.ackURL = context.ackBaseURL + AckLink.path + keys.token(for: link)
+            notification.ackToken = keys.token(for: link)
+            if offersLinks { notification.ackURL = context.ackBaseURL + AckLink.path + notification.ackToken }
         }
         if !notification.routeLabels.isEmpty {
             let group = RouteLabels.Group(

@@ -39,13 +39,15 @@ package struct TestAlert: Sendable {
     package func notification(
         to receiver: Receiver, _ integration: IntegrationRef, number: UInt64, until deadline: SteadyTime
     ) -> Notification {
-        Notification(
+        var notification = Notification(
             id: DeliveryID(number: number), generation: 0, receiver: receiver.name,
             receiverLabels: receiver.labels, integration: integration,
             groupKey: GroupKey.text(routeKey: "{}", labels: groupLabels), groupLabels: groupLabels,
             routeLabels: LabelSet(), alerts: [alert],
             reason: alert.isResolved ? .allAlertsResolved : .firstNotification, flushedAt: now,
             deadline: deadline, attempt: 1, repeatInterval: .hours(4), receiverValues: [])
+        notification.ackToken = ButtonPress.testToken
+        return notification
     }
 
     /// A label with an empty value counts as missing.

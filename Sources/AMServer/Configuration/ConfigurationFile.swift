@@ -67,13 +67,14 @@ struct ConfigurationFile: Sendable {
             log(LogLine(.info, words, component: "configuration", [LogField("receiver", receiver.name)]))
         }
         let ackKeys = try readAckKeys()
+        if ackKeys == nil { try refuseButtons(configuration.settings) }
         let collector = try collector(configuration.tracing)
         let loaded: LoadedConfiguration
         do throws(LoadedConfiguration.ReceiverError) {
             // A server that refuses acknowledgements must offer no link in its messages.
             loaded = try LoadedConfiguration(
                 configuration, IntegrationResources(files: .system, templates: templates),
-                collector: collector, ackKeys: options.interface.isReadOnly ? nil : ackKeys)
+                collector: collector, ackKeys: ackKeys, offersLinks: !options.interface.isReadOnly)
         } catch {
             throw LoadFailure(step: .applying, text: error.text)
         }
@@ -102,6 +103,15 @@ struct ConfigurationFile: Sendable {
         } catch {
             throw LoadFailure(
                 step: .reading, text: "--web.ack-key-file: \(options.ackKeyFile): \(error.text)")
+        }
+    }
+
+    /// Without keys, nothing could sign the token of a button.
+    private func refuseButtons(_ settings: Settings) throws(LoadFailure) {
+        for receiver in settings.receivers {
+            guard let entry = receiver.integrations.first(where: { $0.ackDuration != nil }) else { continue }
+            let name = IntegrationID(receiver: receiver.name, kind: entry.kind, index: entry.index).name
+            throw LoadFailure(step: .applying, text: "\(name): ack_button needs --web.ack-key-file")
         }
     }
 

@@ -47,6 +47,7 @@ extension RunningEngine {
         server.refusedRecipients = refusedRecipients.count
         server.droppedLogLines = services.droppedLogLines()
         server.droppedSpans = spans.lostCount
+        server.ackChannels = services.ackChannels.states
         server.dials = services.clients.dials
         (server.history, server.eventRecorder) = (events.history?.stats, events.recorder?.stats)
         let written = exporter.tallies

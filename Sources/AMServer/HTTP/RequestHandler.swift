@@ -154,7 +154,11 @@ final class RequestHandler: @unchecked Sendable {
 
     private func read(_ use: @escaping @Sendable (ResponseContext) -> Void) {
         engine.views.read { [self] (view: AlertmanagerView) in
-            readers.run { [self] in use(engine.context(of: view)) }
+            readers.run { [self] in
+                var context = engine.context(of: view)
+                context.buttonWarnings = engine.services.ackChannels.warnings
+                use(context)
+            }
         }
     }
 

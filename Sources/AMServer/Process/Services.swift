@@ -18,6 +18,7 @@ final class Services: Sendable {
     let droppedLogLines: @Sendable () -> UInt64
     let budget: DescriptorBudget
     let clients: NetworkClients
+    let ackChannels: AckChannelMonitor
 
     init(
         _ options: ServerOptions, _ features: FeatureFlags, _ sink: LogSink, _ zones: ZoneDatabase,
@@ -33,6 +34,7 @@ final class Services: Sendable {
         droppedLogLines = sink.droppedLines
         budget = DescriptorBudget.current(hasPeers: options.hasCluster)
         clients = NetworkClients(environment: ProcessEnvironment.proxiesAndTrust, budget: budget)
+        ackChannels = AckChannelMonitor(log: log)
     }
 
     /// Opens the descriptors that sending needs. Call this before the web server starts: from then on, its

@@ -33,7 +33,7 @@ enum StatusEndpoint {
             body.append(UInt8(ascii: "}"))
             let ofStorage = storage.journalWarnings() + (storage.historyStats()?.warnings ?? [])
             let ofCluster = context.view.cluster?.warnings ?? []
-            let ofLines = context.view.waitingWarnings(at: context.now.wall)
+            let ofLines = context.view.waitingWarnings(at: context.now.wall) + context.buttonWarnings
             Self.append(warnings: ofCluster + ofStorage + ofLines + context.configuration.warnings, to: &body)
             body.append(contentsOf: "}\n".utf8)
             return Responses.json(200, body)

@@ -159,6 +159,8 @@ enum MetricCatalogue {
     static let inputs = counter("amserver_inputs_total", "Inputs processed by the engine.")
     static let acknowledged = gauge(
         "amserver_alerts_acknowledged", "Firing alerts that are acknowledged and not muted.")
+    static let ackChannelUp = gauge(
+        "amserver_ack_channel_up", "Whether the presses of an integration's buttons reach this node.")
     static let escalations = counter(
         "amserver_escalations_total", "Notifications delivered because an escalation step was due.")
     static let onCall = gauge("amserver_on_call", "Whether a member of an on-call receiver is on call now.")

@@ -5,6 +5,9 @@ extension MetricsPage {
     func addOnCall(_ page: inout Exposition) {
         let (view, now) = (context.view, context.now.wall)
         page.add(MetricCatalogue.acknowledged, Double(view.acknowledgedCount(at: now)))
+        for (kind, isUp) in facts.server.ackChannels.sorted(by: { $0.key < $1.key }) {
+            page.add(MetricCatalogue.ackChannelUp, isUp ? 1.0 : 0.0, labels: [("integration", kind)])
+        }
         for condition in EscalationStep.Condition.allCases {
             page.add(
                 MetricCatalogue.escalations, view.counters.escalations[condition] ?? 0,

@@ -89,6 +89,8 @@ package struct ServerSnapshot: Sendable {
     package var refusedRecipients: UInt64 = 0
     /// Connections to receivers, by kind of integration.
     package var dials: [String: DialSnapshot] = [:]
+    /// Whether the presses of buttons reach this node, by the kinds of integration whose presses it receives.
+    package var ackChannels: [String: Bool] = [:]
     /// The snapshot file of silences.
     package var silenceSnapshots = SnapshotTally()
     /// The snapshot file of the notification log.

@@ -7,7 +7,7 @@ internal import AMText
 struct AckEndpoint {
     /// Limit: the form, and the name in it. Unit: bytes, Unicode scalars.
     private static let longestForm = 4_096
-    static let longestName = 100
+    static let longestName = ButtonPress.longestName
 
     private let options: WebOptions
     private let request: HTTPRequest
@@ -33,14 +33,12 @@ struct AckEndpoint {
     }
 
     private func verify(_ context: ResponseContext, isPressed: Bool) -> WebAction {
-        guard let link = context.view.settings.ackKeys?.link(from: token) else {
-            let advice =
-                "It may have been cut off, or the server's key has changed. Try the latest notification."
-            return .answer(AckPage.notice(403, "This link is not valid", advice))
+        guard !options.interface.isReadOnly, let link = context.view.settings.ackKeys?.link(from: token)
+        else {
+            return .answer(AckPage.notice(403, .invalid(.link)))
         }
         guard context.now.wall <= link.sentAt + AckLink.lifetime else {
-            let advice = "A link works for one day. Try the latest notification."
-            return .answer(AckPage.notice(410, "This link has expired", advice))
+            return .answer(AckPage.notice(410, .expired(.link)))
         }
         return .inspect { context in
             let now = context.now.wall
@@ -63,7 +61,7 @@ struct AckEndpoint {
             switch reply {
             case .silence: page.confirmation(draft)
             case .inMemory:
-                Responses.warning(AckPage.notKept, beside: page.confirmation(draft, isKept: false))
+                Responses.warning(AckNotice.notKept, beside: page.confirmation(draft, isKept: false))
             case .refused(Alertmanager.nothingToAcknowledge), .notFound, .done, .alerts:
                 page.question(409, problem: "the alerts have changed meanwhile; open the link again")
             case .refused(let text): page.question(400, problem: text)
@@ -95,7 +93,7 @@ struct AckEndpoint {
             let draft = page.linked.draft(
                 by: author, from: page.now, until: page.now + duration,
                 sizeLimit: options.interface.maxSilenceBytes)
-        else { throw APIError(text: "these alerts have neither a common label nor names") }
+        else { throw APIError(text: AckNotice.noMatchers) }
         var named = draft
         named.user = user
         return named

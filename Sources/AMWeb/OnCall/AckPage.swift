@@ -5,9 +5,6 @@ internal import AMText
 /// The pages behind an acknowledgement link. Each is one response without scripts, because the link gives
 /// access to nothing else. Times are relative, since the reader's time zone is not known.
 struct AckPage {
-    static let notKept =
-        "This acknowledgement would not survive a restart, because the server cannot write to its disk now."
-
     let linked: LinkedAlerts
     /// The person whom a proxy has named; nil: the form asks for a name.
     let user: String?
@@ -28,40 +25,25 @@ struct AckPage {
     func confirmation(_ draft: SilenceDraft, isKept: Bool = true) -> HTTPResponse {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
         var body = heading(isHeld: true) + held(by: draft.createdBy, until: end)
-        if !isKept { body += "<p class=\"box bad\" role=\"alert\">\(Self.notKept)</p>" }
+        if !isKept { body += "<p class=\"box bad\" role=\"alert\">\(AckNotice.notKept)</p>" }
         return Self.response(
             200, "Acknowledged: " + title, body + newer + form(draft.createdBy, isHeld: true))
     }
 
     /// Why the link has nothing to acknowledge. Unless its alerts are resolved, pressing it has failed.
     func nothing(_ absence: LinkedAlerts.Absence, isPressed: Bool) -> HTTPResponse {
-        let (title, advice) =
-            switch absence {
-            case .resolved:
-                (
-                    "Nothing fires any more",
-                    "The alerts of this notification have ended, so there is nothing to acknowledge."
-                )
-            case .othersFire:
-                (
-                    "This link is out of date",
-                    "Alerts of its group fire, but they began later or were left out of the last "
-                        + "notification. Acknowledge them with a later link or in the web interface."
-                )
-            case .unknown:
-                (
-                    "This server does not know these alerts",
-                    "They may still fire: the server may have been restarted, or its routes changed. "
-                        + "Try again in a minute, use a later link, or look in the web interface."
-                )
-            }
-        let body = "<h1>\(title)</h1><p>\(advice)</p>" + newer
+        let notice = AckNotice(absence, .link)
+        let (title, body) = (notice.title, "<h1>\(notice.title)</h1><p>\(notice.advice)</p>" + newer)
         if absence == .resolved {
             return Self.response(200, title, "<p class=\"state\"><b class=\"good\">Resolved</b></p>" + body)
         }
         guard isPressed else { return Self.response(200, title, body) }
         let failure = "<p class=\"state\" role=\"alert\"><b class=\"bad\">Not acknowledged</b></p>"
         return Self.response(409, title, failure + body)
+    }
+
+    static func notice(_ status: Int, _ words: AckNotice) -> HTTPResponse {
+        notice(status, words.title, words.advice)
     }
 
     static func notice(_ status: Int, _ title: String, _ advice: String) -> HTTPResponse {
@@ -77,17 +59,17 @@ struct AckPage {
         return """
             <p class="state"><i\(isHeld ? " class=\"held\"" : "") aria-hidden="true">!</i>
             <b class="bad">\(count) \(count == 1 ? "alert" : "alerts") firing</b>
-            for \(Self.words(now - (linked.since ?? now)))</p>
+            for \(AckNotice.words(now - (linked.since ?? now)))</p>
             <h1>\(Self.text(title))</h1><ul>\(chips.joined())</ul>
             """
     }
 
     private func held(by author: String, until end: Timestamp) -> String {
-        """
-        <p class="box" role="status">\
-        <b class="good">Acknowledged\(author.isEmpty ? "" : " by " + Self.text(author))</b><br>
-        If it still fires in \(Self.words(end - now)), whoever is on call is notified again.</p>
-        """
+        let notice = AckNotice.held(by: author, for: end - now)
+        return """
+            <p class="box" role="status"><b class="good">\(Responses.escapeHTML(notice.title))</b><br>
+            \(notice.advice)</p>
+            """
     }
 
     private var newer: String {
@@ -101,7 +83,7 @@ struct AckPage {
         let choices = [GoDuration.minutes(30), .hours(1), .hours(4), .hours(12)].map { duration in
             """
             <label><input type="radio" name="duration" value="\(duration.prometheusText)"\
-            \(duration == .hours(1) ? " checked" : "")><span>\(Self.words(duration))</span></label>
+            \(duration == .hours(1) ? " checked" : "")><span>\(AckNotice.words(duration))</span></label>
             """
         }
         let nameField = """
@@ -119,14 +101,6 @@ struct AckPage {
     }
 
     private static func text(_ text: String) -> String { Responses.escapeHTML(VisibleText.line(text)) }
-
-    private static func words(_ duration: GoDuration) -> String {
-        let minutes = Int((duration.inSeconds / 60).rounded())
-        if minutes < 1 { return "less than a minute" }
-        if minutes < 60 { return "\(minutes) min" }
-        if minutes >= 48 * 60 { return "\(minutes / (24 * 60)) days" }
-        return "\(minutes / 60) h" + (minutes % 60 == 0 ? "" : " \(minutes % 60) min")
-    }
 
     private static func response(_ status: Int, _ title: String, _ body: String) -> HTTPResponse {
         let page = """

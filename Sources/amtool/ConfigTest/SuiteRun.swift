@@ -123,7 +123,7 @@ struct SuiteRun: Sendable {
         do throws(LoadedConfiguration.ReceiverError) {
             loaded = try LoadedConfiguration(
                 configuration, IntegrationResources(files: lenient, templates: templates),
-                receivers: Set(configuration.receivers.map(\.name)))
+                receivers: Set(configuration.receivers.map(\.name)), ackKeys: .simulated, offersLinks: false)
         } catch {
             let receiver = Quote.quote(error.receiver)
             throw SuiteErrors(texts: ["\(path): receiver \(receiver): \(error.text)"])

@@ -1,0 +1,38 @@
+import AMConfig
+import AMCore
+import AMText
+
+/// The keys of an entry whose messages can have a button that acknowledges.
+struct AckButtonKeys: Sendable {
+    /// Whether to offer a [button that acknowledges](paging.md#buttons). Needs `--web.ack-key-file`.
+    var isOn = false
+    /// For how long the button acknowledges, at most `24h`. Default: `1h`.
+    var duration: GoDuration?
+
+    static let fields: [Field<AckButtonKeys>] = [
+        Field("ack_button", \.isOn, .bool).own(),
+        Field("ack_duration", \.duration, .optional(.duration)).own(),
+    ]
+
+    /// For `IntegrationSection.ackDuration`.
+    var ackDuration: GoDuration? { isOn ? duration ?? ButtonPress.defaultDuration : nil }
+
+    func check() throws(ConfigError) {
+        guard let duration else { return }
+        guard isOn else { throw ConfigError("ack_duration needs ack_button: true") }
+        guard duration > .zero, duration <= AckLink.lifetime else {
+            throw ConfigError("ack_duration must be more than 0s and at most 24h")
+        }
+    }
+}
+
+extension Notification {
+    /// The token for the button of this message; nil: it gets none, because its entry has no `ack_button` or
+    /// nothing fires that is not acknowledged.
+    var buttonToken: String? {
+        guard integration.ackDuration != nil, !ackToken.isEmpty,
+            alerts.contains(where: { !$0.isResolved && $0.acknowledgedBy.isEmpty })
+        else { return nil }
+        return ackToken
+    }
+}

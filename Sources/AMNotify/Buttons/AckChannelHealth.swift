@@ -1,0 +1,43 @@
+package import AMText
+
+/// Whether the presses of one app, bot or account reach this node, and when to try again if they do not.
+package struct AckChannelHealth: Sendable {
+    /// Limit: the pause between two attempts, unless the service asks for more.
+    package static let longestPause = GoDuration.minutes(1)
+    /// The status names a channel that has been broken for so long.
+    package static let patience = GoDuration.minutes(1)
+    /// Limit: the text of a failure. Unit: Unicode scalars.
+    private static let longestCause = 300
+
+    private var brokenSince: SteadyTime?
+    private var nextPause = GoDuration.seconds(1)
+    /// The last failure; empty: it works.
+    package private(set) var cause = ""
+
+    package init() {}
+
+    /// False from the first failure to the next success.
+    package var isUp: Bool { brokenSince == nil }
+
+    package mutating func succeeded() { self = AckChannelHealth() }
+
+    /// - Parameters:
+    ///   - cause: Shape: without secrets.
+    ///   - retryAfter: The pause that the service has asked for.
+    /// Returns: the pause before the next attempt.
+    package mutating func failed(_ cause: String, at now: SteadyTime, retryAfter: GoDuration = .zero)
+        -> GoDuration
+    {
+        brokenSince = brokenSince ?? now
+        self.cause = VisibleText.line(Truncate.runes(cause, Self.longestCause).text)
+        defer { nextPause = min(nextPause * 2, Self.longestPause) }
+        return max(nextPause, min(retryAfter, DeliveryAttempt.longestPause))
+    }
+
+    /// The sentence for the status; nil: there is nothing to say yet.
+    /// - Parameter name: The first entry that uses the channel, such as `team/slack[0]`.
+    package func warning(about name: String, at now: SteadyTime) -> String? {
+        guard let brokenSince, now - brokenSince >= Self.patience else { return nil }
+        return "the buttons of \(name) do not reach this node: \(cause)"
+    }
+}

@@ -1,0 +1,82 @@
+import AMCore
+import AMNotify
+import AMSystem
+import AMText
+import Synchronization
+
+/// The health of the channels through which this node receives presses, for the log, the status and the
+/// metrics.
+final class AckChannelMonitor: Sendable {
+    /// One app, bot or account.
+    struct Handle: Sendable, Hashable {
+        fileprivate let number: Int
+    }
+
+    private struct Entry {
+        let channel: AckChannel
+        var name: String
+        var health = AckChannelHealth()
+    }
+
+    private let state = Mutex((entries: [Handle: Entry](), last: 0))
+    private let log: @Sendable (LogLine) -> Void
+
+    init(log: @escaping @Sendable (LogLine) -> Void) { self.log = log }
+
+    /// Begins to report on a channel.
+    /// - Parameter name: The first entry that uses it, such as `team/slack[0]`.
+    func open(_ channel: AckChannel, name: String) -> Handle {
+        state.withLock { state in
+            state.last += 1
+            let handle = Handle(number: state.last)
+            state.entries[handle] = Entry(channel: channel, name: name)
+            return handle
+        }
+    }
+
+    func rename(_ handle: Handle, to name: String) { state.withLock { $0.entries[handle]?.name = name } }
+
+    /// This node no longer uses the channel. Later reports about it are ignored.
+    func close(_ handle: Handle) { state.withLock { $0.entries[handle] = nil } }
+
+    func succeeded(_ handle: Handle) {
+        let before = state.withLock { state in
+            defer { state.entries[handle]?.health.succeeded() }
+            return state.entries[handle]
+        }
+        guard let before, !before.health.isUp else { return }
+        log(LogLine(.info, "Buttons work again", [LogField("integration", before.name)]))
+    }
+
+    /// Logs the failure, unless it repeats the last one.
+    /// - Parameter cause: Shape: without secrets.
+    /// Returns: the pause before the next attempt.
+    func failed(_ handle: Handle, _ cause: String, retryAfter: GoDuration = .zero) -> GoDuration {
+        let now = SystemClock.steady()
+        let (pause, line) = state.withLock { state -> (GoDuration, LogLine?) in
+            guard var entry = state.entries[handle] else { return (AckChannelHealth.longestPause, nil) }
+            let before = entry.health.cause
+            let pause = entry.health.failed(cause, at: now, retryAfter: retryAfter)
+            state.entries[handle] = entry
+            guard entry.health.cause != before else { return (pause, nil) }
+            let fields = [LogField("integration", entry.name), LogField("err", entry.health.cause)]
+            return (pause, LogLine(.warn, "Buttons do not work, will try again", fields))
+        }
+        if let line { log(line) }
+        return pause
+    }
+
+    /// Shape: sentences, sorted.
+    var warnings: [String] {
+        let now = SystemClock.steady()
+        return entries.compactMap { $0.health.warning(about: $0.name, at: now) }.sorted()
+    }
+
+    /// By kind of integration, whether all of its channels work.
+    var states: [String: Bool] {
+        Dictionary(entries.map { ($0.channel.integration, $0.health.isUp) }) { $0 && $1 }
+    }
+
+    /// Shape: in any order.
+    private var entries: [Entry] { state.withLock { Array($0.entries.values) } }
+}
