@@ -1294,9 +1294,13 @@ components:
     OnCall:
       type: object
       additionalProperties: false
-      required: [receiver, shifts]
+      required: [receiver, shifts, members]
       properties:
         receiver: {type: string}
+        members:
+          description: Its members who may take over a turn, in the order of the file.
+          type: array
+          items: {type: string}
         shifts:
           description: A time is `null` if no handover is within 90 days of the range.
           type: array
@@ -1308,6 +1312,16 @@ components:
               member: {type: string}
               startsAt: {type: [string, "null"], format: date-time}
               endsAt: {type: [string, "null"], format: date-time}
+              override:
+                description: The silence that gives the turn to this member. Missing where the file decides.
+                type: object
+                additionalProperties: false
+                required: [id, replaces, createdBy, comment]
+                properties:
+                  id: {type: string}
+                  replaces: {type: string, description: The member whom the file names.}
+                  createdBy: {type: string}
+                  comment: {type: string}
 
     # History
 

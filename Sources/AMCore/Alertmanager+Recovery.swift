@@ -36,6 +36,7 @@ extension Alertmanager {
             tellOnCall(.silenceChanged(silence))
         }
         tables.silences.noteEnds(before: now.wall)
+        followOverrides()
     }
 
     /// Call after all alerts are restored: drops the groups that hold none.

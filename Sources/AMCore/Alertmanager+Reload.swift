@@ -10,8 +10,9 @@ extension Alertmanager {
         }
         self.generation = generation
         tables.settings = new
+        if !new.rotations.isEmpty { tables.settings.apply(tables.silences.overrides) }
         sharing?.configuration = new.contentHash
-        tables.routes = RouteTable(new)
+        tables.routes = RouteTable(tables.settings)
         tellOnCall(.reloaded)
         defer { tellPacing(.configured) }
         if !keepsInhibition { replaceInhibition(new) }

@@ -51,13 +51,14 @@ extension Alertmanager {
 
     /// Merges the silences that are new or newer, and forwards the received bytes if there were any.
     mutating func merge(silences records: [SilenceRecord], _ data: [UInt8]) {
-        var isChanged = false
+        var (isChanged, changesOverrides) = (false, false)
         if let newest = records.map(\.updatedAt).max() { pass(.newest(newest)) }
         for record in records {
             let changedAt = tables.silences.lastChange(record.id)
+            let before = tables.silences[record.id]
             switch SilenceMerge.decide(record, knownSince: changedAt, now: now.wall) {
             case .expired, .known: continue
-            case .newer where tables.silences[record.id] != nil: replace(record.silence())
+            case .newer where before != nil: replace(record.silence())
             case .added, .newer: add(record.silence())
             }
             if let silence = tables.silences[record.id] {
@@ -65,9 +66,15 @@ extension Alertmanager {
                 out.changes.append(.silence(silence))
                 events?.silenceMerged(silence, isNew: changedAt == nil)
                 tellOnCall(.silenceChanged(silence))
+                if silence.isOverride { changesOverrides = true }
+            }
+            if let before, before.isOverride {
+                restoreAnnotation(of: before)
+                changesOverrides = true
             }
             isChanged = true
         }
+        if changesOverrides { followOverrides() }
         if isChanged {
             pass(.forward(data, kind: .silences, subject: records.count == 1 ? records[0].id : nil))
         }

@@ -18,13 +18,18 @@ extension Alertmanager {
         case .create(let silence):
             add(silence)
             publish(silence, .created)
-        case .amend(var silence):
-            silence.updatedAt = silence.updatedAt + GoDuration(nanoseconds: 1)
-            replace(silence)
-            publish(silence, .updated)
+        case .amend(let silence): amend(silence)
         case .expire(let silence): expire(silence)
         case .log(let line): log(line)
         }
+    }
+
+    /// Performs `OnCallAction.amend`.
+    mutating func amend(_ changed: Silence) {
+        var silence = changed
+        silence.updatedAt = silence.updatedAt + GoDuration(nanoseconds: 1)
+        replace(silence)
+        publish(silence, .updated)
     }
 
     var nodeCondition: NodeCondition {

@@ -104,7 +104,7 @@ package struct EscalationOutlook: Sendable {
 extension AlertmanagerView {
     func escalation(of group: UInt32, _ route: Route, at now: Timestamp) -> EscalationOutlook? {
         guard Int(group) < watches.count,
-            let steps = watches[Int(group)]?.escalation.running(route.escalation),
+            let steps = watches[Int(group)]?.escalation.running(of: route, settings),
             let since = steps.map(\.since).min()
         else { return nil }
         let coming = steps.filter { $0.dueAt > now }

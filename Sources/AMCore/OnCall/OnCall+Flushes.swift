@@ -37,7 +37,7 @@ extension OnCall {
     private func recipients(of flush: Flush, own: Receiver, _ tables: Tables) -> [FlushPlan.Recipient] {
         let route = tables.route(of: flush.group)
         var wanted = [FlushPlan.Recipient(receiver: own, role: .own)]
-        let steps = watches[flush.group]?.escalation.running(route.route.escalation) ?? []
+        let steps = watches[flush.group]?.escalation.running(of: route.route, tables.settings) ?? []
         for due in steps where due.dueAt <= now.wall {
             let name = due.step.receiver
             let role = Delivery.Role.step(named: name, since: due.since, dueAt: due.dueAt, due.reason)

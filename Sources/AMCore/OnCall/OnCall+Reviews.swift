@@ -67,7 +67,9 @@ extension OnCall {
             review.update(&watch.escalation)
             if entry.route.hasFallback, let next = review.nextFailure { nextFailure = [next] }
         }
-        let steps = watch.escalation.running(entry.route.escalation).map(\.dueAt)
+        let steps =
+            watch.escalation.running(of: entry.route, tables.settings).map(\.dueAt)
+            + overrideHandovers(watch, entry.route, tables.settings)
         let latest = (steps.filter { $0 <= now.wall } + survey.freeAlerts.map(\.marks.freedAt)).max() ?? .zero
         // An acknowledgement also stops the attempts of a running flush.
         let heedsAcknowledgements =

@@ -8,6 +8,8 @@ enum OnCallInput {
     case silenceChanged(Silence)
     /// The new number of each silence; nil: it is gone.
     case silencesRenumbered([UInt32?])
+    /// The overrides of these on-call receivers have changed.
+    case overridesChanged(Set<ByteKey>)
     /// An entry of a peer was put into the notification log.
     case entryMerged(LogKey)
 
@@ -82,6 +84,7 @@ struct OnCall: Sendable {
         case .alertChanged(let slot): alertChanged(slot, tables)
         case .silenceChanged(let silence): silenceChanged(silence, tables)
         case .silencesRenumbered(let numbers): renumberSilenceWatches(numbers)
+        case .overridesChanged(let names): overridesChanged(of: names, tables)
         case .entryMerged(let key):
             for at in watches.groups(withKey: key.groupKey) { scheduleReview(at, in: .zero) }
         case .groupCreated(let at): takeOverWatch(at, tables)

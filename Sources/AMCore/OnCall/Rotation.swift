@@ -53,6 +53,8 @@ package struct Rotation: Sendable {
         /// nil: no handover is within `horizon`.
         package var startsAt: Timestamp?
         package var endsAt: Timestamp?
+        /// nil: the file decides.
+        package var cover: Cover?
     }
 
     /// Limit: the range of one question for periods, and how far beyond it handovers are looked for.
@@ -61,6 +63,9 @@ package struct Rotation: Sendable {
     package var name: String
     /// The first shift that counts decides. Shape: the last one has no intervals.
     package var shifts: [Shift]
+    /// Those that concern it, ended ones too. The engine fills them in from its silences.
+    /// Shape: of two that match, the later one wins.
+    package internal(set) var overrides: [Override] = []
     /// The receivers that are told of each of its handovers.
     package var announce: [String] = []
 
@@ -75,6 +80,10 @@ package struct Rotation: Sendable {
         return shifts.flatMap(\.members).filter { listed.insert(ByteKey($0)).inserted }
     }
 
+    func hasMember(_ name: String) -> Bool {
+        shifts.contains { $0.members.contains { $0.sameBytes(as: name) } }
+    }
+
     /// The position of the shift that decides.
     package func shift(at moment: Timestamp) -> Int {
         guard let index = shifts.firstIndex(where: { $0.counts(at: moment) }) else {
@@ -83,22 +92,28 @@ package struct Rotation: Sendable {
         return index
     }
 
-    package func member(at moment: Timestamp) -> String { shifts[shift(at: moment)].member(at: moment) }
+    func memberInFile(at moment: Timestamp) -> String { shifts[shift(at: moment)].member(at: moment) }
 
     /// The first time after `moment`, and not after `limit`, at which another member takes over.
     package func handover(after moment: Timestamp, until limit: Timestamp) -> Timestamp? {
         let current = member(at: moment)
+        return firstBoundary(after: moment, until: limit) { !member(at: $0).sameBytes(as: current) }
+    }
+
+    private func firstBoundary(
+        after moment: Timestamp, until limit: Timestamp, where isWanted: (Timestamp) -> Bool
+    ) -> Timestamp? {
         var next = boundary(after: moment)
         while next <= limit {
-            if !member(at: next).sameBytes(as: current) { return next }
+            if isWanted(next) { return next }
             next = boundary(after: next)
         }
         return nil
     }
 
-    /// The next time at which a turn or an interval may begin or end.
+    /// The next time at which a turn, an interval or an override may begin or end.
     package func boundary(after moment: Timestamp) -> Timestamp {
-        var earliest = Timestamp(seconds: .max)
+        var earliest = overrideBoundary(after: moment) ?? Timestamp(seconds: .max)
         for shift in shifts {
             earliest = min(earliest, shift.endOfTurn(at: moment))
             for interval in shift.intervals ?? [] {
@@ -130,15 +145,19 @@ package struct Rotation: Sendable {
         return end > start + horizon ? "start and end must be at most 90 days apart" : nil
     }
 
-    /// The whole periods that touch a range. Shape: in order, without gaps.
+    /// The whole periods that touch a range. One also ends where its `cover` changes.
+    /// Shape: in order, without gaps.
     package func periods(from start: Timestamp, to end: Timestamp) -> [Period] {
         var periods: [Period] = []
         var begin: Timestamp?
         while true {
             let at = begin ?? start - Self.horizon
-            let next = handover(after: at, until: end + Self.horizon)
+            let (current, covered) = (member(at: at), cover(at: at))
+            let next = firstBoundary(after: at, until: end + Self.horizon) {
+                !member(at: $0).sameBytes(as: current) || cover(at: $0) != covered
+            }
             if next.map({ $0 > start }) ?? true {
-                periods.append(Period(member: member(at: at), startsAt: begin, endsAt: next))
+                periods.append(Period(member: current, startsAt: begin, endsAt: next, cover: covered))
             }
             guard let next, next <= end else { return periods }
             begin = next
@@ -152,9 +171,10 @@ extension Route {
     package func receiverNames(_ rotations: [Rotation]) -> [String] {
         if rotations.isEmpty, escalation.isEmpty { return [receiver] }
         var listed = Set<ByteKey>()
-        return ([receiver] + escalation.map(\.receiver))
-            .flatMap { name in [name] + (rotations.first { $0.name.sameBytes(as: name) }?.members ?? []) }
-            .filter { listed.insert(ByteKey($0)).inserted }
+        return addressees.flatMap { name in
+            [name] + (rotations.first { $0.name.sameBytes(as: name) }?.members ?? [])
+        }
+        .filter { listed.insert(ByteKey($0)).inserted }
     }
 }
 

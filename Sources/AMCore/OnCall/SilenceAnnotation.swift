@@ -10,6 +10,8 @@ package enum SilenceAnnotation {
     package static let alerts = "amserver_ack_alerts"
     /// Where the button was with which an acknowledgement was made: an `AckChannel`.
     package static let channel = "amserver_ack_via"
+    /// Makes it an `Override`. The value is the receiver that takes the turns.
+    package static let override = "amserver_override"
     /// It ends when it has matched a firing alert and then none for this long.
     package static let untilResolved = "amserver_until_resolved"
     /// Set by the server: it has matched a firing alert.
@@ -32,6 +34,9 @@ extension Timestamp {
 }
 
 extension LabelSet {
+    /// Of annotations, the names of those that are the server's.
+    var ownNames: [String] { labels.map(\.name).filter { $0.hasPrefix(SilenceAnnotation.prefix) } }
+
     /// Sets or removes a label.
     mutating func set(_ name: String, to value: String?) {
         guard self[name] != value else { return }
@@ -51,6 +56,7 @@ extension SilenceDraft {
     mutating func completeAnnotations(_ tables: Tables, _ options: EngineOptions, at now: Timestamp)
         throws(SilenceError)
     {
+        try checkKeepsOverride(tables.silences[id])
         guard !annotations.isEmpty else { return }
         if isAcknowledgement { startsAt = now }
         let compiled = try checked(options.dialect)
@@ -62,6 +68,9 @@ extension SilenceDraft {
         var posted = Silence(
             id: id, matcherSets: [compiled], startsAt: startsAt, endsAt: endsAt,
             updatedAt: now, annotations: annotations, expiresAt: .zero)
+        if annotations[SilenceAnnotation.override] != nil {
+            return try completeOverride(posted, tables, at: now)
+        }
         if let value = annotations[SilenceAnnotation.acknowledgement] {
             let running = known?.state(at: now) == .active ? known : nil
             try posted.checkAcknowledgement(value)
@@ -122,6 +131,8 @@ extension SilenceDraft {
         var draft = self
         let kept = known.annotations.labels.filter { $0.name.hasPrefix(SilenceAnnotation.prefix) }
         draft.annotations = LabelSet(kept + annotations.labels)
+        // Other programs in the cluster store it on any silence.
+        if !known.isOverride { draft.annotations.set(SilenceAnnotation.override, to: nil) }
         // A stored `true` would take in what fires now.
         if let limit = known.acknowledgesUpTo, !isAcknowledgement {
             draft.annotations.set(SilenceAnnotation.acknowledgement, to: limit.rfc3339Nano())

@@ -15,9 +15,14 @@ struct SilenceTerms: Sendable, Hashable {
     private(set) var listedAlerts: Set<Fingerprint>?
     /// For how long nothing must have fired before the silence ends itself; nil: it does not.
     private(set) var quietPeriod: GoDuration?
+    /// Who takes the turns, if its matchers are those of an override too.
+    private(set) var standIn: String?
 
     init(_ annotations: LabelSet) {
         guard !annotations.isEmpty else { return }
+        if let name = annotations[SilenceAnnotation.override], annotations.ownNames.count == 1 {
+            standIn = name
+        }
         if let value = annotations[SilenceAnnotation.acknowledgement] {
             latestStart = value == "true" ? .startOfSilence : Timestamp(rfc3339: value).map { .at($0) }
         }

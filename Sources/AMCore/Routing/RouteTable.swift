@@ -16,7 +16,7 @@ package struct RouteTable: Sendable {
         /// Positions of its children in order.
         package var children: [Int]
         package var receiver: Receiver
-        /// Its receiver, those of its escalation steps, and the members of the on-call ones among them.
+        /// Its receiver, those of its escalation steps, and the members and stand-ins of the on-call ones.
         package var recipients: [Receiver] = []
         /// Whether the route or one of its receivers has an on-call key.
         var usesOnCall = false
@@ -57,7 +57,7 @@ package struct RouteTable: Sendable {
 
     private mutating func compareRoutesWithEqualKeys(_ settings: Settings) {
         func members(_ name: String) -> [ByteKey] {
-            (settings.rotation(named: name)?.members ?? [name]).map(ByteKey.init)
+            (settings.rotation(named: name)?.membersAndStandIns ?? [name]).map(ByteKey.init)
         }
         let byKey = Dictionary(grouping: entries.indices) { ByteKey(entries[$0].key) }
         // any order, each route is in one list
@@ -75,9 +75,14 @@ package struct RouteTable: Sendable {
 
     private mutating func addRecipients(_ settings: Settings, _ receivers: [ByteKey: Receiver]) {
         for (i, entry) in entries.enumerated() {
-            entries[i].recipients = entry.route.receiverNames(settings.rotations).compactMap {
-                receivers[ByteKey($0)]
+            var names = entry.route.receiverNames(settings.rotations)
+            for name in entry.route.addressees.flatMap({
+                settings.rotation(named: $0)?.overrides.map(\.standIn) ?? []
+            })
+            where !names.contains(where: name.sameBytes) {
+                names.append(name)
             }
+            entries[i].recipients = names.compactMap { receivers[ByteKey($0)] }
             entries[i].hasDelays = entries[i].recipients.contains {
                 $0.integrations.contains { $0.after > .zero }
             }

@@ -60,6 +60,7 @@ extension Alertmanager {
             if list != tables.alerts[slot].silences { tables.alerts[slot].silences = list }
         }
         tellOnCall(.silencesRenumbered(numbers))
+        followOverrides()
     }
 }
 

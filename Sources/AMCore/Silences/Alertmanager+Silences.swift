@@ -54,9 +54,15 @@ extension Alertmanager {
     /// - Parameter id: That of the silence which it changes; empty: none.
     private func refusal(of silence: Silence, replacing id: String, _ permission: SilencePermission) -> Reply?
     {
-        let ofOld = tables.silences[id].flatMap { permission.refusal(of: $0, isStored: true) }
-        if let text = ofOld ?? permission.refusal(of: silence, isStored: false) { return .forbidden(text) }
-        guard let policy = tables.settings.silencePolicy, !permission.overridesPolicy(for: silence) else {
+        let ofOld = tables.silences[id].flatMap {
+            permission.refusal(of: $0, isStored: true, tables.settings)
+        }
+        if let text = ofOld ?? permission.refusal(of: silence, isStored: false, tables.settings) {
+            return .forbidden(text)
+        }
+        guard let policy = tables.settings.silencePolicy, !silence.isOverride,
+            !permission.overridesPolicy(for: silence)
+        else {
             return nil
         }
         let text = policy.refusal(of: silence, now: now.wall) {
@@ -125,7 +131,7 @@ extension Alertmanager {
             answer(request, .notFound)
             return
         }
-        if let text = permission.refusal(of: silence, isStored: true) {
+        if let text = permission.refusal(of: silence, isStored: true, tables.settings) {
             return answer(request, .forbidden(text))
         }
         expire(silence, by: .init(user: user))
@@ -148,6 +154,7 @@ extension Alertmanager {
         out.changes.append(.silence(silence))
         publishWhenWritten(.silence(silence))
         tellOnCall(.silenceChanged(silence))
+        if silence.isOverride { followOverrides() }
         if options.logSilences {
             let message =
                 switch action {

@@ -26,7 +26,7 @@ extension Silence {
 
     /// Whether one of the matcher sets matches, at any time.
     package func matches(_ labels: LabelSet) -> Bool {
-        !isBroken
+        !matchesNothing
             && matcherSets.contains { set in
                 set.allSatisfy { one in
                     if case .matcher(let matcher) = one {

@@ -95,8 +95,7 @@ struct SilenceIndex {
 
     /// Adds every matcher set of a silence.
     mutating func insert(_ silence: Silence, number: UInt32, _ table: inout LabelTable) {
-        // One pattern that does not compile disables the whole silence.
-        guard !silence.isBroken else { return }
+        guard !silence.matchesNothing else { return }
         for (i, set) in silence.matcherSets.enumerated() {
             let anchored = Anchored(number: number, set: Int32(i))
             var places: [UInt64] = []

@@ -30,6 +30,12 @@ package struct SilencePermission: Sendable, Equatable {
             + " pin these labels to such values, with = or with =~ and a list such as a|b"
     }
 
+    /// The same for any silence, overrides included.
+    package func refusal(of silence: Silence, isStored: Bool, _ settings: Settings) -> String? {
+        guard let candidate = Override(silence) else { return refusal(of: silence, isStored: isStored) }
+        return refusal(of: candidate, isStored: isStored, settings)
+    }
+
     package func overridesPolicy(for silence: Silence) -> Bool { silence.lies(within: overrides) }
 }
 
@@ -42,16 +48,20 @@ extension Silence {
     fileprivate func lies(within scopes: [SilencePermission.Scope]) -> Bool {
         if scopes.isEmpty { return false }
         if scopes.contains(where: \.isEmpty) { return true }
+        return matcherSets.allSatisfy { $0.lies(within: scopes) }
+    }
+}
+
+extension [SilenceMatcher] {
+    func lies(within scopes: [SilencePermission.Scope]) -> Bool {
         let labels = Set(scopes.joined().map(\.name))
-        return matcherSets.allSatisfy { set in
-            let pins = set.filter { labels.contains($0.name) }.compactMap { matcher in
-                matcher.pinnedValues.map { (label: matcher.name, values: $0) }
-            }
-            return scopes.contains { scope in
-                scope.allSatisfy { limit in
-                    pins.contains { pin in
-                        pin.label.sameBytes(as: limit.name) && pin.values.allSatisfy { limit.matches($0) }
-                    }
+        let pins = filter { labels.contains($0.name) }.compactMap { matcher in
+            matcher.pinnedValues.map { (label: matcher.name, values: $0) }
+        }
+        return scopes.contains { scope in
+            scope.allSatisfy { limit in
+                pins.contains { pin in
+                    pin.label.sameBytes(as: limit.name) && pin.values.allSatisfy { limit.matches($0) }
                 }
             }
         }

@@ -75,7 +75,7 @@ package struct SilenceTable: Sendable {
         let isSame = known.matcherSets.elementsEqual(silence.matcherSets) { a, b in
             a.elementsEqual(b) { $0.isSame(as: $1) }
         }
-        guard isSame, known.isBroken == silence.isBroken else {
+        guard isSame, known.matchesNothing == silence.matchesNothing else {
             index.remove(known, number: number, &labels)
             index.insert(silence, number: number, &labels)
             return (number, known)

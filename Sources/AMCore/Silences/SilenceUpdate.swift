@@ -64,7 +64,7 @@ package enum SilenceUpdate {
 
     /// Whether a silence may be changed in place, which must not change its past.
     package static func canUpdate(_ old: Silence, to new: Silence, now: Timestamp) -> Bool {
-        guard
+        guard old.isOverride == new.isOverride, !old.isOverride || old.terms.standIn == new.terms.standIn,
             old.matcherSets.elementsEqual(
                 new.matcherSets, by: { $0.elementsEqual($1) { $0.isSame(as: $1) } })
         else { return false }

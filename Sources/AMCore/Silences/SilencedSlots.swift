@@ -6,7 +6,7 @@ enum SilencedSlots {
     static func find(_ silence: Silence, _ labels: borrowing LabelTable, _ alerts: borrowing AlertTable)
         -> [UInt32]
     {
-        guard !silence.isBroken, alerts.count > 0 else { return [] }
+        guard !silence.matchesNothing, alerts.count > 0 else { return [] }
         if let listed = silence.terms.listedAlerts {
             // any order, they are sorted at the end
             return listed.compactMap { alerts.find($0) }.filter { slot in

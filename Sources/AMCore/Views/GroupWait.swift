@@ -45,7 +45,7 @@ extension AlertmanagerView {
         let skipped = remaining.nanoseconds / max(1, route.groupInterval.nanoseconds)
         let due =
             group.dueWall + (remaining < .zero ? .zero : route.groupInterval * skipped + route.groupInterval)
-        let recipients = ([route.receiver] + route.escalation.map(\.receiver)).map {
+        let recipients = route.addressees.map {
             settings.rotation(named: $0)?.member(at: due) ?? $0
         }
         return recipients.contains(last.integration.receiver) ? due : nil

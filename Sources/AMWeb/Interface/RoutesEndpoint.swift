@@ -66,7 +66,8 @@ struct RoutesEndpoint {
         out.objects("matchers", route.matchers.map(JSONObject.init(matcher:)))
         out.text("receiver", route.receiver)
         out.texts("integrations", entry.receiver.integrations.map(\.kind))
-        if entry.recipients.count > 1 { out.texts("recipients", entry.recipients.map(\.name)) }
+        let recipients = route.receiverNames(view.settings.rotations)
+        if recipients.count > 1 { out.texts("recipients", recipients) }
         out.bool("continue", route.continues)
         switch route.groupBy {
         case .all: out.texts("groupBy", ["..."])

@@ -15,7 +15,8 @@ extension MetricsPage {
         }
         for rotation in view.settings.rotations {
             let current = rotation.member(at: now)
-            for member in rotation.members {
+            let members = rotation.members
+            for member in members + (members.contains(where: current.sameBytes) ? [] : [current]) {
                 page.add(
                     MetricCatalogue.onCall, member.sameBytes(as: current) ? 1.0 : 0.0,
                     labels: [("member", member), ("receiver", rotation.name)])

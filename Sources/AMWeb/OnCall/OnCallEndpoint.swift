@@ -11,11 +11,13 @@ enum OnCallEndpoint {
             let end = end ?? start
             if let text = Rotation.rangeError(from: start, to: end) { return Responses.problem(400, text) }
             var body = Array("[".utf8)
-            for rotation in context.view.settings.rotations {
+            let settings = context.view.settings
+            for (rotation, members) in zip(settings.rotations, settings.membersWhoMayStandIn) {
                 if body.count > 1 { body.append(UInt8(ascii: ",")) }
                 var out = JSONObject()
                 out.text("receiver", rotation.name)
                 out.objects("shifts", rotation.periods(from: start, to: end).map(object))
+                out.texts("members", members)
                 out.append(to: &body)
             }
             return Responses.json(200, body + "]\n".utf8)
@@ -27,6 +29,14 @@ enum OnCallEndpoint {
         out.text("member", period.member)
         for (key, time) in [("startsAt", period.startsAt), ("endsAt", period.endsAt)] {
             if let time { out.text(key, time.apiText()) } else { out.null(key) }
+        }
+        if let cover = period.cover {
+            var details = JSONObject()
+            details.text("id", cover.override.id)
+            details.text("replaces", cover.replaces)
+            details.text("createdBy", cover.override.createdBy)
+            details.text("comment", cover.override.comment)
+            out.object("override", details)
         }
         return out
     }

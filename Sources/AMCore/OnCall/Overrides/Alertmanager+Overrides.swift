@@ -1,0 +1,32 @@
+internal import AMText
+
+/// Keeps the on-call receivers and the recipients of routes in step with the silences that are overrides.
+extension Alertmanager {
+    /// Call after an override has changed or was forgotten.
+    mutating func followOverrides() {
+        let before = tables.settings.rotations
+        guard !before.isEmpty else { return }
+        tables.settings.apply(tables.silences.overrides)
+        let changed = zip(before, tables.settings.rotations).filter { $0.overrides != $1.overrides }
+        guard !changed.isEmpty else { return }
+        if changed.contains(where: { $0.membersAndStandIns != $1.membersAndStandIns }) {
+            tables.routes = RouteTable(tables.settings)
+        }
+        tellOnCall(.overridesChanged(Set(changed.map { ByteKey($0.0.name) })))
+    }
+
+    /// Gives an override its annotation back, after a peer has changed it for a client that knows none. Every
+    /// node that knew the override makes the same change, and so one that comes back empty gets it too.
+    /// - Parameter before: The version that the peer's has replaced.
+    mutating func restoreAnnotation(of before: Silence) {
+        guard let standIn = before.terms.standIn, var silence = tables.silences[before.id],
+            silence.annotations[SilenceAnnotation.override] == nil, silence.matcherSets == before.matcherSets
+        else { return }
+        silence.annotations.set(SilenceAnnotation.override, to: standIn)
+        amend(silence)
+    }
+}
+
+extension SilenceTable {
+    var overrides: [Override] { (0..<slots.count).compactMap { slots[$0].flatMap(Override.init) } }
+}

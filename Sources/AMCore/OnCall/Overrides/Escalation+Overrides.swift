@@ -1,0 +1,48 @@
+internal import AMText
+
+/// An override can make the backup the very person who has not answered.
+extension Escalation {
+    /// The steps of a route whose time is being counted. If an override lets a step reach nobody new, the
+    /// next one with the same condition is due at its time.
+    /// Shape: in the order in which they are due.
+    func running(of route: Route, _ settings: Settings) -> [RunningStep] {
+        var steps = running(route.escalation)
+        guard steps.count > 1, settings.hasOverrides else { return steps }
+        for i in steps.indices {
+            let condition = steps[i].step.condition
+            guard let next = steps[(i + 1)...].firstIndex(where: { $0.step.condition == condition }),
+                settings.isSpentByOverride(steps[i], after: steps[..<i], of: route)
+            else { continue }
+            steps[next].step.after = steps[i].step.after
+            steps.insert(steps.remove(at: next), at: i + 1)
+        }
+        return steps
+    }
+}
+
+extension Settings {
+    var hasOverrides: Bool { rotations.contains { !$0.overrides.isEmpty } }
+
+    /// Whether a step reaches somebody whom the route or an earlier step has reached, and would not by the
+    /// file alone. It goes by the time at which the step is due, so the answer stays when that has passed.
+    func isSpentByOverride(
+        _ step: Escalation.RunningStep, after earlier: ArraySlice<Escalation.RunningStep>, of route: Route
+    ) -> Bool {
+        let notified = [(route.receiver, step.since)] + earlier.map { ($0.step.receiver, $0.dueAt) }
+        func isSpent(_ rotation: (String) -> Rotation) -> Bool {
+            let member = rotation(step.step.receiver).member(at: step.dueAt)
+            return notified.contains { name, since in
+                rotation(name).gives(member, turnFrom: since, to: step.dueAt)
+            }
+        }
+        return isSpent(asRotation) && !isSpent { Rotation(name: $0, shifts: asRotation($0).shifts) }
+    }
+}
+
+extension Rotation {
+    /// Whether a member has the turn at some time of a range, its end included.
+    fileprivate func gives(_ wanted: String, turnFrom start: Timestamp, to end: Timestamp) -> Bool {
+        sequence(first: max(start, end - Self.horizon)) { handover(after: $0, until: end) }
+            .contains { member(at: $0).sameBytes(as: wanted) }
+    }
+}

@@ -1,0 +1,72 @@
+package import AMText
+
+/// A member takes turns that the file gives to others. It is stored as a silence with the annotation
+/// `SilenceAnnotation.override`, whose matchers name the turns.
+package struct Override: Sendable, Equatable {
+    /// The name of the matcher for the on-call receiver.
+    package static let receiverLabel = "amserver_on_call"
+    /// The name of the matcher for the member whom the file names.
+    package static let memberLabel = "amserver_member"
+    /// Limit: the overrides of one on-call receiver, ended ones included.
+    static let most = 1_000
+
+    /// That of its silence.
+    package var id: String
+    /// Who takes the turns.
+    package var standIn: String
+    /// The on-call receiver whose turns it takes; nil: those of all.
+    package var receiver: String?
+    /// The member whose turns it takes; nil: those of all.
+    package var replaced: String?
+    package var startsAt: Timestamp
+    /// The end does not belong to it.
+    package var endsAt: Timestamp
+    package var createdBy: String
+    package var comment: String
+
+    /// Whether it takes the turn that the file gives to this member at a time.
+    func takes(from member: String, at moment: Timestamp) -> Bool {
+        startsAt <= moment && moment < endsAt && replaced?.sameBytes(as: member) != false
+    }
+
+    /// Whether it may take turns of an on-call receiver.
+    func concerns(_ rotation: Rotation) -> Bool {
+        guard receiver?.sameBytes(as: rotation.name) != false else { return false }
+        return replaced.map(rotation.hasMember) ?? true
+    }
+
+    /// Whether the other one wins where both match.
+    func yields(to other: Override) -> Bool {
+        startsAt == other.startsAt ? id.precedesByBytes(other.id) : startsAt < other.startsAt
+    }
+}
+
+extension Override {
+    /// nil: it is another kind of silence.
+    package init?(_ silence: Silence) {
+        guard let standIn = silence.terms.standIn, silence.hasMatchersOfOverride else { return nil }
+        func value(_ name: String) -> String? {
+            silence.matcherSets[0].first { $0.name.sameBytes(as: name) }?.value
+        }
+        self.init(
+            id: silence.id, standIn: standIn, receiver: value(Self.receiverLabel),
+            replaced: value(Self.memberLabel), startsAt: silence.startsAt, endsAt: silence.endsAt,
+            createdBy: silence.createdBy, comment: silence.comment)
+    }
+}
+
+extension Silence {
+    package var isOverride: Bool { terms.standIn != nil && hasMatchersOfOverride }
+
+    /// Whether it matches no alert, whatever labels that has.
+    var matchesNothing: Bool { isBroken || isOverride }
+
+    /// Whether it has one or both of the matchers that name turns, with `=`, and no other.
+    var hasMatchersOfOverride: Bool {
+        guard matcherSets.count == 1, let set = matcherSets.first, !set.isEmpty else { return false }
+        let found = [Override.receiverLabel, Override.memberLabel].count { name in
+            set.contains { $0.op == .equal && $0.name.sameBytes(as: name) }
+        }
+        return found == set.count
+    }
+}

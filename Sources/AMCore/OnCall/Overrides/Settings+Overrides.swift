@@ -1,0 +1,54 @@
+internal import AMText
+
+/// Which overrides a configuration allows.
+extension Settings {
+    /// The receivers that may take turns: those with integrations that the file lets a route reach. Others
+    /// are never built.
+    var possibleStandIns: Set<ByteKey> {
+        var (reached, routes) = (Set<ByteKey>(), [route])
+        while let next = routes.popLast() {
+            reached.formUnion(next.receiverNames(rotations).map(ByteKey.init))
+            routes += next.children
+        }
+        return reached.intersection(receivers.filter { !$0.integrations.isEmpty }.map { ByteKey($0.name) })
+    }
+
+    /// For each of `rotations`, its members who may take turns. Shape: in the order of the file.
+    package var membersWhoMayStandIn: [[String]] {
+        let possible = possibleStandIns
+        return rotations.map { $0.members.filter { possible.contains(ByteKey($0)) } }
+    }
+
+    /// What is wrong with the names of an override; nil: nothing.
+    /// - Parameter possible: `possibleStandIns`.
+    func fault(of candidate: Override, among possible: Set<ByteKey>) -> String? {
+        if let name = candidate.receiver, rotation(named: name) == nil {
+            return "\(Quote.quote(name)) is not an on-call receiver"
+        }
+        if let name = candidate.replaced, !rotations.contains(where: candidate.concerns) {
+            let place = candidate.receiver.map { Quote.quote($0) } ?? "any on-call receiver"
+            return "\(Quote.quote(name)) is not a member of \(place)"
+        }
+        if possible.contains(ByteKey(candidate.standIn)) { return nil }
+        let name = Quote.quote(candidate.standIn)
+        guard let receiver = receivers.first(where: { $0.name.sameBytes(as: candidate.standIn) }) else {
+            return "\(name) is not a receiver"
+        }
+        return receiver.integrations.isEmpty
+            ? "\(name) has no integrations, so nobody would be notified"
+            : "no route reaches \(name), neither directly nor through a step or a shift"
+    }
+
+    /// Gives each on-call receiver those of the overrides that concern it and that the file allows.
+    mutating func apply(_ overrides: [Override]) {
+        let possible = overrides.isEmpty ? [] : possibleStandIns
+        let valid = overrides.filter { $0.startsAt < $0.endsAt && fault(of: $0, among: possible) == nil }
+            .sorted { $0.yields(to: $1) }
+        for i in rotations.indices { rotations[i].overrides = valid.filter { $0.concerns(rotations[i]) } }
+    }
+}
+
+extension Route {
+    /// Its receiver, and those of its steps.
+    var addressees: [String] { [receiver] + escalation.map(\.receiver) }
+}

@@ -1,0 +1,48 @@
+internal import AMText
+
+/// The checks of a posted override.
+extension SilenceDraft {
+    /// Refuses to change an override into a silence of nothing: the client has lost the annotation, and its
+    /// user would believe that the turn is still covered.
+    func checkKeepsOverride(_ known: Silence?) throws(SilenceError) {
+        guard let known, known.isOverride, annotations[SilenceAnnotation.override] == nil,
+            matchers.contains(where: { [Override.receiverLabel, Override.memberLabel].contains($0.name) })
+        else { return }
+        throw .annotation(
+            SilenceAnnotation.override, "it is missing, but \(known.id) is an override; to end it, expire it")
+    }
+
+    /// - Parameter posted: The draft as a silence. It has the annotation.
+    mutating func completeOverride(_ posted: Silence, _ tables: Tables, at now: Timestamp)
+        throws(SilenceError)
+    {
+        if let other = annotations.ownNames.first(where: { $0 != SilenceAnnotation.override }) {
+            throw .annotation(other, "an override cannot have it")
+        }
+        guard let candidate = Override(posted) else {
+            throw .override(
+                "its matchers must be \(Override.receiverLabel)=\"NAME\", \(Override.memberLabel)=\"NAME\" or both"
+            )
+        }
+        let settings = tables.settings
+        if let fault = settings.fault(of: candidate, among: settings.possibleStandIns) {
+            throw .override(fault)
+        }
+        if let known = tables.silences[id], SilenceUpdate.canUpdate(known, to: posted, now: now) {
+            // Clients round the start, which is a handover that has taken place.
+            if known.startsAt <= now { startsAt = known.startsAt }
+        } else if let full = settings.rotations.first(where: {
+            $0.overrides.count >= Override.most && candidate.concerns($0)
+        }) {
+            throw .override(
+                "\(Quote.quote(full.name)) has \(full.overrides.count) overrides, ended ones included "
+                    + "(limit: \(Override.most))")
+        }
+    }
+}
+
+extension SilenceError {
+    fileprivate static func override(_ problem: String) -> SilenceError {
+        .invalid("invalid override: \(problem)")
+    }
+}
