@@ -94,8 +94,12 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
         empty = { declared.value.entry.zero }
         print = { declared.value.entry.print($0) }
         maker = { section in
-            guard let written = section as? Written else { return nil }
-            return { (resources) throws(ConfigError) in try make(written.base, resources) }
+            guard section is Written else { return nil }
+            // It holds the entry of the document: one of its own type would be a copy.
+            return { (resources) throws(ConfigError) in
+                guard let written = section as? Written else { preconditionFailure("The kind was checked.") }
+                return try make(written.base, resources)
+            }
         }
         reference = { section, index in
             let written = section as? Written

@@ -54,8 +54,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
                 document = try decode(decoding, added)
             }
             document.resolvePaths(in: sources.folder)
-            return try configuration(
-                of: document, try route(of: document), sources, decoding, hiding: secrets)
+            let route = try route(of: document)
+            return try configuration(of: &document, route, sources, decoding, hiding: secrets)
         } catch {
             let placed = ErrorLocation.found(of: error, in: decoding)
             throw ShiftOwners(decoding.document).named(in: placed).hiding(decoding.secrets)
@@ -85,10 +85,9 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
     }
 
     private func configuration(
-        of document: DocumentSettings, _ route: Route, _ sources: ConfigSources, _ decoding: Decoding,
+        of document: inout DocumentSettings, _ route: Route, _ sources: ConfigSources, _ decoding: Decoding,
         hiding secrets: [Secret]
     ) throws(ConfigError) -> Configuration<Integration> {
-        var document = document
         let intervals = (document.muteTimeIntervals + document.timeIntervals).map(\.interval)
         let rotations = document.rotations(intervals)
         var used: Set<String> = []
@@ -113,12 +112,10 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         settings.silencePolicy = document.silencePolicy
         let places = SourceLocations(decoding.document)
         let unused = document.added.unused(document.receivers, used: used, places)
-        var printed = section.print(document)
-        if !secrets.isEmpty { printed = printed.hiding(SecretRedactor(hiding: secrets.map(\.revealed))) }
         return Configuration(
             settings: settings, receivers: receivers,
             usedReceivers: document.receivers.map(\.name).filter(used.contains),
-            templates: document.templates, original: YAMLEmitter.text(of: printed),
+            templates: document.templates, original: printed(document, hiding: secrets),
             source: sources.content, warnings: decoding.warnings + unused.map(\.logLine),
             statusWarnings: unused.map(\.sentence),
             tracing: document.tracing.endpoint.isEmpty ? nil : document.tracing,
@@ -136,6 +133,26 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             name: written.name,
             labels: LabelSet(written.labels.filter { $0.key != "name" }.map { Label($0.key, $0.value) }),
             integrations: configured(written).integrations.map(\.reference))
+    }
+
+    /// The text of the document. Its receivers, which are most of a large one, are printed one at a time.
+    private func printed(_ document: DocumentSettings, hiding secrets: [Secret]) -> String {
+        let redactor = secrets.isEmpty ? nil : SecretRedactor(hiding: secrets.map(\.revealed))
+        func text(of part: YAMLOutput) -> String { YAMLEmitter.text(of: redactor.map(part.hiding) ?? part) }
+        var outline = document
+        outline.receivers = Array(document.receivers.prefix(1))
+        guard case .fields(let entries) = section.print(outline) else {
+            preconditionFailure("A section is printed as its fields.")
+        }
+        var whole = ""
+        for entry in entries {
+            whole += text(of: .fields([entry]))
+            guard entry.key == "receivers", document.receivers.count > 1 else { continue }
+            // A list is not indented below its key, so further elements look like a list of their own.
+            let receiver = ReceiverSettings.section(catalogue)
+            for each in document.receivers.dropFirst() { whole += text(of: .list([receiver.print(each)])) }
+        }
+        return whole
     }
 
     private func configured(_ receiver: ReceiverSettings) -> ConfiguredReceiver<Integration> {
