@@ -5,11 +5,18 @@ package import AMText
 package struct IntegrationResources: Sendable {
     /// Reads the files that the settings name.
     package var files: FileAccess
-    /// The built-in templates and those of the configuration's `templates` files.
-    package var templates: TemplateSet
+    /// Compiles the texts of the settings.
+    package let cache: TemplateCache
+
+    package init(files: FileAccess, cache: TemplateCache) {
+        self.files = files
+        self.cache = cache
+    }
 
     package init(files: FileAccess, templates: TemplateSet) {
-        self.files = files
-        self.templates = templates
+        self.init(files: files, cache: TemplateCache(templates))
     }
+
+    /// The built-in templates and those of the configuration's `templates` files.
+    package var templates: TemplateSet { cache.set }
 }

@@ -16,6 +16,9 @@ struct BraceStack {
 
     var isEmpty: Bool { depth == 0 }
 
+    /// Whether it has counters, which other contexts may change.
+    var hasCounters: Bool { counts != nil }
+
     /// The open braces of each literal, outermost first.
     var items: ArraySlice<Int> { counts?.items[..<depth] ?? [] }
 

@@ -13,7 +13,7 @@ struct HTMLEscapePass {
 
     private enum Change {
         case output(TemplateText, HTMLContext?)
-        case tree(TemplateText, TemplateTree?)
+        case tree(TemplateText, EscapedTree?)
         case called(TemplateText, Int?)
     }
 
@@ -24,13 +24,22 @@ struct HTMLEscapePass {
     static let maximumWork = 1_000_000
     /// Limit: of nodes visited after an error. These can only replace the error with another one.
     static let maximumLostWork = 10_000
+    /// Limit: of the nesting of calls whose walks are kept. A walk holds those within it once more.
+    static let maximumKeptNesting = 8
 
-    private let trees: [TemplateText: TemplateTree]
+    /// The definitions of the text, which replace the shared ones of its set.
+    private let own: [TemplateText: TemplateTree]
+    private let shared: [TemplateText: TemplateTree]
+    private(set) var walks: HTMLWalks
+    /// Shape: oldest first, also those of walks that were discarded.
+    private var lookups: [HTMLWalks.Lookup] = []
+    /// The number of calls around this position.
+    private var nesting = 0
     private let entry: TemplateText
     /// The context in which each template ends, by its derived name.
     private var outputs: [TemplateText: HTMLContext] = [:]
     /// The rewritten templates by their derived names.
-    private(set) var rewritten: [TemplateText: TemplateTree] = [:]
+    private(set) var rewritten: [TemplateText: EscapedTree] = [:]
     /// For each derived name the number of its last call, counted over all templates.
     private var called: [TemplateText: Int] = [:]
     private var calls = 0
@@ -44,8 +53,13 @@ struct HTMLEscapePass {
     /// The breaks and continues of the loops around this position, innermost last.
     var loops: [[LoopExit]] = []
 
-    init(_ trees: [TemplateText: TemplateTree], source: TemplateSource, entry: TemplateText) {
-        self.trees = trees
+    init(
+        _ own: [TemplateText: TemplateTree], shared: [TemplateText: TemplateTree], walks: consuming HTMLWalks,
+        source: TemplateSource, entry: TemplateText
+    ) {
+        self.own = own
+        self.shared = shared
+        self.walks = walks
         self.source = source
         self.entry = entry
     }
@@ -123,26 +137,40 @@ struct HTMLEscapePass {
     ) throws(TemplateError) -> (HTMLContext, TemplateText) {
         let derived = context.derivedName(of: name)
         setCalled(derived)
+        lookups.append(HTMLWalks.Lookup(name: name, derived: derived, output: outputs[derived]))
         if let known = outputs[derived] { return (known, derived) }
-        guard let tree = trees[name] else {
+        guard let tree = own[name] ?? shared[name] else {
             let text = name.withBytes { HTMLTransition.quoted($0) }
             let failure = HTMLFailure("no such template \(text)", place: place(position))
             return (HTMLContext(failure: failure), derived)
         }
-        let outer = source
-        defer { source = outer }
-        var copy = trees[derived] ?? tree
+        if let end = repeatWalk(of: derived, from: context) { return (end, derived) }
+        let mark = Mark(changes: changes.count, lookups: lookups.count - 1, work: work, lostWork: lostWork)
+        var copy = own[derived] ?? shared[derived] ?? tree
         copy.name = derived
-        source = copy.source
-        let (first, isRight) = try body(context, copy)
-        if isRight { return (first, derived) }
+        let end = try walk(context, copy)
+        keepWalk(of: derived, from: context, to: end, since: mark)
+        return (end, derived)
+    }
+
+    private mutating func walk(
+        _ context: HTMLContext, _ tree: TemplateTree
+    ) throws(TemplateError) -> HTMLContext {
+        let outer = source
+        source = tree.source
+        nesting += 1
+        defer {
+            source = outer
+            nesting -= 1
+        }
+        let (first, isRight) = try body(context, tree)
+        if isRight { return first }
         // The second attempt assumes the context in which the first one ended.
-        let (second, isRightNow) = try body(first, copy)
-        if isRightNow { return (second, derived) }
-        if first.state == .error { return (first, derived) }
-        let failure = HTMLFailure(
-            "cannot compute output context for template \(derived.string)", place: place(start(of: copy)))
-        return (HTMLContext(failure: failure), derived)
+        let (second, isRightNow) = try body(first, tree)
+        if isRightNow { return second }
+        if first.state == .error { return first }
+        let words = "cannot compute output context for template \(tree.name.string)"
+        return HTMLContext(failure: HTMLFailure(words, place: place(start(of: tree))))
     }
 
     /// Walks through the body of a template, assuming that it ends in the context in which it starts.
@@ -150,7 +178,7 @@ struct HTMLEscapePass {
     private mutating func body(
         _ context: HTMLContext, _ tree: TemplateTree
     ) throws(TemplateError) -> (HTMLContext, Bool) {
-        changes.append(.output(tree.name, outputs.updateValue(context, forKey: tree.name)))
+        setOutput(context, of: tree.name)
         let mark = changes.count
         let callsBefore = calls
         let (end, nodes) = try list(context, tree.nodes)
@@ -161,7 +189,7 @@ struct HTMLEscapePass {
         }
         var tree = tree
         tree.nodes = nodes
-        changes.append(.tree(tree.name, rewritten.updateValue(tree, forKey: tree.name)))
+        setTree(walks.numbered(tree))
         return (end, true)
     }
 
@@ -173,6 +201,14 @@ struct HTMLEscapePass {
         let (end, _) = try list(context, nodes)
         takeBack(to: mark)
         return end
+    }
+
+    private mutating func setOutput(_ context: HTMLContext, of name: TemplateText) {
+        changes.append(.output(name, outputs.updateValue(context, forKey: name)))
+    }
+
+    private mutating func setTree(_ escaped: EscapedTree) {
+        changes.append(.tree(escaped.tree.name, rewritten.updateValue(escaped, forKey: escaped.tree.name)))
     }
 
     private mutating func setCalled(_ name: TemplateText) {
@@ -207,5 +243,64 @@ struct HTMLEscapePass {
         let brace = UInt8(ascii: "{")
         while i >= 2 && !(bytes[i - 1] == brace && bytes[i - 2] == brace) { i -= 1 }
         return max(i - 2, 0)
+    }
+}
+
+// MARK: - Walks that other texts have made
+
+extension HTMLEscapePass {
+    /// How far the pass was when a walk began.
+    private struct Mark {
+        let changes: Int
+        let lookups: Int
+        let work: Int
+        let lostWork: Int
+    }
+
+    private func isOwn(_ lookup: HTMLWalks.Lookup) -> Bool {
+        own[lookup.name] != nil || own[lookup.derived] != nil
+    }
+
+    private func stillHolds(_ lookup: HTMLWalks.Lookup) -> Bool {
+        let output = outputs[lookup.derived]
+        return !isOwn(lookup) && output == lookup.output && output?.canBeKept != false
+    }
+
+    /// Takes the result of an earlier walk that would go the same way now, within the same limits.
+    /// Returns: the context after it; nil: there is none.
+    private mutating func repeatWalk(of derived: TemplateText, from start: HTMLContext) -> HTMLContext? {
+        guard start.canBeKept else { return nil }
+        let found = walks[derived].first { walk in
+            walk.start == start && depth <= walk.depth && work + walk.work <= Self.maximumWork
+                && walk.lookups.allSatisfy(stillHolds)
+        }
+        guard let found else { return nil }
+        work += found.work
+        lookups += found.lookups
+        for (name, context) in found.outputs { setOutput(context, of: name) }
+        for tree in found.trees.values { setTree(tree) }
+        for name in found.called { setCalled(name) }
+        return found.end
+    }
+
+    /// Keeps the walk that has just ended, unless it met an error or a definition of the text.
+    private mutating func keepWalk(
+        of derived: TemplateText, from start: HTMLContext, to end: HTMLContext, since mark: Mark
+    ) {
+        guard nesting <= Self.maximumKeptNesting, start.canBeKept, end.canBeKept, lostWork == mark.lostWork,
+            !lookups[mark.lookups...].contains(where: { isOwn($0) || $0.output?.canBeKept == false })
+        else { return }
+        var seen: Set<TemplateText> = []
+        var walk = HTMLWalks.Walk(
+            start: start, end: end, depth: depth, work: work - mark.work,
+            lookups: lookups[mark.lookups...].filter { seen.insert($0.derived).inserted })
+        for change in changes[mark.changes...] {
+            switch change {
+            case .output(let name, _): walk.outputs[name] = outputs[name]
+            case .tree(let name, _): walk.trees[name] = rewritten[name]
+            case .called(let name, _): walk.called.append(name)
+            }
+        }
+        if walk.outputs.values.allSatisfy(\.canBeKept) { walks.keep(walk, of: derived) }
     }
 }

@@ -4,15 +4,22 @@
 package enum HTMLEscaper {
     /// Rewrites the templates that rendering `entry` can reach. A template that is used in several contexts
     /// is rewritten once for each, under a derived name. The entry keeps its name.
+    /// - Parameters:
+    ///   - own: The definitions of a text, with `entry`. They replace the `shared` ones.
+    ///   - walks: What was found about the shared ones for other texts.
     /// Throws: `html/template:NAME:LINE:COL: TEXT` if a template cannot be escaped.
-    package static func escape(
-        _ trees: [TemplateText: TemplateTree], entry: TemplateText
-    ) throws(TemplateError) -> [TemplateText: TemplateTree] {
-        guard let tree = trees[entry] else {
+    static func escape(
+        _ own: [TemplateText: TemplateTree], entry: TemplateText, shared: [TemplateText: TemplateTree],
+        walks: inout HTMLWalks
+    ) throws(TemplateError) -> [TemplateText: EscapedTree] {
+        guard let tree = own[entry] else {
             throw TemplateError(
                 .escaping, "html/template: \(quoted(entry)) is undefined")
         }
-        var pass = HTMLEscapePass(trees, source: tree.source, entry: entry)
+        var pass = HTMLEscapePass(
+            own, shared: shared, walks: exchange(&walks, with: HTMLWalks()), source: tree.source, entry: entry
+        )
+        defer { walks = pass.walks }
         let (context, _) = try pass.call(HTMLContext(), entry, position: 0)
         if let failure = context.failure {
             throw TemplateError(.escaping, failure.message(name: entry))

@@ -12,9 +12,9 @@ package struct TemplateSet: Sendable {
 
     /// The functions that templates can call.
     package let functions: FunctionTable
-    private var trees: [TemplateText: TemplateTree] = [:]
+    private(set) var trees: [TemplateText: TemplateTree] = [:]
     /// The compiled templates for text.
-    private var programs: [TemplateText: TemplateProgram] = [:]
+    private(set) var programs: [TemplateText: TemplateProgram] = [:]
 
     /// Creates an empty set. The predefined functions are added to the given ones.
     package init(functions: FunctionTable) {
@@ -37,54 +37,25 @@ package struct TemplateSet: Sendable {
     }
 
     private mutating func add(
-        _ bytes: [UInt8], _ name: TemplateText, shownAs shownName: String, isEntry: Bool = false
+        _ bytes: [UInt8], _ name: TemplateText, shownAs shownName: String
     ) throws(TemplateError) {
-        let entry = name
         let found = try TemplateParser.parse(bytes, name: name, shownAs: shownName, functions: functions)
-        for (name, tree) in found {
-            if tree.isEmpty && trees[name] != nil && !(isEntry && name == entry) { continue }
+        for (name, tree) in found where accepts(tree) {
             trees[name] = tree
             programs[name] = TemplateCompiler.compile(tree, functions: functions)
         }
     }
 
+    /// Whether a definition counts: an empty one replaces none of the set.
+    func accepts(_ tree: TemplateTree) -> Bool { !tree.isEmpty || trees[tree.name] == nil }
+
     /// Shape: sorted by bytes.
     package var definedNames: [String] { trees.keys.sorted().map(\.string) }
 
-    /// Compiles a text together with a copy of the set. Definitions in the text replace those of the set.
+    /// Compiles a single text that may call the templates of the set. Its own definitions replace those of
+    /// the set for this text alone. `TemplateLinker` compiles many texts.
     package func compile(_ source: String, as engine: Engine) -> CompiledTemplate {
-        if source.isEmpty { return .empty }
-        let entry: TemplateText = ""
-        var copy = self
-        do throws(TemplateError) {
-            try copy.add(Array(source.utf8), entry, shownAs: "", isEntry: true)
-            switch engine {
-            case .text: return CompiledTemplate(copy.image(entry))
-            case .html: return try copy.escaped(entry)
-            }
-        } catch {
-            return CompiledTemplate(failure: error)
-        }
-    }
-
-    private func image(_ entry: TemplateText) -> LinkedTemplates {
-        guard let first = programs[entry] else { preconditionFailure("The entry was just added.") }
-        return LinkedTemplates(first) { programs[$0] }
-    }
-
-    private func escaped(_ entry: TemplateText) throws(TemplateError) -> CompiledTemplate {
-        let safe: [TemplateText: TemplateTree]
-        do throws(TemplateError) {
-            safe = try HTMLEscaper.escape(trees, entry: entry)
-        } catch {
-            return CompiledTemplate(failure: error, undefinedReferences: image(entry).undefined)
-        }
-        let all = functions.adding(HTMLEscaper.functions)
-        guard let root = safe[entry] else { preconditionFailure("The entry keeps its name.") }
-        let first = TemplateCompiler.compile(root, functions: all)
-        let image = LinkedTemplates(first) { name in
-            safe[name].map { TemplateCompiler.compile($0, functions: all) }
-        }
-        return CompiledTemplate(image)
+        var linker = TemplateLinker(self)
+        return linker.compile(source, as: engine)
     }
 }

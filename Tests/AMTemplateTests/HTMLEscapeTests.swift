@@ -91,6 +91,36 @@ import Testing
         #expect(pages == expected)
     }
 
+    @Test func `a text gives the same page or error after other texts of its set as it does alone`() throws {
+        let texts = [
+            #"{{ template "page" . }}"#, #"<p>{{ template "page" . }}"#,
+            #"{{ template "t3" . }}{{ template "t1" . }}{{ template "page" . }}"#,
+            #"{{ define "t3" }}<b title="{{ end }}{{ template "page" . }}"#,
+            #"<a href="{{ template "t1" . }}"><a href="{{ template "t1" . }}{{ .Receiver }}">"#,
+            #"<a href="{{ template "t1" . }}{{ .Receiver }}">{{ template "page" . }}"#,
+        ]
+        func outcome(_ template: CompiledTemplate) -> Result<TemplateText, TemplateError> {
+            let limits = RenderLimits(steps: 2000, output: 1 << 16, depth: 20)
+            return Result { () throws(TemplateError) in
+                try template.render(Self.data, at: .epoch, limits: limits)
+            }
+        }
+        var (compared, wrong) = (0, [String]())
+        let sources = try (VectorFile.json("html/templates.json").array ?? []).compactMap { $0[0]?.string }
+        for source in sources {
+            var set = TemplateSet(functions: Self.functions)
+            guard (try? set.parse(source, name: "page")) != nil else { continue }
+            compared += 1
+            var linker = TemplateLinker(set)
+            for text in texts
+            where outcome(linker.compile(text, as: .html)) != outcome(set.compile(text, as: .html)) {
+                wrong.append("\(text) with \(source)")
+            }
+        }
+        #expect(compared > 500)
+        #expect(wrong.prefix(3) == [])
+    }
+
     @Test func `endless and very deep calls are checked fast`() {
         let set = TemplateSet(functions: Self.functions)
         let chain = (0..<200).map { "{{define \"t\($0)\"}}a{{template \"t\($0 + 1)\"}}b{{end}}" }.joined()

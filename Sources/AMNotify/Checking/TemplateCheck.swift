@@ -6,7 +6,7 @@ import AMText
 /// Checks every template of a configuration: its syntax, whether the templates it calls are defined, and
 /// whether it renders sample notifications.
 package struct TemplateCheck: Sendable {
-    private let set: TemplateSet
+    private let cache: TemplateCache
     private let isComplete: Bool
 
     /// - Parameters:
@@ -14,7 +14,12 @@ package struct TemplateCheck: Sendable {
     ///   - isComplete: Whether all files were there. If not, a missing template may be defined in one of
     ///     them, and is not reported.
     package init(_ set: TemplateSet, isComplete: Bool = true) {
-        self.set = set
+        self.init(TemplateCache(set), isComplete: isComplete)
+    }
+
+    /// Leaves the compiled texts in a cache, for the integrations.
+    package init(_ cache: TemplateCache, isComplete: Bool = true) {
+        self.cache = cache
         self.isComplete = isComplete
     }
 
@@ -97,7 +102,7 @@ package struct TemplateCheck: Sendable {
     private func check(
         _ template: ConfiguredTemplate, _ samples: [SampleNotification], isAdvised: Bool
     ) -> Result? {
-        let compiled = set.compile(template.text, as: template.engine == .html ? .html : .text)
+        let compiled = cache.compile(template.text, as: template.engine == .html ? .html : .text)
         if let missing = compiled.undefinedReferences.first {
             guard isComplete else { return nil }
             let names = compiled.undefinedReferences.map { Quote.quote($0) }
@@ -132,7 +137,7 @@ package struct TemplateCheck: Sendable {
 
     /// Names the defined template whose name is most similar.
     private func suggestion(for name: String) -> String {
-        let near = set.definedNames.map { (name: $0, distance: EditDistance.between($0, name)) }
+        let near = cache.set.definedNames.map { (name: $0, distance: EditDistance.between($0, name)) }
             .min { ($0.distance, $0.name) < ($1.distance, $1.name) }
         if let near, near.distance <= max(2, name.utf8.count / 5) {
             return "Did you mean \(Quote.quote(near.name))?"

@@ -8,7 +8,8 @@ enum AlertmanagerFunctions {
     /// All of them; `tz` uses these zones.
     static func table(zones: ZoneDatabase) -> FunctionTable {
         FunctionTable(
-            texts + MarkupFunctions.all + patterns + collections + numbers + TimeFunctions(zones).functions)
+            texts + MarkupFunctions.all + patterns(PatternCache()) + collections + numbers
+                + TimeFunctions(zones).functions)
     }
 
     private static let texts = [
@@ -54,34 +55,36 @@ enum AlertmanagerFunctions {
         },
     ]
 
-    private static let patterns = [
-        TemplateFunction("match", TemplateParameters([.string, .string])) {
-            (arguments, _) throws(TemplateCallError) in
-            let pattern = try RenderContext.pattern(text(arguments, 0)).string
-            do throws(RegexpError) {
-                return .bool(try Regexp(pattern).matches(text(arguments, 1).string))
-            } catch {
-                throw TemplateCallError(error.text)
-            }
-        },
-        TemplateFunction("reReplaceAll", TemplateParameters([.string, .string, .string])) {
-            (arguments, context) throws(TemplateCallError) in
-            let pattern = try RenderContext.pattern(text(arguments, 0)).string
-            let replacement = text(arguments, 1)
-            // A replacement with groups is parsed, like a pattern.
-            if replacement.withBytes({ $0.contains(UInt8(ascii: "$")) }) {
-                _ = try RenderContext.pattern(replacement)
-            }
-            do throws(RegexpError) {
-                return .text(
-                    try Regexp(pattern).replaceAll(
-                        text(arguments, 2).string, with: replacement.string, limit: context.textLimit))
-            } catch {
-                // Alertmanager compiles it with a function that panics, and reports the text of the panic.
-                throw TemplateCallError("regexp: Compile(\(quoted(pattern))): \(error.text)")
-            }
-        },
-    ]
+    private static func patterns(_ cache: PatternCache) -> [TemplateFunction] {
+        [
+            TemplateFunction("match", TemplateParameters([.string, .string])) {
+                (arguments, _) throws(TemplateCallError) in
+                let pattern = try RenderContext.pattern(text(arguments, 0))
+                do throws(RegexpError) {
+                    return .bool(try cache.regexp(pattern).matches(text(arguments, 1).string))
+                } catch {
+                    throw TemplateCallError(error.text)
+                }
+            },
+            TemplateFunction("reReplaceAll", TemplateParameters([.string, .string, .string])) {
+                (arguments, context) throws(TemplateCallError) in
+                let pattern = try RenderContext.pattern(text(arguments, 0))
+                let replacement = text(arguments, 1)
+                // A replacement with groups is parsed, like a pattern.
+                if replacement.withBytes({ $0.contains(UInt8(ascii: "$")) }) {
+                    _ = try RenderContext.pattern(replacement)
+                }
+                do throws(RegexpError) {
+                    return .text(
+                        try cache.regexp(pattern).replaceAll(
+                            text(arguments, 2).string, with: replacement.string, limit: context.textLimit))
+                } catch {
+                    // Alertmanager compiles it with a function that panics, and reports the text of the panic.
+                    throw TemplateCallError("regexp: Compile(\(quoted(pattern.string))): \(error.text)")
+                }
+            },
+        ]
+    }
 
     private static let collections = [
         TemplateFunction("join", TemplateParameters([.string, .stringList])) { arguments, context in

@@ -14,10 +14,22 @@ package struct MessageTemplate: Sendable {
 
     /// - Parameter set: The templates that it may call.
     package init(_ source: String, as engine: TemplateSet.Engine, in set: TemplateSet) {
+        self.init(source, engine, set.compile)
+    }
+
+    /// Shares the compiled template with the equal texts of a configuration.
+    package init(_ source: String, as engine: TemplateSet.Engine, in cache: TemplateCache) {
+        self.init(source, engine, cache.compile)
+    }
+
+    private init(
+        _ source: String, _ engine: TemplateSet.Engine,
+        _ compile: (String, TemplateSet.Engine) -> CompiledTemplate
+    ) {
         self.source = source
         self.engine = engine
         let isPlain = engine == .text && !source.utf8.contains(UInt8(ascii: "{"))
-        compiled = source.isEmpty || isPlain ? nil : set.compile(source, as: engine)
+        compiled = source.isEmpty || isPlain ? nil : compile(source, engine)
     }
 
     /// A copy whose result must not be shown.
@@ -56,11 +68,11 @@ extension IntegrationResources {
 
     /// A template for plain text.
     package func text(_ source: String) -> MessageTemplate {
-        MessageTemplate(source, as: .text, in: templates)
+        MessageTemplate(source, as: .text, in: cache)
     }
 
     /// A template for HTML, which escapes each value for its place.
     package func html(_ source: String) -> MessageTemplate {
-        MessageTemplate(source, as: .html, in: templates)
+        MessageTemplate(source, as: .html, in: cache)
     }
 }

@@ -4,9 +4,13 @@ import AMNotify
 import AMTemplate
 import AMText
 import AMWeb
+import CMemory
 
 /// The configuration file of the server. Loads it and logs what is wrong with it.
 struct ConfigurationFile: Sendable {
+    /// The length of a printed configuration from which loading it takes megabytes. Unit: bytes.
+    private static let largeSize = 128 << 10
+
     private let options: ServerOptions
     private let loader: ConfigurationLoader<any Integration>
     private let templateLoading: TemplateLoading
@@ -39,6 +43,8 @@ struct ConfigurationFile: Sendable {
         do throws(LoadFailure) {
             if isReload { logProgress("Loading configuration file") }
             let loaded = try load()
+            // The next load runs on another thread, and could not use the heap that this one has left free.
+            if loaded.original.utf8.count > Self.largeSize { am_release_free_heap() }
             if isReload { logProgress("Completed loading of configuration file") }
             return loaded
         } catch {
@@ -59,7 +65,7 @@ struct ConfigurationFile: Sendable {
     private func load() throws(LoadFailure) -> LoadedConfiguration {
         let configuration = try read()
         for line in configuration.warnings { log(line) }
-        let templates = try loadTemplates(configuration)
+        let templates = TemplateCache(try loadTemplates(configuration))
         try checkTemplates(configuration, templates)
         let used = Set(configuration.usedReceivers)
         for receiver in configuration.receivers where !used.contains(receiver.name) {
@@ -73,7 +79,7 @@ struct ConfigurationFile: Sendable {
         do throws(LoadedConfiguration.ReceiverError) {
             // A server that refuses acknowledgements must offer no link in its messages.
             loaded = try LoadedConfiguration(
-                configuration, IntegrationResources(files: .system, templates: templates),
+                configuration, IntegrationResources(files: .system, cache: templates),
                 collector: collector, ackKeys: ackKeys, offersLinks: !options.interface.isReadOnly)
         } catch {
             throw LoadFailure(step: .applying, text: error.text)
@@ -141,7 +147,7 @@ struct ConfigurationFile: Sendable {
     /// Logs which templates of receivers and routes cannot work; with `--config.strict-templates` it refuses
     /// them.
     private func checkTemplates(
-        _ configuration: Configuration<any Integration>, _ templates: TemplateSet
+        _ configuration: Configuration<any Integration>, _ templates: TemplateCache
     ) throws(LoadFailure) {
         let faults = TemplateCheck(templates).faults(of: configuration)
         if options.isStrictWithTemplates, let first = faults.first {

@@ -1,0 +1,71 @@
+/// Compiles texts that call the templates of one set, and keeps the results.
+///
+/// Equal texts share one compiled template. Texts that differ share the programs of the templates that they
+/// call, also those that are escaped for HTML.
+package struct TemplateLinker {
+    private struct Key: Hashable {
+        let source: TemplateText
+        let engine: TemplateSet.Engine
+    }
+
+    /// The name under which a text is compiled.
+    private static let entry: TemplateText = ""
+
+    private let set: TemplateSet
+    private var compiled: [Key: CompiledTemplate] = [:]
+    private var walks = HTMLWalks()
+    /// The programs for HTML, by the numbers of their trees.
+    private var escapedPrograms: [Int: TemplateProgram] = [:]
+    private lazy var htmlFunctions = set.functions.adding(HTMLEscaper.functions)
+    /// The number of programs that it has compiled.
+    package private(set) var programCount = 0
+
+    package init(_ set: TemplateSet) { self.set = set }
+
+    /// The number of templates that it has escaped for HTML.
+    package var escapedCount: Int { walks.treeCount }
+
+    /// Compiles a text. Its own definitions replace those of the set for this text alone.
+    package mutating func compile(_ source: String, as engine: TemplateSet.Engine) -> CompiledTemplate {
+        if source.isEmpty { return .empty }
+        let key = Key(source: TemplateText(source), engine: engine)
+        if let known = compiled[key] { return known }
+        let template: CompiledTemplate
+        do throws(TemplateError) {
+            let own = try TemplateParser.parse(
+                Array(source.utf8), name: Self.entry, shownAs: "", functions: set.functions
+            ).filter { $0.key == Self.entry || set.accepts($0.value) }
+            template = engine == .html ? escaped(own) : CompiledTemplate(linked(own))
+        } catch {
+            template = CompiledTemplate(failure: error)
+        }
+        compiled[key] = template
+        return template
+    }
+
+    private mutating func linked(_ own: [TemplateText: TemplateTree]) -> LinkedTemplates {
+        let programs = own.mapValues { TemplateCompiler.compile($0, functions: set.functions) }
+        programCount += programs.count
+        guard let first = programs[Self.entry] else { preconditionFailure("Each text has an entry.") }
+        return LinkedTemplates(first) { programs[$0] ?? set.programs[$0] }
+    }
+
+    private mutating func escaped(_ own: [TemplateText: TemplateTree]) -> CompiledTemplate {
+        let safe: [TemplateText: EscapedTree]
+        do throws(TemplateError) {
+            safe = try HTMLEscaper.escape(own, entry: Self.entry, shared: set.trees, walks: &walks)
+        } catch {
+            return CompiledTemplate(failure: error, undefinedReferences: linked(own).undefined)
+        }
+        guard let root = safe[Self.entry] else { preconditionFailure("The entry keeps its name.") }
+        return CompiledTemplate(LinkedTemplates(program(of: root)) { safe[$0].map { program(of: $0) } })
+    }
+
+    private mutating func program(of escaped: EscapedTree) -> TemplateProgram {
+        if let known = escapedPrograms[escaped.number] { return known }
+        let program = TemplateCompiler.compile(escaped.tree, functions: htmlFunctions)
+        programCount += 1
+        escapedPrograms[escaped.number] = program
+        return program
+    }
+}
