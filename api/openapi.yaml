@@ -365,6 +365,39 @@ paths:
         "400": {$ref: "#/components/responses/BadQuery"}
         default: {$ref: "#/components/responses/NotServed"}
 
+  /api/amserver/v1/heartbeats:
+    get:
+      operationId: listHeartbeats
+      summary: List the heartbeats, in the order of the configuration
+      tags: [On-call]
+      x-right: read
+      x-feature: heartbeats
+      responses:
+        "200":
+          description: The heartbeats.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/Heartbeat"}}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/heartbeats/{name}:
+    post:
+      operationId: postBeat
+      summary: Send a beat
+      description: A body is ignored. While the journal cannot write, the beat counts, but the answer is 503.
+      tags: [On-call]
+      x-right: send
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+      responses:
+        "204": {description: The beat is on disk.}
+        "404":
+          description: No heartbeat has this name.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Reason"}}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
   /api/amserver/v1/history:
     get:
       operationId: listHistory
@@ -1291,6 +1324,16 @@ components:
               member: {type: string, description: Who is on call for the receiver then.}
               at: {$ref: "#/components/schemas/Time"}
               if: {$ref: "#/components/schemas/EscalationCondition"}
+    Heartbeat:
+      description: While it is missing, the alert `{alertname="HeartbeatMissing", heartbeat=NAME}` fires.
+      type: object
+      additionalProperties: false
+      required: [name, lastSeen, deadline, missing]
+      properties:
+        name: {type: string}
+        lastSeen: {type: [string, "null"], format: date-time, description: "`null` before the first beat."}
+        deadline: {$ref: "#/components/schemas/Time"}
+        missing: {type: boolean, description: Whether the deadline has passed.}
     OnCall:
       type: object
       additionalProperties: false

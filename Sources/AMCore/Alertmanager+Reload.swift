@@ -4,6 +4,7 @@ internal import AMText
 extension Alertmanager {
     mutating func reload(_ new: Settings, generation: Int) {
         regroup(isWhole: true)
+        defer { reloadHeartbeats() }
         let old = tables.routes
         let keepsInhibition = tables.settings.inhibitRules.elementsEqual(new.inhibitRules) {
             $0.isSame(as: $1)

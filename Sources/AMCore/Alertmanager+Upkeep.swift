@@ -25,7 +25,7 @@ extension Alertmanager {
         tables.groups.slots.forEach { _, group in
             if let group, group.keyHash != 0 { keys.insert(group.keyHash) }
         }
-        return keys.union(onCall.watches.keyHashes.values)
+        return keys.union(onCall.watches.keyHashes.values).union(heartbeats.keyHashes)
     }
 
     /// Notes that the journal fails, or works again. When it works again, the whole state is written anew

@@ -23,6 +23,7 @@ package struct Alertmanager: Sendable {
     var tables: Tables
     var onCall: OnCall
     var pacing: Pacing
+    var heartbeats: Heartbeats
     /// nil: no events are reported.
     var events: EventReporter?
     var tracer: Tracer
@@ -89,6 +90,7 @@ package struct Alertmanager: Sendable {
         tables = Tables(settings: settings, routes: routes, labels: labels, inhibition: inhibition)
         onCall = OnCall(options, at: now)
         pacing = Pacing(options.limits, at: now)
+        heartbeats = Heartbeats(settings.heartbeats, options.limits, at: now)
         events = EventReporter(options.events)
         tracer = Tracer(seededBy: randomSource, alertLimit: options.limits.tracedAlerts)
         nameLimit = AlertnameLimit(limit: options.perAlertnameLimit)
@@ -121,6 +123,7 @@ package struct Alertmanager: Sendable {
         }
         if let due = cluster?.wakeAt, due <= now.steady { pass(.wake) }
         if !isStopping, let due = sharing?.wakeAt, due <= now.steady { share(.wake) }
+        if let due = heartbeats.wakeAt, due <= now.steady { reviewHeartbeats() }
         var work = 0
         while !isStopping, work < options.limits.timerWork, let item = timers.next(due: now.steady) {
             work += weight(item)
@@ -129,7 +132,7 @@ package struct Alertmanager: Sendable {
         removeOutdatedTimers()
         _ = tables.labels.recycle()
         endTurn(durableUpTo: durableUpTo)
-        let own = isStopping ? nil : earliest(timers.first, sharing?.wakeAt)
+        let own = isStopping ? nil : earliest(earliest(timers.first, heartbeats.wakeAt), sharing?.wakeAt)
         out.wakeAt = earliest(own, cluster?.wakeAt)
         out.spans = tracer.takeEnded()
         standstill.end(wakeAt: out.wakeAt)
@@ -165,6 +168,7 @@ package struct Alertmanager: Sendable {
         case .events(let batch): out.events.append(batch)
         case .publish(let update): pass(.publish(update))
         case .share(let messages, let name): sendBatch(messages, to: name)
+        case .confirmBeat(let request): confirmBeat(request)
         }
     }
 
@@ -174,6 +178,7 @@ package struct Alertmanager: Sendable {
         case .setSilence(let draft, let request): setSilence(draft, request)
         case .expireSilence(let id, let request, let user, let permission):
             expireSilence(id: id, request, user: user, permission)
+        case .beat(let name, let request): takeBeat(name, request)
         case .delivered(let outcome): take(outcome)
         case .reload(let settings, let generation): reload(settings, generation: generation)
         case .journal(let failure): journalChanged(failure)
@@ -247,7 +252,7 @@ package struct Alertmanager: Sendable {
         return AlertmanagerView(
             labels: tables.labels.texts, alerts: tables.alerts.slots, alertCount: tables.alerts.count,
             groups: tables.groups.slots,
-            watches: onCall.watches.slots, places: pacing.table,
+            watches: onCall.watches.slots, places: pacing.table, heartbeats: heartbeats.watches,
             silences: tables.silences.slots, inhibition: tables.inhibition.table, routeSets: tables.routeSets,
             settings: tables.settings, generation: generation,
             routes: tables.routes, routedAt: routedAt, counters: counters, journalFailure: journalFailure,

@@ -16,6 +16,8 @@ package enum Input: Sendable {
     case setSilence(SilenceDraft, RequestID)
     /// Expire a silence. The user of the request is for the history.
     case expireSilence(id: String, RequestID, user: String? = nil, permission: SilencePermission = .standard)
+    /// A beat for the heartbeat of this name.
+    case beat(String, RequestID)
     /// An attempt to send a notification ended.
     case delivered(DeliveryOutcome)
     /// Use this configuration from now on. Notifications carry its generation.

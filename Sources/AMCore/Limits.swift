@@ -107,6 +107,7 @@ package struct Limits: Sendable {
     package var longestLineRetry: GoDuration = .seconds(15)
     /// The wait of a line after its service said "too fast" and named no time.
     package var rateLimitWait: GoDuration = .seconds(30)
+    package var heartbeats = HeartbeatLimits()
     /// Limits of sharing alerts between AMServer nodes.
     package var sharing = SharingLimits()
 

@@ -8,6 +8,8 @@ enum PendingEffect: Sendable {
     case publish(ClusterUpdate)
     /// Send alerts to other AMServer nodes; to nil: to all of them.
     case share([PeerMessage], to: NodeName?)
+    /// Answer the request that brought a beat.
+    case confirmBeat(RequestID)
 }
 
 /// Effects that wait for the disk. They leave in the order in which they were added.

@@ -32,7 +32,7 @@ struct OutputFormats {
     }
 
     private static let rigid: Set = [
-        "Starts At", "Ends At", "Updated At", "State", "Alertname", "Time", "Event",
+        "Starts At", "Ends At", "Updated At", "State", "Alertname", "Time", "Event", "Last Seen", "Deadline",
     ]
 
     static func header(_ names: String...) -> [FittedTable.Cell] {

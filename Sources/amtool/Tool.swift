@@ -40,6 +40,7 @@ struct Tool: Sendable {
         case "silence preview": try await previewSilence()
         case "ack": try await acknowledge()
         case "oncall": try await showOnCall()
+        case "heartbeat": try await heartbeat()
         case "check-config": try checkConfig()
         case "history": try await showHistory()
         case "cluster show": try await showCluster()

@@ -32,6 +32,7 @@ UNKNOWN_ID = "0fe17737-81ec-487d-92c0-77a077b71815"
 UNSEEN = {
     # These need a disk that fails or is damaged, or an overloaded server.
     *("postAlerts 503", "postSilence 503", "expireSilence 500", "expireSilence 503", "acknowledgeByLink 503"),
+    "postBeat 503",
     *("Status.journal", "Status.warnings", "HistoryPage.warning", "ExportError.error"),
     *("ServerDetails.storage.failure", "ServerDetails.history.damaged", "ServerDetails.history.failure"),
     # A silence with several sets of matchers, which only a peer can send.
@@ -66,6 +67,7 @@ receivers:
 - {name: chat, labels: {kind: chat}, webhook_configs: [{url: 'HOOK/chat'}]}
 - {name: tickets, webhook_configs: [{url: 'HOOK/refuse'}]}
 - {name: robot, webhook_configs: [{url: 'HOOK/chat', pause: 1h}]}
+heartbeats: [{name: backup, timeout: 25h}, {name: prometheus, matchers: [alertname=Watchdog], timeout: 1h}]
 inhibit_rules:
 - {name: node, source_matchers: [alertname=NodeDown], target_matchers: [severity!=critical], equal: [node]}
 time_intervals:
@@ -210,6 +212,8 @@ def fill(node: Client) -> None:
 
 
 def read(node: Client) -> None:
+    node.send("POST", OWN + "heartbeats/backup", 204)
+    node.send("POST", OWN + "heartbeats/restore", 404)
     for path in ("alerts", "alerts/groups", "receivers", "silences", "status"):
         node.get(V2 + path)
         node.send("GET", V2 + path, 406, Accept="text/html")
@@ -219,6 +223,7 @@ def read(node: Client) -> None:
         "explain",
         "failures",
         "groups",
+        "heartbeats",
         "inhibitions",
         "intervals",
         "oncall",

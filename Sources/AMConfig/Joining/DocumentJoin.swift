@@ -24,6 +24,7 @@ struct DocumentJoin {
             "time_intervals": .named("time interval"),
             "templates": .appended,
             "silence_policy": .once,
+            "heartbeats": .named("heartbeat"),
         ]
     }
 

@@ -110,6 +110,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             receivers: references)
         settings.rotations = rotations
         settings.silencePolicy = document.silencePolicy
+        settings.heartbeats = document.heartbeats.map(\.heartbeat)
         let places = SourceLocations(decoding.document)
         let unused = document.added.unused(document.receivers, used: used, places)
         return Configuration(

@@ -15,6 +15,7 @@ struct DocumentSettings: Sendable {
     /// What comes from `--config.dir`; set before the file is decoded.
     var added = AddedEntries()
     var silencePolicy: SilencePolicy?
+    var heartbeats: [HeartbeatSettings] = []
 
     /// The section of the whole file, with the integrations of a catalogue.
     static func section<Integration>(_ catalogue: IntegrationCatalogue<Integration>) -> Section<
@@ -41,6 +42,10 @@ struct DocumentSettings: Sendable {
                 Field("tracing", \.tracing, TracingSettings.section.type),
                 Field("event_recorder", \.eventRecorder, EventRecorderSettings.section.type),
                 Field("silence_policy", \.silencePolicy, .optional(SilencePolicy.section.type)).own(),
+                Field(
+                    "heartbeats", \.heartbeats,
+                    .deferred(.list(HeartbeatSettings.section.type, named: "[]config.Heartbeat"))
+                ).own(),
             ]
         ) { (document, _) throws(ConfigError) in
             try document.check(catalogue)
@@ -82,6 +87,7 @@ struct DocumentSettings: Sendable {
             try route.checkTimeIntervals(known)
         }
         try checkOnCall(intervals: known)
+        try checkHeartbeats()
     }
 
     /// Runs a check of a value; its errors get the path of the value.

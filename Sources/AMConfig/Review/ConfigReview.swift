@@ -28,6 +28,7 @@ extension Configuration {
         review.reviewOnCall()
         review.reviewShifts()
         review.reviewBackups()
+        review.reviewHeartbeats()
         review.reviewInhibition()
         review.reviewIntervals()
         review.reviewSecrets()

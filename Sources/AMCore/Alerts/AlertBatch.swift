@@ -37,6 +37,8 @@ package struct AlertBatch: Sendable {
     package private(set) var isContinued = false
     /// Log lines about accepted alerts of which a part was dropped.
     package var log: [LogLine] = []
+    /// Whether the server has made the alerts itself. No limit drops them.
+    var isOwn = false
     /// The span of the request, if it is traced.
     package var trace: TraceContext?
 

@@ -14,6 +14,7 @@ extension Alertmanager {
         } else {
             for posted in batch.alerts { take(posted, batch) }
         }
+        if heartbeats.hasMatchers { takeBeats(in: batch) }
         if batch.trace != nil {
             tracer.alertsPosted(batch, firstNewGroup: firstNewGroup, tables, at: now.wall)
         }
@@ -25,7 +26,7 @@ extension Alertmanager {
         pending.add(.effect(.reply(request, .alerts(refusals: batch.errors))))
     }
 
-    private mutating func take(_ posted: PostedAlert, _ batch: AlertBatch) {
+    mutating func take(_ posted: PostedAlert, _ batch: AlertBatch) {
         guard isAdmitted(posted, batch) else { return }
         counters.dispatched += 1
         counters.inhibitorFed += 1
@@ -38,7 +39,7 @@ extension Alertmanager {
     }
 
     private mutating func isAdmitted(_ posted: PostedAlert, _ batch: AlertBatch) -> Bool {
-        guard options.perAlertnameLimit > 0 else { return true }
+        guard options.perAlertnameLimit > 0, !batch.isOwn else { return true }
         let labels = batch.bytes[posted.bodyStart..<posted.bodyEnd].withUnsafeBytes { raw in
             var cursor = BodyCursor(raw)
             return LabelSet(&cursor) ?? LabelSet()

@@ -22,7 +22,9 @@ extension Alertmanager {
             share(.peers(cluster?.metadata.filter(\.card.sharesAlerts).map(\.name) ?? []))
             tellPacing(.membersChanged)
         case .missedAlerts: share(.compare)
-        case .resume: resumeNotifications()
+        case .resume:
+            reviewHeartbeats(all: true)
+            resumeNotifications()
         case .log(let line): log(line)
         case .left: pending.add(.effect(.hasLeft))
         }

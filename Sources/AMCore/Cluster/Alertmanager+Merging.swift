@@ -93,6 +93,7 @@ extension Alertmanager {
             guard tables.notificationLog.put(entry) else { continue }
             tellOnCall(.entryMerged(entry.key))
             if pacing.hasLines { tellPacing(.entryMerged(entry)) }
+            heartbeats.entryMerged(entry.key, at: now)
             out.changes.append(.logEntry(entry))
             events?.entryMerged(entry, tables)
             isChanged = true

@@ -65,7 +65,7 @@ package struct Matcher: Sendable {
         return texts.withValue(label) { matches(bytes: $0) }
     }
 
-    private func matches(bytes: UnsafeRawBufferPointer) -> Bool {
+    func matches(bytes: UnsafeRawBufferPointer) -> Bool {
         let isMatch = regexp?.matchesWhole(bytes) ?? value.withBytes { $0.sameBytes(as: bytes) }
         return isMatch == (op == .equal || op == .regexp)
     }

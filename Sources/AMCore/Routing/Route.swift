@@ -145,6 +145,8 @@ package struct Settings: Sendable {
     package var tracedFraction: Double?
     /// nil: every valid silence is allowed.
     package var silencePolicy: SilencePolicy?
+    /// Shape: in file order, names unique.
+    package var heartbeats: [Heartbeat] = []
     package init(
         resolveTimeout: GoDuration = .minutes(5), route: Route, inhibitRules: [InhibitRule] = [],
         timeIntervals: [NamedTimeInterval] = [], receivers: [Receiver]

@@ -9,6 +9,8 @@ package struct AlertmanagerView: Sendable {
     /// By the index of the group; it may be shorter than `groups`.
     package var watches: Chunked<GroupWatch?>
     var places: PlaceTable
+    /// Shape: in the order of the configuration.
+    package var heartbeats: [HeartbeatWatch]
     /// Silences by number; nil: the silence was deleted.
     package var silences: Chunked<Silence?>
     package var inhibition: InhibitionTable

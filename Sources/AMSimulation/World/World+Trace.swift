@@ -9,6 +9,7 @@ extension World {
             "alerts \(batch.alerts.map { "\($0.fingerprint) until \($0.times.endsAt)" })"
         case .setSilence(let draft, _): "set silence \(draft.id) \(draft.matchers.map(\.value))"
         case .expireSilence(let id, _, _, _): "expire silence \(id)"
+        case .beat(let name, _): "beat \(name)"
         case .delivered(let outcome): "delivered \(outcome.id.number) \(outcome.result)"
         case .reload(_, let generation): "reload \(generation)"
         case .journal(let failure): "journal \(failure ?? "writes")"

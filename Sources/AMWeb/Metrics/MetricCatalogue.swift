@@ -164,6 +164,10 @@ enum MetricCatalogue {
     static let escalations = counter(
         "amserver_escalations_total", "Notifications delivered because an escalation step was due.")
     static let onCall = gauge("amserver_on_call", "Whether a member of an on-call receiver is on call now.")
+    static let heartbeatMissing = gauge(
+        "amserver_heartbeat_missing", "Whether the last beat of a heartbeat is older than its timeout.")
+    static let heartbeatSeen = gauge(
+        "amserver_heartbeat_last_seen_timestamp_seconds", "When the last beat came; 0: never.")
     static let alertsStored = gauge("amserver_alerts_stored", "Alerts in memory, resolved ones too.")
     static let logEntries = gauge("amserver_notification_log_entries", "Entries of the notification log.")
 

@@ -19,6 +19,7 @@ struct MetricsPage {
         addSilences(&page)
         addLog(&page)
         addOnCall(&page)
+        addHeartbeats(&page)
         for (kind, count) in context.view.waitingCounts {
             page.add(MetricCatalogue.waiting, Double(count), labels: [("integration", kind)])
         }

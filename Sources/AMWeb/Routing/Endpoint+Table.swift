@@ -35,6 +35,9 @@ extension Endpoint {
             NotificationsEndpoint.failures),
         Endpoint(
             .get, ownRoot + "groups", access: .user(.read), feature: "groups", NotificationsEndpoint.groups),
+        Endpoint(
+            .get, ownRoot + "heartbeats", access: .user(.read), feature: .heartbeats, HeartbeatsEndpoint.list),
+        Endpoint(.post, ownRoot + "heartbeats/{name}", access: .user(.send), HeartbeatsEndpoint.beat),
         Endpoint(.get, ownRoot + "history", access: .user(.read), feature: .history, HistoryEndpoint.get),
         Endpoint(
             .get, ownRoot + "inhibitions", access: .user(.read), feature: "inhibitions",
@@ -78,6 +81,7 @@ extension Endpoint {
 }
 
 extension Endpoint.Feature {
+    fileprivate static let heartbeats = Self("heartbeats") { _, view in !view.heartbeats.isEmpty }
     fileprivate static let history = Self("history") { app, _ in app.storage.history != nil }
     fileprivate static let onCall = Self("oncall") { _, view in !view.settings.rotations.isEmpty }
 }

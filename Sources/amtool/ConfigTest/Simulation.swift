@@ -52,6 +52,7 @@ struct Simulation {
     private var senders: [Sender]
     /// The next post of each sender, by index.
     private var posts = MomentQueue()
+    private var beats: BeatSchedule
     /// Shape: by start, the last one first.
     private var silences: [TestSuite.Silence]
     private var delivered: [DeliveryOutcome] = []
@@ -84,6 +85,7 @@ struct Simulation {
             options: options, settings: setup.configuration.settings, randomSource: SeededRandom(seed: 5),
             now: now)
         wakeAt = now.steady
+        beats = BeatSchedule(test, setup.configuration.settings)
         silences = test.silences.enumerated().sorted {
             ($0.element.window.from, $0.offset) > ($1.element.window.from, $1.offset)
         }.map(\.element)
@@ -102,6 +104,7 @@ struct Simulation {
             // An acknowledgement needs the alerts that begin at the same time.
             var inputs = dueAlerts()
             inputs += madeSilences()
+            inputs += beats.take(until: next).map { .beat($0, request(for: test.place)) }
             inputs.append(.wake)
             await turn(inputs)
         }
@@ -116,6 +119,7 @@ struct Simulation {
         }
         note(silences.last?.window.from)
         note(posts.next)
+        note(beats.next)
         return next
     }
 

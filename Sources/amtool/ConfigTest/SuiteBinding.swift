@@ -22,6 +22,7 @@ struct SuiteBinding {
         receivers = Dictionary(settings.receivers.map { ($0.name, $0) }) { first, _ in first }
         for test in suite.routes { for one in test.receivers { _ = check(one) } }
         for test in suite.tests {
+            problems += test.beats.compactMap { $0.problem(in: settings) }
             let named = test.ignored + test.outages.map(\.receiver)
             for one in named { _ = check(one) }
             var listed: Set<TestSuite.Named> = []

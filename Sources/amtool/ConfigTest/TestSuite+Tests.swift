@@ -5,7 +5,7 @@ import AMText
 // Parsing of tests.
 extension TestSuite.Test {
     private static let keys = [
-        "name", "start", "until", "alerts", "silences", "acks", "outages", "ignore", "expect",
+        "name", "start", "until", "alerts", "silences", "acks", "outages", "beats", "ignore", "expect",
     ]
     /// How long a test without `until` continues after the last time in it.
     private static let defaultRest = GoDuration.hours(1)
@@ -49,6 +49,7 @@ extension TestSuite.Test {
         for node in reader.list(keys["outages"]) {
             test.outages += TestSuite.Outage.read(node, clock, &reader)
         }
+        test.beats = reader.list(keys["beats"]).compactMap { TestSuite.Beats.read($0, clock, &reader) }
         for node in reader.list(keys["expect"]) {
             test.expected += TestSuite.Expectation.read(node, clock, &reader)
         }
@@ -68,6 +69,7 @@ extension TestSuite.Test {
         }
         for silence in silences { last = max(last, silence.window.to) }
         for outage in outages { last = max(last, outage.window.to) }
+        for time in beats.flatMap({ $0.times ?? [] }) { last = max(last, time) }
         for expected in expected { last = max(last, expected.window.to) }
         return last
     }

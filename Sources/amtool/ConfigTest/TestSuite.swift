@@ -34,6 +34,7 @@ struct TestSuite: Sendable {
         var ignored: [Named]
         var expected: [Expectation]
         var outages: [Outage] = []
+        var beats: [Beats] = []
     }
 
     /// A time in which every attempt to notify a receiver fails.

@@ -1,0 +1,47 @@
+internal import AMText
+
+/// Passes inputs to the heartbeats and performs their actions.
+extension Alertmanager {
+    /// Takes a beat of the API. It counts even if the journal cannot write, or a full disk would page.
+    mutating func takeBeat(_ name: String, _ request: RequestID) {
+        guard let actions = heartbeats.beat(name, tables, at: now) else {
+            return out.effects.append(.reply(request, .notFound))
+        }
+        perform(actions)
+        pending.add(.confirmBeat(request))
+    }
+
+    /// Answers a beat that no longer waits for the disk.
+    mutating func confirmBeat(_ request: RequestID) {
+        let refusal = journalFailure.map {
+            Reply.unavailable("the beat counts, but a restart would lose it: the journal cannot write: \($0)")
+        }
+        out.effects.append(.reply(request, refusal ?? .done))
+    }
+
+    mutating func takeBeats(in batch: AlertBatch) { perform(heartbeats.beats(in: batch, tables, at: now)) }
+
+    mutating func reloadHeartbeats() { perform(heartbeats.reload(tables, at: now)) }
+
+    mutating func reviewHeartbeats(all: Bool = false) {
+        guard !isStopping else { return }
+        let node = HeartbeatCondition(
+            isInformed: cluster?.isHoldingNotifications != true, resumedAt: standstill.gap?.noticedAt)
+        perform(heartbeats.review(all: all, node, tables, at: now))
+    }
+
+    private mutating func perform(_ actions: [HeartbeatAction]) {
+        for action in actions {
+            switch action {
+            case .record(let entry):
+                guard tables.notificationLog.put(entry) else { continue }
+                out.changes.append(.logEntry(entry))
+                publishWhenWritten(.entry(entry))
+            case .post(let alert):
+                var batch = AlertBatch(alerts: [alert], now: now.wall, dialect: options.dialect)
+                batch.isOwn = true
+                for posted in batch.alerts { take(posted, batch) }
+            }
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package import AMText
+
+/// The limits of heartbeats.
+package struct HeartbeatLimits: Sendable {
+    /// Beats that follow each other more closely than this make one log entry.
+    package var beatSpacing: GoDuration = .seconds(1)
+    /// For how long members keep and pass on the last beat, at the least.
+    package var entryLife: GoDuration = .hours(365 * 24)
+    /// How often the alert is posted, and how far ahead it ends.
+    /// Source: Prometheus, rules/alerting.go.
+    package var resend: GoDuration = .minutes(1)
+    package var alertLife: GoDuration = .minutes(4)
+    /// So many standstills in a row put off an alert that is due. A machine that stalls all the time must
+    /// still raise it.
+    package var standstills = 3
+
+    package init() {}
+}

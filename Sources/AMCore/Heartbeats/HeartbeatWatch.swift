@@ -1,0 +1,154 @@
+package import AMText
+
+/// What one node knows of one heartbeat, and the rules by which it raises and resolves the alert.
+package struct HeartbeatWatch: Sendable {
+    package private(set) var heartbeat: Heartbeat
+    /// The last beat; nil: there has been none.
+    package private(set) var lastSeen: Timestamp?
+    /// When to look at it again.
+    var reviewAt: SteadyTime
+
+    private var fingerprint: Fingerprint
+    /// Since when the first beat has been awaited: the earliest start that this node has heard of.
+    private var awaitedSince: Timestamp
+    /// The timestamp of the log entry that `lastSeen` comes from.
+    private var loggedAt: Timestamp?
+    /// When this node last wrote a beat.
+    private var wroteAt: SteadyTime?
+    /// When this node is to post the alert again; nil: it has not raised it.
+    private var renewAt: SteadyTime?
+    /// Since when senders have had the chance to reach this node.
+    private var listensSince: SteadyTime
+    /// The last standstill that was taken into account, and how many have put off the alert that is due.
+    private var standstills: (last: SteadyTime?, count: Int) = (nil, 0)
+
+    init(_ heartbeat: Heartbeat, at now: Now) {
+        self.heartbeat = heartbeat
+        fingerprint = Fingerprint(of: heartbeat.alertLabels)
+        awaitedSince = now.wall
+        listensSince = now.steady
+        reviewAt = now.steady
+    }
+
+    /// From when it is missing, unless a beat comes.
+    package var deadline: Timestamp { (lastSeen ?? awaitedSince) + heartbeat.timeout }
+
+    package func isMissing(at moment: Timestamp) -> Bool { deadline <= moment }
+
+    /// Takes a beat that was sent to this node.
+    mutating func beat(_ tables: Tables, at now: Now, _ limits: Limits) -> [HeartbeatAction] {
+        let spacing = limits.heartbeats.beatSpacing
+        if let wroteAt, now.steady - wroteAt < spacing { return [] }
+        let known = tables.notificationLog[heartbeat.beatKey]?.timestamp
+        if let known, known <= now.wall, now.wall - known < spacing { return [] }
+        wroteAt = now.steady
+        reviewAt = now.steady
+        return [.record(heartbeat.beatEntry(tables, at: now.wall, limits.heartbeats))]
+    }
+
+    /// Takes the entry of the same name in a new configuration.
+    mutating func replace(by new: Heartbeat, _ tables: Tables, at now: Now) -> [HeartbeatAction] {
+        guard new != heartbeat else { return [] }
+        let actions = new.alertLabels == heartbeat.alertLabels ? [] : resolve(tables, at: now.wall)
+        if new.matchers != heartbeat.matchers { listensSince = now.steady }
+        if renewAt != nil { renewAt = now.steady }
+        heartbeat = new
+        fingerprint = Fingerprint(of: new.alertLabels)
+        reviewAt = now.steady
+        return actions
+    }
+
+    /// Ends the alert, if it fires.
+    func resolve(_ tables: Tables, at moment: Timestamp) -> [HeartbeatAction] {
+        guard let times = alertTimes(tables), !times.isResolved(at: moment) else { return [] }
+        return [post(from: min(times.startsAt, moment), until: moment)]
+    }
+
+    /// Reads the log, and raises, renews or resolves the alert.
+    mutating func review(_ node: HeartbeatCondition, _ tables: Tables, at now: Now, _ limits: Limits)
+        -> [HeartbeatAction]
+    {
+        reviewAt = now.steady + limits.longestReviewPause
+        readBeat(tables, at: now.wall, limits)
+        let start = agreeOnStart(node, tables, at: now.wall, limits)
+        noteStandstill(node, at: now.wall, limits)
+        guard !isMissing(at: now.wall) else {
+            reviewAt = now.steady + min(deadline - now.wall, limits.longestReviewPause)
+            // A peer's clock or timeout may differ, so its alert is ended only for a beat that came after it.
+            let isOver = renewAt != nil || beat(after: alertTimes(tables)) != nil
+            renewAt = nil
+            return start + (isOver ? resolve(tables, at: now.wall) : [])
+        }
+        return start + raise(node, tables, at: now, limits)
+    }
+
+    private mutating func readBeat(_ tables: Tables, at moment: Timestamp, _ limits: Limits) {
+        guard let logged = tables.notificationLog[heartbeat.beatKey]?.timestamp else { return }
+        if logged != loggedAt { (loggedAt, lastSeen) = (logged, logged) }
+        // A wrong clock must not put off the alert, so a beat of the future counts from now.
+        if let seen = lastSeen, seen > moment + limits.clockSkew { lastSeen = moment }
+    }
+
+    /// Until the first beat, keeps the earliest start in the log. A node that came back empty and found no
+    /// peer has written a later one.
+    private mutating func agreeOnStart(
+        _ node: HeartbeatCondition, _ tables: Tables, at moment: Timestamp, _ limits: Limits
+    ) -> [HeartbeatAction] {
+        guard lastSeen == nil else { return [] }
+        let logged = heartbeat.loggedStart(tables)
+        awaitedSince = min(awaitedSince, logged ?? moment, moment)
+        guard node.isInformed, logged != awaitedSince else { return [] }
+        return [.record(heartbeat.startEntry(since: awaitedSince, tables, at: moment, limits.heartbeats))]
+    }
+
+    private mutating func noteStandstill(_ node: HeartbeatCondition, at moment: Timestamp, _ limits: Limits) {
+        if !isMissing(at: moment) { standstills.count = 0 }
+        guard let resumedAt = node.resumedAt, resumedAt != standstills.last else { return }
+        standstills = (resumedAt, standstills.count + 1)
+        if standstills.count <= limits.heartbeats.standstills { listensSince = max(listensSince, resumedAt) }
+    }
+
+    private mutating func raise(_ node: HeartbeatCondition, _ tables: Tables, at now: Now, _ limits: Limits)
+        -> [HeartbeatAction]
+    {
+        let times = alertTimes(tables)
+        let firing = times.flatMap { $0.isResolved(at: now.wall) ? nil : $0 }
+        if renewAt == nil, firing != nil {
+            // It was raised before a restart, or by a peer.
+            renewAt = now.steady
+        } else if renewAt != nil, firing == nil, let times, times.isEndedBySender, times.endsAt > deadline {
+            // A peer has ended it, for a beat or a configuration that is about to arrive here too.
+            (renewAt, listensSince) = (nil, now.steady)
+        }
+        guard node.isInformed else { return [] }
+        let dueAt = renewAt ?? listensSince + min(limits.senderGrace, heartbeat.timeout)
+        guard dueAt <= now.steady else {
+            reviewAt = min(reviewAt, dueAt)
+            return []
+        }
+        renewAt = now.steady + limits.heartbeats.resend
+        reviewAt = min(reviewAt, now.steady + limits.heartbeats.resend)
+        let raised = post(from: deadline, until: now.wall + limits.heartbeats.alertLife)
+        // This node has missed the end of an earlier alert, whose start would otherwise stay.
+        guard let firing, let end = beat(after: firing) else { return [raised] }
+        return [post(from: firing.startsAt, until: end), raised]
+    }
+
+    /// The last beat, if it came after an alert had begun.
+    private func beat(after times: AlertTimes?) -> Timestamp? {
+        guard let times, let lastSeen, lastSeen >= times.startsAt else { return nil }
+        return lastSeen
+    }
+
+    private func alertTimes(_ tables: Tables) -> AlertTimes? {
+        tables.alerts.find(fingerprint).map { tables.alerts[$0].times }
+    }
+
+    private func post(from start: Timestamp, until end: Timestamp) -> HeartbeatAction {
+        .post(
+            PlainAlert(
+                labels: heartbeat.alertLabels, annotations: heartbeat.annotations, startsAt: start,
+                endsAt: end)
+        )
+    }
+}

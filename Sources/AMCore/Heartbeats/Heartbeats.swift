@@ -1,0 +1,100 @@
+internal import AMText
+
+/// What heartbeats ask the engine to do.
+enum HeartbeatAction: Sendable {
+    /// Write an entry into the notification log, and send it to the cluster.
+    case record(LogEntry)
+    /// Receive an alert that no sender has posted.
+    case post(PlainAlert)
+}
+
+/// What heartbeats must know of the node.
+struct HeartbeatCondition: Sendable {
+    /// Whether it has had the time to learn the log of its peers.
+    var isInformed: Bool
+    /// When its last standstill ended; nil: there was none.
+    var resumedAt: SteadyTime?
+}
+
+/// The heartbeats of the configuration. What must outlast the process is in the notification log.
+///
+/// Beats, entries of peers and reloads only make a review due. It follows all inputs of the turn, so that it
+/// never decides on a half of a peer's state.
+struct Heartbeats: Sendable {
+    /// Shape: in the order of the configuration.
+    private(set) var watches: [HeartbeatWatch] = []
+    /// When the next review is due; nil: there are no heartbeats.
+    private(set) var wakeAt: SteadyTime?
+    private var positions: [String: Int] = [:]
+    private var matcher: BeatMatcher?
+    private let limits: Limits
+
+    init(_ heartbeats: [Heartbeat], _ limits: Limits, at now: Now) {
+        self.limits = limits
+        use(heartbeats.map { HeartbeatWatch($0, at: now) }, at: now)
+    }
+
+    private mutating func use(_ new: [HeartbeatWatch], at now: Now) {
+        watches = new
+        positions = Dictionary(zip(new.map(\.heartbeat.name), new.indices)) { first, _ in first }
+        matcher = BeatMatcher(new.map(\.heartbeat))
+        wakeAt = new.isEmpty ? nil : now.steady
+    }
+
+    /// Whether posted alerts can be beats.
+    var hasMatchers: Bool { matcher != nil }
+
+    /// The hashes of the group keys whose log entries must stay, however old they are.
+    var keyHashes: [UInt64] { watches.map { NotificationLog.hash($0.heartbeat.groupKey) } }
+
+    /// Takes the heartbeats of a new configuration.
+    mutating func reload(_ tables: Tables, at now: Now) -> [HeartbeatAction] {
+        let names = Set(tables.settings.heartbeats.map(\.name))
+        var actions = watches.filter { !names.contains($0.heartbeat.name) }
+            .flatMap { $0.resolve(tables, at: now.wall) }
+        let new = tables.settings.heartbeats.map { heartbeat in
+            var watch = positions[heartbeat.name].map { watches[$0] } ?? HeartbeatWatch(heartbeat, at: now)
+            actions += watch.replace(by: heartbeat, tables, at: now)
+            return watch
+        }
+        use(new, at: now)
+        return actions
+    }
+
+    /// Takes a beat. Returns: nil if no heartbeat has this name.
+    mutating func beat(_ name: String, _ tables: Tables, at now: Now) -> [HeartbeatAction]? {
+        positions[name].map { beat(position: $0, tables, at: now) }
+    }
+
+    /// Takes the beats among the alerts that a sender has posted.
+    mutating func beats(in batch: AlertBatch, _ tables: Tables, at now: Now) -> [HeartbeatAction] {
+        (matcher?.matching(batch, at: now.wall) ?? []).flatMap { beat(position: $0, tables, at: now) }
+    }
+
+    private mutating func beat(position: Int, _ tables: Tables, at now: Now) -> [HeartbeatAction] {
+        let actions = watches[position].beat(tables, at: now, limits)
+        wakeAt = earliest(wakeAt, watches[position].reviewAt)
+        return actions
+    }
+
+    /// Notes that an entry of a peer is in the log now.
+    mutating func entryMerged(_ key: LogKey, at now: Now) {
+        guard !watches.isEmpty, let position = Heartbeat.name(in: key).flatMap({ positions[$0] }) else {
+            return
+        }
+        watches[position].reviewAt = now.steady
+        wakeAt = now.steady
+    }
+
+    /// Looks at the heartbeats that are due, or at all of them.
+    mutating func review(all: Bool, _ node: HeartbeatCondition, _ tables: Tables, at now: Now)
+        -> [HeartbeatAction]
+    {
+        var actions: [HeartbeatAction] = []
+        for i in watches.indices where all || watches[i].reviewAt <= now.steady {
+            actions += watches[i].review(node, tables, at: now, limits)
+        }
+        wakeAt = watches.lazy.map(\.reviewAt).min()
+        return actions
+    }
+}
