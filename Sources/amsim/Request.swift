@@ -7,6 +7,7 @@ struct Request {
         case onCall
         case teams
         case storm
+        case heartbeats
     }
 
     let seed: UInt64
@@ -19,7 +20,9 @@ struct Request {
 
     /// Nil: the arguments are wrong.
     init?(_ arguments: ArraySlice<String>) {
-        let named: [String: Kind] = ["on-call": .onCall, "teams": .teams, "storm": .storm]
+        let named: [String: Kind] = [
+            "on-call": .onCall, "teams": .teams, "storm": .storm, "heartbeats": .heartbeats,
+        ]
         guard let seed = arguments.first.flatMap({ UInt64($0) }), let word = arguments.dropFirst().first,
             let kind = named[word] ?? Double(word).map(Kind.hours)
         else { return nil }
@@ -53,6 +56,10 @@ struct Request {
             return (run.run(), run.world.trace)
         case .storm:
             var run = StormRun(seed: seed, nodes: nodes)
+            run.world.isTraced = isTraced
+            return (run.run(), run.world.trace)
+        case .heartbeats:
+            var run = HeartbeatRun(seed: seed, nodes: nodes)
             run.world.isTraced = isTraced
             return (run.run(), run.world.trace)
         case .teams:

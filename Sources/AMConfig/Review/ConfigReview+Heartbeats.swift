@@ -22,7 +22,7 @@ extension ConfigReview {
                     "these matchers require no label, so the alerts of any sender count as beats",
                     suggestion: "Name the alert that always fires, such as alertname=Watchdog.")
             }
-            let reached = routes.steps(for: heartbeat.alertLabels).filter(\.isFinal)
+            let reached = routes.steps(for: heartbeat.alertLabels).filter { $0.outcome == .taken }
                 .map { routes.entries[$0.route].route }
             if reached.allSatisfy({ silent.contains($0.receiver) && $0.escalation.isEmpty }) {
                 add(

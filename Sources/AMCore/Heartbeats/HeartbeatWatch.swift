@@ -7,6 +7,8 @@ package struct HeartbeatWatch: Sendable {
     package private(set) var lastSeen: Timestamp?
     /// When to look at it again.
     var reviewAt: SteadyTime
+    /// When a receiver was last told that the alert fires, if this node has started without that alert.
+    var notifiedAt: Timestamp?
 
     private var fingerprint: Fingerprint
     /// Since when the first beat has been awaited: the earliest start that this node has heard of.
@@ -72,8 +74,13 @@ package struct HeartbeatWatch: Sendable {
         readBeat(tables, at: now.wall, limits)
         let start = agreeOnStart(node, tables, at: now.wall, limits)
         noteStandstill(node, at: now.wall, limits)
+        if alertTimes(tables) != nil { notifiedAt = nil }
         guard !isMissing(at: now.wall) else {
             reviewAt = now.steady + min(deadline - now.wall, limits.longestReviewPause)
+            if let notifiedAt, let lastSeen, lastSeen > notifiedAt {
+                // Without its end, the next alert would pass for a repetition.
+                return [post(from: now.wall, until: now.wall)]
+            }
             // A peer's clock or timeout may differ, so its alert is ended only for a beat that came after it.
             let isOver = renewAt != nil || beat(after: alertTimes(tables)) != nil
             renewAt = nil
@@ -113,7 +120,7 @@ package struct HeartbeatWatch: Sendable {
     {
         let times = alertTimes(tables)
         let firing = times.flatMap { $0.isResolved(at: now.wall) ? nil : $0 }
-        if renewAt == nil, firing != nil {
+        if renewAt == nil, firing != nil || notifiedAt != nil {
             // It was raised before a restart, or by a peer.
             renewAt = now.steady
         } else if renewAt != nil, firing == nil, let times, times.isEndedBySender, times.endsAt > deadline {

@@ -27,6 +27,7 @@ struct Heartbeats: Sendable {
     private(set) var wakeAt: SteadyTime?
     private var positions: [String: Int] = [:]
     private var matcher: BeatMatcher?
+    private var hasReadNotifications = false
     private let limits: Limits
 
     init(_ heartbeats: [Heartbeat], _ limits: Limits, at now: Now) {
@@ -90,11 +91,26 @@ struct Heartbeats: Sendable {
     mutating func review(all: Bool, _ node: HeartbeatCondition, _ tables: Tables, at now: Now)
         -> [HeartbeatAction]
     {
+        if node.isInformed, !hasReadNotifications { readNotifications(tables) }
         var actions: [HeartbeatAction] = []
         for i in watches.indices where all || watches[i].reviewAt <= now.steady {
             actions += watches[i].review(node, tables, at: now, limits)
         }
         wakeAt = watches.lazy.map(\.reviewAt).min()
         return actions
+    }
+
+    /// Finds the alerts that are open at a receiver. A node that came back empty knows them from nowhere
+    /// else, because no sender repeats them.
+    private mutating func readNotifications(_ tables: Tables) {
+        hasReadNotifications = true
+        guard !watches.isEmpty else { return }
+        let hashes = watches.map { AlertHash.hash(of: $0.heartbeat.alertLabels) }
+        let positions = Dictionary(zip(hashes, watches.indices)) { first, _ in first }
+        for entry in tables.notificationLog.stored {
+            for case let i? in entry.firing.lazy.map({ positions[$0] }) {
+                watches[i].notifiedAt = max(watches[i].notifiedAt ?? .zero, entry.timestamp)
+            }
+        }
     }
 }

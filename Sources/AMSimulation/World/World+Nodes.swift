@@ -37,7 +37,7 @@ extension World {
         let peerTimeout = ignoresPosition ? 0 : cluster.peerTimeout
         settings.peerTimeout = GoDuration(nanoseconds: Int64(peerTimeout * 1e9))
         settings.settleTimeout = GoDuration(nanoseconds: Int64(cluster.settleTimeout * 1e9))
-        settings.sharesAlerts = cluster.sharesAlerts
+        settings.sharesAlerts = cluster.sharesAlerts && !originals.contains(machine)
         return settings
     }
 

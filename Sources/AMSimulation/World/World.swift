@@ -86,6 +86,8 @@ package struct World {
     package var keepsNotifications = false
     var outages: [Outage] = []
     var robot: Robot?
+    /// Machines that stand for an Alertmanager: they share no alerts and have no heartbeats.
+    var originals: Set<Int> = []
     /// Notifications that always fail.
     var isRefused: (Notification) -> Bool = { _ in false }
     package var isTraced = false

@@ -1,0 +1,130 @@
+internal import AMCore
+internal import AMText
+
+/// Derives from the beats that were sent when each heartbeat was missing, and compares that with what the
+/// nodes listed and what the receiver got. Unit of all times: seconds of the run.
+struct HeartbeatChecks {
+    /// The alerts that fired on a node.
+    struct Sighting {
+        var second: Double
+        var machine: Int
+        var firing: [Fingerprint]
+    }
+    private typealias Message = (second: Double, alert: NotifiedAlert)
+
+    /// By heartbeat: when a beat reached a node. Shape: ascending.
+    var beats: [String: [Double]] = [:]
+    var sightings: [Sighting] = []
+    private let plan: HeartbeatPlan
+
+    /// A beat within a second of the last one does not move the deadline.
+    private static let precision = 1.1
+    /// The time in which a beat reaches all nodes.
+    private static let gossip = 5.0
+    /// The time in which a node that is back learns the log of its peers.
+    private static let settling = 20.0
+    /// The time in which such a node raises nothing.
+    private static let grace = 75.0
+
+    init(_ plan: HeartbeatPlan) { self.plan = plan }
+
+    /// Lines for the trace.
+    var truth: [String] {
+        plan.heartbeats.map { "\($0.name) is missing in \(gaps(of: $0))" }
+            + plan.failures.map { "\($0.kind) of \($0.machine) in \($0.span)" }
+            + (plan.original.map { ["\($0) is an original"] } ?? [])
+    }
+
+    func faults(_ notifications: [ReceivedNotification]) -> [String] {
+        plan.heartbeats.flatMap { heartbeat in
+            let fingerprint = Fingerprint(of: heartbeat.alertLabels)
+            let messages: [Message] = notifications.flatMap { received in
+                received.notification.alerts.filter { $0.fingerprint == fingerprint }.map {
+                    (received.second, $0)
+                }
+            }
+            let gaps = gaps(of: heartbeat)
+            let faults = untrue(messages, gaps) + late(messages, gaps) + wronglyListed(fingerprint, gaps)
+            return faults.prefix(3).map { "\($0): \(heartbeat.name)" }
+        }
+    }
+
+    /// The times in which a heartbeat is missing. The first beat is awaited from the start of the run.
+    private func gaps(of heartbeat: Heartbeat) -> [Range<Double>] {
+        let times = [0] + beats[heartbeat.name, default: []] + [.infinity]
+        return zip(times, times.dropFirst()).compactMap { last, next in
+            let deadline = last + heartbeat.timeout.inSeconds
+            return deadline - Self.precision < next ? min(deadline, next)..<next : nil
+        }
+    }
+
+    /// Each message is true, and a firing alert starts at the deadline, whichever node sends it.
+    private func untrue(_ messages: [Message], _ gaps: [Range<Double>]) -> [String] {
+        messages.compactMap { second, alert -> String? in
+            if alert.isResolved {
+                let isMissing = gaps.contains {
+                    $0.lowerBound + Self.gossip < second && second < $0.upperBound
+                }
+                return isMissing ? "resolved while it is missing at \(second)" : nil
+            }
+            guard let gap = gap(around: second, gaps) else { return "raised falsely at \(second)" }
+            let start = (alert.startsAt - World.start).inSeconds
+            return abs(start - gap.lowerBound) > Self.precision ? "starts at \(start) at \(second)" : nil
+        }
+    }
+
+    private func gap(around second: Double, _ gaps: [Range<Double>]) -> Range<Double>? {
+        gaps.first { $0.lowerBound - Self.precision <= second && second < $0.upperBound + Self.gossip }
+    }
+
+    /// The receiver learns of the beginning and of the end of each gap in time.
+    private func late(_ messages: [Message], _ gaps: [Range<Double>]) -> [String] {
+        func isOpen(at second: Double) -> Bool {
+            messages.last { $0.second <= second }?.alert.isResolved == false
+        }
+        var faults: [String] = []
+        for (i, gap) in gaps.enumerated() {
+            let raisedBy = dueTime(of: gap.lowerBound)
+            if raisedBy < min(gap.upperBound, HeartbeatPlan.end), !isOpen(at: raisedBy) {
+                faults.append("not raised by \(raisedBy)")
+            }
+            let resolvedBy = dueTime(of: gap.upperBound)
+            let next = gaps.dropFirst(i + 1).first?.lowerBound ?? .infinity
+            if resolvedBy < min(next - Self.precision, HeartbeatPlan.end), isOpen(at: resolvedBy) {
+                faults.append("not resolved by \(resolvedBy)")
+            }
+        }
+        return faults
+    }
+
+    /// By when a change must be notified: after a flush and the turns of all members. A failure in that time
+    /// begins the wait anew.
+    private func dueTime(of change: Double) -> Double {
+        let turns = Double(plan.cluster.nodes - 1) * plan.cluster.peerTimeout
+        let wait = HeartbeatPlan.groupInterval + 2 * turns + Self.gossip
+        var begin = change
+        for failure in plan.failures
+        where failure.kind != .brokenDisk && failure.span.lowerBound < begin + wait {
+            begin = max(begin, failure.span.upperBound + Self.grace)
+        }
+        return begin + wait
+    }
+
+    /// Each node lists the alert while the heartbeat is missing, and at no other time.
+    private func wronglyListed(_ fingerprint: Fingerprint, _ gaps: [Range<Double>]) -> [String] {
+        sightings.compactMap { sighting -> String? in
+            let (second, machine) = (sighting.second, sighting.machine)
+            let backAt = plan.failures.last {
+                $0.machine == machine && $0.kind != .brokenDisk && $0.span.lowerBound <= second
+            }?.span.upperBound
+            let age = second - (backAt ?? 0)
+            if sighting.firing.contains(fingerprint) {
+                let isFalse = age > Self.settling && gap(around: second, gaps) == nil
+                return isFalse ? "listed falsely at \(second) by \(machine)" : nil
+            }
+            let isDue =
+                age > Self.grace + 1 && gaps.contains { $0.contains(second) && $0.contains(second - 1) }
+            return isDue ? "not listed at \(second) by \(machine)" : nil
+        }
+    }
+}
