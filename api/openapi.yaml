@@ -529,13 +529,47 @@ paths:
           in: query
           description: By default `start`.
           schema: {$ref: "#/components/schemas/Time"}
+        - $ref: "#/components/parameters/turnsOfReceiver"
+        - $ref: "#/components/parameters/turnsOfMember"
+        - name: format
+          in: query
+          description: "`ics` is a calendar of the next 90 days, and takes neither `start` nor `end`."
+          schema: {type: string, enum: [json, ics], default: json}
       responses:
         "200":
           description: The on-call receivers with their turns.
           content:
             application/json:
               schema: {type: array, items: {$ref: "#/components/schemas/OnCall"}}
+            text/calendar:
+              schema: {type: string}
         "400": {$ref: "#/components/responses/BadQuery"}
+        "404": {$ref: "#/components/responses/UnknownTurns"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/oncall/calendar-url:
+    get:
+      operationId: getCalendarURL
+      summary: Get the signed URL of a calendar, for services that send no password
+      description: Without `--web.ack-key-file` the answer is 404.
+      tags: [On-call]
+      x-right: read
+      x-feature: calendar
+      parameters:
+        - $ref: "#/components/parameters/turnsOfReceiver"
+        - $ref: "#/components/parameters/turnsOfMember"
+      responses:
+        "200":
+          description: The URL. It works as long as the key file has the key that signed it.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [url]
+                properties:
+                  url: {type: string}
+        "404": {$ref: "#/components/responses/UnknownTurns"}
         default: {$ref: "#/components/responses/NotServed"}
 
   /api/amserver/v1/routes:
@@ -671,6 +705,37 @@ paths:
             text/event-stream:
               schema: {$ref: "#/components/schemas/StreamEvent"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /calendar/{token}:
+    parameters:
+      - name: token
+        in: path
+        required: true
+        description: >-
+          The end of a calendar's URL, with `.ics`. Its signature takes the place of user and password. The path
+          exists only with `--web.ack-key-file`.
+        schema: {type: string}
+    get:
+      operationId: getCalendar
+      summary: Read the turns of the next 90 days as a calendar
+      tags: [On-call]
+      x-right: read
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Calendar"}
+        "403": {$ref: "#/components/responses/CalendarRefused"}
+        "404": {$ref: "#/components/responses/UnknownTurns"}
+        default: {$ref: "#/components/responses/NotServed"}
+    head:
+      operationId: checkCalendar
+      summary: Check whether the URL of a calendar works
+      tags: [On-call]
+      x-right: read
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Calendar"}
+        "403": {$ref: "#/components/responses/CalendarRefused"}
         default: {$ref: "#/components/responses/NotServed"}
 
   /ack/{token}:
@@ -828,6 +893,16 @@ components:
       description: A token of `--web.access-file`.
 
   parameters:
+    turnsOfReceiver:
+      name: receiver
+      in: query
+      description: Only the turns of this on-call receiver.
+      schema: {type: string}
+    turnsOfMember:
+      name: member
+      in: query
+      description: Only the turns of this member or stand-in.
+      schema: {type: string}
     filter:
       name: filter
       in: query
@@ -925,6 +1000,17 @@ components:
       description: >-
         The caller lacks the right `silence`, or has it only for other labels, or the server runs with
         `--web.read-only`.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+    Calendar:
+      description: An iCalendar file with one event for each turn.
+      content:
+        text/calendar:
+          schema: {type: string}
+    CalendarRefused:
+      description: The signature is wrong.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+    UnknownTurns:
+      description: The configuration has no such on-call receiver or member.
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     LinkRefused:
       description: The signature is wrong, or the server runs with `--web.read-only`.

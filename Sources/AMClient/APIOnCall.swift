@@ -10,6 +10,8 @@ public struct APIOnCall: Sendable, Hashable {
         public var startsAt: APITime?
         /// When the next one does; nil: more than 90 days after the range.
         public var endsAt: APITime?
+        /// nil: the file gives the turn to this member.
+        public var override: Override?
 
         package init(member: String, startsAt: APITime?, endsAt: APITime?) {
             self.member = member
@@ -22,19 +24,25 @@ public struct APIOnCall: Sendable, Hashable {
     public var receiver: String
     /// In order, without gaps.
     public var shifts: [Shift]
+    /// Its members who may take over a turn, in the order of the file.
+    public var members: [String]
 
-    package init(receiver: String, shifts: [Shift]) {
+    package init(receiver: String, shifts: [Shift], members: [String]) {
         self.receiver = receiver
         self.shifts = shifts
+        self.members = members
     }
 
     init(_ members: ResponseMembers) throws(ClientError) {
         receiver = try members.text("receiver")
+        self.members = try members.texts("members")
         shifts = try members.objects("shifts").map { (shift) throws(ClientError) in
-            Shift(
+            var read = Shift(
                 member: try shift.text("member"),
                 startsAt: shift.has("startsAt") ? try shift.time("startsAt") : nil,
                 endsAt: shift.has("endsAt") ? try shift.time("endsAt") : nil)
+            if shift.has("override") { read.override = try Override(try shift.object("override")) }
+            return read
         }
     }
 
@@ -49,8 +57,10 @@ public struct APIOnCall: Sendable, Hashable {
                 out.text("member", shift.member)
                 out.value("startsAt", shift.startsAt.map { .string($0.description) } ?? .null)
                 out.value("endsAt", shift.endsAt.map { .string($0.description) } ?? .null)
+                if let details = shift.override { out.object("override", details.json) }
                 return out
             })
+        out.texts("members", members)
         return out
     }
 }

@@ -36,6 +36,9 @@ struct Operation {
 
     static let onCall = Operation(
         method: "GET", path: "/api/amserver/v1/oncall", name: "getOnCall", documented: [400], isOwn: true)
+    static let calendarURL = Operation(
+        method: "GET", path: "/api/amserver/v1/oncall/calendar-url", name: "getCalendarURL",
+        documented: [400, 404], isOwn: true)
     static let explain = Operation(
         method: "GET", path: "/api/amserver/v1/explain", name: "explain", documented: [400], isOwn: true)
 

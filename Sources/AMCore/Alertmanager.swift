@@ -271,6 +271,7 @@ package struct Alertmanager: Sendable {
         view.watches = Chunked()
         view.places = PlaceTable()
         view.silences = Chunked()
+        view.settings.apply([])
         view.logEntries = Chunked()
         view.inhibition = InhibitionTable(InhibitionPlan([]) { _ in 0 })
         return view

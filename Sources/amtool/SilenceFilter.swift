@@ -5,6 +5,8 @@ import AMText
 /// Source: cli/silence_query.go.
 struct SilenceFilter {
     let showsExpired: Bool
+    /// Otherwise they are left out, so that expiring all that is listed hands no turn back.
+    var showsOverrides: Bool
     let within: GoDuration
     let createdBy: String
     let id: String
@@ -12,6 +14,7 @@ struct SilenceFilter {
 
     init(_ options: ToolOptions, now: Timestamp) {
         showsExpired = options.showsExpired
+        showsOverrides = options.showsOverrides || !options.id.isEmpty
         within = options.within
         createdBy = options.createdBy
         id = options.id
@@ -21,6 +24,7 @@ struct SilenceFilter {
     /// Shape: in the same order.
     func chosen(of silences: [APISilence]) -> [APISilence] {
         silences.filter { silence in
+            if silence.content.isOverride, !showsOverrides { return false }
             let end = silence.content.endsAt.moment
             if showsExpired ? now < end : end < now { return false }
             if within > .zero {

@@ -20,6 +20,11 @@ extension Tool {
             endsAt: try Self.end(of: now, after: options.duration),
             createdBy: author, comment: options.comment.isEmpty ? "Acknowledged." : options.comment,
             annotations: APILabels([(SilenceAnnotation.acknowledgement, "true")]))
+        try await postForOnCall(silence)
+    }
+
+    /// Posts a silence whose annotations only AMServer knows, and prints its id.
+    func postForOnCall(_ silence: PostableSilence) async throws(ToolError) {
         let client = try await client()
         try await requireOnCall(client)
         do throws(ClientError) {
@@ -45,20 +50,21 @@ extension Tool {
         if !readsFile {
             all = try await onCall(try await client(), from: start, to: end)
         } else {
-            all = try await settings().rotations.map { rotation in
+            let settings = try await settings()
+            all = zip(settings.rotations, settings.membersWhoMayStandIn).map { rotation, members in
                 let shifts = rotation.periods(from: first, to: last).map {
                     APIOnCall.Shift(
                         member: $0.member, startsAt: $0.startsAt.map { APITime($0) },
                         endsAt: $0.endsAt.map { APITime($0) })
                 }
-                return APIOnCall(receiver: rotation.name, shifts: shifts)
+                return APIOnCall(receiver: rotation.name, shifts: shifts, members: members)
             }
         }
         write(formats.text(all), isPainted: true)
         if all.isEmpty { warn("Warning: no receiver of the configuration has on_call.") }
     }
 
-    private func dateOrTime(_ text: String) throws(ToolError) -> APITime? {
+    func dateOrTime(_ text: String) throws(ToolError) -> APITime? {
         guard let local = LocalTime(text) else { return try time(text) }
         return APITime(local.moment(in: system.zones().local))
     }
@@ -86,14 +92,17 @@ extension PostableSilence {
 extension OutputFormats {
     fileprivate func text(_ all: [APIOnCall]) -> String {
         if output == .json { return Self.list(all.map(\.json)) }
+        let header = ["Receiver", "On Call", "Starts At", "Ends At", "Instead Of"]
         let rows = all.flatMap { one in
             one.shifts.map {
-                [one.receiver, $0.member, $0.startsAt.map(date) ?? "-", $0.endsAt.map(date) ?? "-"]
+                [
+                    one.receiver, $0.member, $0.startsAt.map(date) ?? "-", $0.endsAt.map(date) ?? "-",
+                    $0.override?.replaces ?? "",
+                ]
             }
         }
-        return table(
-            ([["Receiver", "On Call", "Starts At", "Ends At"]] + rows).map { $0.map { FittedTable.Cell($0) } }
-        )
+        let hasOverrides = all.contains { $0.shifts.contains { $0.override != nil } }
+        return table(([header] + rows).map { $0.dropLast(hasOverrides ? 0 : 1).map { FittedTable.Cell($0) } })
     }
 }
 
@@ -125,13 +134,19 @@ extension ToolOptions {
     }
 
     static var onCall: ToolCommand {
+        group(
+            "oncall", "Show who is on call, and hand over turns.",
+            [showOnCall, addOverride, listOverrides, calendarURL])
+    }
+
+    private static var showOnCall: ToolCommand {
         leaf(
-            "oncall", "Show who is on call.",
+            "show", "Show who is on call.",
             flags: [
                 .string("start", \.start, help: "From this time: 2006-01-02T15:04:05Z. Default: now."),
                 .string("end", \.end, help: "Until this time, at most 90 days later. Default: the start."),
                 .string(
                     "config.file", \.configFile, help: "Use this configuration file instead of a server."),
-            ] + additionFlags)
+            ] + additionFlags, isDefault: true)
     }
 }

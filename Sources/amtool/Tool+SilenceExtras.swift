@@ -7,9 +7,9 @@ extension Tool {
     /// Writes silences in the format of `import`.
     func exportSilences() async throws(ToolError) {
         let all = try await silences(expired: false)
-        write(
-            OutputFormats.list(
-                SilenceFilter(ToolOptions(), now: system.now()).chosen(of: all).map(\.json)))
+        var filter = SilenceFilter(ToolOptions(), now: system.now())
+        filter.showsOverrides = true
+        write(OutputFormats.list(filter.chosen(of: all).map(\.json)))
     }
 
     /// Adds a duration to the ends of silences, or to the current time for expired ones.

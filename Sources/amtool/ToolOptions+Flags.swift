@@ -93,7 +93,7 @@ extension ToolOptions {
         }
     }
 
-    private static func group(_ name: String, _ help: String, _ commands: [ToolCommand]) -> ToolCommand {
+    static func group(_ name: String, _ help: String, _ commands: [ToolCommand]) -> ToolCommand {
         var command = ToolCommand(name, help: help)
         command.runsAlone = false
         command.commands = commands
@@ -312,6 +312,7 @@ extension ToolOptions {
                 """, matchersOf: "silence query"),
             flags: [
                 .toggle("expired", \.showsExpired, help: "Show expired silences instead."),
+                .toggle("overrides", \.showsOverrides, help: "Also show the overrides of on-call turns."),
                 .toggle("quiet", \.isQuiet, help: "Print IDs only.").short("q"),
                 .string("created-by", \.createdBy, help: "Only silences of this author."),
                 .string("id", \.id, help: "Only the silence with this ID."),

@@ -51,6 +51,10 @@ struct ToolOptions {
     var createsAll = false
     var workers = 32
 
+    // For overrides and calendars.
+    var member = ""
+    var showsOverrides = false
+
     var history = HistoryFlags()
 
     /// For all commands that read a configuration file.

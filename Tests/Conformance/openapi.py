@@ -37,6 +37,8 @@ UNSEEN = {
     *("ServerDetails.storage.failure", "ServerDetails.history.damaged", "ServerDetails.history.failure"),
     # A silence with several sets of matchers, which only a peer can send.
     *("listSilences 500", "listSilencesWithWarnings 500", "getSilence 500"),
+    # The URL of a calendar whose receiver a reload has removed; calendar_feed.py has that.
+    "getCalendar 404",
     # A mail server that refuses one of several recipients.
     "NotificationRecord.unreached",
     # A day, 75 seconds or 15 seconds must pass.
@@ -293,6 +295,20 @@ def acknowledge(node: Client, link: str) -> None:
         node.get(target)
 
 
+def hand_over(node: Client) -> None:
+    matchers = [{"name": "amserver_on_call", "value": "duty", "isRegex": False}]
+    override = silence(matchers=matchers, annotations={"amserver_override": "phone-2"})
+    node.post(V2 + "silences", override)
+    node.get(OWN + "oncall?receiver=duty&member=phone-2")
+    node.send("GET", OWN + "oncall?format=ics")
+    for path in ("oncall", "oncall/calendar-url"):
+        node.send("GET", OWN + path + "?member=nobody", 404)
+    calendar = urlsplit(node.get(OWN + "oncall/calendar-url?receiver=duty&member=phone-2")["url"]).path
+    for method in ("GET", "HEAD"):
+        node.send(method, calendar)
+        node.send(method, calendar.replace("/calendar/", "/calendar/AAAA"), 403)
+
+
 def reload(node: Client) -> None:
     node.send("POST", "/-/reload")
     node.server.write("alertmanager.yml", "route: {receiver: nobody}")
@@ -380,6 +396,7 @@ def play(program: str, contract: Contract, stack: ExitStack) -> None:
     read(node)
     make_mistakes(node)
     acknowledge(node, link)
+    hand_over(node)
     reload(node)
     read_history(node, peer)
     # A node that has started without its state does not know the alerts of the link.

@@ -47,6 +47,7 @@ package struct AckKeys: Sendable {
     /// leave a last `-` or `_` out of a link. Unit: bytes.
     private static let widths = [8, 4, 5, 4, 5]
     private static let signatureLength = 16
+    private static let linkPrefix = "amserver ack 1"
 
     /// Shape: at least one.
     private var secrets: [[UInt8]] = []
@@ -90,20 +91,13 @@ package struct AckKeys: Sendable {
         let content = zip(fields, Self.widths).flatMap { field, width in
             withUnsafeBytes(of: field.littleEndian) { Array($0.prefix(width)) }
         }
-        return Base64.unpaddedURL.encode(Self.signature(of: content, key: secrets[0]) + content)
+        return token(signing: content, prefix: Self.linkPrefix)
     }
 
     /// nil: none of the keys has signed this token.
     package func link(from token: String) -> AckLink? {
-        guard let bytes = try? Base64.unpaddedURL.decode(token),
-            bytes.count == Self.widths.reduce(Self.signatureLength, +)
-        else { return nil }
-        var content = Array(bytes.dropFirst(Self.signatureLength))
-        let given = Array(bytes.prefix(Self.signatureLength))
-        guard
-            secrets.contains(where: {
-                Digest.equalInConstantTime(Self.signature(of: content, key: $0), given)
-            })
+        guard var content = content(of: token, prefix: Self.linkPrefix),
+            content.count == Self.widths.reduce(0, +)
         else { return nil }
         let fields = Self.widths.map { width -> UInt64 in
             defer { content.removeFirst(width) }
@@ -117,9 +111,24 @@ package struct AckKeys: Sendable {
             sentAt: Timestamp(seconds: origin + Int64(fields[4])))
     }
 
-    private static func signature(of content: [UInt8], key: [UInt8]) -> [UInt8] {
-        Array(
-            Digest.hmacSHA256(key: key, message: Array("amserver ack 1".utf8) + content).prefix(
-                signatureLength))
+    /// - Parameter prefix: Is signed with the content, so that a token of one kind is none of another.
+    func token(signing content: [UInt8], prefix: String) -> String {
+        Base64.unpaddedURL.encode(Self.signature(of: prefix.utf8 + content, key: secrets[0]) + content)
+    }
+
+    /// nil: none of the keys has signed this token with this prefix.
+    func content(of token: String, prefix: String) -> [UInt8]? {
+        guard let bytes = try? Base64.unpaddedURL.decode(token), bytes.count > Self.signatureLength else {
+            return nil
+        }
+        let (given, content) = (Array(bytes[..<Self.signatureLength]), Array(bytes[Self.signatureLength...]))
+        let isSigned = secrets.contains {
+            Digest.equalInConstantTime(Self.signature(of: prefix.utf8 + content, key: $0), given)
+        }
+        return isSigned ? content : nil
+    }
+
+    private static func signature(of message: [UInt8], key: [UInt8]) -> [UInt8] {
+        Array(Digest.hmacSHA256(key: key, message: message).prefix(signatureLength))
     }
 }

@@ -71,12 +71,22 @@ enum SilencesEndpoint {
                     if let text = draft.requestError(now: context.now.wall) {
                         return .answer(Responses.problem(400, text))
                     }
-                    let posted = draft
-                    return .input({ .setSilence(posted, $0) }) { answer($0, warning: posted.warning) }
+                    return submit(draft)
                 }
             } catch {
                 return .answer(RequestBody.unreadable("silence", error))
             }
+        }
+    }
+
+    private static func submit(_ draft: SilenceDraft) -> WebAction {
+        guard draft.annotations[SilenceAnnotation.override] != nil else {
+            return .input({ .setSilence(draft, $0) }) { answer($0, warning: draft.warning) }
+        }
+        // Only a whole view has the other overrides.
+        return .inspect { context in
+            let warning = context.view.settings.warning(aboutOverride: draft, at: context.now.wall)
+            return .input({ .setSilence(draft, $0) }) { answer($0, warning: warning) }
         }
     }
 

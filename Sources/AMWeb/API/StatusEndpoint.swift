@@ -32,7 +32,8 @@ enum StatusEndpoint {
             JSONText.append("version", version.version, to: &body)
             body.append(UInt8(ascii: "}"))
             let ofStorage = storage.journalWarnings() + (storage.historyStats()?.warnings ?? [])
-            let ofCluster = context.view.cluster?.warnings ?? []
+            let ofCluster =
+                (context.view.cluster?.warnings ?? []) + context.view.overrideWarnings(at: context.now.wall)
             let ofLines = context.view.waitingWarnings(at: context.now.wall) + context.buttonWarnings
             Self.append(warnings: ofCluster + ofStorage + ofLines + context.configuration.warnings, to: &body)
             body.append(contentsOf: "}\n".utf8)

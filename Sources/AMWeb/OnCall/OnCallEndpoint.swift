@@ -6,17 +6,29 @@ internal import AMText
 enum OnCallEndpoint {
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         let (start, end) = (try call.query.time("start"), try call.query.time("end"))
+        let filter = TurnFilter(call.query)
+        let format = try call.query.value("format", "json or ics") {
+            ["json", "ics"].contains($0) ? $0 : nil
+        }
+        if format == "ics" {
+            guard start == nil, end == nil else {
+                throw APIError(text: "format=ics has the next 90 days, and takes neither start nor end")
+            }
+            return CalendarEndpoint.calendar(filter)
+        }
         return .read { context in
             let start = start ?? context.now.wall
             let end = end ?? start
             if let text = Rotation.rangeError(from: start, to: end) { return Responses.problem(400, text) }
             var body = Array("[".utf8)
             let settings = context.view.settings
-            for (rotation, members) in zip(settings.rotations, settings.membersWhoMayStandIn) {
+            if let text = filter.unknownName(in: settings) { return Responses.problem(404, text) }
+            for (rotation, members) in zip(settings.rotations, settings.membersWhoMayStandIn)
+            where filter.includes(rotation) {
                 if body.count > 1 { body.append(UInt8(ascii: ",")) }
                 var out = JSONObject()
                 out.text("receiver", rotation.name)
-                out.objects("shifts", rotation.periods(from: start, to: end).map(object))
+                out.objects("shifts", filter.periods(of: rotation, from: start, to: end).map(object))
                 out.texts("members", members)
                 out.append(to: &body)
             }

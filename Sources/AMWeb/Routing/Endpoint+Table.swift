@@ -45,6 +45,9 @@ extension Endpoint {
         Endpoint(
             .get, ownRoot + "intervals", access: .user(.read), feature: "intervals", IntervalsEndpoint.get),
         Endpoint(.get, ownRoot + "oncall", access: .user(.read), feature: .onCall, OnCallEndpoint.get),
+        Endpoint(
+            .get, ownRoot + "oncall/calendar-url", access: .user(.read), feature: .calendar,
+            CalendarEndpoint.url),
         Endpoint(.get, ownRoot + "routes", access: .user(.read), feature: "routes", RoutesEndpoint.tree),
         Endpoint(.post, ownRoot + "routes/test", access: .user(.read), RoutesEndpoint.test),
         Endpoint(.get, ownRoot + "silences", access: .user(.read), SilencesEndpoint.listWithWarnings),
@@ -62,6 +65,8 @@ extension Endpoint {
         Endpoint(.get, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
         Endpoint(.head, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
         Endpoint(.post, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.post),
+        Endpoint(.get, CalendarEndpoint.path + ":token", access: .signed(.read), CalendarEndpoint.signed),
+        Endpoint(.head, CalendarEndpoint.path + ":token", access: .signed(.read), CalendarEndpoint.signed),
     ]
 
     /// `PageRouter` finds these.
@@ -82,6 +87,9 @@ extension Endpoint {
 
 extension Endpoint.Feature {
     fileprivate static let heartbeats = Self("heartbeats") { _, view in !view.heartbeats.isEmpty }
+    fileprivate static let calendar = Self("calendar") { app, view in
+        app.options.hasAckLinks && !view.settings.rotations.isEmpty
+    }
     fileprivate static let history = Self("history") { app, _ in app.storage.history != nil }
     fileprivate static let onCall = Self("oncall") { _, view in !view.settings.rotations.isEmpty }
 }

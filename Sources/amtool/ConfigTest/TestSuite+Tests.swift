@@ -5,7 +5,8 @@ import AMText
 // Parsing of tests.
 extension TestSuite.Test {
     private static let keys = [
-        "name", "start", "until", "alerts", "silences", "acks", "outages", "beats", "ignore", "expect",
+        "name", "start", "until", "alerts", "silences", "acks", "overrides", "outages", "beats", "ignore",
+        "expect",
     ]
     /// How long a test without `until` continues after the last time in it.
     private static let defaultRest = GoDuration.hours(1)
@@ -45,6 +46,11 @@ extension TestSuite.Test {
             }
             ack.annotations = [SilenceAnnotation.acknowledgement: "true"]
             test.silences.append(ack)
+        }
+        for node in reader.list(keys["overrides"]) {
+            if let silence = TestSuite.Silence.readOverride(node, clock, &reader) {
+                test.silences.append(silence)
+            }
         }
         for node in reader.list(keys["outages"]) {
             test.outages += TestSuite.Outage.read(node, clock, &reader)
@@ -184,6 +190,25 @@ extension TestSuite.Silence {
             place: node.place, matchers: matchers, window: window,
             comment: reader.text(keys["comment"]) ?? "a test",
             createdBy: reader.text(keys["created_by"]) ?? "amtool")
+    }
+
+    static func readOverride(_ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader)
+        -> TestSuite.Silence?
+    {
+        guard let keys = reader.keys(node, "an override", ["member", "receiver", "for", "active"]) else {
+            return nil
+        }
+        let matchers = [("receiver", Override.receiverLabel), ("for", Override.memberLabel)].compactMap {
+            key, name in
+            reader.text(keys[key]).map { SilenceDraft.DraftMatcher(name: name, value: $0, op: .equal) }
+        }
+        let member = reader.text(keys["member"])
+        if member == nil { reader.refuse(node.place, "an override needs the member who takes the turns") }
+        if matchers.isEmpty { reader.refuse(node.place, "an override needs receiver, for or both") }
+        guard let window = reader.active(keys, of: node, clock), let member else { return nil }
+        return TestSuite.Silence(
+            place: node.place, matchers: matchers, window: window, comment: "a test", createdBy: "amtool",
+            annotations: [SilenceAnnotation.override: member])
     }
 }
 

@@ -80,7 +80,7 @@ struct TestSuite: Sendable {
         var endsAt: Timestamp?
     }
 
-    /// A silence or an acknowledgement that is created at its start.
+    /// A silence, an acknowledgement or an override that is created at its start.
     struct Silence: Sendable {
         var place: SourceLocation
         var matchers: [SilenceDraft.DraftMatcher]

@@ -48,13 +48,14 @@ extension OutputFormats {
                 [lasted, isExtended ? alert.fingerprint : ""]
             )
         case .silence(let action, let silence):
-            let kind = silence.isAcknowledgement ? "ack" : "silence"
+            let kind = silence.isAcknowledgement ? "ack" : silence.isOverride ? "override" : "silence"
             let matchers = silence.matchers.map { (try? Matcher($0))?.description ?? $0.name }
             let isPending = silence.startsAt.moment > record.time.moment
             let start = isPending ? "from \(date(silence.startsAt, zone)) " : ""
             let times = action == "expired" ? "" : start + "until " + date(silence.endsAt, zone)
             return (
-                .init("\(kind) \(action)", .blue), matchers.joined(separator: " "),
+                .init("\(kind) \(action)", .blue),
+                ((silence.standIn.map { ["\($0) takes"] } ?? []) + matchers).joined(separator: " "),
                 [times] + Self.people(record, action, silence) + [isExtended ? silence.id : ""]
             )
         case .config("loaded"): return (.init("server started"), "", [])

@@ -2,14 +2,16 @@ internal import AMText
 
 /// Which overrides a configuration allows.
 extension Settings {
+    /// Shape: each route before its children.
+    var allRoutes: [Route] {
+        func below(_ route: Route) -> [Route] { [route] + route.children.flatMap(below) }
+        return below(route)
+    }
+
     /// The receivers that may take turns: those with integrations that the file lets a route reach. Others
     /// are never built.
     var possibleStandIns: Set<ByteKey> {
-        var (reached, routes) = (Set<ByteKey>(), [route])
-        while let next = routes.popLast() {
-            reached.formUnion(next.receiverNames(rotations).map(ByteKey.init))
-            routes += next.children
-        }
+        let reached = Set(allRoutes.flatMap { $0.receiverNames(rotations) }.map(ByteKey.init))
         return reached.intersection(receivers.filter { !$0.integrations.isEmpty }.map { ByteKey($0.name) })
     }
 

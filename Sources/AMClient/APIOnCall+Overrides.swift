@@ -1,0 +1,62 @@
+import AMText
+
+extension APIOnCall {
+    /// The silence that gives a turn to another member than the file does.
+    public struct Override: Sendable, Hashable {
+        /// That of the silence. Expiring it ends the override.
+        public var id: String
+        /// The member whom the file names.
+        public var replaces: String
+        /// Who has made it.
+        public var createdBy: String
+        /// Why.
+        public var comment: String
+
+        init(_ members: ResponseMembers) throws(ClientError) {
+            id = try members.text("id")
+            replaces = try members.text("replaces")
+            createdBy = try members.text("createdBy")
+            comment = try members.text("comment")
+        }
+
+        var json: JSONObject {
+            var out = JSONObject()
+            out.text("id", id)
+            out.text("replaces", replaces)
+            out.text("createdBy", createdBy)
+            out.text("comment", comment)
+            return out
+        }
+    }
+}
+
+extension PostableSilence {
+    /// An override: a receiver takes the turns of an on-call receiver, those of a member, or those of that
+    /// member in that on-call receiver. Other Alertmanagers store a silence of nothing.
+    public static func override(
+        by standIn: String, of receiver: String? = nil, for member: String? = nil, startsAt: APITime,
+        endsAt: APITime, createdBy: String, comment: String = ""
+    ) -> PostableSilence {
+        let matchers = [("amserver_on_call", receiver), ("amserver_member", member)].compactMap {
+            name, value in
+            value.map { APIMatcher(name: name, value: $0, isRegex: false, isEqual: true) }
+        }
+        return PostableSilence(
+            matchers: matchers, startsAt: startsAt, endsAt: endsAt, createdBy: createdBy, comment: comment,
+            annotations: APILabels([("amserver_override", standIn)]))
+    }
+}
+
+extension AlertmanagerClient {
+    /// The signed URL of a calendar with the turns of the next 90 days, for services that send no password.
+    /// The server refuses with 404 if it does not know a name, or has no `--web.ack-key-file`.
+    public func calendarURL(receiver: String? = nil, member: String? = nil) async throws(ClientError)
+        -> String
+    {
+        let parameters = [("receiver", receiver), ("member", member)].compactMap { name, value in
+            value.map { (name, $0) }
+        }
+        return try ResponseMembers(try await sendJSON(.calendarURL, parameters: parameters), place: "").text(
+            "url")
+    }
+}

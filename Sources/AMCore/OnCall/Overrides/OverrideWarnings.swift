@@ -1,0 +1,95 @@
+package import AMText
+
+extension AlertmanagerView {
+    /// Names the silences that are meant to hand over a turn and do not, until they end.
+    /// Shape: sentences, in the order of creation.
+    package func overrideWarnings(at now: Timestamp) -> [String] {
+        let meant = (0..<silences.count).compactMap { number in
+            silences[number].flatMap { $0.hasMatchersOfOverride && now < $0.endsAt ? $0 : nil }
+        }
+        guard !meant.isEmpty else { return [] }
+        let possible = settings.possibleStandIns
+        let warnings = meant.compactMap { silence -> String? in
+            guard let stored = Override(silence) else {
+                return "The silence \(silence.id) has the matchers of an override, but hands over no turn: "
+                    + "that needs the annotation \(SilenceAnnotation.override), and no other of the server."
+            }
+            return settings.fault(of: stored, among: possible).map {
+                "The override \(silence.id) is ignored, and the file decides who is on call: \($0)."
+            }
+        }
+        let rest = warnings.count - Override.mostWarnings
+        return warnings.prefix(Override.mostWarnings)
+            + (rest > 0 ? ["\(rest) more overrides are ignored."] : [])
+    }
+}
+
+extension Override {
+    /// Limit: the overrides that the status names.
+    fileprivate static let mostWarnings = 20
+}
+
+extension Settings {
+    /// What the author of a posted override should know: that it takes no turn, or that it lets a step reach
+    /// nobody new. Limit: its first 90 days are looked at.
+    package func warning(aboutOverride draft: SilenceDraft, at now: Timestamp) -> String? {
+        guard draft.annotations[SilenceAnnotation.override] != nil,
+            let matchers = try? draft.checked(.fallback),
+            let posted = Override(
+                Silence(
+                    id: draft.id, matcherSets: [matchers], startsAt: max(draft.startsAt, now),
+                    endsAt: draft.endsAt,
+                    updatedAt: now, annotations: draft.annotations, expiresAt: .zero)),
+            posted.startsAt < posted.endsAt
+        else { return nil }
+        let range = posted.startsAt..<min(posted.endsAt, posted.startsAt + Rotation.horizon)
+        let concerned = rotations.filter(posted.concerns)
+        let takesTurn = Rotation.divide(range, by: concerned).contains { part in
+            concerned.contains {
+                posted.takes(from: $0.memberInFile(at: part.lowerBound), at: part.lowerBound)
+            }
+        }
+        if !takesTurn, let replaced = posted.replaced, range.upperBound == posted.endsAt {
+            return "\(Quote.quote(replaced)) has no turn in this time, so the override changes nothing."
+        }
+        var changed = self
+        for i in rotations.indices where posted.concerns(rotations[i]) {
+            let all = rotations[i].overrides.filter { $0.id != posted.id } + [posted]
+            changed.rotations[i].overrides = all.sorted { $0.yields(to: $1) }
+        }
+        var seen = Set<[String]>()
+        for route in allRoutes where !route.escalation.isEmpty && seen.insert(route.addressees).inserted {
+            guard concerned.contains(where: { route.addressees.contains(where: $0.name.sameBytes) }) else {
+                continue
+            }
+            if let text = changed.spentStep(of: route, by: posted, in: range) { return text }
+        }
+        return nil
+    }
+
+    /// Describes the first time at which a step reaches the stand-in of an override once more.
+    private func spentStep(of route: Route, by posted: Override, in range: Range<Timestamp>) -> String? {
+        for part in Rotation.divide(range, by: route.addressees.compactMap(rotation)) {
+            let moment = part.lowerBound
+            for condition in EscalationStep.Condition.allCases {
+                let steps = route.escalation.filter { $0.condition == condition }.sorted {
+                    $0.after < $1.after
+                }
+                .map { EscalationStep(receiver: $0.receiver, after: .zero, condition: condition) }
+                .map { Escalation.RunningStep(step: $0, since: moment, reason: .notAcknowledged) }
+                for (i, running) in steps.enumerated() {
+                    let name = running.step.receiver
+                    guard asRotation(name).member(at: moment).sameBytes(as: posted.standIn),
+                        isSpentByOverride(running, after: steps[..<i], of: route)
+                    else { continue }
+                    let result =
+                        i + 1 < steps.count ? "The next step is then due at its time." : "No step follows it."
+                    return
+                        "From \(moment.rfc3339(fractionDigits: 0)), the step to \(Quote.quote(name)) reaches nobody new, "
+                        + "because \(Quote.quote(posted.standIn)) is notified before it. \(result)"
+                }
+            }
+        }
+        return nil
+    }
+}

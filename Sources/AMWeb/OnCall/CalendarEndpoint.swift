@@ -1,0 +1,59 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// The turns for calendars. Calendar services send no passwords, so they get a signed URL.
+enum CalendarEndpoint {
+    /// Below the base of signed links; the token and `suffix` follow.
+    static let path = "/calendar/"
+    private static let suffix = ".ics"
+
+    /// GET /api/amserver/v1/oncall/calendar-url.
+    static func url(_ call: inout EndpointCall) -> WebAction {
+        let (filter, base) = (TurnFilter(call.query), call.options.ackBaseURL)
+        return .decode { context in
+            let settings = context.view.settings
+            guard let keys = settings.ackKeys else {
+                return .answer(
+                    Responses.problem(404, "the URL of a calendar needs the server's flag --web.ack-key-file")
+                )
+            }
+            if let text = filter.unknownName(in: settings) { return .answer(Responses.problem(404, text)) }
+            var out = JSONObject()
+            out.text("url", base + path + keys.token(for: filter) + suffix)
+            return .answer(Responses.json(200, out.body()))
+        }
+    }
+
+    /// GET /calendar/TOKEN.ics.
+    static func signed(_ call: inout EndpointCall) -> WebAction {
+        let name = call.parameter
+        return .decode { context in
+            guard name.hasSuffix(suffix),
+                let filter = context.view.settings.ackKeys?.turnFilter(
+                    from: String(name.dropLast(suffix.count)))
+            else { return .answer(Responses.problem(403, "the signature of this calendar's URL is wrong")) }
+            return calendar(filter).mapAnswer { response in
+                var response = response
+                response.headers.add("Cache-Control", "no-store")
+                return response
+            }
+        }
+    }
+
+    static func calendar(_ filter: TurnFilter) -> WebAction {
+        .read { context in
+            let settings = context.view.settings
+            if let text = filter.unknownName(in: settings) { return Responses.problem(404, text) }
+            return HTTPResponse(
+                status: 200, headers: HTTPFields([.init("Content-Type", "text/calendar; charset=utf-8")]),
+                body: .bytes(TurnCalendar(filter, settings, at: context.now.wall).bytes))
+        }
+    }
+}
+
+extension TurnFilter {
+    init(_ query: QueryParameters) {
+        self.init(receiver: query.last("receiver") ?? "", member: query.last("member") ?? "")
+    }
+}

@@ -1,0 +1,80 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// The turns of the next 90 days as an iCalendar file. Source: RFC 5545.
+struct TurnCalendar {
+    /// Limit: a line without its end. Unit: bytes.
+    private static let longestLine = 75
+    private static let layout = GoTimeLayout("20060102T150405")
+
+    private(set) var bytes: [UInt8] = []
+    private let now: Timestamp
+    private var end: Timestamp { now + Rotation.horizon }
+
+    init(_ filter: TurnFilter, _ settings: Settings, at now: Timestamp) {
+        self.now = now
+        let title = (["On call"] + [filter.member, filter.receiver].filter { !$0.isEmpty }).joined(
+            separator: " - ")
+        add("BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//AMServer//On-call//EN")
+        add("NAME:" + Self.escaped(title), "X-WR-CALNAME:" + Self.escaped(title))
+        add("REFRESH-INTERVAL;VALUE=DURATION:PT1H", "X-PUBLISHED-TTL:PT1H")
+        let headLength = bytes.count
+        for rotation in settings.rotations where filter.includes(rotation) {
+            for period in filter.periods(of: rotation, from: now, to: end) { add(period, of: rotation.name) }
+        }
+        // A calendar needs a component.
+        if bytes.count == headLength {
+            add("BEGIN:VTIMEZONE", "TZID:UTC", "BEGIN:STANDARD", "DTSTART:19700101T000000")
+            add("TZOFFSETFROM:+0000", "TZOFFSETTO:+0000", "END:STANDARD", "END:VTIMEZONE")
+        }
+        add("END:VCALENDAR")
+    }
+
+    private mutating func add(_ period: Rotation.Period, of receiver: String) {
+        let (first, last) = (period.startsAt ?? now, period.endsAt ?? end)
+        // The format has whole seconds, and an event must end after its start.
+        guard first.seconds < last.seconds else { return }
+        let identity = [receiver, period.member, period.startsAt?.apiText() ?? ""].map { Quote.quote($0) }
+        let hash = Base64.unpaddedURL.encode(Array(Digest.sha256(identity.joined()).prefix(18)))
+        add("BEGIN:VEVENT", "UID:\(hash)@amserver", "DTSTAMP:" + Self.text(now))
+        add("DTSTART:" + Self.text(first), "DTEND:" + Self.text(last))
+        add("SUMMARY:" + Self.escaped("On call: \(period.member) (\(receiver))"))
+        // The comment of an override may say why somebody is away, which is not for a calendar service.
+        if let cover = period.cover, !cover.replaces.sameBytes(as: period.member) {
+            add("DESCRIPTION:" + Self.escaped("Instead of \(cover.replaces)."))
+        }
+        // Whoever is on call can still be invited to a meeting.
+        add("TRANSP:TRANSPARENT", "END:VEVENT")
+    }
+
+    /// Folds each line between two characters.
+    private mutating func add(_ lines: String...) {
+        for line in lines {
+            var length = 0
+            for scalar in line.unicodeScalars {
+                if length + scalar.utf8.count > Self.longestLine {
+                    bytes += "\r\n ".utf8
+                    length = 1
+                }
+                bytes += scalar.utf8
+                length += scalar.utf8.count
+            }
+            bytes += "\r\n".utf8
+        }
+    }
+
+    private static func text(_ moment: Timestamp) -> String { layout.format(moment, in: .utc) + "Z" }
+
+    /// A text cannot have other control characters than the line feed.
+    private static func escaped(_ text: String) -> String {
+        text.unicodeScalars.map { scalar in
+            switch scalar {
+            case "\\", ";", ",": "\\\(scalar)"
+            case "\n": "\\n"
+            case "\0"..."\u{1F}", "\u{7F}": " "
+            default: String(scalar)
+            }
+        }.joined()
+    }
+}

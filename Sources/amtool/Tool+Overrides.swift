@@ -1,0 +1,125 @@
+import AMClient
+import AMCore
+import AMText
+
+// `amtool oncall override`, `overrides` and `calendar`.
+extension Tool {
+    func addOverride() async throws(ToolError) {
+        let (receiver, member) = (Self.given(options.receiver), Self.given(options.member))
+        if receiver == nil, member == nil {
+            throw ToolError("say which turns it takes, with --receiver, --for or both")
+        }
+        let start = try dateOrTime(options.start) ?? APITime(system.now())
+        let named = try dateOrTime(options.end)
+        if named == nil, options.duration.isEmpty {
+            throw ToolError("say when the override ends, with --end or --duration")
+        }
+        let end = if let named { named } else { try Self.end(of: start, after: options.duration) }
+        if end.moment <= start.moment { throw ToolError("an override must end after its start") }
+        try await postForOnCall(
+            .override(
+                by: options.argument, of: receiver, for: member, startsAt: start, endsAt: end,
+                createdBy: author,
+                comment: options.comment))
+    }
+
+    func listOverrides() async throws(ToolError) {
+        var filter = SilenceFilter(options, now: system.now())
+        filter.showsOverrides = true
+        let all = filter.chosen(of: try await silences(expired: options.showsExpired)).filter(
+            \.content.isOverride)
+        let sorted = all.sorted { ($0.content.startsAt.moment, $0.id) < ($1.content.startsAt.moment, $1.id) }
+        write(
+            options.isQuiet ? sorted.map { $0.id + "\n" }.joined() : formats.text(overrides: sorted),
+            isPainted: true)
+    }
+
+    func showCalendarURL() async throws(ToolError) {
+        let client = try await client()
+        try await requireOnCall(client)
+        do throws(ClientError) {
+            write(
+                try await client.calendarURL(
+                    receiver: Self.given(options.receiver), member: Self.given(options.member)) + "\n")
+        } catch {
+            throw ToolError(error.kind == .refused(status: 404) ? error.message : error.description)
+        }
+    }
+
+    private static func given(_ name: String) -> String? { name.isEmpty ? nil : name }
+}
+
+extension PostableSilence {
+    /// Who takes the turns; nil: it is no override.
+    var standIn: String? {
+        let namesTurns = matchers.allSatisfy {
+            $0.isEqual && !$0.isRegex && [Override.receiverLabel, Override.memberLabel].contains($0.name)
+        }
+        return namesTurns ? annotations[SilenceAnnotation.override] : nil
+    }
+
+    var isOverride: Bool { standIn != nil }
+}
+
+extension OutputFormats {
+    fileprivate func text(overrides: [APISilence]) -> String {
+        if output == .json { return Self.list(overrides.map(\.json)) }
+        let rows = overrides.map { silence -> [String] in
+            let content = silence.content
+            let turns = [Override.receiverLabel, Override.memberLabel].map { name in
+                content.matchers.first { $0.name == name }?.value ?? "-"
+            }
+            let times = [date(content.startsAt), date(content.endsAt)]
+            return [silence.id, content.standIn ?? ""] + turns + times + [content.createdBy, content.comment]
+        }
+        let header = ["ID", "On Call", "Receiver", "For", "Starts At", "Ends At", "Created By", "Comment"]
+        return table(([header] + rows).map { $0.map { FittedTable.Cell($0) } })
+    }
+}
+
+extension ToolOptions {
+    static var addOverride: ToolCommand {
+        leaf(
+            "override",
+            """
+            Let somebody take turns that the file gives to others, and print the ID.
+
+                amtool oncall override phone-2 --receiver=on-call --end='2026-05-05 09:00'
+                amtool oncall override phone-3 --for=phone-1 --start=2026-05-04 -d 14d -c holiday
+
+            A swap is two overrides. `amtool silence expire ID` ends one.
+            """,
+            flags: [
+                .string("receiver", \.receiver, help: "Take the turns of this on-call receiver.").short("r"),
+                .string("for", \.member, help: "Take the turns that the file gives to this member."),
+                .string(
+                    "start", \.start,
+                    help: "From this time, local or RFC 3339: '2006-01-02 15:04'. Default: now."),
+                .string("end", \.end, help: "Until this time. Overrides the duration."),
+                .string("duration", \.duration, help: "The duration from its start: 1w2d3h4m5s.").short("d"),
+                .string("author", \.author, help: "The author. Default: the current user.").short("a"),
+                .string("comment", \.comment, help: "A note for the others.").short("c"),
+            ],
+            arguments: [
+                .one("member", \.argument, isRequired: true, help: "The receiver that takes the turns.")
+            ])
+    }
+
+    static var listOverrides: ToolCommand {
+        leaf(
+            "overrides", "Show active and pending overrides.",
+            flags: [
+                .toggle("expired", \.showsExpired, help: "Show ended overrides instead."),
+                .toggle("quiet", \.isQuiet, help: "Print IDs only.").short("q"),
+            ])
+    }
+
+    static var calendarURL: ToolCommand {
+        leaf(
+            "calendar", "Print the URL of a calendar with the turns. Whoever has it can read them.",
+            flags: [
+                .string("member", \.member, help: "Only the turns of this member."),
+                .string("receiver", \.receiver, help: "Only the turns of this on-call receiver.").short("r"),
+            ])
+    }
+}
