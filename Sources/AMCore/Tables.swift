@@ -18,6 +18,7 @@ struct Tables: Sendable {
     var flushes: [UInt64: Flush] = [:]
     /// Set by alert sharing.
     var endRule = EndRule()
+    private let passing = PassedByAddress()
 
     /// Whether notifications treat an alert as resolved.
     func isResolved(_ slot: UInt32, at moment: Timestamp) -> Bool {
