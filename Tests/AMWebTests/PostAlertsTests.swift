@@ -15,6 +15,24 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         return code.map { "\(answer.status)/\($0)" } ?? "\(answer.status)"
     }
 
+    /// Texts with only common escapes have a reader of their own, which has room for 8 KiB.
+    @Test(arguments: 1...4) func `escapes are read as in any other JSON`(seed: Int) throws {
+        var random = TestRandom(seed: UInt64(seed))
+        let common = [
+            #"\u0026"#, #"\u003C"#, #"\u007f"#, #"\n"#, #"\""#, #"\\"#, #"\/"#, "a", "sixteen letters.",
+        ]
+        let pieces = seed == 1 ? common + [#"\u0080"#, #"\u0126"#, #"\t"#, #"\ud800"#, "é"] : common
+        let members = [1, 2, 3, 20, 3000, 5, 3000, 9000, 7].enumerated().map { number, length in
+            "\"\(number)\\/\":\"" + (0..<length).map { _ in random.pick(pieces) }.joined() + "\""
+        }
+        let annotations = "{" + members.joined(separator: ",") + "}"
+        var server = try TestServer(file: file)
+        let body = "[{\"labels\":{\"a\":\"b\"},\"annotations\":\(annotations)}]"
+        #expect(server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body)).status == 200)
+        let listed = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts"))))
+        #expect(try listed.array?.first?["annotations"] == JSONValue(parsing: Array(annotations.utf8)))
+    }
+
     @Test func `malformed bodies get their errors`() throws {
         let deep = String(repeating: "[", count: 100_000)
         let cases: [(String, String)] = [

@@ -319,6 +319,18 @@ extension AlertsDecoder {
     @inline(always)
     private mutating func string() throws(BodyFault) -> UnsafeRawBufferPointer {
         let start = at + 1
+        let end = endOfPlainText(from: start)
+        guard end < count, base.load(fromByteOffset: end, as: UInt8.self) == UInt8(ascii: "\"") else {
+            if let text = escapedASCII() { return text }
+            return try unusualString()
+        }
+        at = end + 1
+        return UnsafeRawBufferPointer(start: base + start, count: end - start)
+    }
+
+    /// The position of the next quote, backslash, control character or byte beyond ASCII, or the end.
+    @inline(always)
+    private func endOfPlainText(from start: Int) -> Int {
         var i = start
         while i &+ Block.scalarCount <= count {
             let block = base.loadUnaligned(fromByteOffset: i, as: Block.self)
@@ -326,25 +338,57 @@ extension AlertsDecoder {
             let special =
                 controlsAndUnicode .| (block .== Block(repeating: 0x22)) .| (block .== Block(repeating: 0x5C))
             let found = unsafeBitCast(special, to: UInt128.self).littleEndian
-            if found != 0 {
-                i &+= found.trailingZeroBitCount / 8
-                break
-            }
+            if found != 0 { return i &+ found.trailingZeroBitCount / 8 }
             i &+= Block.scalarCount
         }
         while i < count {
             let byte = base.load(fromByteOffset: i, as: UInt8.self)
-            if byte == UInt8(ascii: "\"") {
-                at = i + 1
-                return UnsafeRawBufferPointer(start: base + start, count: i - start)
+            if byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") || byte < 0x20 || byte >= 0x80 {
+                break
             }
-            if byte == UInt8(ascii: "\\") || byte < 0x20 || byte >= 0x80 { break }
             i += 1
         }
-        return try unusualString()
+        return i
     }
 
-    /// A string with escapes, bytes beyond ASCII, or errors.
+    /// A string of ASCII with escapes, such as each generator URL of Prometheus, whose `&` is `\u0026`.
+    /// Returns: nil for any other string, and then reads nothing.
+    @inline(never)
+    private mutating func escapedASCII() -> UnsafeRawBufferPointer? {
+        let room = decoded.room()
+        var (i, length) = (at + 1, 0)
+        while true {
+            let end = endOfPlainText(from: i)
+            guard end < count, end - i < room.count - length else { return nil }
+            UnsafeMutableRawBufferPointer(rebasing: room[length...])
+                .copyMemory(from: UnsafeRawBufferPointer(start: base + i, count: end - i))
+            length += end - i
+            let rest = UnsafeRawBufferPointer(start: base + end, count: count - end)
+            if rest[0] == UInt8(ascii: "\"") {
+                at = end + 1
+                return decoded.keepRoom(length)
+            }
+            guard let escape = Self.asciiEscape(rest) else { return nil }
+            room[length] = escape.byte
+            (i, length) = (end + escape.length, length + 1)
+        }
+    }
+
+    /// The escape that a text begins with, if it is a common one for a character of ASCII.
+    @inline(always)
+    private static func asciiEscape(_ text: UnsafeRawBufferPointer) -> (byte: UInt8, length: Int)? {
+        guard text.count >= 6, text[0] == UInt8(ascii: "\\") else { return nil }
+        switch text[1] {
+        case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): return (text[1], 2)
+        case UInt8(ascii: "n"): return (0x0A, 2)
+        case UInt8(ascii: "u") where text[2] == UInt8(ascii: "0") && text[3] == UInt8(ascii: "0"):
+            guard let high = hexDigit(text[4]), let low = hexDigit(text[5]), high < 8 else { return nil }
+            return (UInt8(high << 4 | low), 6)
+        default: return nil
+        }
+    }
+
+    /// A string with rare escapes, bytes beyond ASCII, or errors.
     @inline(never)
     private mutating func unusualString() throws(BodyFault) -> UnsafeRawBufferPointer {
         let rest = UnsafeRawBufferPointer(start: base + at, count: count - at)
@@ -413,32 +457,5 @@ enum JSONKey {
             if a != b, a | 0x20 != b | 0x20 || (a | 0x20) < 0x61 || (a | 0x20) > 0x7A { return false }
         }
         return true
-    }
-}
-
-/// Decoded strings of one alert, which stay in place until the alert ends.
-struct DecodedTexts: ~Copyable {
-    private var chunks: [UnsafeMutableRawBufferPointer] = []
-    private var used = 0
-    private static let chunkSize = 65_536
-
-    deinit { for chunk in chunks { chunk.deallocate() } }
-
-    mutating func keep(_ text: [UInt8]) -> UnsafeRawBufferPointer {
-        if chunks.last.map({ $0.count - used < text.count }) ?? true {
-            chunks.append(.allocate(byteCount: max(Self.chunkSize, text.count), alignment: 1))
-            used = 0
-        }
-        guard let chunk = chunks.last else { preconditionFailure("a chunk was just added") }
-        let place = UnsafeMutableRawBufferPointer(rebasing: chunk[used..<used + text.count])
-        place.copyBytes(from: text)
-        used += text.count
-        return UnsafeRawBufferPointer(place)
-    }
-
-    /// Drops all texts; one chunk is kept for the next ones.
-    mutating func forget() {
-        while chunks.count > 1 { chunks.removeLast().deallocate() }
-        used = 0
     }
 }

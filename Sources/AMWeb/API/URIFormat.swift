@@ -16,7 +16,7 @@ enum URIFormat {
         if let query = rest.firstIndex(of: UInt8(ascii: "?")) { rest = rest[..<query] }
         // A path without a leading slash is opaque after a scheme, and invalid without one.
         guard rest.first == UInt8(ascii: "/") else { return hasScheme }
-        if hasScheme, rest.starts(with: [UInt8(ascii: "/"), UInt8(ascii: "/")]) {
+        if hasScheme, rest.dropFirst().first == UInt8(ascii: "/") {
             let authority = rest.dropFirst(2)
             let end = authority.firstIndex(of: UInt8(ascii: "/")) ?? authority.endIndex
             guard isAuthority(authority[..<end]) else { return false }
@@ -52,7 +52,7 @@ enum URIFormat {
 
     /// Where the text after the scheme's colon begins; the start: there is no scheme; nil: it is empty.
     private static func schemeEnd(_ text: Piece) -> Int? {
-        for i in text.indices {
+        for i in text.startIndex..<text.endIndex {
             switch text[i] {
             case 0x41...0x5A, 0x61...0x7A: continue
             case 0x30...0x39, UInt8(ascii: "+"), UInt8(ascii: "-"), UInt8(ascii: "."):
