@@ -20,11 +20,7 @@ extension Transfer {
         setURL(of: job.place)
         setSharing(isSecure: hop.url.scheme == "https")
         setForm(mayHaveBody ? .withBody(hop.method) : .withoutBody(hop.method))
-        if mayHaveBody {
-            setBody(job.request.body)
-            am_curl_set_off(easy, CURLOPT_POSTFIELDSIZE_LARGE, bodyCount)
-            am_curl_set_ptr(easy, CURLOPT_POSTFIELDS, body)
-        }
+        if mayHaveBody { setBody(job.request.body) }
     }
 
     /// Methods that send `Content-Length: 0` for an empty body. Source: Go net/http shouldSendContentLength.

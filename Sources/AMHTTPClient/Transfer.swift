@@ -27,10 +27,8 @@ final class Transfer {
     var connectToText = ""
     var linesKey: LinesKey?
 
-    // The request body. It is a copy, because libcurl keeps the pointer.
-    private(set) var body: UnsafeMutableRawPointer
-    private var bodyCapacity = 4_096
-    private(set) var bodyCount = 0
+    /// The request body. libcurl keeps a pointer to its bytes, which stay in place while it is not changed.
+    private var body: [UInt8] = []
 
     // The response.
     private(set) var header: [UInt8] = []
@@ -61,7 +59,6 @@ final class Transfer {
         self.profile = profile
         self.sockets = sockets
         self.limits = limits
-        body = .allocate(byteCount: bodyCapacity, alignment: 1)
         errorText = .allocate(capacity: Int(CURL_ERROR_SIZE) + 1)
         errorText.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE) + 1)
     }
@@ -71,30 +68,23 @@ final class Transfer {
         curl_slist_free_all(lines)
         curl_slist_free_all(proxyLines)
         curl_slist_free_all(connectTo)
-        body.deallocate()
         errorText.deallocate()
     }
 
-    /// Copies the request body.
     func setBody(_ bytes: [UInt8]) {
-        if bytes.count > bodyCapacity { resizeBody(bytes.count) }
-        bytes.withUnsafeBytes { source in
-            if let start = source.baseAddress { body.copyMemory(from: start, byteCount: source.count) }
+        // libcurl needs a pointer even for an empty body.
+        body = bytes.isEmpty ? [0] : bytes
+        am_curl_set_off(easy, CURLOPT_POSTFIELDSIZE_LARGE, bytes.count)
+        body.withUnsafeBytes {
+            _ = am_curl_set_ptr(easy, CURLOPT_POSTFIELDS, UnsafeMutableRawPointer(mutating: $0.baseAddress))
         }
-        bodyCount = bytes.count
     }
 
     /// Ends a request. Buffers of normal size are kept for the next one.
     func becomeIdle() {
         job = nil
-        if bodyCapacity > 65_536 { resizeBody(4_096) }
+        body = []
         if header.capacity > 16_384 { header = [] }
-    }
-
-    private func resizeBody(_ capacity: Int) {
-        body.deallocate()
-        bodyCapacity = capacity
-        body = .allocate(byteCount: capacity, alignment: 1)
     }
 
     /// Clears the last response.
