@@ -158,6 +158,32 @@ import Testing
         #expect(all == ended.map { "\($0): delivered, keeps 0" }.sorted())
     }
 
+    @Test func `large notifications wait for fewer attempts`() async throws {
+        let (responses, time) = (Self.endlessTask(), Self.endlessTask())
+        defer { for task in [responses, time] { task.cancel() } }
+        let (steps, step) = AsyncStream.makeStream(of: String.self)
+        var context = Self.context
+        context.machine.pause = { _ in
+            step.yield("wait")
+            await time.value
+        }
+        let (sender, reports) = try Self.sender(context: context) { _, _ throws(DeliveryFailure) in
+            await responses.value
+            return Receipt()
+        }
+        let alert = NotifiedAlert(
+            fingerprint: Fingerprint(rawValue: 1), labels: [:], annotations: [:], generatorURL: "",
+            times: AlertTimes(startsAt: .epoch, endsAt: .zero, updatedAt: .epoch), isResolved: false)
+        for number in 1...9 as ClosedRange<UInt64> {
+            var notification = Self.notification(number)
+            notification.alerts = Array(repeating: alert, count: 1000)
+            sender.deliver(notification)
+        }
+        #expect(await Self.first(1, of: steps) == ["wait"])
+        responses.cancel()
+        #expect(await Self.first(9, of: reports).count == 9)
+    }
+
     @Test func `a burst goes on waiting while many attempts end, and no longer when they stop`() async throws
     {
         let limit = UInt64(NotificationSender.mostAttempts)

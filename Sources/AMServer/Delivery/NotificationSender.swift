@@ -7,16 +7,22 @@ import Synchronization
 
 /// Sends notifications: one task, one attempt and one outcome for each.
 ///
-/// An attempt takes about 20 kB, and only a few at a time get a connection. So in a burst, the notifications
+/// An attempt takes about 20 kB and its body, and only a few at a time get a connection. So in a burst, the notifications
 /// of an integration wait for its earlier attempts, and reuse their memory.
 final class NotificationSender: Sendable {
     /// Limit: the attempts of one integration before notifications wait; twice the requests to one host.
+    /// Attempts count by their `weight`.
     static let mostAttempts = 128
     /// Limit: how long they wait for slow attempts. One integration may send to several hosts, of which only
     /// one hangs. Unit: milliseconds.
     static let longestWait = 1000
     /// If this many attempts end in that time, they are not slow, and the notifications go on waiting.
     static let steadyProgress = 1024
+
+    /// A notification counts once for each 4 alerts, but leaves room for 7 others.
+    static func weight(of notification: Notification) -> Int {
+        min(max(1, notification.alerts.count / 4), mostAttempts / 8)
+    }
 
     /// The notifications of one integration.
     private struct Queue {
@@ -93,7 +99,7 @@ final class NotificationSender: Sendable {
         let limit = body(&queue)
         while queue.attempts < limit, let next = queue.waiting.popFirst() {
             guard let id = state.waiting.remove(next.wrappedValue.id) else { continue }
-            queue.attempts += 1
+            queue.attempts += Self.weight(of: next.wrappedValue)
             state.tasks[id] = Tasks.start(in: queue.tasks) { await self.send(next.wrappedValue) }
         }
         if !queue.waiting.isEmpty, !queue.hasTimer {
@@ -129,9 +135,10 @@ final class NotificationSender: Sendable {
             outcome?.unreached = ending.unreached
             outcome?.hasReachedSome = ending.hasReachedSome
         }
+        let weight = Self.weight(of: notification)
         let isExpected = state.withLock { state in
             change(IntegrationID(notification), &state) { queue in
-                (queue.attempts, queue.ended) = (queue.attempts - 1, queue.ended + 1)
+                (queue.attempts, queue.ended) = (queue.attempts - weight, queue.ended + weight)
                 return Self.mostAttempts
             }
             return state.tasks.removeValue(forKey: notification.id) != nil
