@@ -28,14 +28,7 @@ package struct Alert: Sendable, Packable {
     }
 
     /// Annotations and generator URL as text.
-    package var annotationsAndURL: (annotations: LabelSet, generatorURL: String) {
-        details.withUnsafeBytes { raw in
-            var cursor = BodyCursor(raw)
-            let annotations = LabelSet(&cursor) ?? LabelSet()
-            let url = cursor.text().map { String(decoding: $0, as: UTF8.self) } ?? ""
-            return (annotations, url)
-        }
-    }
+    package var annotationsAndURL: (annotations: LabelSet, generatorURL: String) { content.annotationsAndURL }
 }
 
 /// The position of an alert among the sources of one source side of inhibition rules.

@@ -12,8 +12,22 @@ struct AlertContent: Sendable {
     /// Annotations and generator URL. Shape: the details of `AlertBody`.
     var details: [UInt8] {
         var out = ByteBuilder()
-        forEachPiece { out.append($0) }
+        appendDetails(to: &out)
         return out.array
+    }
+
+    func appendDetails(to out: inout ByteBuilder) { forEachPiece { out.append($0) } }
+
+    /// Annotations and generator URL as text.
+    var annotationsAndURL: (annotations: LabelSet, generatorURL: String) {
+        var details = ByteBuilder()
+        appendDetails(to: &details)
+        return details.read { raw in
+            var cursor = BodyCursor(raw)
+            let annotations = LabelSet(&cursor) ?? LabelSet()
+            let url = cursor.text().map { String(decoding: $0, as: UTF8.self) } ?? ""
+            return (annotations, url)
+        }
     }
 
     /// A hash that changes when the details do. Equal details with another base may have another hash.

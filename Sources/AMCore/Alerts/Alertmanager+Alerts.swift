@@ -157,11 +157,13 @@ extension Alertmanager {
 
     /// Replaces the annotations and the generator URL of an alert.
     mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>) {
-        let content = content(Array(tables.alerts[slot].labels), details)
+        let content = content(tables.alerts[slot].labels.unretained, details)
         tables.alerts.setContent(content, of: slot)
     }
 
-    private mutating func content(_ run: [UInt64], _ details: ArraySlice<UInt8>) -> AlertContent {
+    private mutating func content(_ run: some Collection<UInt64>, _ details: ArraySlice<UInt8>)
+        -> AlertContent
+    {
         let alertname = tables.labels.texts.label(named: "alertname", in: run) ?? 0
         return details.withUnsafeBytes {
             detailsEncoder.content(labels: run, details: $0, alertname: alertname)

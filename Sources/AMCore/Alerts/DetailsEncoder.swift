@@ -7,9 +7,9 @@ struct DetailsEncoder: Sendable {
     private static let basesPerName = 4
 
     /// The content of an alert. If no base is similar enough, its details become one.
-    mutating func content(labels: [UInt64], details: UnsafeRawBufferPointer, alertname: LabelID)
-        -> AlertContent
-    {
+    mutating func content(
+        labels: some Collection<UInt64>, details: UnsafeRawBufferPointer, alertname: LabelID
+    ) -> AlertContent {
         let list = Int(alertname) % recent.count
         var difference = ByteBuilder()
         for i in recent[list].indices {

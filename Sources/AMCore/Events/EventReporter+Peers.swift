@@ -33,19 +33,17 @@ extension EventReporter {
         add(.notification(event))
     }
 
-    /// The alerts of a group that have these hashes, without their annotations.
+    /// The alerts of a group that have these hashes.
     private func notifiedAlerts(in at: UInt32, firing: Set<UInt64>, resolved: Set<UInt64>, _ tables: Tables)
         -> [NotifiedAlert]
     {
-        tables.groups[at].alerts.compactMap { slot in
-            let alert = tables.alerts[slot]
+        let alerts = tables.groups[at].alerts.compactMap { slot -> Flush.FlushAlert? in
             let hash = tables.hash(of: slot)
             guard firing.contains(hash) || resolved.contains(hash) else { return nil }
-            return NotifiedAlert(
-                fingerprint: alert.fingerprint, labels: tables.labels.texts.set(alert.labels),
-                annotations: LabelSet(),
-                generatorURL: "", times: alert.times, isResolved: resolved.contains(hash))
+            return Flush.FlushAlert(
+                slot: slot, alert: tables.alerts[slot], isResolved: resolved.contains(hash), hash: hash)
         }
+        return NotifiedAlert.list(Array(alerts.indices), of: alerts, tables.labels.texts)
     }
 
     /// Keeps the index of keys complete, or discards it when most of its groups are gone.

@@ -21,12 +21,15 @@ struct AlertOrder {
     let job: UInt32?
     let instance: UInt32?
 
-    static func sort(_ alerts: inout [Flush.FlushAlert], _ labels: borrowing LabelTable) {
+    /// The slots of some alerts in this order.
+    static func sorted(_ slots: some Collection<UInt32>, _ tables: Tables) -> [UInt32] {
+        guard slots.count > 1 else { return Array(slots) }
         let order = AlertOrder(
-            texts: labels.texts, job: labels.nameID("job"), instance: labels.nameID("instance"))
-        var keys = alerts.indices.map { order.key(of: alerts[$0].alert.labels, at: UInt32($0)) }
-        order.sort(&keys) { alerts[Int($0)].alert.labels }
-        alerts = keys.map { alerts[Int($0.position)] }
+            texts: tables.labels.texts, job: tables.labels.nameID("job"),
+            instance: tables.labels.nameID("instance"))
+        var keys = slots.map { order.key(of: tables.alerts[$0].labels, at: $0) }
+        order.sort(&keys) { tables.alerts[$0].labels }
+        return keys.map(\.position)
     }
 
     @inline(always)

@@ -12,7 +12,7 @@ package enum AlertHash {
     /// The hash of the labels of an alert in the table.
     static func hash(of run: LabelRun, _ texts: LabelTexts) -> UInt64 {
         var bytes = ByteBuilder()
-        for element in run {
+        run.forEachElement { element in
             texts.withName(UInt32(element >> 32)) { bytes.append($0) }
             bytes.append(0xFF)
             texts.withValue(LabelID(truncatingIfNeeded: element)) { bytes.append($0) }

@@ -91,10 +91,14 @@ package struct LabelTexts: Sendable {
     /// Appends labels as a list in the format of `AlertBody`.
     package func append(_ run: LabelRun, to out: inout ByteBuilder) {
         out.append(varint: run.count)
-        for element in run {
-            withName(UInt32(element >> 32)) { out.append(text: $0) }
-            withValue(LabelID(truncatingIfNeeded: element)) { out.append(text: $0) }
-        }
+        run.forEachElement { append(label: $0, to: &out) }
+    }
+
+    /// Appends the name and the value of one element of a run.
+    @inline(always)
+    func append(label element: UInt64, to out: inout ByteBuilder) {
+        withName(UInt32(element >> 32)) { out.append(text: $0) }
+        withValue(LabelID(truncatingIfNeeded: element)) { out.append(text: $0) }
     }
 
     /// The label with a name within a run, if there is one.

@@ -40,15 +40,11 @@ extension Alertmanager {
     private mutating func makeFlush(of at: UInt32, _ route: RouteTable.Entry) -> Flush {
         let group = tables.groups[at]
         let deadline = max(route.route.groupInterval, options.limits.shortestFlush) + turnWait
-        var snapshot: [Flush.FlushAlert] = []
-        snapshot.reserveCapacity(group.alerts.count)
-        for slot in group.alerts {
-            snapshot.append(
-                Flush.FlushAlert(
-                    slot: slot, alert: tables.alerts[slot], isResolved: tables.isResolved(slot, at: now.wall),
-                    hash: tables.hash(of: slot)))
+        let snapshot = AlertOrder.sorted(group.alerts, tables).map { slot in
+            Flush.FlushAlert(
+                slot: slot, alert: tables.alerts[slot], isResolved: tables.isResolved(slot, at: now.wall),
+                hash: tables.hash(of: slot))
         }
-        if snapshot.count > 1 { AlertOrder.sort(&snapshot, tables.labels) }
         let groupLabels = tables.groupLabels(of: at)
         let number = nextFlush
         nextFlush += 1

@@ -51,26 +51,18 @@ extension Alertmanager {
             id: id, generation: generation, receiver: delivery.receiver.name,
             receiverLabels: delivery.receiver.labels, integration: delivery.integration,
             groupKey: flush.groupKey, groupLabels: flush.groupLabels, routeLabels: flush.routeLabels,
-            alerts: sent.map { alerts[$0].notified(tables, acknowledgedBy: flush.plan.acknowledgedBy($0)) },
+            alerts: NotifiedAlert.list(sent, of: alerts, tables.labels.texts) {
+                flush.plan.acknowledgedBy($0)
+            },
             reason: delivery.reason, flushedAt: flush.startedAt.wall, deadline: flush.deadline,
             attempt: delivery.attempts + 1, repeatInterval: flush.repeatInterval,
             receiverValues: delivery.receiverValues)
         notification.firstFlushedAt = delivery.firstFlushedAt
         if !delivery.wasLate { notification.latestDeparture = latestDeparture }
         if flush.routeLabels.labels.contains(where: { $0.value.utf8.contains(UInt8(ascii: "{")) }) {
-            notification.flushAlerts = alerts.map { $0.notified(tables, acknowledgedBy: nil) }
+            notification.flushAlerts = NotifiedAlert.list(
+                Array(alerts.indices), of: alerts, tables.labels.texts)
         }
         return .send(notification)
-    }
-}
-
-extension Flush.FlushAlert {
-    fileprivate func notified(_ tables: Tables, acknowledgedBy author: String?) -> NotifiedAlert {
-        let (annotations, url) = alert.annotationsAndURL
-        var notified = NotifiedAlert(
-            fingerprint: alert.fingerprint, labels: tables.labels.texts.set(alert.labels),
-            annotations: annotations, generatorURL: url, times: alert.times, isResolved: isResolved)
-        if let author, !isResolved { notified.acknowledgedBy = author }
-        return notified
     }
 }

@@ -8,37 +8,6 @@ package struct DeliveryID: Sendable, Hashable, Comparable {
     package static func < (a: DeliveryID, b: DeliveryID) -> Bool { a.number < b.number }
 }
 
-/// An alert in a notification.
-package struct NotifiedAlert: Sendable, Hashable {
-    package var fingerprint: Fingerprint
-    package var labels: LabelSet
-    package var annotations: LabelSet
-    package var generatorURL: String
-    package var startsAt: Timestamp
-    package var endsAt: Timestamp
-    package var startOffset: Int16
-    package var endOffset: Int16
-    package var isResolved: Bool
-    /// Who holds it while it fires; empty: nobody.
-    package var acknowledgedBy = ""
-
-    package init(
-        fingerprint: Fingerprint, labels: LabelSet, annotations: LabelSet, generatorURL: String,
-        times: AlertTimes,
-        isResolved: Bool
-    ) {
-        self.fingerprint = fingerprint
-        self.labels = labels
-        self.annotations = annotations
-        self.generatorURL = generatorURL
-        startsAt = times.startsAt
-        endsAt = isResolved ? times.endsAt : .zero
-        startOffset = times.startOffset
-        endOffset = times.endOffset
-        self.isResolved = isResolved
-    }
-}
-
 /// Everything that an integration needs to send one notification.
 package struct Notification: Sendable {
     package var id: DeliveryID

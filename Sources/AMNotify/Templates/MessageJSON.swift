@@ -28,14 +28,26 @@ struct MessageJSON {
         let isFiring = alerts.contains { !$0.isResolved }
         field(",\"status\":", isFiring ? "firing" : "resolved", &out)
         out.append(",\"alerts\":[")
-        for (i, alert) in alerts.prefix(limit).enumerated() {
-            if i > 0 { out.append(",") }
-            append(alert, &out)
+        var (labels, annotations) = (CommonLabels(), CommonLabels())
+        var body = ByteBuilder()
+        var time: [UInt8] = []
+        for (i, alert) in alerts.enumerated() {
+            body.removeAll()
+            alert.appendLabels(to: &body)
+            let detailsOffset = body.count
+            alert.appendDetails(to: &body)
+            body.read { body in
+                labels.add(body)
+                annotations.add(UnsafeRawBufferPointer(rebasing: body[detailsOffset...]))
+                guard i < limit else { return }
+                if i > 0 { out.append(",") }
+                append(alert, body: body, &time, &out)
+            }
         }
         field("],\"notification_reason\":", notification.reason.rawValue, &out)
         map(",\"groupLabels\":", notification.groupLabels, &out)
-        map(",\"commonLabels\":", LabelSet(commonTo: alerts.map(\.labels)), &out)
-        map(",\"commonAnnotations\":", LabelSet(commonTo: alerts.map(\.annotations)), &out)
+        map(",\"commonLabels\":", labels.set, &out)
+        map(",\"commonAnnotations\":", annotations.set, &out)
         map(",\"routeLabels\":", notification.routeLabels, &out)
         field(",\"externalURL\":", externalURL, &out)
         if !notification.ackURL.isEmpty { field(",\"ackURL\":", notification.ackURL, &out) }
@@ -46,23 +58,33 @@ struct MessageJSON {
         return out.array
     }
 
-    private func append(_ alert: NotifiedAlert, _ out: inout ByteBuilder) {
+    /// - Parameters:
+    ///   - body: The alert's texts. Shape: an `AlertBody`.
+    ///   - time: Room for the text of a time.
+    private func append(
+        _ alert: NotifiedAlert, body: UnsafeRawBufferPointer, _ time: inout [UInt8], _ out: inout ByteBuilder
+    ) {
+        var cursor = BodyCursor(body)
         field("{\"status\":", alert.isResolved ? "resolved" : "firing", &out)
-        map(",\"labels\":", alert.labels, &out)
-        map(",\"annotations\":", alert.annotations, &out)
-        time(",\"startsAt\":\"", alert.startsAt, offset: alert.startOffset, &out)
-        time("\",\"endsAt\":\"", alert.endsAt, offset: alert.endsAt.isZero ? 0 : alert.endOffset, &out)
-        field("\",\"generatorURL\":", alert.generatorURL, &out)
+        out.append(",\"labels\":")
+        out.appendJSONObject(from: &cursor)
+        out.append(",\"annotations\":")
+        out.appendJSONObject(from: &cursor)
+        out.append(",\"startsAt\":\"")
+        append(alert.startsAt, offset: alert.startOffset, &time, &out)
+        out.append("\",\"endsAt\":\"")
+        append(alert.endsAt, offset: alert.endOffset, &time, &out)
+        out.append("\",\"generatorURL\":")
+        out.append(json: cursor.text() ?? UnsafeRawBufferPointer(start: nil, count: 0))
         field(",\"fingerprint\":", alert.fingerprint.description, &out)
         if !alert.acknowledgedBy.isEmpty { field(",\"acknowledgedBy\":", alert.acknowledgedBy, &out) }
         out.append("}")
     }
 
-    private func time(_ key: StaticString, _ moment: Timestamp, offset: Int16, _ out: inout ByteBuilder) {
-        var text: [UInt8] = []
-        text.reserveCapacity(40)
+    private func append(_ moment: Timestamp, offset: Int16, _ text: inout [UInt8], _ out: inout ByteBuilder) {
+        if moment.isZero { return out.append("0001-01-01T00:00:00Z") }
+        text.removeAll(keepingCapacity: true)
         moment.appendRFC3339Nano(to: &text, offsetSeconds: Int(offset) * 60)
-        out.append(key)
         out.append(text)
     }
 

@@ -1,6 +1,7 @@
 internal import AMCore
 package import AMTemplate
 import AMText
+internal import Synchronization
 
 /// An alert as templates see it: `template.Alert`.
 /// Source: template/template.go Alert.
@@ -37,6 +38,8 @@ package final class TemplateAlert: TemplateObject {
 
     private let source: Source
     private let status: TemplateText
+    /// The alert of a notification, once a template has asked for one of its texts.
+    private let decoded = Mutex<NotifiedAlert?>(nil)
 
     /// - Parameter others: The other values, in the order of the type's fields.
     init(status: TemplateText, _ others: [TemplateValue]) {
@@ -61,16 +64,24 @@ package final class TemplateAlert: TemplateObject {
     private func field(_ index: Int, of alert: NotifiedAlert, _ local: GoLocation) -> TemplateValue {
         switch index {
         case 0: .text(status)
-        case 1: KeyValues.value(alert.labels)
-        case 2: KeyValues.value(alert.annotations)
+        case 1: KeyValues.value(texts(of: alert).labels)
+        case 2: KeyValues.value(texts(of: alert).annotations)
         case 3: TimeFunctions.value(alert.startsAt, offsetSeconds: Int(alert.startOffset) * 60, local: local)
         case 4:
             TimeFunctions.value(
                 alert.endsAt, offsetSeconds: alert.endsAt.isZero ? 0 : Int(alert.endOffset) * 60,
                 local: local)
-        case 5: .text(alert.generatorURL)
+        case 5: .text(texts(of: alert).generatorURL)
         case 6: .text(alert.fingerprint.description)
         default: .text(alert.acknowledgedBy)
+        }
+    }
+
+    private func texts(of alert: NotifiedAlert) -> NotifiedAlert {
+        decoded.withLock { known in
+            let ready = known ?? alert.decoded
+            known = ready
+            return ready
         }
     }
 

@@ -74,13 +74,13 @@ extension TemplateData {
         let alerts = sources.alerts
         let isFiring = alerts.contains { !$0.isResolved }
         let local = GoLocation.local(sources.localZone)
+        let common = CommonLabels.of(alerts)
         self.init(
             [
                 .text(Regexp.quoteMeta(sources.receiver)), .text(isFiring ? "firing" : "resolved"),
                 Self.list(alerts, local),
                 .text(sources.reason.rawValue), KeyValues.value(sources.groupLabels),
-                KeyValues.value(LabelSet(commonTo: alerts.map(\.labels))),
-                KeyValues.value(LabelSet(commonTo: alerts.map(\.annotations))),
+                KeyValues.value(common.labels), KeyValues.value(common.annotations),
                 KeyValues.value(sources.routeLabels),
                 .text(sources.externalURL), .text(sources.ackURL),
             ], routeLabelsAreRendered: routeLabelsAreRendered)

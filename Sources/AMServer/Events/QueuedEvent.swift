@@ -61,9 +61,12 @@ struct QueuedEvent: Sendable {
         case .notification(let sent):
             let hashes = sent.flush.map { $0.firing.count + $0.resolved.count + $0.muted.count } ?? 0
             var bytes = size(of: sent.group) + hashes * MemoryLayout<UInt64>.stride
+            var texts = ByteBuilder()
             for alert in sent.alerts {
-                bytes += MemoryLayout<NotifiedAlert>.stride + alert.generatorURL.utf8.count
-                bytes += size(of: alert.labels) + size(of: alert.annotations)
+                texts.removeAll()
+                alert.appendLabels(to: &texts)
+                alert.appendDetails(to: &texts)
+                bytes += MemoryLayout<NotifiedAlert>.stride + texts.count
             }
             return bytes
         default: return 0

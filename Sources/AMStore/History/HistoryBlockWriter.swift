@@ -106,6 +106,7 @@ private struct RecordEncoder {
     private static let longestText = 500
     /// The annotations that say what an alert is about and what to do.
     private static let keptAnnotations = ["description", "message", "runbook", "runbook_url", "summary"]
+        .map { Array($0.utf8) }
     /// Limit: the text of one of them. Unit: bytes.
     private static let longestAnnotation = 1000
 
@@ -160,15 +161,27 @@ private struct RecordEncoder {
     /// They end the record, and are left out if there are none.
     private mutating func addAnnotations(ofDetails details: UnsafeRawBufferPointer) {
         var cursor = BodyCursor(details)
-        var kept: [Label] = []
+        var kept: [UInt64] = []
+        kept.reserveCapacity(Self.keptAnnotations.count)
         for _ in 0..<(cursor.varint() ?? 0) {
+            let start = cursor.position
             guard let name = cursor.text(), let value = cursor.text(), !value.isEmpty,
-                let known = Self.keptAnnotations.first(where: { $0.utf8.elementsEqual(name) })
+                Self.keptAnnotations.contains(where: { $0.withUnsafeBytes { $0.sameBytes(as: name) } })
             else { continue }
-            let text = String(decoding: value, as: UTF8.self)
-            kept.append(Label(known, Truncate.bytes(text, Self.longestAnnotation).text))
+            if value.count <= Self.longestAnnotation {
+                kept.append(
+                    texts.offset(of: UnsafeRawBufferPointer(rebasing: details[start..<cursor.position])))
+            } else {
+                scratch.clear()
+                scratch.text(String(decoding: name, as: UTF8.self))
+                scratch.text(
+                    Truncate.bytes(String(decoding: value, as: UTF8.self), Self.longestAnnotation).text)
+                kept.append(scratch.read { texts.offset(of: $0) })
+            }
         }
-        if !kept.isEmpty { add(LabelSet(kept)) }
+        guard !kept.isEmpty else { return }
+        fields.number(UInt64(kept.count))
+        for offset in kept { fields.number(offset) }
     }
 
     private mutating func add(_ event: NotificationEvent) -> HistoryAlertList? {
@@ -207,9 +220,12 @@ private struct RecordEncoder {
     mutating func add(_ alerts: [NotifiedAlert]) {
         let listed = alerts.prefix(HistoryRecord.Notification.mostAlerts)
         fields.number(UInt64(listed.count))
+        var labels = ByteBuilder()
         for alert in listed {
             fields.fixed(alert.fingerprint.rawValue)
-            add(alert.labels)
+            labels.removeAll()
+            alert.appendLabels(to: &labels)
+            labels.read { addLabels(ofBody: $0) }
             fields.byte(alert.isResolved ? 1 : 0)
         }
         let others = alerts[listed.endIndex...].prefix(Self.mostFingerprints)

@@ -1,0 +1,100 @@
+/// The labels and details of the alerts of one notification, without a reference to the table of labels.
+///
+/// The alerts of a group share most labels, so one that the alert before has at the same position is stored
+/// once. Details are those of the table, whose blocks never change.
+final class NotifiedTexts: Sendable {
+    private struct Entry {
+        var content: AlertContent
+        /// Where its labels begin in `places`.
+        var firstPlace: Int
+    }
+
+    private let entries: [Entry]
+    /// For each label of each alert: where it begins in `bytes`.
+    private let places: [UInt32]
+    /// Shape: names and values in turns, as texts of an `AlertBody`.
+    private let bytes: [UInt8]
+
+    /// - Parameter content: That of the alert with an index below `count`.
+    init(count: Int, _ texts: borrowing LabelTexts, content: (Int) -> AlertContent) {
+        var entries: [Entry] = []
+        var places: [UInt32] = []
+        var bytes = ByteBuilder()
+        var before = LabelRun()
+        entries.reserveCapacity(count)
+        for index in 0..<count {
+            let content = content(index)
+            let (labels, earlier, first) = (content.labels.unretained, before.unretained, places.count)
+            if index == 0 { places.reserveCapacity(count * labels.count) }
+            for i in labels.indices {
+                if i < earlier.count, earlier[i] == labels[i] {
+                    places.append(places[first - earlier.count + i])
+                } else {
+                    places.append(UInt32(bytes.count))
+                    texts.append(label: labels[i], to: &bytes)
+                }
+            }
+            // The entries keep the bytes of both runs alive.
+            entries.append(Entry(content: content, firstPlace: first))
+            before = content.labels
+        }
+        self.entries = entries
+        self.places = places
+        self.bytes = bytes.array
+    }
+
+    func content(at index: Int) -> AlertContent { entries[index].content }
+
+    func labels(at index: Int) -> LabelSet {
+        var labels: [Label] = []
+        labels.reserveCapacity(entries[index].content.labels.count)
+        forEachLabel(at: index) { name, value in
+            labels.append(
+                Label(String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self)))
+        }
+        return LabelSet(sorted: labels)
+    }
+
+    /// Appends the labels of an alert as a list in the format of `AlertBody`.
+    func appendLabels(at index: Int, to out: inout ByteBuilder) {
+        out.append(varint: entries[index].content.labels.count)
+        forEachLabel(at: index) { name, value in
+            out.append(text: name)
+            out.append(text: value)
+        }
+    }
+
+    @inline(always)
+    private func forEachLabel(at index: Int, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Void)
+    {
+        let first = entries[index].firstPlace
+        bytes.withUnsafeBytes { raw in
+            var cursor = BodyCursor(raw)
+            for place in first..<first + entries[index].content.labels.count {
+                cursor.position = Int(places[place])
+                guard let name = cursor.text(), let value = cursor.text() else {
+                    preconditionFailure("a label of a notification ends too early")
+                }
+                body(name, value)
+            }
+        }
+    }
+}
+
+extension NotifiedAlert {
+    /// Alerts of a flush, for a notification.
+    /// - Parameter author: Who holds the alert at a position; nil: nobody.
+    static func list(
+        _ positions: [Int], of alerts: [Flush.FlushAlert], _ texts: borrowing LabelTexts,
+        author: (Int) -> String? = { _ in nil }
+    ) -> [NotifiedAlert] {
+        let all = NotifiedTexts(count: positions.count, texts) { alerts[positions[$0]].alert.content }
+        return positions.enumerated().map { index, position in
+            var notified = NotifiedAlert(
+                alerts[position].alert.fingerprint, at: index, of: all, times: alerts[position].alert.times,
+                isResolved: alerts[position].isResolved)
+            if !notified.isResolved, let author = author(position) { notified.acknowledgedBy = author }
+            return notified
+        }
+    }
+}
