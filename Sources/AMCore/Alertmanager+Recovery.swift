@@ -99,7 +99,14 @@ extension Alertmanager {
             times.endsAt = now.wall + tables.settings.resolveTimeout
             times.isTimeout = true
         }
-        let matched = store(row.body.fingerprint, row.body, times, at: slot).routes
+        let fingerprint = row.body.fingerprint
+        if let known = tables.alerts.find(fingerprint) {
+            // Damage has cost the record that dropped one of the two. The later one counts.
+            out.changes.append(.dropAlert(slot: slot))
+            guard times.updatedAt > tables.alerts[known].times.updatedAt else { return }
+            return setDetails(known, row.body.details, joins: setTimes(known, times))
+        }
+        let matched = store(fingerprint, row.body, times, at: slot).routes
         sharing?.restore(tables.alerts[slot], at: slot, written: row.times)
         if options.perAlertnameLimit > 0 {
             let name = tables.labels.texts.value(of: "alertname", in: probe.run)

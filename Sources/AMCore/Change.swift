@@ -60,8 +60,10 @@ package struct GroupRow: Sendable, Hashable {
 /// One change of the journal. The changes of a turn are written in order, all or none. Large rows are
 /// indirect, so that the many changes of alerts stay small.
 package enum Change: Sendable, Hashable {
-    /// An alert that is new or has other details or groups.
+    /// An alert that is new.
     case alert(slot: UInt32, AlertRow)
+    /// Other annotations or another generator URL of a known alert, and its times.
+    case details(slot: UInt32, DetailsPatch, AlertTimes)
     /// New times of known alerts. Many come in one change, because they may be written late
     /// (`Limits.refreshLag`).
     case refresh([Refresh])
@@ -110,11 +112,15 @@ package struct JournalContents: Sendable, Hashable {
 
     package init() {}
 
-    /// Applies one change. This is the only definition of what a change means: the SQLite loader and the
-    /// simulated disk use it too.
+    /// Applies one change. This defines what a change means: the simulated disk uses it, and tests compare
+    /// the journal with it.
     package mutating func apply(_ change: Change) {
         switch change {
         case .alert(let slot, let row): alerts[slot] = row
+        case .details(let slot, let patch, let times):
+            alerts[slot]?.times = times
+            // A patch fits unless damage has cost the one before it.
+            if let body = alerts[slot].flatMap({ patch.applied(to: $0.body) }) { alerts[slot]?.body = body }
         case .refresh(let all):
             for one in all { alerts[one.slot]?.times = one.times }
         case .membership(let slot, let numbers): alerts[slot]?.groups = numbers

@@ -24,7 +24,7 @@ package struct Recovery: Sendable {
         case .logEntry(let entry): _ = engine.tables.notificationLog.put(entry)
         case .group(let row): engine.restore(row, routePositions)
         case .alert(let slot, let row): engine.restore(row, slot: slot, aliveAt: aliveAt)
-        case .refresh, .membership, .dropAlert, .dropGroup, .dropSilence, .dropLogEntry, .startOver:
+        case .details, .refresh, .membership, .dropAlert, .dropGroup, .dropSilence, .dropLogEntry, .startOver:
             preconditionFailure("a journal returns whole rows only")
         }
     }

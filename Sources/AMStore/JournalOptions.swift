@@ -11,12 +11,13 @@ package struct JournalOptions: Sendable {
     /// A file up to this size is checked completely if it was not closed properly. Unit: bytes.
     package var quickCheckBytes = 32 << 20
     /// The page cache. Unit: KiB.
-    package var cacheKiB = 4096
-    /// A partition's refresh records are folded when the batches are larger than this plus twice the last
-    /// fold. Unit: bytes.
-    package var foldBytes = 64 << 10
-    /// A partition's refresh records are folded when there are more than this.
-    package var foldRecords = 256
+    package var cacheKiB = 640
+    /// The number of pages that take the latest changes of alerts.
+    package var recentPages = 64
+    /// A partition is folded when that saves more than this plus twice what it writes. Unit: bytes.
+    package var foldBytes = 32 << 10
+    /// A partition is folded when it has more changes than this plus 16 for each alert.
+    package var foldChanges = 2048
     /// The file is made smaller when it has more free pages than this and they are more than a quarter of it.
     package var sparePages = 2048
     /// The number of changes and refreshes that may wait for the writer before `JournalWriter.submit` blocks.

@@ -12,17 +12,13 @@ struct JournalScan {
     /// The number of rows, or runs of rows, that could not be read.
     private(set) var lost = 0
     /// The numbers of changes that were returned.
-    private(set) var alerts = 0
+    var alerts = 0
     private(set) var groups = 0
     private(set) var silences = 0
     private(set) var logEntries = 0
-    /// A sequence number above all those that were read.
-    private(set) var sequence: Int64 = 1
-    private(set) var aliveAt: Timestamp?
-    /// The size of the refresh records.
-    private(set) var refreshes = RefreshLedger()
+    /// What folds would save.
+    var ledger: FoldLedger
 
-    private let options: JournalOptions
     /// The version of the file's tables.
     private let version: Int64
     /// Whether the file is known to be damaged, so that rows may be missing without an error.
@@ -34,7 +30,7 @@ struct JournalScan {
     ) {
         self.isDamaged = isDamaged
         self.database = database
-        self.options = options
+        ledger = FoldLedger(options)
         self.version = version
     }
 
@@ -47,16 +43,18 @@ struct JournalScan {
     /// Reads everything.
     /// Throws: errors that are not damage, such as a lack of memory or a volume that cannot be reached.
     mutating func run(_ each: (Change) -> Void) throws(SQLiteFailure) {
-        try walk("SELECT id, sequence, alive FROM node WHERE id >= ?1 ORDER BY id") { scan, row in
-            scan.sequence = max(scan.sequence, row.integer(1))
+        var sequence: Int64 = 0
+        var aliveAt: Timestamp?
+        try walk("SELECT id, sequence, alive FROM node WHERE id >= ?1 ORDER BY id") { _, row in
+            sequence = row.integer(1)
             if row.bytes(2).isEmpty { return true }
             var reader = RowReader(row.bytes(2))
             let moment = reader.moment()
-            guard reader.isWhole else { return false }
-            scan.aliveAt = moment
-            each(.alive(moment))
-            return true
+            if reader.isWhole { aliveAt = moment }
+            return reader.isWhole
         }
+        let recent = version < 5 ? nil : try readRecent(sequence: sequence, aliveAt: &aliveAt)
+        if let aliveAt { each(.alive(aliveAt)) }
         var patterns = SilenceRowCodec.Patterns()
         try walk("SELECT id, name, row FROM silence WHERE id >= ?1 ORDER BY id") { scan, row in
             guard let silence = SilenceRowCodec.read(row.bytes(2), id: row.text(1), &patterns) else {
@@ -81,7 +79,7 @@ struct JournalScan {
             each(.group(group))
             return true
         }
-        try runAlerts(each)
+        if let recent { try runAlerts(recent, each) } else { try runEarlierAlerts(each) }
         guard version > 1 else { return }
         try walk("SELECT id, row FROM files WHERE id >= ?1 ORDER BY id") { scan, row in
             guard let files = SnapshotStampsRowCodec.read(row.bytes(1)) else { return false }
@@ -91,80 +89,9 @@ struct JournalScan {
         }
     }
 
-    private mutating func runAlerts(_ each: (Change) -> Void) throws(SQLiteFailure) {
-        var block = AlertBlock()
-        var newest: NewestTimes?
-        var used = 0
-        var groups = GroupsCache()
-        var failure: SQLiteFailure?
-        let sql = """
-            SELECT slot, sequence, cut, times, groups, sum, body FROM alert WHERE slot >= ?1 ORDER BY slot
-            """
-        try walk(sql) { scan, row in
-            guard let slot = UInt32(exactly: row.integer(0)) else { return false }
-            let partition = RefreshRowCodec.partition(of: slot)
-            if newest?.partition != partition {
-                scan.countUnused(newest, used: used)
-                used = 0
-                do throws(SQLiteFailure) { newest = try scan.newestTimes(partition) } catch {
-                    failure = error
-                }
-            }
-            let (raw, body) = (row.bytes(3), row.bytes(6))
-            let cut = Int(truncatingIfNeeded: row.integer(2))
-            let sequence = row.integer(1)
-            guard row.integer(5) == Int64(AlertRowCodec.sum(slot, sequence, cut: cut, raw, body)) else {
-                return false
-            }
-            var reader = RowReader(raw)
-            var code = TimesRowCodec()
-            var times = code.read(from: &reader)
-            guard reader.isWhole, AlertRowCodec.isBody(body, cut: cut),
-                let numbers = groups.read(row.bytes(4))
-            else { return false }
-            scan.sequence = max(scan.sequence, sequence)
-            if let refresh = newest?[slot], refresh.sequence >= sequence {
-                times = refresh.times
-                used += 1
-            }
-            block.add(slot, body, cut: cut, times, numbers)
-            scan.alerts += 1
-            if block.isFull { block.handOut(each) }
-            return true
-        }
-        countUnused(newest, used: used)
-        block.handOut(each)
-        if let failure { throw failure }
-    }
-
-    /// Records how many refresh entries of a partition have no alert.
-    private mutating func countUnused(_ newest: NewestTimes?, used: Int) {
-        guard let newest, newest.count > 0 else { return }
-        refreshes.noteDead(newest.partition, entries: newest.count - used, of: newest.count)
-    }
-
-    /// The newest times in a partition's refresh records; records that cannot be read are left out.
-    private mutating func newestTimes(_ partition: UInt32) throws(SQLiteFailure) -> NewestTimes {
-        var newest = NewestTimes(partition: partition)
-        let end = RefreshRowCodec.id(partition: partition, sequence: RefreshRowCodec.sequenceMask)
-        let sql = "SELECT id, entries FROM refresh WHERE id BETWEEN ?1 AND \(end) ORDER BY id"
-        try walk(sql, from: RefreshRowCodec.id(partition: partition, sequence: 0)) { scan, row in
-            let id = row.integer(0)
-            let bytes = row.bytes(1)
-            scan.sequence = max(scan.sequence, id & RefreshRowCodec.sequenceMask + 1)
-            if bytes.first == RefreshRowCodec.Kind.folded.rawValue {
-                scan.refreshes.noteFold(partition, bytes: bytes.count)
-            } else {
-                scan.refreshes.noteBatch(partition, bytes: bytes.count, scan.options)
-            }
-            return newest.take(bytes, id: id)
-        }
-        return newest
-    }
-
     /// Reads a table in the order of its key, its first column. The body returns whether a row could be read.
     /// A page that cannot be read is tried again, and then skipped.
-    private mutating func walk(
+    mutating func walk(
         _ sql: String, from start: Int64 = .min, _ body: (inout JournalScan, Statement) -> Bool
     ) throws(SQLiteFailure) {
         var next = start
@@ -199,10 +126,10 @@ struct JournalScan {
     /// The first key from which a table can be read again. It is searched in slowly growing steps, and then
     /// by halving the last one.
     private func firstReadable(_ sql: String, after start: Int64) throws(SQLiteFailure) -> Int64? {
-        guard start < .max - 1 << 33 else { return nil }
+        guard start < .max - 1 << 48 else { return nil }
         var (bad, good) = (start, start + 1)
         while try !isReadable(sql, from: good) {
-            guard good - start < 1 << 32 else { return nil }
+            guard good - start < 1 << 47 else { return nil }
             (bad, good) = (good, good + 1 + (good - start) / 16)
         }
         while good - bad > 1 {
@@ -224,62 +151,8 @@ struct JournalScan {
         }
     }
 
-    private mutating func note(_ text: String) {
+    mutating func note(_ text: String) {
         damage = damage ?? text
         lost += 1
-    }
-}
-
-/// A batch of alerts whose bodies share one array: a million small arrays would take longer and use more
-/// memory.
-private struct AlertBlock {
-    private struct Item {
-        var slot: UInt32
-        var start: Int
-        var end: Int
-        var cut: Int
-        var times: AlertTimes
-        var groups: [UInt64]
-    }
-
-    private var bytes: [UInt8] = []
-    private var items: [Item] = []
-
-    var isFull: Bool { bytes.count >= 64 << 10 }
-
-    mutating func add(
-        _ slot: UInt32, _ body: UnsafeRawBufferPointer, cut: Int, _ times: AlertTimes, _ groups: [UInt64]
-    ) {
-        let start = bytes.count
-        body.append(to: &bytes)
-        items.append(
-            Item(slot: slot, start: start, end: bytes.count, cut: cut, times: times, groups: groups))
-    }
-
-    mutating func handOut(_ each: (Change) -> Void) {
-        // An array that grew by doubling may be half empty, and lives as long as one of its alerts.
-        let shared = Array(bytes[...])
-        for item in items {
-            let body = AlertBody(bytes: shared[item.start..<item.end], detailsOffset: item.cut)
-            each(.alert(slot: item.slot, AlertRow(body: body, times: item.times, groups: item.groups)))
-        }
-        items.removeAll(keepingCapacity: true)
-        bytes.removeAll(keepingCapacity: true)
-    }
-}
-
-/// Caches the groups of the previous row: neighbouring alerts mostly belong to the same groups, and then
-/// share the array.
-private struct GroupsCache {
-    private var bytes: [UInt8] = []
-    private var numbers: [UInt64] = []
-
-    mutating func read(_ raw: UnsafeRawBufferPointer) -> [UInt64]? {
-        if raw.elementsEqual(bytes) { return numbers }
-        guard let fresh = AlertRowCodec.groups(raw) else { return nil }
-        bytes.removeAll(keepingCapacity: true)
-        bytes.append(contentsOf: raw)
-        numbers = fresh
-        return fresh
     }
 }

@@ -5,13 +5,6 @@ extension SQLiteJournal {
     /// Throws: `JournalFailure` if the file cannot be read, although it is not damaged.
     package func load() throws(JournalFailure) -> JournalContents {
         var recovered = JournalContents()
-        do throws(SQLiteFailure) {
-            // Growing a large table in steps would need half as much memory again.
-            let count = try database.integer("SELECT count(*) FROM alert") ?? 0
-            recovered.alerts.reserveCapacity(Int(count))
-        } catch {
-            // The error is found again below, where it can be skipped.
-        }
         try load { recovered.apply($0) }
         return recovered
     }
@@ -49,8 +42,7 @@ extension SQLiteJournal {
             }
             return
         }
-        state = Progress(sequence: scan.sequence, aliveAt: scan.aliveAt)
-        refreshes = scan.refreshes
+        ledger = scan.ledger
         guard hasInheritedLog else { return }
         hasInheritedLog = false
         // The process may have ended after a failed synchronization. Then the end of its log is only in the
@@ -73,7 +65,7 @@ extension SQLiteJournal {
             if let failure = copy.failedRead { throw failure }
             put(piece)
         }
-        if copy.counts != scan.counts {
+        if copy.counts != scan.counts || copy.lost != scan.lost {
             // Later commits build on what is in memory.
             defect = Defect(outdatedBy: JournalFailure(text: "\(path): a second reading gave other rows"))
         }

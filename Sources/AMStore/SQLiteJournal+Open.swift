@@ -129,7 +129,6 @@ extension SQLiteJournal {
         if folder.hasFolder(fileName) { throw .damaged(SystemError.text(EISDIR)) }
         let database: Database
         let isNew: Bool
-        var isOld = false
         do throws(SQLiteFailure) {
             let hasLog = !folder.lacks(fileName + "-wal")
             database = try Database(path: path, vfs: mode.layer(options), creates: creates)
@@ -140,7 +139,7 @@ extension SQLiteJournal {
         } catch {
             throw reason(error, path)
         }
-        if !isNew { isOld = try recognize(database) < Schema.version }
+        let version = isNew ? Schema.version : try recognize(database)
         if database.isReadOnly {
             let reason = access(path, W_OK) == 0 ? EACCES : errno
             throw .failed(JournalFailure(call: "open \(path)", reason))
@@ -154,7 +153,7 @@ extension SQLiteJournal {
             }
             database.watchLog()
             if isNew { try database.run(Schema.tables) }
-            if isOld { try database.run(Schema.upgrade) }
+            if version < Schema.version { try Upgrade.run(database, from: version, options) }
             // A file that was in another mode until now gets its log at the next read.
             _ = try database.integer("SELECT count(*) FROM sqlite_schema")
             statements = try Statements(database)
@@ -196,18 +195,19 @@ extension SQLiteJournal {
             ? .damaged(failure.text) : .failed(failure.asJournalFailure(path))
     }
 
-    /// Reads the current sequence number of refresh records, so that a commit needs no `load` before it.
+    /// Reads the row of the node and where the recent pages end, so that a commit needs no `load` before it.
     /// Returns: the damage that it met.
     private func readNode() throws(OpeningFailure) -> String? {
         do throws(SQLiteFailure) {
             let row = try database.prepare("SELECT sequence, alive FROM node WHERE id = 0")
-            guard try row.step() else { return nil }
-            state.sequence = max(1, row.integer(0))
-            guard !row.bytes(1).isEmpty else { return nil }
-            var reader = RowReader(row.bytes(1))
-            let moment = reader.moment()
-            guard reader.isWhole else { return "row 0 cannot be read" }
-            state.aliveAt = moment
+            let hasRow = try row.step()
+            if hasRow, !row.bytes(1).isEmpty {
+                var reader = RowReader(row.bytes(1))
+                state.aliveAt = reader.moment()
+                guard reader.isWhole else { return "row 0 cannot be read" }
+            }
+            let found = try readRecentPages(sequence: hasRow ? row.integer(0) : 0) { _ in true }
+            (state.recent, state.aliveAt) = (found.pages, found.aliveAt)
             return nil
         } catch {
             if error.isOfReading { throw .unreadable(error) }

@@ -62,6 +62,7 @@ extension SQLiteJournal {
         let path = folder.path + "/" + Self.partName
         let old = file
         defer {
+            pending.clear()
             file = old
             folder.remove(Database.endings.map { Self.partName + $0 })
         }
@@ -71,7 +72,6 @@ extension SQLiteJournal {
             try new.run("\(LockingMode.exclusive.pragma); PRAGMA journal_mode = MEMORY; \(Schema.ofNewFile)")
             try new.run(Schema.ofConnection(options) + Schema.tables)
             file = OpenFile(database: new, statements: try Statements(new))
-            state = Progress()
             try statements.begin.run()
             try apply([.startOver])
             var failure: SQLiteFailure?
@@ -132,7 +132,7 @@ extension Change {
     /// Whether it is about something that no sender repeats.
     fileprivate var isLasting: Bool {
         switch self {
-        case .alert, .refresh, .membership, .dropAlert, .group, .dropGroup: false
+        case .alert, .details, .refresh, .membership, .dropAlert, .group, .dropGroup: false
         case .silence, .dropSilence, .logEntry, .dropLogEntry, .alive, .stateFiles, .startOver: true
         }
     }

@@ -2,17 +2,17 @@ package import AMCore
 
 extension SQLiteJournal {
     /// Whether `upkeep` has work to do.
-    package var isUpkeepDue: Bool { failure == nil && (!refreshes.due.isEmpty || isWasteful) }
+    package var isUpkeepDue: Bool { failure == nil && (ledger.hasDue || isWasteful) }
 
-    /// The number of partitions to fold.
-    var upkeepsDue: Int { refreshes.due.count }
+    /// Whether it cannot wait for a quiet moment any longer.
+    package var isUpkeepOverdue: Bool { failure == nil && ledger.hasOverdue }
 
     /// Does one step of the work that keeps the file small, a transaction of a few milliseconds: folds the
-    /// refreshes of one partition, or returns free pages to the file system.
+    /// records of one partition, or returns free pages to the file system.
     /// Throws: `JournalFailure`, as a commit does.
     package func upkeep() throws(JournalFailure) {
         if let failure { throw failure }
-        if let partition = refreshes.takeDue() {
+        if let partition = ledger.takeDue() {
             try fold(partition)
         } else if isWasteful {
             try transact { () throws(SQLiteFailure) in try self.database.run("PRAGMA incremental_vacuum(256)")
@@ -22,6 +22,11 @@ extension SQLiteJournal {
 
     /// Whether too much of the file is free pages. Some are left, because they are used again.
     private var isWasteful: Bool {
+        if mayHaveFreedPages { mayHaveFreedPages = hasManyFreePages }
+        return mayHaveFreedPages
+    }
+
+    private var hasManyFreePages: Bool {
         // If the file cannot be read, the next commit reports it.
         guard let free = try? single(statements.freePages), free > Int64(options.sparePages),
             let all = try? single(statements.allPages)

@@ -6,10 +6,8 @@ import CSQLite
 /// The journal on SQLite: one file in the storage folder, written in transactions that are on disk when
 /// `commit` returns. It is used by one thread at a time.
 ///
-/// Alerts are rows with their slot as key and the body as it was parsed. Refreshes do not change these rows.
-/// They are appended as records of many alerts. A sequence number, which rises with each record, orders rows
-/// and records: a row holds the number that was current when it was written, and the newer of row and record
-/// gives the times.
+/// Groups, silences and log entries are rows that are replaced. Changes of alerts are appended as records
+/// (`SQLiteJournal+Alerts.swift`).
 package final class SQLiteJournal {
     package static let fileName = "amserver.db"
     /// The name of a new file that is complete and replaces the current one. It counts from the moment at
@@ -31,10 +29,10 @@ package final class SQLiteJournal {
     /// Another column of the same row.
     var secondColumn = RowWriter()
     var state = Progress()
-    /// Refreshes of this commit that are not written yet, and their sequence number.
-    var pending: [Change.Refresh] = []
-    var pendingSequence: Int64 = 0
-    var refreshes = RefreshLedger()
+    var pending = PendingAlerts()
+    var ledger: FoldLedger
+    /// Whether anything was deleted since the free pages were last counted.
+    var mayHaveFreedPages = true
     /// Why the file must be replaced; nil: it is sound.
     var defect: Defect?
     /// A connection to a file that is too damaged to be opened for writing, until `load` has read it.
@@ -65,8 +63,7 @@ package final class SQLiteJournal {
 
     /// State that a commit advances and a rollback restores.
     struct Progress {
-        /// The sequence number of the next refresh record and of rows that are written now.
-        var sequence: Int64 = 1
+        var recent = RecentPages()
         var aliveAt: Timestamp?
         /// Whether this commit must write the row of the node.
         var isNodeStale = false
@@ -85,6 +82,7 @@ package final class SQLiteJournal {
         self.folder = folder
         self.options = options
         self.clock = clock
+        ledger = FoldLedger(options)
         (database, statements, files, lockingMode) = (file.database, file.statements, file.files, file.mode)
     }
 
@@ -182,6 +180,7 @@ package final class SQLiteJournal {
             try statements.commit.run()
             try lookAtFiles(isAfterCommit: true)
         } catch {
+            pending.clear()
             database.rollBack()
             if error.isFull, let bytes = files.logBytes { database.truncateLog(to: bytes) }
             let failure = error.asJournalFailure(path)
@@ -195,7 +194,7 @@ package final class SQLiteJournal {
     private func prepareCommit(_ body: () throws(SQLiteFailure) -> Void) throws(SQLiteFailure) {
         let before = state
         for attempt in 1...FileStatus.attempts {
-            pending.removeAll(keepingCapacity: true)
+            pending.clear()
             do throws(SQLiteFailure) {
                 try statements.begin.run()
                 return try body()

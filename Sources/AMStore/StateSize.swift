@@ -7,6 +7,8 @@ package struct StateSize: Sendable {
     var lasting = 96 << 10
     /// Alerts and their groups.
     var alerts = 0
+    /// What changes of the alerts add before they are folded.
+    var growth = 0
 
     /// The most rows of a table that are measured.
     private static let samples = 1000
@@ -15,11 +17,8 @@ package struct StateSize: Sendable {
     package init() {}
 
     package init(_ view: AlertmanagerView) {
-        alerts = Self.size(of: view.alerts) { alert in
-            var labels = ByteBuilder()
-            view.labels.append(alert.labels, to: &labels)
-            return Self.room(ofRow: labels.count + alert.details.count + 56)
-        }
+        alerts = Self.sizeOfRecords(view)
+        growth = 2 * alerts
         lasting += Self.size(of: view.silences) { silence in
             var row = RowWriter()
             SilenceRowCodec.write(silence, to: &row)
@@ -28,6 +27,38 @@ package struct StateSize: Sendable {
         // A view has neither the rows of groups nor the log, whose entries list the hashes of alerts.
         alerts += Self.size(of: view.groups) { _ in 192 }
         if view.logEntryCount > 0 { lasting += view.logEntryCount * 384 + view.alertCount * 8 }
+    }
+
+    /// The size of the alerts, from runs of neighbours at even distances, which are packed as the journal does.
+    private static func sizeOfRecords(_ view: AlertmanagerView) -> Int {
+        let run = AlertRecord.mostAlerts
+        let distance = view.alertCount / samples + 1
+        var (record, packer, packed, groups) = (AlertRecord(), RecordPacker(), RowWriter(), RowWriter())
+        var (seen, measured, bytes) = (0, 0, 0)
+        func close() {
+            if record.isEmpty { return }
+            packed.clear()
+            record.row.read { packer.pack($0, to: &packed) }
+            (measured, bytes) = (measured + record.tally.alerts, bytes + room(ofRow: packed.count + 16))
+            record.clear()
+        }
+        view.alerts.forEach { slot, alert in
+            guard let alert else { return }
+            defer { seen += 1 }
+            guard seen / run % distance == 0 else { return close() }
+            var body = ByteBuilder()
+            view.labels.append(alert.labels, to: &body)
+            let offset = body.count
+            body.append(alert.details)
+            // Each in a group of its own, at worst.
+            let row = AlertRow(
+                body: AlertBody(bytes: body.array[...], detailsOffset: offset), times: alert.times,
+                groups: [UInt64(slot)])
+            AlertEntry.with(row, slot: UInt32(slot), scratch: &groups) { record.add($0) }
+            if record.isFull { close() }
+        }
+        close()
+        return measured == 0 ? 0 : bytes * seen / measured
     }
 
     /// The size of a table, from rows at even distances.

@@ -23,7 +23,7 @@ import Testing
 
     private static func alerts(_ slots: Range<UInt32>, note: String) -> [Change] {
         let time = Timestamp(seconds: 1_795_262_468)
-        let annotations: LabelSet = ["note": note + String(repeating: "x", count: 100_000)]
+        let annotations: LabelSet = ["note": note + String.noise(100_000, seed: 1)]
         return slots.map { slot in
             let body = AlertBody(labels: ["n": "\(slot)"], annotations: annotations, generatorURL: "")
             let times = AlertTimes(startsAt: time, endsAt: time, updatedAt: time)

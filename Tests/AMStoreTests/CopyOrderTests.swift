@@ -36,11 +36,7 @@ import Testing
 
     /// Alerts that need more pages than the log may have before the writer copies it itself.
     private static func many() -> [Change] {
-        var random = RandomChanges(seed: 44)
-        let body = AlertBody(
-            labels: LabelSet([Label("a", String(repeating: "x", count: 5000))]), annotations: LabelSet(),
-            generatorURL: "")
-        return (0..<250).map { .alert(slot: $0, AlertRow(body: body, times: random.times(), groups: [])) }
+        Change.alerts(0..<2000)
     }
 
     @Test func `the writer's own copy waits for the end of a running one`() throws {

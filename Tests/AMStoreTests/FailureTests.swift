@@ -34,7 +34,7 @@ import Testing
             var large = random.row()
             large.body = AlertBody(
                 labels: ["a": "b"], annotations: [:],
-                generatorURL: String(repeating: "\(budget % 10)", count: 200_000))
+                generatorURL: .noise(200_000, seed: UInt64(budget)))
             let batch = [.alert(slot: 1 << 20, large)] + (0..<3).map { _ in random.change() }
             var after = before
             for change in batch { after.apply(change) }
@@ -83,12 +83,10 @@ import Testing
         var options = JournalOptions()
         options.pageLimit = 200
         let journal = try folder.open(options)
-        var random = RandomChanges(seed: 4)
-        let row = random.row()
         var slot: UInt32 = 0
         var text: String?
         while text == nil, slot < 100_000 {
-            let piece = (slot..<slot + 50).map { Change.alert(slot: $0, row) }
+            let piece = Change.alerts(slot..<slot + 50)
             text = Self.failure { () throws(JournalFailure) in try journal.commit(piece) }
             if text == nil { slot += 50 }
         }
@@ -96,7 +94,7 @@ import Testing
         #expect(text == "\(folder.path)/amserver.db: database or disk is full; \(remedy)")
         #expect(!journal.isHealthy)
         #expect(try journal.load().alerts.count == Int(slot))
-        let anew: [Change] = [.startOver] + (0..<10).map { Change.alert(slot: $0, row) }
+        let anew: [Change] = [.startOver] + Change.alerts(0..<10)
         try journal.commit(anew)
         #expect(try journal.load() == JournalContents(anew) && journal.isHealthy)
     }

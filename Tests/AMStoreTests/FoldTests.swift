@@ -8,7 +8,8 @@ import Testing
     private static var frequentFolds: JournalOptions {
         var options = JournalOptions()
         options.foldBytes = 300
-        options.foldRecords = 3
+        options.foldChanges = 3
+        options.recentPages = 4
         options.sparePages = 4
         return options
     }
@@ -97,7 +98,7 @@ import Testing
         }
     }
 
-    @Test func `rows and refreshes keep their order within a commit and across commits`() throws {
+    @Test func `alerts, patches and refreshes keep their order within a commit and across commits`() throws {
         let folder = TestFolder()
         let journal = try folder.open()
         var random = RandomChanges(seed: 5)
@@ -106,9 +107,10 @@ import Testing
             var batch: [Change] = []
             for _ in 0..<random.number(1...8) {
                 let slot = UInt32(random.number(0...1))
-                switch random.number(0...4) {
+                switch random.number(0...6) {
                 case 0, 1: batch.append(.refresh([.init(slot: slot, times: random.times())]))
-                case 2: batch.append(.alert(slot: slot, random.row()))
+                case 2: batch.append(random.alert(slot))
+                case 4, 5: batch.append(random.details(slot))
                 case 3: batch.append(.dropAlert(slot: slot))
                 default:
                     batch.append(
@@ -129,9 +131,11 @@ import Testing
         let folder = TestFolder()
         let journal = try folder.open(Self.frequentFolds)
         var random = RandomChanges(seed: 7)
-        let row = random.row()
+        let row = AlertRow(
+            body: AlertBody(labels: ["a": "b"], annotations: [:], generatorURL: ""), times: random.times(),
+            groups: [1])
         let count: UInt32 = 20_000
-        var all: [Change] = (0..<count).map { .alert(slot: $0, row) }
+        var all: [Change] = (0..<count).map { .alert(slot: $0, row) } + Change.alerts(count..<count + 2000)
         try journal.commit(all)
         let moved: [Change.Refresh] = (0..<count).shuffled(using: &random.generator).map { slot in
             .init(

@@ -21,7 +21,8 @@ import Testing
         var options = JournalOptions()
         options.fileLayer = layer.name
         options.foldBytes = 300
-        options.foldRecords = 3
+        options.foldChanges = 3
+        options.recentPages = 4
         options.sparePages = 4
         return options
     }
@@ -77,17 +78,16 @@ import Testing
         }
     }
 
-    /// A folder with a journal that has one unreadable row, and the state without it.
+    /// A folder with a journal that has one unreadable record, and the state without it.
     private static func damaged() throws -> (TestFolder, JournalContents) {
         let folder = TestFolder()
         var random = RandomChanges(seed: 71)
-        let row = random.row()
         let journal = try folder.open()
-        try journal.commit((0..<60).map { .alert(slot: $0, row) } + [.silence(random.silence())])
+        try journal.commit(Change.alerts(0..<130) + [.silence(random.silence())])
         var state = try journal.load()
         journal.close()
-        OpeningTests.sql(folder, "UPDATE alert SET body = x'01' WHERE slot = 7")
-        state.alerts[7] = nil
+        OpeningTests.sql(folder, "UPDATE record SET entries = x'01' WHERE id = 1")
+        for slot in 64..<128 as Range<UInt32> { state.alerts[slot] = nil }
         return (folder, state)
     }
 

@@ -28,18 +28,18 @@ import Testing
     private static func filled(_ count: Int = 400) throws -> (TestFolder, JournalContents) {
         let folder = TestFolder()
         var random = RandomChanges(seed: 21)
-        var changes = (0..<count).map { _ in random.change() }.filter { $0 != .startOver }
-        var row = random.row()
-        // A long row makes each read of the file slow.
-        while row.body.bytes.count > 1000 || row.body.bytes.count < 300 { row = random.row() }
-        changes += (0..<UInt32(count)).map { Change.alert(slot: 100_000 + $0, row) }
+        let made = JournalContents((0..<count).map { _ in random.change() }.filter { $0 != .startOver })
+        var changes = made.changes
+        changes += Change.alerts(100_000..<100_000 + UInt32(count))
         let stamp = SnapshotFileStamps.Mark(
             size: 1, modifiedAt: .epoch, digest: Array(repeating: 1, count: 32))
         changes.append(.stateFiles(SnapshotFileStamps(silences: stamp, entries: stamp)))
         let journal = try folder.open()
         try journal.commit(changes)
+        let recent = Change.alerts(200_000..<200_008)
+        try journal.commit(recent)
         journal.close()
-        return (folder, JournalContents(changes))
+        return (folder, JournalContents(changes + recent))
     }
 
     /// Whether a state contains only what another one contains.
@@ -84,12 +84,12 @@ import Testing
 
     @Test func `a file of a newer version is refused and left alone`() throws {
         let (folder, _) = try Self.filled()
-        Self.sql(folder, "PRAGMA user_version = 5")
+        Self.sql(folder, "PRAGMA user_version = 6")
         let before = folder.read("amserver.db")
         let text = Self.refusal(of: folder.path)
         #expect(
             text == "\(folder.path)/amserver.db was written by a newer version of AMServer "
-                + "(format 5, this one knows 4)")
+                + "(format 6, this one knows 5)")
         #expect(folder.read("amserver.db") == before && folder.names == ["amserver.db", "amserver.lock"])
     }
 
@@ -138,11 +138,13 @@ import Testing
     }
 
     @Test(arguments: [
-        "UPDATE alert SET body = x'01' WHERE slot = 100003", "UPDATE alert SET cut = 1 WHERE slot = 100003",
-        "UPDATE alert SET times = x'ff' WHERE slot = 100003", "UPDATE alert SET groups = 'xx' || x'ff'",
-        "UPDATE refresh SET entries = x'0909'", "UPDATE grp SET row = NULL", "UPDATE silence SET row = x'05'",
+        "UPDATE record SET entries = x'01' WHERE id = (97 << 24) + 1",
+        "DELETE FROM record WHERE id = (97 << 24) + 1",
+        "UPDATE record SET id = id + 100 WHERE id = (97 << 24) + 1", "INSERT INTO record(id) VALUES(-1)",
+        "UPDATE recent SET page = x'0909' WHERE id = 0", "UPDATE recent SET page = NULL WHERE id = 1",
+        "DELETE FROM recent WHERE id = 0", "DELETE FROM recent WHERE id = 1", "DROP TABLE recent",
+        "UPDATE grp SET row = NULL", "UPDATE silence SET row = x'05'",
         "UPDATE log SET name = id", "UPDATE node SET alive = x'00'", "DROP TABLE log",
-        "INSERT INTO alert(slot) VALUES(-1)",
     ])
     func `an unreadable row costs only that row`(damage: String) throws {
         let (folder, whole) = try Self.filled()
@@ -152,7 +154,7 @@ import Testing
         let notices = journal.takeNotices()
         let again = try journal.load()
         #expect(Self.isPart(state, of: whole) && again == state && notices.count == 1)
-        #expect(state.alerts.count > 350 || damage.contains("'xx'"))
+        #expect(state.alerts.count >= whole.alerts.count - 64)
         // Without them the snapshot files are merged.
         #expect(state.stateFiles == SnapshotFileStamps())
         #expect(journal.damagedFiles == 1 && folder.names.contains { $0.contains("damaged") })
@@ -202,16 +204,20 @@ import Testing
         #expect(wrong == [])
     }
 
-    @Test func `damage that is found later is repaired by writing the state anew`() throws {
+    @Test(arguments: [
+        "UPDATE record SET entries = x'0909'", "UPDATE recent SET page = x'0909'", "DELETE FROM recent",
+    ])
+    func `damage that is found later is repaired by writing the state anew`(damage: String) throws {
         let (folder, _) = try Self.filled()
         let journal = try folder.open()
         _ = try journal.load()
-        Self.sql(folder, "UPDATE refresh SET entries = x'0909'")
+        Self.sql(folder, damage)
         var random = RandomChanges(seed: 2)
-        let moved = Change.refresh([.init(slot: 1, times: random.times())])
+        let moved = Change.refresh(Array(repeating: .init(slot: 1, times: random.times()), count: 1000))
         var text: String?
         do throws(JournalFailure) {
-            for _ in 0..<300 { try journal.commit([moved]) }
+            for _ in 0..<5 { try journal.commit([moved]) }
+            try journal.commit(Change.alerts(2000..<2200))
             while journal.isUpkeepDue { try journal.upkeep() }
         } catch {
             text = error.text

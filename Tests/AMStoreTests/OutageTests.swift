@@ -134,7 +134,7 @@ import Testing
             _ = try SQLiteJournal.start(directory: folder.path, at: .epoch)
         }
         first.close()
-        OpeningTests.sql(folder, "PRAGMA user_version = 5")
+        OpeningTests.sql(folder, "PRAGMA user_version = 6")
         let newer = Self.failure { () throws(JournalFailure) in
             _ = try SQLiteJournal.start(directory: folder.path, at: .epoch)
         }

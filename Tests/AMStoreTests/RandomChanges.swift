@@ -1,6 +1,24 @@
 import AMCore
 import AMText
 
+extension String {
+    /// Letters in which nothing repeats, so that they take their room on disk.
+    static func noise(_ count: Int, seed: UInt64) -> String {
+        var random = SeededRandom(seed: seed)
+        var bytes: [UInt8] = []
+        while bytes.count < count {
+            withUnsafeBytes(of: random.next() & 0x1F1F_1F1F_1F1F_1F1F | 0x4040_4040_4040_4040) { bytes += $0 }
+        }
+        return String(decoding: bytes[..<count], as: UTF8.self)
+    }
+}
+
+extension DetailsPatch {
+    init(from old: AlertBody, to new: AlertBody) {
+        self = old.details.withUnsafeBytes { old in new.details.withUnsafeBytes { Self(from: old, to: $0) } }
+    }
+}
+
 extension Change {
     /// Alerts of about 600 bytes, so that six fill a page.
     static func alerts(_ slots: Range<UInt32>) -> [Change] {
@@ -8,7 +26,7 @@ extension Change {
         return slots.map { slot in
             let body = AlertBody(
                 labels: LabelSet([Label("pod", "\(slot)")]), annotations: LabelSet(),
-                generatorURL: String(repeating: "x", count: 600))
+                generatorURL: .noise(600, seed: UInt64(slot)))
             return .alert(slot: slot, AlertRow(body: body, times: times, groups: []))
         }
     }
@@ -26,7 +44,11 @@ extension Change {
 struct RandomChanges {
     var generator: SeededRandom
     /// The slots that are used: some adjacent, some far apart.
-    static let slots: [UInt32] = Array(0..<24) + [4090, 4095, 4096, 4097, 8192, 70_000, 4_000_000_000, .max]
+    static let slots: [UInt32] =
+        Array(0..<24) + [1023, 1024, 4095, 4096, 4097, 8192, 70_000, 4_000_000_000, .max]
+
+    /// The last body that each slot was given.
+    private var bodies: [UInt32: AlertBody] = [:]
 
     init(seed: UInt64) { generator = SeededRandom(seed: seed) }
 
@@ -38,7 +60,8 @@ struct RandomChanges {
 
     mutating func change() -> Change {
         switch number(0...99) {
-        case ..<35: .alert(slot: pick(Self.slots), row())
+        case ..<25: alert(pick(Self.slots))
+        case ..<42: details(pick(Self.slots))
         case ..<55: .refresh((0..<number(0...20)).map { _ in .init(slot: pick(Self.slots), times: times()) })
         case ..<62: .membership(slot: pick(Self.slots), groups: groups())
         case ..<72: .dropAlert(slot: pick(Self.slots))
@@ -54,11 +77,29 @@ struct RandomChanges {
         }
     }
 
+    mutating func alert(_ slot: UInt32) -> Change {
+        let row = row()
+        bodies[slot] = row.body
+        return .alert(slot: slot, row)
+    }
+
+    /// Mostly a patch that fits, if the changes before it were applied.
+    mutating func details(_ slot: UInt32) -> Change {
+        let new = row().body
+        let patch = DetailsPatch(from: bodies[slot] ?? new, to: new)
+        bodies[slot] = new
+        return .details(slot: slot, patch, times())
+    }
+
     mutating func text() -> String {
         pick(["", "a", "b'\"\\", "ümläut", "\u{0}nul", "日本", long()])
     }
 
-    private mutating func long() -> String { String(repeating: "x", count: number(0...9000)) }
+    private mutating func long() -> String {
+        number(0...3) > 0
+            ? String(repeating: "x", count: number(0...9000))
+            : .noise(number(0...5000), seed: generator.next())
+    }
 
     mutating func labels(allowsEmpty: Bool = true) -> LabelSet {
         LabelSet((0..<number(0...6)).map { Label("l\($0)", allowsEmpty ? text() : "v" + text()) })

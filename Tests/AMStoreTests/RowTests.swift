@@ -17,45 +17,76 @@ import Testing
             SilenceRowCodec.write(silence, to: &rows[1])
             LogEntryRowCodec.writeKey(entry.key, to: &rows[2])
             LogEntryRowCodec.write(entry, to: &rows[3])
-            AlertRowCodec.writeGroups(groups, to: &rows[4])
+            AlertEntry.write(groups: groups, to: &rows[4])
             let isRight = [
                 rows[0].bytes.withUnsafeBytes { GroupRowCodec.read($0, number: group.number) } == group,
                 rows[1].bytes.withUnsafeBytes { SilenceRowCodec.read($0, id: silence.id) } == silence,
                 rows[2].bytes.withUnsafeBytes { LogEntryRowCodec.key($0) } == entry.key,
                 rows[3].bytes.withUnsafeBytes { LogEntryRowCodec.read($0, key: entry.key) } == entry,
-                rows[4].bytes.withUnsafeBytes { AlertRowCodec.groups($0) } == groups,
+                Self.groups(in: rows[4].bytes) == groups,
             ]
             if isRight.contains(false) { wrong.append("\(isRight)") }
         }
         #expect(wrong == [])
     }
 
+    private static func groups(in bytes: [UInt8]) -> [UInt64]? {
+        bytes.withUnsafeBytes { bytes in
+            var row = RowReader(bytes)
+            return AlertEntry.groups(in: &row)
+        }
+    }
+
     @Test func `times of many alerts are read as they were written, and usually take few bytes`() {
         var random = RandomChanges(seed: 32)
-        var wrong = 0
-        for kind in [RefreshRowCodec.Kind.batch, .folded] {
-            var code = RefreshRowCodec(kind)
-            var expected: [RefreshRowCodec.Entry] = []
-            for slot in (8192..<8292 as Range<UInt32>).shuffled(using: &random.generator) {
-                let times = random.times()
-                let age = Int64(slot % 7)
-                code.add(slot: slot, age: kind == .folded ? age : nil, times)
-                expected.append(.init(slot: slot, sequence: 100 - (kind == .folded ? age : 0), times: times))
-            }
-            let id = RefreshRowCodec.id(partition: 2, sequence: 100)
-            if code.sealed(id: id).bytes.withUnsafeBytes({ RefreshRowCodec.entries($0, id: id) }) != expected
-            {
-                wrong += 1
+        let written = (8192..<8292 as Range<UInt32>).shuffled(using: &random.generator).map {
+            Change.Refresh(slot: $0, times: random.times())
+        }
+        var record = AlertRecord()
+        for one in written { record.add(AlertEntry(kind: .times, slot: one.slot, times: one.times)) }
+        var found: [Change.Refresh] = []
+        let tally = record.row.read { bytes in
+            AlertRecord.read(bytes) { entry in
+                found.append(Change.Refresh(slot: entry.slot, times: entry.times))
+                return true
             }
         }
-        var usual = RefreshRowCodec(.batch)
+        #expect(tally?.changes == 100)
+        #expect(found == written)
+        var usual = AlertRecord()
         for slot in 0..<100 as Range<UInt32> {
             let now = Timestamp(seconds: 1_795_262_468, nanoseconds: 123_456_789)
             let end = Timestamp(seconds: 1_795_262_768, nanoseconds: 123_456_789)
             let start = Timestamp(seconds: 1_795_000_000 + Int64(slot), nanoseconds: 5_000_000)
-            usual.add(slot: slot, AlertTimes(startsAt: start, endsAt: end, updatedAt: now))
+            let times = AlertTimes(startsAt: start, endsAt: end, updatedAt: now)
+            usual.add(AlertEntry(kind: .times, slot: slot, times: times))
         }
-        #expect(wrong == 0 && usual.sealed(id: 0).bytes.count < 700)
+        #expect(usual.row.count < 700)
+    }
+
+    @Test func `any bytes are unpacked as they were packed, and no part of them is`() {
+        var random = RandomChanges(seed: 34)
+        var packer = RecordPacker()
+        func unpacked(_ packed: ArraySlice<UInt8>) -> [UInt8]? {
+            packed.withUnsafeBytes { packed in
+                var reader = RowReader(packed)
+                return RecordPacker.unpack(&reader)
+            }
+        }
+        for round in 0..<150 {
+            var bytes: [UInt8] = []
+            for _ in 0..<round % 12 {
+                switch random.number(0...2) {
+                case 0: bytes += (0..<random.number(0...300)).map { _ in UInt8(random.number(0...255)) }
+                case 1: bytes += repeatElement(UInt8(random.number(0...1)), count: random.number(0...2500))
+                default: bytes += bytes.suffix(random.number(0...900)).prefix(random.number(0...40))
+                }
+            }
+            var row = RowWriter()
+            bytes.withUnsafeBytes { packer.pack($0, to: &row) }
+            #expect(unpacked(row.bytes[...]) == bytes)
+            #expect(unpacked(row.bytes.prefix(random.number(0...row.count - 2))) == nil)
+        }
     }
 
     @Test func `truncated and damaged rows never trap`() {
@@ -76,11 +107,11 @@ import Testing
                     row.bytes.withUnsafeBytes { all in
                         let part = UnsafeRawBufferPointer(rebasing: all[..<cut])
                         if GroupRowCodec.read(part, number: 1) == group { accepted += 1 }
-                        if AlertRowCodec.isBody(part, cut: body.detailsOffset) { accepted += 1 }
+                        if AlertEntry.detailsOffset(ofBody: part) == body.detailsOffset { accepted += 1 }
                     }
                     var noise = Array(row.bytes.dropLast(4))
                     if cut < noise.count { noise[cut] = UInt8.random(in: 0...255, using: &random.generator) }
-                    Self.readAll(noise, cut: cut)
+                    Self.readAll(noise)
                 }
             }
         }
@@ -89,7 +120,7 @@ import Testing
 
     /// Reads bytes as each kind of row. They get the checksum that the kind needs, so that not only the
     /// checksum rejects them.
-    private static func readAll(_ bytes: [UInt8], cut: Int) {
+    private static func readAll(_ bytes: [UInt8]) {
         func sealed(_ key: RowSum, _ body: (UnsafeRawBufferPointer) -> Void) {
             var row = RowWriter()
             for byte in bytes { row.byte(byte) }
@@ -107,9 +138,13 @@ import Testing
         sealed(ofSilence) { _ = SilenceRowCodec.read($0, id: "") }
         sealed(ofLogKey) { _ = LogEntryRowCodec.read($0, key: logKey) }
         sealed(RowSum(0)) { _ = RefreshRowCodec.entries($0, id: 0) }
-        sealed(RowSum(0)) { _ = AlertRowCodec.groups($0) }
+        var (partition, pages) = (Partition(0), RecentPages.Reader(sequence: 0, aliveAt: nil))
+        sealed(RowSum(0)) { _ = partition.take($0, key: 0) }
+        sealed(RowSum(0)) { _ = pages.take($0, key: 0) { _ in true } }
+        bytes.withUnsafeBytes { _ = AlertRecord.read($0) { partition.apply($0) } }
+        _ = groups(in: bytes)
         bytes.withUnsafeBytes { _ = LogEntryRowCodec.key($0) }
-        bytes.withUnsafeBytes { _ = AlertRowCodec.isBody($0, cut: cut) }
+        bytes.withUnsafeBytes { _ = AlertEntry.detailsOffset(ofBody: $0) }
     }
 
     @Test func `invalid bodies are rejected`() {
@@ -125,7 +160,7 @@ import Testing
                 if cut == 0 { cut = row.bytes.count }
             }
             row.text("url")
-            return row.bytes.withUnsafeBytes { AlertRowCodec.isBody($0, cut: cut) }
+            return row.bytes.withUnsafeBytes { AlertEntry.detailsOffset(ofBody: $0) == cut }
         }
         let results = [
             body([]), body([("a", "b"), ("b", "c")]), body([("b", "c"), ("a", "b")]),

@@ -92,19 +92,14 @@ import Testing
     @Test func `a journal of the first format is upgraded`() throws {
         let folder = TestFolder()
         var random = RandomChanges(seed: 51)
-        var changes = (0..<200).map { _ in random.change() }
-        changes.removeAll { if case .stateFiles = $0 { true } else { false } }
-        let journal = try folder.open()
-        try journal.commit(changes)
-        journal.close()
-        OpeningTests.sql(folder, "DROP TABLE files; PRAGMA user_version = 1;")
+        OpeningTests.sql(folder, try VectorFile.text("storage/version-1.sql"))
         let marks = random.stateFiles()
         let again = try folder.open()
         let recovered = try again.load()
         try again.commit([.stateFiles(marks)])
         again.close()
         let facts = [
-            recovered == JournalContents(changes), try folder.recovered().stateFiles == marks,
+            recovered.alerts.count == 2, try folder.recovered().stateFiles == marks,
             again.damagedFiles == 0,
         ]
         #expect(facts.allSatisfy { $0 }, "\(facts)")

@@ -156,7 +156,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("UPDATE alert SET body = x'01' WHERE slot = 3", 40), ("DROP TABLE log", 40),
+        ("UPDATE recent SET page = x'01' WHERE id = 0", 40), ("DROP TABLE log", 40),
         ("PRAGMA application_id = 1", 0),
     ])
     func `a damaged file that cannot be replaced is read, and set aside later`(

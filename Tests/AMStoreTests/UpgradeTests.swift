@@ -22,7 +22,7 @@ struct UpgradeTests {
                 "\($0.times.endsAt) \($0.groups)" == "2099-01-01T00:00:00Z [1]"
             })
         #expect(group.flush?.done == [0])
-        #expect(group.missed == [IntegrationID(receiver: "", kind: "webhook", index: 1)])
+        #expect(group.missed == [IntegrationID(receiver: version < 4 ? "" : "team", kind: "webhook", index: 1)])
         #expect((group.watch != nil) == (version >= 3))
         #expect(entry.openAlerts == labels.map { AlertHash.hash(of: $0) })
         #expect(contents.silences.values.map(\.annotations) == [["ticket": "42"]])

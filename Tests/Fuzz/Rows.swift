@@ -8,7 +8,7 @@ enum Rows {
     static func read(_ input: [UInt8]) {
         guard let kind = input.first else { return }
         let rest = Array(input.dropFirst())
-        switch kind % 5 {
+        switch kind % 8 {
         case 0:
             let group = sealed(rest, RowSum(7)) { GroupRowCodec.read($0, number: 7) }
             guard let group else { return }
@@ -41,10 +41,40 @@ enum Rows {
         case 3:
             _ = sealed(rest, RowSum(0)) { RefreshRowCodec.entries($0, id: 0) }
             _ = rest.withUnsafeBytes { LogEntryRowCodec.key($0) }
+        case 4: records(rest)
+        case 5:
+            // Any bytes are unpacked as they were packed, and so reach the entries.
+            var (packer, row) = (RecordPacker(), RowWriter())
+            rest.withUnsafeBytes { packer.pack($0, to: &row) }
+            row.read { packed in
+                var reader = RowReader(packed)
+                must(RecordPacker.unpack(&reader) == rest, "a packed record is unpacked")
+            }
+            records(row.bytes)
+        case 6:
+            var reader = RecentPages.Reader(sequence: 0, aliveAt: nil)
+            _ = sealed(rest, RowSum(0)) { page in
+                reader.take(page, key: 0) { AlertRecord.read(packed: RowReader($0)) { _ in true } != nil }
+            }
         default:
-            rest.withUnsafeBytes { bytes in
-                _ = AlertRowCodec.groups(bytes)
-                for cut in 0..<min(bytes.count, 8) { _ = AlertRowCodec.isBody(bytes, cut: cut) }
+            let (old, new) = (Array(rest.prefix(rest.count / 2)), Array(rest.dropFirst(rest.count / 2)))
+            let patch = old.withUnsafeBytes { old in new.withUnsafeBytes { DetailsPatch(from: old, to: $0) } }
+            let body = AlertBody(bytes: old[...], detailsOffset: 0)
+            must(patch.applied(to: body)?.bytes == new[...], "a patch gives the details that it was made for")
+            _ = new.withUnsafeBytes { DetailsPatch.apply($0, to: body) }
+        }
+    }
+
+    /// Reads a packed record, as a start does.
+    private static func records(_ packed: [UInt8]) {
+        var partition = Partition(0)
+        _ = sealed(packed, RowSum(0)) { partition.take($0, key: 0) }
+        _ = partition.forEach { _, row in
+            row.body.bytes.withUnsafeBytes { body in
+                var cursor = BodyCursor(body)
+                must(
+                    LabelSet(&cursor) != nil && LabelSet(&cursor) != nil,
+                    "a stored alert has labels and annotations")
             }
         }
     }

@@ -30,6 +30,20 @@ struct AlertContent: Sendable {
         }
     }
 
+    /// How its details become others.
+    func patch(to new: UnsafeRawBufferPointer) -> DetailsPatch {
+        var count = 0
+        forEachPiece { count += $0.count }
+        return withUnsafeTemporaryAllocation(byteCount: count, alignment: 1) { old in
+            var filled = 0
+            forEachPiece { piece in
+                UnsafeMutableRawBufferPointer(rebasing: old[filled...]).copyMemory(from: piece)
+                filled += piece.count
+            }
+            return DetailsPatch(from: UnsafeRawBufferPointer(rebasing: old[..<count]), to: new)
+        }
+    }
+
     /// A hash that changes when the details do. Equal details with another base may have another hash.
     var storedDetailsHash: UInt64 {
         var hash: XXH64_hash_t = 0

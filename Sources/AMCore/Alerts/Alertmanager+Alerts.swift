@@ -112,9 +112,7 @@ extension Alertmanager {
         }
         let joins = setTimes(slot, times)
         if hasOthers {
-            setDetails(slot, details)
-            let row = AlertRow(body: batch.body(of: posted), times: times, groups: groupNumbers(slot))
-            out.changes.append(.alert(slot: slot, row))
+            setDetails(slot, details, joins: joins)
         } else {
             writeTimes(slot, old: old, joins: joins)
         }
@@ -155,8 +153,11 @@ extension Alertmanager {
         }
     }
 
-    /// Replaces the annotations and the generator URL of an alert.
-    mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>) {
+    /// Replaces the annotations and the generator URL of an alert, and writes the difference with its times.
+    mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>, joins: Bool) {
+        let patch = details.withUnsafeBytes { tables.alerts[slot].content.patch(to: $0) }
+        if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
+        out.changes.append(.details(slot: slot, patch, tables.alerts[slot].times))
         let content = content(tables.alerts[slot].labels.unretained, details)
         tables.alerts.setContent(content, of: slot)
     }

@@ -81,9 +81,7 @@ extension Alertmanager {
         let old = tables.alerts[slot].times
         let joins = setTimes(slot, times)
         if let details = change.details {
-            setDetails(slot, details)
-            let row = AlertRow(body: tables.body(of: slot), times: times, groups: groupNumbers(slot))
-            out.changes.append(.alert(slot: slot, row))
+            setDetails(slot, details, joins: joins)
         } else {
             writeTimes(slot, old: old, joins: joins)
         }

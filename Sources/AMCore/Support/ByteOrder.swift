@@ -1,6 +1,6 @@
 /// How many bytes at their starts are the same; compared eight at a time.
-@inline(always)
-func commonPrefix(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> Int {
+@inlinable @inline(always)
+package func commonPrefix(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> Int {
     let shared = min(a.count, b.count)
     var at = 0
     while at &+ 8 <= shared {

@@ -42,12 +42,8 @@ extension Checkers {
                 let wasFiring = machines[machine].rows[slot].map { $0.endsAt > wall } ?? false
                 if !wasFiring { machines[machine].firingSince[row.body.fingerprint] = wall }
                 machines[machine].rows[slot] = (row.body.fingerprint, row.times.endsAt)
-            case .refresh(let all):
-                for one in all {
-                    guard let known = machines[machine].rows[one.slot] else { continue }
-                    if known.endsAt <= wall { machines[machine].firingSince[known.fingerprint] = wall }
-                    machines[machine].rows[one.slot]?.endsAt = one.times.endsAt
-                }
+            case .details(let slot, _, let times): moved(slot, to: times, machine, wall)
+            case .refresh(let all): for one in all { moved(one.slot, to: one.times, machine, wall) }
             case .dropAlert(let slot): dropped(slot, machine, wall, second)
             case .silence(let silence): changed(silence, machine, wall, second)
             case .dropSilence(let id):
@@ -61,6 +57,12 @@ extension Checkers {
                 break
             }
         }
+    }
+
+    private mutating func moved(_ slot: UInt32, to times: AlertTimes, _ machine: Int, _ wall: Timestamp) {
+        guard let known = machines[machine].rows[slot] else { return }
+        if known.endsAt <= wall { machines[machine].firingSince[known.fingerprint] = wall }
+        machines[machine].rows[slot]?.endsAt = times.endsAt
     }
 
     /// Checks what a whole state no longer has.

@@ -24,6 +24,10 @@ package struct SimDisk: Sendable {
                 default: break
                 }
             }
+            if case .details(let slot, let patch, _) = change, !forgetsRows {
+                let patched = contents.alerts[slot].flatMap { patch.applied(to: $0.body) }
+                precondition(patched != nil, "the disk has the details from which a patch was made")
+            }
             contents.apply(change)
         }
         commits += 1

@@ -29,6 +29,9 @@ struct RowReader {
     /// Whether there is more to read.
     var hasMore: Bool { !isBroken && position < base.count }
 
+    /// The number of bytes that are left; none after an error.
+    var remaining: Int { isBroken ? 0 : base.count - position }
+
     /// Whether everything was read without an error.
     var isWhole: Bool { !isBroken && position == base.count }
 

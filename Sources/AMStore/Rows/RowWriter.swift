@@ -72,6 +72,11 @@ struct RowWriter {
         for value in values { fixed(value) }
     }
 
+    /// Appends zeros up to a length.
+    mutating func pad(to length: Int) {
+        append(atMost: length - count) { $0.initializeMemory(as: UInt8.self, repeating: 0).count }
+    }
+
     /// Ends the row with its checksum, which begins with the row's key.
     mutating func seal(_ key: RowSum) {
         var sum = key
@@ -88,7 +93,7 @@ struct RowWriter {
 
     mutating func piece(_ row: RowWriter) { row.read { piece($0) } }
 
-    private mutating func piece(_ value: UnsafeRawBufferPointer) {
+    mutating func piece(_ value: UnsafeRawBufferPointer) {
         number(UInt64(value.count))
         append(atMost: value.count) { room in
             room.copyMemory(from: value)

@@ -2,7 +2,7 @@
 enum Schema {
     /// Marks the file as a journal, in its header: "AMsv".
     static let applicationID: Int64 = 0x414D_7376
-    static let version: Int64 = 4
+    static let version: Int64 = 5
 
     /// Settings of the file itself; they must come before the first table.
     static let ofNewFile = "PRAGMA page_size = 4096; PRAGMA auto_vacuum = INCREMENTAL;"
@@ -24,9 +24,7 @@ enum Schema {
     static let tables = """
         BEGIN IMMEDIATE;
         CREATE TABLE node(id INTEGER PRIMARY KEY, sequence INTEGER, alive BLOB);
-        CREATE TABLE alert(slot INTEGER PRIMARY KEY, sequence INTEGER, cut INTEGER, times BLOB, groups BLOB,
-            sum INTEGER, body BLOB);
-        CREATE TABLE refresh(id INTEGER PRIMARY KEY, entries BLOB);
+        \(tablesOfAlerts)
         CREATE TABLE grp(number INTEGER PRIMARY KEY, row BLOB);
         CREATE TABLE silence(id INTEGER PRIMARY KEY, name BLOB UNIQUE, row BLOB);
         CREATE TABLE log(id INTEGER PRIMARY KEY, name BLOB UNIQUE, row BLOB);
@@ -36,15 +34,9 @@ enum Schema {
         COMMIT;
         """
 
-    /// Upgrades a file of an older version. Version 2 added the table for the stamps of Alertmanager's state
-    /// files, and the unknown fields of silences and log entries. Version 3 added optional ends to the
-    /// rows of groups and log entries, and version 4 the receivers of missed notifications. Older rows stay
-    /// as they are.
-    static let upgrade = """
-        BEGIN IMMEDIATE;
-        CREATE TABLE IF NOT EXISTS files(id INTEGER PRIMARY KEY, row BLOB);
-        PRAGMA user_version = \(version);
-        COMMIT;
+    static let tablesOfAlerts = """
+        CREATE TABLE recent(id INTEGER PRIMARY KEY, page BLOB);
+        CREATE TABLE record(id INTEGER PRIMARY KEY, entries BLOB);
         """
 }
 
@@ -53,10 +45,9 @@ struct Statements {
     let begin: Statement
     let commit: Statement
     let putNode: Statement
-    let putAlert: Statement
-    let setGroups: Statement
-    let dropAlerts: Statement
-    let putRefresh: Statement
+    let putRecent: Statement
+    let putRecord: Statement
+    let lastRecord: Statement
     let putGroup: Statement
     let dropGroup: Statement
     let putSilence: Statement
@@ -71,14 +62,10 @@ struct Statements {
         begin = try database.prepare("BEGIN IMMEDIATE")
         commit = try database.prepare("COMMIT")
         putNode = try database.prepare("INSERT OR REPLACE INTO node(id, sequence, alive) VALUES(0, ?1, ?2)")
-        putAlert = try database.prepare(
-            """
-            INSERT OR REPLACE INTO alert(slot, sequence, cut, times, groups, sum, body)
-            VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7)
-            """)
-        setGroups = try database.prepare("UPDATE alert SET groups = ?2 WHERE slot = ?1")
-        dropAlerts = try database.prepare("DELETE FROM alert WHERE slot BETWEEN ?1 AND ?2")
-        putRefresh = try database.prepare("INSERT OR REPLACE INTO refresh(id, entries) VALUES(?1, ?2)")
+        putRecent = try database.prepare("INSERT OR REPLACE INTO recent(id, page) VALUES(?1, ?2)")
+        putRecord = try database.prepare("INSERT INTO record(id, entries) VALUES(?1, ?2)")
+        lastRecord = try database.prepare(
+            "SELECT id FROM record WHERE id BETWEEN ?1 AND ?2 ORDER BY id DESC LIMIT 1")
         putGroup = try database.prepare("INSERT OR REPLACE INTO grp(number, row) VALUES(?1, ?2)")
         dropGroup = try database.prepare("DELETE FROM grp WHERE number = ?1")
         putSilence = try database.prepare(

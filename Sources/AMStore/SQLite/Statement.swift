@@ -63,6 +63,15 @@ final class Statement {
     /// Runs a statement that returns no rows.
     func run() throws(SQLiteFailure) { try finish(runBorrowing()) }
 
+    /// Runs it with an encoded row as one of its values.
+    func run(borrowing row: RowWriter, at index: CInt) throws(SQLiteFailure) {
+        let code = row.read { bytes in
+            borrow(index, bytes)
+            return runBorrowing()
+        }
+        try finish(code)
+    }
+
     /// Resets the statement before its end was reached.
     func reset() { sqlite3_reset(handle) }
 

@@ -25,8 +25,6 @@ final class WriterLoop {
     private static let quiet = GoDuration(nanoseconds: 20_000_000)
     /// The most attempts to write a whole state while another process removes the folder.
     private static let mostAttempts = 10
-    /// The number of due upkeep steps after which one runs between commits even without a pause.
-    private static let overdue = 64
 
     init(
         _ journal: SQLiteJournal, _ shared: ConditionLock<JournalWriter.State>, _ checkpointer: Checkpointer,
@@ -114,7 +112,7 @@ final class WriterLoop {
         betweenCommits {
             journal.keepReserve()
             keepLogShort()
-            if journal.isHealthy, journal.upkeepsDue > Self.overdue { upkeep() }
+            if journal.isUpkeepOverdue { upkeep() }
         }
     }
 

@@ -1,11 +1,10 @@
 import AMCore
 
-/// Encodes a record of the table `refresh`: new times of alerts of one partition.
+/// Reads a record of the table `refresh`, which formats 1 to 4 had: new times of alerts of one partition.
 /// Shape: a kind, then entries up to the end of the record: slot (difference from the previous one), in a
 /// folded record the age of the entry (the record's sequence number minus the entry's), times.
-struct RefreshRowCodec {
-    /// The number of slots of a partition, a power of two. It is small enough that a fold takes a few
-    /// milliseconds.
+enum RefreshRowCodec {
+    /// The number of slots of a partition, a power of two.
     static let partitionShift: UInt32 = 12
     static let partitionSlots = 1 << Int(partitionShift)
     /// The lower bits of a record's id, which hold its sequence number; the upper ones hold the partition.
@@ -24,25 +23,6 @@ struct RefreshRowCodec {
 
     static func id(partition: UInt32, sequence: Int64) -> Int64 {
         Int64(partition) << sequenceBits | sequence & sequenceMask
-    }
-
-    private var row = RowWriter()
-    private var times = TimesRowCodec()
-    private var lastSlot: UInt32 = 0
-
-    init(_ kind: Kind) { row.byte(kind.rawValue) }
-
-    mutating func add(slot: UInt32, age: Int64? = nil, _ new: AlertTimes) {
-        row.signed(Int64(slot) - Int64(lastSlot))
-        lastSlot = slot
-        if let age { row.number(UInt64(bitPattern: age)) }
-        times.write(new, to: &row)
-    }
-
-    /// The record with its checksum.
-    consuming func sealed(id: Int64) -> RowWriter {
-        row.seal(RowSum(UInt64(bitPattern: id)))
-        return row
     }
 
     struct Entry: Equatable {

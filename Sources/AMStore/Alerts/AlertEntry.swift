@@ -1,0 +1,71 @@
+import AMCore
+import AMText
+
+/// One change of one alert in a record. Its bytes belong to the record, or to the change that is written.
+struct AlertEntry {
+    enum Kind: UInt64 {
+        /// An alert with all that is known of it. It replaces what the slot held.
+        case whole
+        case times
+        /// New times, and a `DetailsPatch`.
+        case details
+        case groups
+        case drop
+
+        var hasTimes: Bool { self == .whole || self == .times || self == .details }
+        var hasGroups: Bool { self == .whole || self == .groups }
+        var hasBytes: Bool { self == .whole || self == .details }
+    }
+
+    var kind: Kind
+    var slot: UInt32
+    var times = AlertTimes(startsAt: .zero, endsAt: .zero, updatedAt: .zero)
+    /// Shape: each number as its difference from the previous one.
+    var groups = UnsafeRawBufferPointer(start: nil, count: 0)
+    /// The body of a whole alert, or the patch of its details.
+    var bytes = UnsafeRawBufferPointer(start: nil, count: 0)
+
+    static func write(groups numbers: [UInt64], to row: inout RowWriter) {
+        var last: UInt64 = 0
+        for number in numbers {
+            row.signed(Int64(bitPattern: number &- last))
+            last = number
+        }
+    }
+
+    /// The numbers of the groups in the rest of a row; nil: it is damaged.
+    static func groups(in row: inout RowReader) -> [UInt64]? {
+        var numbers: [UInt64] = []
+        var last: UInt64 = 0
+        while row.hasMore {
+            last &+= UInt64(bitPattern: row.signed())
+            numbers.append(last)
+        }
+        return row.isWhole ? numbers : nil
+    }
+
+    /// Where the details of a body begin; nil: the bytes are no body. This is checked when a body is read
+    /// from disk; all later code relies on it.
+    static func detailsOffset(ofBody bytes: UnsafeRawBufferPointer) -> Int? {
+        var row = RowReader(bytes)
+        guard isList(&row, allowsEmptyValues: false) else { return nil }
+        let offset = row.position
+        guard isList(&row, allowsEmptyValues: true) else { return nil }
+        _ = row.piece()
+        return row.isWhole ? offset : nil
+    }
+
+    /// Whether a list of names and values follows, sorted by name and without duplicates.
+    private static func isList(_ row: inout RowReader, allowsEmptyValues: Bool) -> Bool {
+        let count = row.count(ofSize: 2)
+        var last = UnsafeRawBufferPointer(start: nil, count: 0)
+        for index in 0..<count {
+            let name = row.piece()
+            let value = row.piece()
+            if index > 0, !last.lexicographicallyPrecedes(name) { return false }
+            if !allowsEmptyValues, value.isEmpty { return false }
+            last = name
+        }
+        return true
+    }
+}

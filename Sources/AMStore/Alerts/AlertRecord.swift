@@ -1,0 +1,100 @@
+import AMCore
+
+/// Changes of alerts in their order, before they are packed. A record is read without any other.
+///
+/// Shape: for each entry one number with its kind and the difference of its slot from the previous one; then
+/// its times, groups and bytes, as far as the kind has them.
+struct AlertRecord {
+    /// What a record holds.
+    struct Tally {
+        var alerts = 0
+        /// The size of the entries of these whole alerts, and of all entries. Unit: bytes before packing.
+        var alertBytes = 0
+        var bytes = 0
+        /// The number of all other entries, and of the drops among them.
+        var changes = 0
+        var drops = 0
+
+        mutating func count(_ kind: AlertEntry.Kind, bytes size: Int) {
+            bytes += size
+            if kind == .whole { (alerts, alertBytes) = (alerts + 1, alertBytes + size) } else { changes += 1 }
+            if kind == .drop { drops += 1 }
+        }
+    }
+
+    private(set) var row = RowWriter()
+    private(set) var tally = Tally()
+    private var times = TimesRowCodec()
+    private var lastSlot: UInt32 = 0
+
+    /// Limit: the whole alerts in a record.
+    static let mostAlerts = 64
+    private static let kindBits: Int64 = 3
+
+    var isEmpty: Bool { row.count == 0 }
+
+    /// Whether the next entry belongs in another record. This is the most that damage of one record costs.
+    var isFull: Bool { tally.alerts >= Self.mostAlerts || row.count >= 64 << 10 || tally.changes >= 1024 }
+
+    mutating func clear() {
+        row.clear()
+        (tally, times, lastSlot) = (Tally(), TimesRowCodec(), 0)
+    }
+
+    mutating func add(_ entry: AlertEntry) {
+        let start = row.count
+        row.signed((Int64(entry.slot) - Int64(lastSlot)) << Self.kindBits | Int64(entry.kind.rawValue))
+        lastSlot = entry.slot
+        if entry.kind.hasTimes { times.write(entry.times, to: &row) }
+        if entry.kind.hasGroups { row.piece(entry.groups) }
+        if entry.kind.hasBytes { row.piece(entry.bytes) }
+        tally.count(entry.kind, bytes: row.count - start)
+    }
+
+    /// Calls `take` with each entry of a record, until it returns false.
+    /// Returns: nil if the record is damaged or an entry was not taken.
+    static func read<Failure>(
+        _ bytes: UnsafeRawBufferPointer, _ take: (AlertEntry) throws(Failure) -> Bool
+    ) throws(Failure) -> Tally? {
+        var row = RowReader(bytes)
+        var (tally, times, lastSlot) = (Tally(), TimesRowCodec(), UInt32(0))
+        while row.hasMore {
+            let (start, head) = (row.position, row.signed())
+            guard let kind = AlertEntry.Kind(rawValue: UInt64(head & (1 << kindBits - 1))),
+                let slot = UInt32(exactly: Int64(lastSlot) + head >> kindBits)
+            else { return nil }
+            lastSlot = slot
+            var entry = AlertEntry(kind: kind, slot: slot)
+            if kind.hasTimes { entry.times = times.read(from: &row) }
+            if kind.hasGroups { entry.groups = row.piece() }
+            if kind.hasBytes { entry.bytes = row.piece() }
+            guard row.hasMore || row.isWhole, try take(entry) else { return nil }
+            tally.count(kind, bytes: row.position - start)
+        }
+        return tally
+    }
+
+    /// Unpacks the rest of a row and reads it.
+    static func read<Failure>(
+        packed row: RowReader, _ take: (AlertEntry) throws(Failure) -> Bool
+    ) throws(Failure) -> Tally? {
+        var row = row
+        guard let bytes = RecordPacker.unpack(&row) else { return nil }
+        return try bytes.withUnsafeBufferPointer { bytes throws(Failure) in
+            try read(UnsafeRawBufferPointer(bytes), take)
+        }
+    }
+}
+
+extension AlertEntry {
+    /// Calls `body` with the entry of a whole alert. `scratch` holds its groups meanwhile.
+    static func with(_ row: AlertRow, slot: UInt32, scratch: inout RowWriter, _ body: (AlertEntry) -> Void) {
+        scratch.clear()
+        write(groups: row.groups, to: &scratch)
+        scratch.read { groups in
+            row.body.bytes.withUnsafeBytes {
+                body(AlertEntry(kind: .whole, slot: slot, times: row.times, groups: groups, bytes: $0))
+            }
+        }
+    }
+}

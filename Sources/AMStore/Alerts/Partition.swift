@@ -1,0 +1,98 @@
+import AMCore
+
+/// The alerts of neighbouring slots, as the entries that were applied so far leave them.
+struct Partition {
+    /// The number of slots. It is small enough that a fold takes a few milliseconds.
+    static let slots = 1024
+    /// The lower bits of a record's key count the records of its partition; the upper ones are the partition.
+    private static let countBits: Int64 = 24
+
+    static func number(of slot: UInt32) -> UInt32 { slot / UInt32(slots) }
+
+    /// The partition of a record; nil: no record has this key.
+    static func number(ofKey key: Int64) -> UInt32? {
+        UInt32(exactly: key >> countBits).flatMap { $0 <= number(of: .max) ? $0 : nil }
+    }
+
+    /// The keys that the records of a partition may have.
+    static func keys(_ number: UInt32) -> ClosedRange<Int64> {
+        Int64(number) << countBits...(Int64(number) + 1) << countBits - 1
+    }
+
+    let number: UInt32
+    private var rows = [AlertRow?](repeating: nil, count: slots)
+    /// Whether an entry about the slot may be lost, so that later ones may mean another alert.
+    private var isInDoubt = [Bool](repeating: false, count: slots)
+    /// The key that the next record has unless one is lost.
+    private var nextKey: Int64
+    /// Neighbouring alerts often belong to the same groups, and then share the array.
+    private var lastGroups: (bytes: [UInt8], numbers: [UInt64]) = ([], [])
+
+    init(_ number: UInt32) {
+        self.number = number
+        nextKey = Self.keys(number).lowerBound
+    }
+
+    /// Whether the records before this key were all taken.
+    func expects(_ key: Int64) -> Bool { key == nextKey }
+
+    /// Applies a record of the table `record`. Returns: nil if it is damaged.
+    mutating func take(_ bytes: UnsafeRawBufferPointer, key: Int64) -> AlertRecord.Tally? {
+        if !expects(key) { noteLoss() }
+        let row = RowReader(sealed: bytes, RowSum(UInt64(bitPattern: key)))
+        let tally = AlertRecord.read(packed: row) { apply($0) }
+        if tally == nil { noteLoss() }
+        nextKey = key + 1
+        return tally
+    }
+
+    /// Call where entries may be missing.
+    mutating func noteLoss() { isInDoubt = Array(repeating: true, count: Self.slots) }
+
+    /// Does what `JournalContents.apply` does. Returns: false if the entry is damaged.
+    mutating func apply(_ entry: AlertEntry) -> Bool {
+        guard Self.number(of: entry.slot) == number else { return false }
+        let index = Int(entry.slot) % Self.slots
+        switch entry.kind {
+        case .whole:
+            guard let offset = AlertEntry.detailsOffset(ofBody: entry.bytes), let groups = groups(of: entry)
+            else { return false }
+            let body = AlertBody(bytes: Array(entry.bytes)[...], detailsOffset: offset)
+            rows[index] = AlertRow(body: body, times: entry.times, groups: groups)
+            isInDoubt[index] = false
+        case .times, .details:
+            // The times of a successor in the slot would make an alert fire again that has ended.
+            if isInDoubt[index], rows[index]?.times.startsAt != entry.times.startsAt { break }
+            rows[index]?.times = entry.times
+            guard entry.kind == .details, let body = rows[index]?.body else { break }
+            if let patched = DetailsPatch.apply(entry.bytes, to: body) { rows[index]?.body = patched }
+        case .groups:
+            guard let groups = groups(of: entry) else { return false }
+            rows[index]?.groups = groups
+        case .drop: rows[index] = nil
+        }
+        return true
+    }
+
+    private mutating func groups(of entry: AlertEntry) -> [UInt64]? {
+        if entry.groups.elementsEqual(lastGroups.bytes) { return lastGroups.numbers }
+        var row = RowReader(entry.groups)
+        guard let numbers = AlertEntry.groups(in: &row) else { return nil }
+        lastGroups = (Array(entry.groups), numbers)
+        return numbers
+    }
+
+    /// Calls `body` with each alert, by slot.
+    /// Returns: the number of alerts that are left out because a patch has made their body invalid.
+    func forEach(_ body: (UInt32, AlertRow) -> Void) -> Int {
+        var invalid = 0
+        for case (let index, let row?) in rows.enumerated() {
+            guard row.body.bytes.withUnsafeBytes(AlertEntry.detailsOffset) == row.body.detailsOffset else {
+                invalid += 1
+                continue
+            }
+            body(number * UInt32(Self.slots) + UInt32(index), row)
+        }
+        return invalid
+    }
+}

@@ -1,0 +1,139 @@
+import AMText
+
+/// The table `recent`: the records of the latest commits, in rows that each fill a page of the file and are
+/// overwritten in place. So a small commit changes one page, where a new row would change up to five.
+///
+/// When the pages are full, their entries go to the table `record`, and the next round begins at page 0.
+///
+/// Shape of a page: its sequence number, when the node last ran, a text of fragments, padding, checksum. A
+/// fragment is a byte that says whether a record begins and ends in it, and a text.
+struct RecentPages {
+    /// Unit: bytes. SQLite keeps a row of up to 4,061 in one page.
+    private static let size = 4050
+    private static let capacity = 4000
+    private static let fragmentHeader = 3
+    /// The lower bits of a sequence number count the writes of a round; the upper ones count the rounds.
+    private static let writeBits: Int64 = 24
+    private static let begins: UInt8 = 1
+    private static let ends: UInt8 = 2
+
+    /// The number of the last write.
+    private(set) var sequence: Int64 = 0
+    /// The page that is being filled, and what it holds.
+    private(set) var index = 0
+    private var fragments = RowWriter()
+    /// The size of this round's records before packing. Unit: bytes.
+    var unpackedBytes = 0
+    /// The number of alerts that they drop, whose room is not free yet.
+    var drops = 0
+
+    var isEmpty: Bool { index == 0 && fragments.count == 0 }
+
+    /// The most pages that a record adds.
+    static func pages(for record: [UInt8]) -> Int { record.count / (capacity - fragmentHeader) + 1 }
+
+    /// Writes the records of a commit. One that does not fit into the current page begins on the next.
+    mutating func append(
+        _ records: [[UInt8]], aliveAt: Timestamp?, _ put: Statement
+    ) throws(SQLiteFailure) {
+        sequence += 1
+        var isChanged = false
+        for record in records {
+            var rest = record[...]
+            while !rest.isEmpty {
+                if fragments.count > 0, fragments.count + Self.fragmentHeader + rest.count > Self.capacity {
+                    if isChanged { try write(aliveAt, put) }
+                    index += 1
+                    fragments.clear()
+                }
+                let piece = rest.prefix(Self.capacity - Self.fragmentHeader)
+                rest = rest.dropFirst(piece.count)
+                fragments.byte((piece.startIndex == 0 ? Self.begins : 0) | (rest.isEmpty ? Self.ends : 0))
+                piece.withUnsafeBytes { fragments.piece($0) }
+                isChanged = true
+            }
+        }
+        try write(aliveAt, put)
+    }
+
+    /// Begins the next round. Its empty first page makes the others out of date.
+    mutating func startAgain(_ put: Statement) throws(SQLiteFailure) {
+        let round = sequence >> Self.writeBits + 1
+        self = RecentPages()
+        sequence = round << Self.writeBits
+        try write(nil, put)
+    }
+
+    private func write(_ aliveAt: Timestamp?, _ put: Statement) throws(SQLiteFailure) {
+        var page = RowWriter(capacity: Self.size + 16)
+        page.signed(sequence)
+        page.byte(aliveAt == nil ? 0 : 1)
+        if let aliveAt { page.moment(aliveAt) }
+        page.piece(fragments)
+        page.pad(to: Self.size - 4)
+        page.seal(RowSum(UInt64(index)))
+        put.bind(1, Int64(index))
+        try put.run(borrowing: page, at: 2)
+    }
+
+    /// Reads the pages in their order.
+    struct Reader {
+        static let query = "SELECT id, page FROM recent WHERE id >= ?1 ORDER BY id"
+
+        /// The state with which a writer goes on, on a new page.
+        private(set) var pages = RecentPages()
+        /// When the node last ran, by the newer of its row and the pages.
+        private(set) var aliveAt: Timestamp?
+        private let nodeSequence: Int64
+        private var round: Int64
+        private var nextKey: Int64 = 0
+        /// The fragments of a record whose end has not come yet.
+        private var begun: [UInt8]?
+
+        /// Begins with what the row of the node says. It tells the round if the first page is lost.
+        init(sequence: Int64, aliveAt: Timestamp?) {
+            (nodeSequence, round, self.aliveAt) = (sequence, sequence >> writeBits, aliveAt)
+        }
+
+        /// Whether the last record is complete.
+        var isAtEnd: Bool { begun == nil }
+
+        /// Calls `each` with the packed records that end in a page; it returns whether they can be read.
+        /// Returns: false if anything is damaged or missing.
+        mutating func take(
+            _ bytes: UnsafeRawBufferPointer, key: Int64, _ each: (UnsafeRawBufferPointer) -> Bool
+        ) -> Bool {
+            var page = RowReader(sealed: bytes, RowSum(UInt64(bitPattern: key)))
+            let sequence = page.signed()
+            let moment = page.byte() == 0 ? nil : page.moment()
+            var fragments = RowReader(page.piece())
+            guard page.hasMore, (0..<1 << 62).contains(sequence), (0..<1 << 20).contains(key) else {
+                return false
+            }
+            if key == 0 || sequence >> writeBits > round { round = sequence >> writeBits }
+            guard sequence >> writeBits == round else { return true }
+            var isSound = key == nextKey
+            if !isSound { begun = nil }
+            nextKey = key + 1
+            pages.sequence = sequence
+            if fragments.hasMore { pages.index = Int(key) + 1 }
+            if sequence > nodeSequence, let moment { aliveAt = moment }
+            while fragments.hasMore {
+                let (marks, piece) = (fragments.byte(), fragments.piece())
+                if marks & begins != 0 {
+                    isSound = isSound && begun == nil
+                    begun = []
+                }
+                isSound = isSound && begun != nil
+                begun?.append(contentsOf: piece)
+                guard marks & ends != 0, let record = begun.take() else { continue }
+                record.withUnsafeBytes { packed in
+                    var row = RowReader(packed)
+                    pages.unpackedBytes += Int(UInt32(clamping: row.number()))
+                    if !each(packed) { isSound = false }
+                }
+            }
+            return isSound && fragments.isWhole
+        }
+    }
+}

@@ -1,0 +1,102 @@
+import AMCore
+import CSQLite
+
+/// Sorts entries by partition and appends them to the table `record`, within one transaction. After a failure
+/// it ignores all entries, and `finish` throws.
+struct RecordFiler {
+    /// A record that was written.
+    struct Filed {
+        var partition: UInt32
+        var tally: AlertRecord.Tally
+        /// Unit: bytes.
+        var size: Int
+    }
+
+    private let statements: Statements
+    /// The records that have room left, by partition.
+    private var open: [UInt32: AlertRecord] = [:]
+    private var openBytes = 0
+    private var packer = RecordPacker()
+    private var row = RowWriter()
+    private var groups = RowWriter()
+    private var filed: [Filed] = []
+    private(set) var failure: SQLiteFailure?
+
+    /// Limit: the size of all open records. Unit: bytes.
+    private static let mostOpenBytes = 1 << 20
+
+    init(_ statements: Statements) { self.statements = statements }
+
+    mutating func add(_ alert: AlertRow, slot: UInt32) {
+        var scratch = RowWriter()
+        swap(&scratch, &groups)
+        AlertEntry.with(alert, slot: slot, scratch: &scratch) { add($0) }
+        groups = scratch
+    }
+
+    mutating func add(_ entry: AlertEntry) {
+        guard failure == nil else { return }
+        let partition = Partition.number(of: entry.slot)
+        if Self.add(entry, to: &open[partition, default: AlertRecord()], counting: &openBytes) {
+            write(partition)
+        } else if openBytes > Self.mostOpenBytes {
+            writeAll()
+        }
+    }
+
+    /// Returns: whether the record is full.
+    private static func add(_ entry: AlertEntry, to record: inout AlertRecord, counting bytes: inout Int)
+        -> Bool
+    {
+        bytes -= record.row.count
+        record.add(entry)
+        bytes += record.row.count
+        return record.isFull
+    }
+
+    /// Adds the entries of a packed record. Returns: false if it is damaged.
+    mutating func add(packed: UnsafeRawBufferPointer) -> Bool {
+        let tally = AlertRecord.read(packed: RowReader(packed)) { entry in
+            add(entry)
+            return true
+        }
+        return tally != nil
+    }
+
+    /// Writes the open records. Returns: all that were written.
+    mutating func finish() throws(SQLiteFailure) -> [Filed] {
+        writeAll()
+        if let failure { throw failure }
+        return filed
+    }
+
+    private mutating func writeAll() { for partition in open.keys.sorted() { write(partition) } }
+
+    private mutating func write(_ partition: UInt32) {
+        guard let record = open.removeValue(forKey: partition), failure == nil else { return }
+        openBytes -= record.row.count
+        do throws(SQLiteFailure) {
+            let key = try nextKey(partition)
+            row.clear()
+            record.row.read { packer.pack($0, to: &row) }
+            row.seal(RowSum(UInt64(bitPattern: key)))
+            statements.putRecord.bind(1, key)
+            try statements.putRecord.run(borrowing: row, at: 2)
+            filed.append(Filed(partition: partition, tally: record.tally, size: row.count))
+        } catch {
+            failure = error
+        }
+    }
+
+    private func nextKey(_ partition: UInt32) throws(SQLiteFailure) -> Int64 {
+        let (keys, last) = (Partition.keys(partition), statements.lastRecord)
+        last.bind(1, keys.lowerBound)
+        last.bind(2, keys.upperBound)
+        defer { last.reset() }
+        guard try last.step() else { return keys.lowerBound }
+        guard last.integer(0) < keys.upperBound else {
+            throw SQLiteFailure(code: SQLITE_CORRUPT, text: "record \(last.integer(0)) cannot be followed")
+        }
+        return last.integer(0) + 1
+    }
+}

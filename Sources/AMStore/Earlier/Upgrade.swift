@@ -1,0 +1,34 @@
+import AMCore
+import CSQLite
+
+/// Brings a journal of an earlier format to the current one, in one transaction.
+///
+/// Version 2 added the table for the stamps of Alertmanager's state files. Version 5 has alerts in records
+/// instead of rows. Older rows of all other tables stay as they are.
+enum Upgrade {
+    /// Throws: also if an alert is damaged. The file then stays as it is.
+    static func run(_ database: Database, from version: Int64, _ options: JournalOptions)
+        throws(SQLiteFailure)
+    {
+        defer { database.rollBack() }
+        try database.run(
+            """
+            BEGIN IMMEDIATE;
+            CREATE TABLE IF NOT EXISTS files(id INTEGER PRIMARY KEY, row BLOB);
+            \(Schema.tablesOfAlerts)
+            """)
+        var filer = RecordFiler(try Statements(database))
+        var scan = JournalScan(database, options, version: version)
+        try scan.runEarlierAlerts { if case .alert(let slot, let row) = $0 { filer.add(row, slot: slot) } }
+        _ = try filer.finish()
+        if let damage = scan.damage {
+            throw scan.failedRead ?? SQLiteFailure(code: SQLITE_CORRUPT, text: damage)
+        }
+        try database.run(
+            """
+            DROP TABLE alert; DROP TABLE refresh; UPDATE node SET sequence = 0;
+            PRAGMA user_version = \(Schema.version);
+            COMMIT;
+            """)
+    }
+}

@@ -1,0 +1,115 @@
+import AMCore
+import CSQLite
+
+/// Changes of alerts go into the recent pages, from there to the records of their partitions, and are at last
+/// folded into whole alerts.
+extension SQLiteJournal {
+    /// Limit: the size of the recent records before packing, which a start holds in memory. Unit: bytes.
+    private static let mostUnpackedBytes = 2 << 20
+    /// Limit: the drops that wait in the recent pages.
+    private static let mostDrops = Partition.slots / 2
+
+    /// Adds an entry to the commit. Call `closeFullRecord` after it.
+    func hold(_ entry: AlertEntry) {
+        if pending.filer == nil { pending.open.add(entry) } else { pending.filer?.add(entry) }
+    }
+
+    func closeFullRecord() throws(SQLiteFailure) {
+        if let failure = pending.filer?.failure { throw failure }
+        guard pending.open.isFull else { return }
+        pending.closeRecord()
+        if !fitsRecentPages { try passRecentPages() }
+    }
+
+    /// Whether the commit goes into the recent pages. A large one would only be written once more.
+    private var fitsRecentPages: Bool {
+        pending.pages <= max(options.recentPages / 4, 1)
+            && state.recent.index + pending.pages < options.recentPages
+            && state.recent.unpackedBytes + pending.unpackedBytes <= Self.mostUnpackedBytes
+            && state.recent.drops + pending.drops < Self.mostDrops
+    }
+
+    /// Writes what the commit held back. Must be the last step of a transaction.
+    func flush() throws(SQLiteFailure) {
+        pending.closeRecord()
+        if !pending.records.isEmpty, !fitsRecentPages { try passRecentPages() }
+        if let filed = try pending.filer?.finish() {
+            for record in filed { ledger.note(record) }
+            mayHaveFreedPages = true
+        } else if !pending.records.isEmpty {
+            try state.recent.append(pending.records, aliveAt: state.aliveAt, statements.putRecent)
+            state.recent.unpackedBytes += pending.unpackedBytes
+            state.recent.drops += pending.drops
+            // The page says when the node last ran, which saves the page of its row.
+            state.isNodeStale = false
+        }
+        pending.clear()
+        guard state.isNodeStale else { return }
+        scratch.clear()
+        if let alive = state.aliveAt { scratch.moment(alive) }
+        statements.putNode.bind(1, state.recent.sequence)
+        try statements.putNode.run(borrowing: scratch, at: 2)
+        state.isNodeStale = false
+    }
+
+    /// Empties the recent pages into the partitions, where the entries of this commit follow them.
+    private func passRecentPages() throws(SQLiteFailure) {
+        var filer = RecordFiler(statements)
+        if !state.recent.isEmpty {
+            let found = try readRecentPages(sequence: state.recent.sequence) { filer.add(packed: $0) }
+            guard found.pages.sequence == state.recent.sequence else {
+                throw SQLiteFailure(code: SQLITE_CORRUPT, text: "the last recent page cannot be read")
+            }
+            try state.recent.startAgain(statements.putRecent)
+            state.isNodeStale = true
+        }
+        for record in pending.records {
+            let isRead = record.withUnsafeBytes { filer.add(packed: $0) }
+            precondition(isRead, "a record is read as it was written")
+        }
+        pending.clear()
+        pending.filer = filer
+    }
+
+    /// Calls `each` with the packed records of the recent pages.
+    /// Throws: also if one is damaged.
+    func readRecentPages(
+        sequence: Int64, _ each: (UnsafeRawBufferPointer) -> Bool
+    ) throws(SQLiteFailure) -> RecentPages.Reader {
+        var reader = RecentPages.Reader(sequence: sequence, aliveAt: state.aliveAt)
+        let rows = try database.prepare(RecentPages.Reader.query)
+        rows.bind(1, 0)
+        while try rows.step() {
+            guard reader.take(rows.bytes(1), key: rows.integer(0), each) else {
+                throw SQLiteFailure(
+                    code: SQLITE_CORRUPT, text: "recent page \(rows.integer(0)) cannot be read")
+            }
+        }
+        return reader
+    }
+
+    /// Replaces the records of a partition with the alerts that they leave. This is a transaction of its own
+    /// and takes a few milliseconds.
+    func fold(_ number: UInt32) throws(JournalFailure) {
+        try transact { () throws(SQLiteFailure) in
+            var partition = Partition(number)
+            let keys = Partition.keys(number)
+            let range = "FROM record WHERE id BETWEEN \(keys.lowerBound) AND \(keys.upperBound)"
+            let records = try self.database.prepare("SELECT id, entries \(range) ORDER BY id")
+            while try records.step() {
+                let key = records.integer(0)
+                guard keys.contains(key), partition.expects(key),
+                    partition.take(records.bytes(1), key: key) != nil
+                else { throw SQLiteFailure(code: SQLITE_CORRUPT, text: "record \(key) cannot be read") }
+            }
+            try self.database.run("DELETE \(range)")
+            var filer = RecordFiler(self.statements)
+            guard partition.forEach({ filer.add($1, slot: $0) }) == 0 else {
+                throw SQLiteFailure(
+                    code: SQLITE_CORRUPT, text: "an alert of partition \(number) cannot be read")
+            }
+            for record in try filer.finish() { self.ledger.note(record) }
+            self.mayHaveFreedPages = true
+        }
+    }
+}
