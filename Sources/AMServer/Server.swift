@@ -10,6 +10,7 @@ import AMWeb
 final class Server: Sendable {
     private let services: Services
     private let engine: RunningEngine
+    private let ackChannels: AckChannels
     private let reloader: Reloader
     private let handler: RequestHandler
     private let web: HTTPServer
@@ -49,7 +50,9 @@ final class Server: Sendable {
 
         // Then the engine, which notifies from here on.
         let engine = RunningEngine(services, inbox, journal, cluster, file, configuration)
+        let ackChannels = AckChannels(engine)
         let reloader = Reloader { users in
+            defer { ackChannels.update() }
             interface.reload(log: log)
             return engine.reload(by: users, after: access.reload)
         }
@@ -61,6 +64,7 @@ final class Server: Sendable {
         let handler = RequestHandler(app, accessControl, services, engine, reloader)
         web = HTTPServer(configuration: listener, handler: { handler.handle($0, $1) })
         (self.services, self.engine, self.reloader, self.handler) = (services, engine, reloader, handler)
+        self.ackChannels = ackChannels
         services.prepare()
         do throws(HTTPServerError) {
             addresses = try web.start()
@@ -69,6 +73,7 @@ final class Server: Sendable {
             throw StartFailure(listening: error, options)
         }
         for line in accessControl.startLines(addresses: addresses) { log(line) }
+        ackChannels.update()
     }
 
     /// Reloads the configuration in the background, one reload after the other.
@@ -77,6 +82,8 @@ final class Server: Sendable {
     /// Stops everything in order. Returns when all is written and closed.
     func stop() {
         services.log(LogLine(.info, "Shutting down gracefully"))
+        // First, so that the services send the presses to other nodes.
+        ackChannels.stop()
         web.stop(deadlineMilliseconds: Self.drainMilliseconds)
         handler.stop()
         Self.stop(engine, services)

@@ -37,7 +37,7 @@ struct BannedWord: Sendable {
             name: "Tasks",
             instead: "an effect that the engine returns; only the senders of requests start tasks",
             except: [
-                "Sources/AMServer/Delivery/NotificationSender.swift",
+                "Sources/AMServer/Buttons/", "Sources/AMServer/Delivery/NotificationSender.swift",
                 "Sources/AMServer/Events/WebhookEventOutput.swift", "Sources/amtool/Main.swift", "Tests/",
             ]
         ) { $0.rest.hasPrefix(".start") || $0.rest.hasPrefix(".wait") },

@@ -5,12 +5,11 @@ import NIOCore
 import NIOPosix
 import NIOSSL
 
-/// Error texts of connections with mail servers, as Go writes them.
+/// Error texts of connections with mail servers and other streams, as Go writes them.
 enum MailFailures {
     /// Why no connection was established. Source: Go net.OpError, net.DNSError.
-    static func connecting(_ error: any Error, to server: MailServer) -> TransportFailure {
-        let host = server.host.contains(":") ? "[\(server.host)]" : server.host
-        let place = "\(host):\(server.port)"
+    static func connecting(_ error: any Error, host: String, port: String) -> TransportFailure {
+        let place = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
         switch error {
         case let error as NIOConnectionError:
             if let attempt = error.connectionErrors.last {
@@ -18,7 +17,7 @@ enum MailFailures {
                 let inner = cause(attempt.error)
                 return TransportFailure(inner.kind, "dial tcp \(address): \(inner.text)")
             }
-            return TransportFailure(.connection, "dial tcp: lookup \(server.host): no such host")
+            return TransportFailure(.connection, "dial tcp: lookup \(host): no such host")
         case ChannelError.connectTimeout:
             return TransportFailure(.timeout, "dial tcp \(place): i/o timeout")
         default:

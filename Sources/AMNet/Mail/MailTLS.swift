@@ -1,5 +1,4 @@
 import AMBytes
-import AMHTTPClient
 import NIOCore
 
 /// The TLS settings of a connection with a mail server.
@@ -8,11 +7,8 @@ struct MailTLS: Sendable {
     /// The name or address that the certificate must have.
     private let name: String
 
-    /// Throws: settings that cannot be used, in Alertmanager's words.
-    init(
-        _ server: MailServer, material: TLSMaterial, roots: SystemRoots
-    ) throws(TransportFailure) {
-        context = try ClientTLSContext(server.tls, material: material, roots: roots)
+    init(_ server: MailServer, _ context: ClientTLSContext) {
+        self.context = context
         name = server.tls.serverName.isEmpty ? server.host : server.tls.serverName
     }
 

@@ -1,5 +1,5 @@
 import AMConfig
-import AMCore
+package import AMCore
 import AMText
 
 /// The keys of an entry whose messages can have a button that acknowledges.
@@ -27,12 +27,11 @@ struct AckButtonKeys: Sendable {
 }
 
 extension Notification {
-    /// The token for the button of this message; nil: it gets none, because its entry has no `ack_button` or
-    /// nothing fires that is not acknowledged.
-    var buttonToken: String? {
-        guard integration.ackDuration != nil, !ackToken.isEmpty,
-            alerts.contains(where: { !$0.isResolved && $0.acknowledgedBy.isEmpty })
-        else { return nil }
-        return ackToken
+    /// Whether its entry has `ack_button`, and something fires that is not acknowledged.
+    package var hasButton: Bool {
+        integration.ackDuration != nil && alerts.contains { !$0.isResolved && $0.acknowledgedBy.isEmpty }
     }
+
+    /// The token for the button of this message; nil: it gets none.
+    var buttonToken: String? { hasButton && !ackToken.isEmpty ? ackToken : nil }
 }

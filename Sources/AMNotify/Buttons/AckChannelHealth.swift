@@ -7,10 +7,10 @@ package struct AckChannelHealth: Sendable {
     /// The status names a channel that has been broken for so long.
     package static let patience = GoDuration.minutes(1)
     /// Limit: the text of a failure. Unit: Unicode scalars.
-    private static let longestCause = 300
+    package static let longestCause = 300
 
     private var brokenSince: SteadyTime?
-    private var nextPause = GoDuration.seconds(1)
+    private var pause = GrowingPause()
     /// The last failure; empty: it works.
     package private(set) var cause = ""
 
@@ -30,8 +30,7 @@ package struct AckChannelHealth: Sendable {
     {
         brokenSince = brokenSince ?? now
         self.cause = VisibleText.line(Truncate.runes(cause, Self.longestCause).text)
-        defer { nextPause = min(nextPause * 2, Self.longestPause) }
-        return max(nextPause, min(retryAfter, DeliveryAttempt.longestPause))
+        return pause.next(atLeast: retryAfter)
     }
 
     /// The sentence for the status; nil: there is nothing to say yet.
@@ -39,5 +38,16 @@ package struct AckChannelHealth: Sendable {
     package func warning(about name: String, at now: SteadyTime) -> String? {
         guard let brokenSince, now - brokenSince >= Self.patience else { return nil }
         return "the buttons of \(name) do not reach this node: \(cause)"
+    }
+}
+
+/// The pauses after failures in a row: a second, and then twice the last.
+struct GrowingPause: Sendable {
+    private var coming = GoDuration.seconds(1)
+
+    /// - Parameter asked: The pause that the service has asked for.
+    mutating func next(atLeast asked: GoDuration) -> GoDuration {
+        defer { coming = min(coming * 2, AckChannelHealth.longestPause) }
+        return max(coming, min(asked, DeliveryAttempt.longestPause))
     }
 }

@@ -15,6 +15,8 @@ package final class LoadedConfiguration: Sendable {
     package let statusWarnings: [String]
     /// Where spans are sent; nil: tracing is off.
     package let collector: TraceCollector?
+    /// Where the presses of buttons in Slack and Telegram come from.
+    package let ackSources: AckSources
     private let integrations: [IntegrationID: any Integration]
     private let labels: RouteLabels
     private let redactor: SecretRedactor
@@ -42,6 +44,7 @@ package final class LoadedConfiguration: Sendable {
         redactor = SecretRedactor(tracesOf: configuration.secrets)
         let wanted = receivers ?? Set(configuration.usedReceivers)
         var integrations: [IntegrationID: any Integration] = [:]
+        var ackSources = AckSources()
         for (position, receiver) in configuration.receivers.enumerated() where wanted.contains(receiver.name)
         {
             do throws(ConfigError) {
@@ -49,6 +52,7 @@ package final class LoadedConfiguration: Sendable {
                     let (kind, index) = (ready.reference.kind, ready.reference.index)
                     let id = IntegrationID(receiver: receiver.name, kind: kind, index: index)
                     integrations[id] = ready.integration
+                    ackSources.add(ready.integration, as: id)
                 }
             } catch {
                 let place = configuration.places.place(of: ConfigPath().key("receivers").index(position))
@@ -57,6 +61,7 @@ package final class LoadedConfiguration: Sendable {
             }
         }
         self.integrations = integrations
+        self.ackSources = ackSources
     }
 
     /// Why the integrations of a receiver could not be created.

@@ -138,7 +138,7 @@ extension SecretRedactor {
 
 extension HTTPClientOptions {
     /// The secrets that the client adds to requests: those given in place, and the files of the others.
-    fileprivate var carriedSecrets: (texts: [String], files: [String]) {
+    var carriedSecrets: (texts: [String], files: [String]) {
         var secrets = (headers + proxyConnectHeaders).flatMap(\.values).filter(\.isInFile)
         var texts: [String] = []
         switch authorization {

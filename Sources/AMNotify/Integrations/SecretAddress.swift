@@ -12,6 +12,9 @@ enum SecretAddress: Sendable {
         self = url.map { .url($0.text) } ?? .file(file)
     }
 
+    /// The token in the configuration wins over the file.
+    init(_ token: Secret, file: String) { self = token.isEmpty ? .file(file) : .url(token.revealed) }
+
     /// The URL or the path, as the configuration has it.
     var written: String {
         switch self {

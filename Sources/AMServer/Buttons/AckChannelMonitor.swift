@@ -51,6 +51,7 @@ final class AckChannelMonitor: Sendable {
     /// Logs the failure, unless it repeats the last one.
     /// - Parameter cause: Shape: without secrets.
     /// Returns: the pause before the next attempt.
+    @discardableResult
     func failed(_ handle: Handle, _ cause: String, retryAfter: GoDuration = .zero) -> GoDuration {
         let now = SystemClock.steady()
         let (pause, line) = state.withLock { state -> (GoDuration, LogLine?) in

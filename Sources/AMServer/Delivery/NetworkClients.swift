@@ -10,12 +10,15 @@ import AMWeb
 struct NetworkClients: Sendable {
     let http: HTTPClient
     let mail: MailClient
+    /// They end with the mail client.
+    let sockets: WebSocketClient
 
     /// Clients that use the proxies and certificate authorities that the environment names, and no more
     /// descriptors than the budget gives them.
     init(environment: [String: String], budget: DescriptorBudget = .current()) {
         http = HTTPClient(limits: budget.clientLimits, environment: environment)
         mail = MailClient(environment: environment, connections: budget.mails, files: http.files)
+        sockets = WebSocketClient(beside: mail, environment: environment)
     }
 
     /// Returns when both have opened the descriptors that they need. Later there may be none left.

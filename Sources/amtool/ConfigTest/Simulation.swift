@@ -55,6 +55,8 @@ struct Simulation {
     private var beats: BeatSchedule
     /// Shape: by start, the last one first.
     private var silences: [TestSuite.Silence]
+    /// Shape: by time, the last one first.
+    private var presses: [TestSuite.Press]
     private var delivered: [DeliveryOutcome] = []
     private var outcome = Outcome()
     private var places: [UInt64: SourceLocation] = [:]
@@ -89,6 +91,7 @@ struct Simulation {
         silences = test.silences.enumerated().sorted {
             ($0.element.window.from, $0.offset) > ($1.element.window.from, $1.offset)
         }.map(\.element)
+        presses = test.presses.sorted { $0.at < $1.at }.reversed()
         senders = test.alerts.map { alert in
             Sender(alert: alert, nextAt: alert.posts.first?.at ?? alert.fires.first?.from)
         }
@@ -107,6 +110,7 @@ struct Simulation {
             inputs += beats.take(until: next).map { .beat($0, request(for: test.place)) }
             inputs.append(.wake)
             await turn(inputs)
+            await pressButtons()
         }
         return outcome
     }
@@ -119,6 +123,7 @@ struct Simulation {
         }
         note(silences.last?.window.from)
         note(posts.next)
+        note(presses.last?.at)
         note(beats.next)
         return next
     }
@@ -174,6 +179,18 @@ extension Simulation {
             }
         }
         return inputs
+    }
+
+    private mutating func pressButtons() async {
+        while let press = presses.last, press.at <= now.wall {
+            presses.removeLast()
+            do throws(SourceError) {
+                let draft = try press.draft(after: outcome.notified, in: value.view())
+                await turn([.setSilence(draft, request(for: press.place))])
+            } catch {
+                outcome.refusals.append(error)
+            }
+        }
     }
 
     private mutating func dueAlerts() -> [Input] {

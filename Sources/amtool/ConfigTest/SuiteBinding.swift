@@ -26,10 +26,16 @@ struct SuiteBinding {
             let named = test.ignored + test.outages.map(\.receiver)
             for one in named { _ = check(one) }
             var listed: Set<TestSuite.Named> = []
-            for one in named + test.expected.map(\.receiver) where listed.insert(one).inserted {
+            for one in named + test.expected.map(\.receiver) + test.presses.map(\.receiver)
+            where listed.insert(one).inserted {
                 guard let members = settings.rotation(named: one.text)?.members else { continue }
                 let text = "\(one.text) is an on-call receiver; notifications go to its members: "
                 problems.append(SourceError(one.place, text + members.joined(separator: ", ")))
+            }
+            for press in test.presses {
+                if let receiver = check(press.receiver), let named = press.integration {
+                    check(named, of: receiver)
+                }
             }
             // With `every`, one expectation of the file occurs many times.
             var seen: Set<SourceLocation> = []

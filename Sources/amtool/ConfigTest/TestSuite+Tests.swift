@@ -5,7 +5,8 @@ import AMText
 // Parsing of tests.
 extension TestSuite.Test {
     private static let keys = [
-        "name", "start", "until", "alerts", "silences", "acks", "overrides", "outages", "beats", "ignore",
+        "name", "start", "until", "alerts", "silences", "acks", "presses", "overrides", "outages", "beats",
+        "ignore",
         "expect",
     ]
     /// How long a test without `until` continues after the last time in it.
@@ -52,6 +53,9 @@ extension TestSuite.Test {
                 test.silences.append(silence)
             }
         }
+        for node in reader.list(keys["presses"]) {
+            if let press = TestSuite.Press.read(node, clock, &reader) { test.presses.append(press) }
+        }
         for node in reader.list(keys["outages"]) {
             test.outages += TestSuite.Outage.read(node, clock, &reader)
         }
@@ -74,6 +78,7 @@ extension TestSuite.Test {
             for post in alert.posts { last = max(last, max(post.at, post.endsAt ?? post.at)) }
         }
         for silence in silences { last = max(last, silence.window.to) }
+        for press in presses { last = max(last, press.at) }
         for outage in outages { last = max(last, outage.window.to) }
         for time in beats.flatMap({ $0.times ?? [] }) { last = max(last, time) }
         for expected in expected { last = max(last, expected.window.to) }

@@ -34,6 +34,7 @@ struct TestSuite: Sendable {
         var ignored: [Named]
         var expected: [Expectation]
         var outages: [Outage] = []
+        var presses: [Press] = []
         var beats: [Beats] = []
     }
 

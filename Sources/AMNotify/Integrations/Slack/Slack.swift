@@ -9,12 +9,13 @@ internal import AMText
 /// If the status is 2xx, the body says whether the message was accepted. The URL of an incoming webhook is a
 /// secret.
 /// Source: notify/slack/slack.go.
-package struct Slack: Integration {
+package struct Slack: ButtonIntegration {
     let address: SecretAddress
     let client: HTTPClientOptions
     let updatesMessage: Bool
     let timeout: GoDuration
     let layout: SlackLayout
+    let ackSource: AckSource?
 
     /// The keys under which the notification log identifies a message.
     private static let timestampKey = "threadTs"
@@ -28,6 +29,12 @@ package struct Slack: Integration {
         updatesMessage = section.updatesMessage
         timeout = section.timeout
         layout = SlackLayout(section, resources)
+        if section.button.isOn, let url = section.appURL {
+            let token = SecretAddress(section.socketToken, file: section.socketTokenFile)
+            ackSource = AckSource(channel: .slack, url: url.text, client: client, token: token)
+        } else {
+            ackSource = nil
+        }
     }
 
     package func deliver(

@@ -90,7 +90,8 @@ struct SlackLayout: Sendable {
         body.textIfAny("icon_url", rendering.optional(iconURL, "icon_url"))
         body.boolIfTrue("link_names", linksNames)
         body.textIfAny("text", rendering.message(messageText, "message_text"))
-        body.objects("attachments", [attachment])
+        let button = rendering.notification.buttonToken.map { [SlackButton.attachment(token: $0)] }
+        body.objects("attachments", [attachment] + (button ?? []))
         return (channel, body.body())
     }
 

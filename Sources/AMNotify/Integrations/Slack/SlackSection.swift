@@ -65,6 +65,13 @@ package struct SlackSection: Sendable {
     package var updatesMessage = false
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
+    var button = AckButtonKeys()
+    /// The app-level token with which presses of the [button](paging.md#slack) are received. Required with
+    /// `ack_button`. Default: `slack_socket_token` of `global`.
+    package var socketToken = Secret()
+    /// A file that contains the app-level token. It is read every 10 seconds. Default:
+    /// `slack_socket_token_file` of `global`.
+    package var socketTokenFile = ""
 
     private init() {}
 }
@@ -93,7 +100,8 @@ extension SlackSection: IntegrationSection {
 
     /// Source: config/notifiers.go SlackConfig.
     package static let section = Section(
-        "config.plain", zero: SlackSection(), defaults: .standard, fields: access + texts
+        "config.plain", zero: SlackSection(), defaults: .standard,
+        fields: access + texts + AckButtonKeys.fields.map { Field($0, in: \.button) } + socket
     ) { (slack, _) throws(ConfigError) in
         try slack.check()
     }
@@ -137,12 +145,24 @@ extension SlackSection: IntegrationSection {
         Field("timeout", \.timeout, .goDuration, print: .always),
     ]
 
+    private static let socket: [Field<SlackSection>] = [
+        Field("socket_token", \.socketToken, .secret).own(),
+        Field("socket_token_file", \.socketTokenFile, .string).own(),
+    ]
+
     /// The only URL whose messages can be updated.
     private static let updatableURL = "https://slack.com/api/chat.postMessage"
 
     private var hasToken: Bool { !appToken.isEmpty || !appTokenFile.isEmpty }
 
+    private var socketKey: SecretKey { SecretKey("socket_token", socketToken, file: socketTokenFile) }
+
+    package var ackDuration: GoDuration? { button.ackDuration }
+
     private func check() throws(ConfigError) {
+        try button.check()
+        try socketKey.check()
+        if socketKey.isSet, !button.isOn { throw ConfigError("socket_token needs ack_button: true") }
         try KeyConflict.unlessAtMostOne([apiURL != nil, !apiURLFile.isEmpty], "api_url & api_url_file")
         try KeyConflict.unlessAtMostOne(
             [!appToken.isEmpty, !appTokenFile.isEmpty], "app_token & app_token_file")
@@ -176,6 +196,12 @@ extension SlackSection: IntegrationSection {
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         appURL = appURL ?? global[Global.appURL]
         guard let appURL else { throw ConfigError("no global Slack App URL set") }
+        if button.isOn, !socketKey.isSet {
+            (socketToken, socketTokenFile) = (global[Global.socketToken], global[Global.socketTokenFile])
+            guard socketKey.isSet else {
+                throw ConfigError("ack_button needs socket_token or socket_token_file, the app-level token")
+            }
+        }
         // An entry with other authorization does not inherit the token of `global`.
         if !hasToken && http?.authorization == nil && apiURL == nil {
             appToken = global[Global.appToken]
@@ -216,8 +242,11 @@ private enum Global {
     static let appTokenFile = GlobalKey("slack_app_token_file", .string)
     static let appURL = GlobalKey(
         "slack_app_url", .url, default: WebURL(known: "https://slack.com/api/chat.postMessage"))
+    static let socketToken = GlobalKey("slack_socket_token", .secret)
+    static let socketTokenFile = GlobalKey("slack_socket_token_file", .string)
 
     static let fields = [
         Field(apiURL), Field(apiURLFile), Field(appToken), Field(appTokenFile), Field(appURL),
+        Field(socketToken).own(), Field(socketTokenFile).own(),
     ]
 }

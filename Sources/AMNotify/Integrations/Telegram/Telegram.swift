@@ -8,7 +8,7 @@ internal import AMText
 /// The body of the response decides, not its status. Every error of sending is retried. A message whose
 /// markup Telegram refuses is sent without markup. If the chat was migrated, the message goes to the new
 /// one.
-package struct Telegram: Integration {
+package struct Telegram: ButtonIntegration {
     private let apiURL: String
     private let client: HTTPClientOptions
     private let token: SecretAddress
@@ -17,6 +17,7 @@ package struct Telegram: Integration {
     private let message: MessageTemplate
     private let isSilent: Bool
     private let parseMode: String
+    let ackSource: AckSource?
 
     /// The ID of the chat, or the file that contains it.
     private enum Chat: Sendable {
@@ -29,13 +30,16 @@ package struct Telegram: Integration {
         guard let url = section.apiURL else { throw ConfigError("telegram_configs: there is no api_url") }
         apiURL = url.text
         client = try HTTPClientOptions(section.http ?? .standard, resources.files)
-        token = section.botToken.isEmpty ? .file(section.botTokenFile) : .url(section.botToken.revealed)
+        token = SecretAddress(section.botToken, file: section.botTokenFile)
         chat = section.chatIDFile.isEmpty ? .number(section.chatID) : .file(section.chatIDFile)
         threadID = section.messageThreadID
         message =
             section.parseMode == "HTML" ? resources.html(section.message) : resources.text(section.message)
         isSilent = section.disableNotifications
         parseMode = section.parseMode
+        ackSource =
+            section.button.isOn
+            ? AckSource(channel: .telegram, url: apiURL, client: client, token: token) : nil
     }
 
     /// Source: notify/telegram/telegram.go.
@@ -120,6 +124,9 @@ package struct Telegram: Integration {
         body.text("disable_web_page_preview", "true")
         if threadID != 0 { body.text("message_thread_id", String(threadID)) }
         body.textIfAny("parse_mode", text.parseMode)
+        if let token = notification.buttonToken {
+            body.value("reply_markup", TelegramPoll.keyboard(token: token))
+        }
         body.text("text", text.text)
         return body.body()
     }

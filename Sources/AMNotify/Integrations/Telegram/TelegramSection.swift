@@ -1,4 +1,5 @@
 package import AMConfig
+package import AMText
 
 /// An entry of `telegram_configs`: a bot sends alerts to a chat.
 package struct TelegramSection: Sendable {
@@ -25,6 +26,7 @@ package struct TelegramSection: Sendable {
     package var disableNotifications = false
     /// The markup of the message: `HTML`, `Markdown`, `MarkdownV2`, or empty for plain text.
     package var parseMode = ""
+    var button = AckButtonKeys()
 
     private init() {}
 }
@@ -57,12 +59,15 @@ extension TelegramSection: IntegrationSection {
             Field("message", \.message, .template).executed { $0.parseMode == "HTML" ? .html : .text },
             Field("disable_notifications", \.disableNotifications, .bool),
             Field("parse_mode", \.parseMode, .string),
-        ]
+        ] + AckButtonKeys.fields.map { Field($0, in: \.button) }
     ) { (telegram, _) throws(ConfigError) in
         try telegram.check()
     }
 
+    package var ackDuration: GoDuration? { button.ackDuration }
+
     private func check() throws(ConfigError) {
+        try button.check()
         if !botToken.isEmpty && !botTokenFile.isEmpty {
             throw ConfigError("at most one of bot_token & bot_token_file must be configured")
         }

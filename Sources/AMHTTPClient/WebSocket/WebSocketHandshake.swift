@@ -1,0 +1,186 @@
+package import AMBytes
+
+/// All that happens on a new connection until it carries WebSocket frames: the tunnel through a proxy, TLS
+/// and the upgrade. It does no I/O.
+/// Source: RFC 6455 §4.1, RFC 9110 §9.3.6, RFC 1928, RFC 1929.
+package struct WebSocketHandshake: Sendable {
+    package enum Step: Sendable, Equatable {
+        /// Encrypt what follows. The certificate must be for this host.
+        case encrypt(host: String, isProxy: Bool)
+        case send([UInt8])
+        /// The handshake is over, and these bytes begin the frames.
+        case open([UInt8])
+    }
+
+    private enum Awaited { case socksMethod, socksLogin, socksTunnel, tunnel, upgrade }
+
+    /// Limit: the head of a response. Unit: bytes.
+    package static let longestHead = 65_536
+    private static let acceptSuffix = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
+
+    private let target: TargetURL
+    private let proxy: TargetURL?
+    private let key: String
+    private let connectRequest: [UInt8]
+    private var awaited = Awaited.upgrade
+    private var received: [UInt8] = []
+
+    /// - Parameters:
+    ///   - url: With `ws` or `wss`. It may be secret, so no failure quotes it.
+    ///   - environment: The process's variables, for `proxy_from_environment`.
+    ///   - nonce: Shape: 16 random bytes.
+    package init(
+        _ url: String, _ options: HTTPClientOptions, environment: [String: String], nonce: [UInt8]
+    ) throws(TransportFailure) {
+        guard var target = try? TargetURL(parsing: url), ["ws", "wss"].contains(target.scheme),
+            !target.host.isEmpty, target.port.isEmpty || UInt16(target.port) != nil
+        else { throw TransportFailure(.setup, "the address of the socket is not valid") }
+        target.scheme = target.scheme == "wss" ? "https" : "http"
+        self.target = target
+        key = Base64.standard.encode(nonce)
+        switch ProxyChoice(options.proxy, environment: environment).route(to: target) {
+        case .direct: proxy = nil
+        case .proxy(let way): proxy = way
+        case .refused(let text): throw TransportFailure(.setup, text)
+        }
+        if let proxy, !["http", "https", "socks5", "socks5h"].contains(proxy.scheme) {
+            throw TransportFailure(.setup, "unsupported proxy scheme \"\(proxy.scheme)\"")
+        }
+        connectRequest = try Self.connect(to: target, as: proxy?.user, options.proxyConnectHeaders)
+    }
+
+    /// Where to connect: the proxy, or the server itself.
+    package var firstHop: (host: String, port: String) {
+        guard let proxy else { return (target.host, target.effectivePort) }
+        return (proxy.host, proxy.port.isEmpty && usesSOCKS ? "1080" : proxy.effectivePort)
+    }
+
+    package var usesTLS: Bool { target.scheme == "https" || proxy?.scheme == "https" }
+
+    private var usesSOCKS: Bool { proxy?.scheme.hasPrefix("socks5") == true }
+
+    /// The connection is established.
+    package mutating func begin() -> [Step] {
+        guard let proxy else { return upgrade() }
+        awaited = usesSOCKS ? .socksMethod : .tunnel
+        if usesSOCKS { return [.send(SOCKS.greeting(hasLogin: proxy.user != nil))] }
+        return (proxy.scheme == "https" ? [.encrypt(host: proxy.host, isProxy: true)] : [])
+            + [.send(connectRequest)]
+    }
+
+    /// Takes bytes that have arrived. Do not call it after `Step.open`.
+    package mutating func take(_ bytes: some Sequence<UInt8>) throws(TransportFailure) -> [Step] {
+        let searched = received.count
+        received += bytes
+        switch awaited {
+        case .socksMethod, .socksLogin, .socksTunnel: return try continueSOCKS()
+        case .tunnel:
+            guard let head = try head(after: searched) else { return [] }
+            guard head.status / 100 == 2 else {
+                throw TransportFailure(.connection, "the proxy answers CONNECT with status \(head.status)")
+            }
+            return try tunnelIsOpen()
+        case .upgrade:
+            guard let head = try head(after: searched) else { return [] }
+            guard head.status == 101 else {
+                throw TransportFailure(.connection, "the upgrade is answered with status \(head.status)")
+            }
+            let accept = Base64.standard.encode(Digest.sha1(Array((key + Self.acceptSuffix).utf8)))
+            guard head.value(of: "sec-websocket-accept") == accept else {
+                throw TransportFailure(.connection, "the answer to the upgrade does not fit its key")
+            }
+            return [.open(received)]
+        }
+    }
+
+    private mutating func continueSOCKS() throws(TransportFailure) -> [Step] {
+        guard let code = try SOCKS.takeReply(from: &received, hasAddress: awaited == .socksTunnel) else {
+            return []
+        }
+        switch (awaited, code) {
+        case (.socksTunnel, 0): return try tunnelIsOpen()
+        case (_, 0):
+            awaited = .socksTunnel
+            return [.send(try SOCKS.connect(to: target))]
+        case (.socksMethod, SOCKS.withLogin):
+            guard let user = proxy?.user else { break }
+            awaited = .socksLogin
+            return [.send(try SOCKS.login(user))]
+        case (.socksTunnel, _): throw TransportFailure(.connection, "the proxy cannot connect (code \(code))")
+        default: break
+        }
+        throw TransportFailure(.connection, "the proxy refuses the login")
+    }
+
+    private mutating func tunnelIsOpen() throws(TransportFailure) -> [Step] {
+        // These bytes would count as encrypted without being so.
+        guard received.isEmpty else { throw TransportFailure(.connection, "the proxy talks out of turn") }
+        return upgrade()
+    }
+
+    private mutating func upgrade() -> [Step] {
+        awaited = .upgrade
+        let path = (target.path.isEmpty ? "/" : target.path) + (target.query.map { "?\($0)" } ?? "")
+        let request = Self.request([
+            "GET \(path) HTTP/1.1", "Host: \(target.hostHeader)", "Upgrade: websocket", "Connection: Upgrade",
+            "Sec-WebSocket-Key: \(key)", "Sec-WebSocket-Version: 13",
+        ])
+        return (target.scheme == "https" ? [.encrypt(host: target.host, isProxy: false)] : [])
+            + [.send(request)]
+    }
+
+    private static func connect(
+        to target: TargetURL, as user: TargetURL.User?, _ headers: [HTTPHeaderSetting]
+    ) throws(TransportFailure) -> [UInt8] {
+        let place = "\(target.bracketedHost):\(target.effectivePort)"
+        var lines = ["CONNECT \(place) HTTP/1.1", "Host: \(place)"]
+        if let user {
+            lines.append("Proxy-Authorization: " + RequestLines.basic(user.name, user.password ?? ""))
+        }
+        do throws(RequestLines.Invalid) {
+            for header in headers {
+                for case .inline(let value) in header.values {
+                    lines.append(try RequestLines.line(header.name, value))
+                }
+            }
+        } catch {
+            throw TransportFailure(.setup, error.text)
+        }
+        return request(lines)
+    }
+
+    private static func request(_ lines: [String]) -> [UInt8] {
+        let agent = "User-Agent: " + RequestLines.defaultUserAgent
+        let hasAgent = lines.contains { $0.lowercased().hasPrefix("user-agent:") }
+        return Array(((lines + (hasAgent ? [] : [agent])).joined(separator: "\r\n") + "\r\n\r\n").utf8)
+    }
+
+    /// Removes the head of a response from what was received; nil: it is not complete.
+    /// - Parameter searched: So many bytes are known not to contain its end.
+    private mutating func head(after searched: Int) throws(TransportFailure) -> Head? {
+        let range = received.prefix(Self.longestHead).dropFirst(max(0, searched - 3))
+        guard let end = range.firstRange(of: [0x0D, 0x0A, 0x0D, 0x0A]) else {
+            if received.count < Self.longestHead { return nil }
+            throw TransportFailure(.connection, "the head of the response exceeds \(Self.longestHead) bytes")
+        }
+        defer { received.removeFirst(end.upperBound) }
+        let lines = received[..<end.lowerBound].split { $0 == 0x0D || $0 == 0x0A }
+            .map { String(decoding: $0, as: UTF8.self) }
+        let words = lines.first?.split(separator: " ") ?? []
+        guard words.count > 1, words[0].hasPrefix("HTTP/1."), let status = Int(words[1]) else {
+            throw TransportFailure(.connection, "malformed HTTP response")
+        }
+        return Head(status: status, fields: lines.dropFirst())
+    }
+
+    private struct Head {
+        var status: Int
+        var fields: ArraySlice<String>
+
+        /// - Parameter name: Shape: in small letters.
+        func value(of name: String) -> String? {
+            fields.first { $0.lowercased().hasPrefix(name + ":") }?.dropFirst(name.count + 1)
+                .filter { !$0.isWhitespace }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package import AMBytes
+import AMHTTPClient
+import AMSystem
+import AMText
+import NIOCore
+import NIOPosix
+import NIOWebSocket
+
+/// Opens WebSockets, on the thread of a mail client and until that stops.
+package struct WebSocketClient: Sendable {
+    /// Limit: a message, and the frames that it may come in. Unit: bytes, frames.
+    package static let longestMessage = 1 << 20
+    private static let mostFragments = 1_024
+
+    private let dialer: StreamDialer
+    private let environment: [String: String]
+
+    /// - Parameter environment: The process's variables, for `proxy_from_environment`.
+    package init(beside mail: MailClient, environment: [String: String] = [:]) {
+        dialer = mail.dialer
+        self.environment = environment
+    }
+
+    /// Returns when the socket is open. Cancelling the task ends the attempt.
+    /// - Parameters:
+    ///   - options: Their TLS settings and their proxy apply.
+    ///   - report: Is called on the client's thread, perhaps before this function returns.
+    /// Throws: the cause, without the path of the URL.
+    package func connect(
+        to url: String, _ options: HTTPClientOptions, report: @escaping @Sendable (WebSocket.Event) -> Void
+    ) async throws(TransportFailure) -> WebSocket {
+        let end = SystemClock.steady() + .seconds(StreamDialer.connectSeconds)
+        let handshake = try WebSocketHandshake(
+            url, options, environment: environment, nonce: SecureRandom.bytes(16))
+        let tls =
+            handshake.usesTLS
+            ? try await dialer.context(for: options.tls, within: SecretFiles.longestWait) : nil
+        let opened = Promise<TransportFailure?>()
+        let channel = try await dial(handshake.firstHop, until: end) { channel in
+            try channel.pipeline.syncOperations.addHandlers([
+                WebSocketOpener(handshake, tls, serverName: options.tls.serverName, opened),
+                WebSocketFrameEncoder(),
+                ByteToMessageHandler(WebSocketFrameDecoder(maxFrameSize: Self.longestMessage)),
+                NIOWebSocketFrameAggregator(
+                    minNonFinalFragmentSize: 0, maxAccumulatedFrameCount: Self.mostFragments,
+                    maxAccumulatedFrameSize: Self.longestMessage),
+                WebSocketReader(report),
+            ])
+        }
+        let outcome = await opened.value(until: end) ?? StreamDialer.late("the handshake of the socket")
+        guard let outcome else { return WebSocket(channel) }
+        channel.close(promise: nil)
+        throw outcome
+    }
+
+    private func dial(
+        _ place: (host: String, port: String), until end: SteadyTime,
+        prepare: @escaping @Sendable (any Channel) throws -> Void
+    ) async throws(TransportFailure) -> any Channel {
+        guard let port = UInt16(place.port) else {
+            throw TransportFailure(.setup, "dial tcp: address \(place.port): invalid port")
+        }
+        let addresses = try await dialer.addresses(of: place.host, until: end)
+        let loop = try dialer.loop()
+        do {
+            return try await ClientBootstrap(group: loop)
+                .resolver(KnownAddresses(addresses: addresses, loop: loop))
+                .connectTimeout(.nanoseconds(max(1, (end - SystemClock.steady()).nanoseconds)))
+                .channelOption(.socketOption(.tcp_nodelay), value: 1)
+                .connect(host: place.host, port: Int(port)) { channel in
+                    channel.eventLoop.makeCompletedFuture { try prepare(channel) }.map { channel }
+                }
+        } catch {
+            throw MailFailures.connecting(error, host: place.host, port: place.port)
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package import AMBytes
+internal import AMConfig
+package import AMCore
+package import AMText
+
+/// All settings with which a node asks a service for the presses of one app or bot. While they stay equal, so
+/// do its socket or its poll.
+package struct AckConnection: Sendable, Hashable {
+    package var channel: AckChannel
+    /// Slack's `app_url`, or Telegram's `api_url`.
+    var url: String
+    package var client: HTTPClientOptions
+    var token: String
+
+    package init(_ channel: AckChannel, url: String, client: HTTPClientOptions, token: String) {
+        self.channel = channel
+        self.url = url
+        self.client = client
+        self.token = token
+    }
+
+    /// A text of the service or the network without the secrets of this connection.
+    package func hidingSecrets(in text: String) -> String {
+        // The part of a bot's token after the colon is the secret one.
+        let parts = token.split(separator: ":").dropFirst().map(String.init)
+        return SecretRedactor(hiding: [token] + parts + client.carriedSecrets.texts).hide(text)
+    }
+
+    /// - Parameter seconds: The time limit.
+    func post(_ body: JSONObject, to url: String, within seconds: Int) -> OutgoingRequest {
+        let headers = HTTPFields([
+            .init("User-Agent", "Alertmanager/\(ProgramVersion.compatible)"),
+            .init("Content-Type", "application/json; charset=utf-8"),
+        ])
+        return OutgoingRequest(
+            method: "POST", url: url, headers: headers, body: body.body(), options: client,
+            timeoutMilliseconds: seconds * 1000)
+    }
+}
+
+/// Why a request for presses has failed. The text may contain secrets.
+package struct AckChannelFailure: Error, Sendable, Equatable {
+    package var text: String
+    /// The pause that the service has asked for.
+    package var retryAfter = GoDuration.zero
+
+    package init(_ text: String, retryAfter: GoDuration = .zero) {
+        self.text = text
+        self.retryAfter = retryAfter
+    }
+}
+
+extension Result<IncomingResponse, TransportFailure> {
+    /// The body of an answer with `"ok": true`, as both Slack and Telegram give it.
+    /// - Parameter method: What was called, for the error text.
+    func acceptedJSON(of method: String, at now: Timestamp) throws(AckChannelFailure) -> JSONValue {
+        let response: IncomingResponse
+        switch self {
+        case .success(let answer): response = answer
+        case .failure(let failure): throw AckChannelFailure("\(method): \(failure.redactedText)")
+        }
+        if let failure = response.bodyFailure { throw AckChannelFailure("\(method): \(failure.cause)") }
+        let json = try? JSONValue(parsing: response.body)
+        if let json, response.status == 200, json["ok"]?.bool == true { return json }
+        let words = json?["error"]?.string ?? json?["description"]?.string ?? "an answer that cannot be read"
+        let seconds = Swift.min(json?["parameters"]?["retry_after"]?.integer ?? 0, 3_600)
+        // Slack also asks for a pause with status 200.
+        let limited = IncomingResponse(status: 429, headers: response.headers)
+        throw AckChannelFailure(
+            "\(method): status \(response.status): \(words)",
+            retryAfter: Swift.max(
+                DeliveryAttempt.pause(limited, at: now), .seconds(Int64(Swift.max(seconds, 0)))))
+    }
+}

@@ -1,0 +1,106 @@
+package import AMBytes
+package import AMCore
+package import AMText
+
+/// The button in a Slack message, and the requests of an app that receives its presses.
+/// Source: slack-sdk, `socket_mode` and `webhook`.
+package struct SlackButton: Sendable {
+    static let actionID = "amserver_ack"
+
+    private let connection: AckConnection
+
+    package init(_ connection: AckConnection) { self.connection = connection }
+
+    static func attachment(token: String) -> JSONObject {
+        var button = JSONObject()
+        button.text("type", "button")
+        button.text("action_id", actionID)
+        button.map("text", [("type", "plain_text"), ("text", "Acknowledge")])
+        button.text("style", "primary")
+        button.text("value", token)
+        var block = JSONObject()
+        block.text("type", "actions")
+        block.objects("elements", [button])
+        var attachment = JSONObject()
+        attachment.objects("blocks", [block])
+        return attachment
+    }
+
+    /// Asks for the address of a new socket.
+    package var addressRequest: OutgoingRequest {
+        let base = connection.url.prefix { $0 != "?" && $0 != "#" }
+        let segments = base.split(separator: "/", omittingEmptySubsequences: false)
+        // The first three are the scheme, nothing, and the host.
+        let url = (segments.prefix(max(3, segments.count - 1)) + ["apps.connections.open"]).joined(
+            separator: "/")
+        var request = connection.post(JSONObject(), to: url, within: 20)
+        request.options.authorization = .credentials(type: "Bearer", .inline(connection.token))
+        return request
+    }
+
+    /// The address in the answer to `addressRequest`. It is secret.
+    package func address(in answer: Result<IncomingResponse, TransportFailure>, at now: Timestamp)
+        -> Result<String, AckChannelFailure>
+    {
+        Result { () throws(AckChannelFailure) in
+            let url = try answer.acceptedJSON(of: "apps.connections.open", at: now)["url"]?.string ?? ""
+            guard accepts(url, scheme: "ws") else {
+                throw AckChannelFailure("apps.connections.open: the answer has no address with wss://")
+            }
+            return url
+        }
+    }
+
+    /// Tells the channel of an acknowledgement, and whoever has pressed of anything else.
+    /// Returns: nil if the press names no address that may be used.
+    package func answer(to press: SlackPress, _ result: PressResult) -> OutgoingRequest? {
+        guard accepts(press.responseURL, scheme: "http") else { return nil }
+        var body = JSONObject()
+        body.text("text", TextMarkup.slack.escape(result.notice.text))
+        body.bool("mrkdwn", false)
+        body.text("response_type", result.kind == .acknowledged ? "in_channel" : "ephemeral")
+        body.bool("replace_original", false)
+        var request = connection.post(body, to: press.responseURL, within: 10)
+        request.options.authorization = .none
+        request.options.headers = []
+        return request
+    }
+
+    /// Why the `answer` to a press has not arrived; nil: it has.
+    package static func failure(ofAnswer outcome: Result<IncomingResponse, TransportFailure>) -> String? {
+        switch outcome {
+        case .failure(let failure): return failure.redactedText
+        case .success(let response):
+            guard response.status / 100 == 2 else { return "status \(response.status)" }
+            guard let json = try? JSONValue(parsing: response.body), json["ok"]?.bool == false else {
+                return nil
+            }
+            return json["error"]?.string ?? "refused"
+        }
+    }
+
+    /// An address from Slack must be encrypted, unless `app_url` is not.
+    private func accepts(_ url: String, scheme: String) -> Bool {
+        url.hasPrefix(scheme + "s://") || url.hasPrefix(scheme + "://") && connection.url.hasPrefix("http://")
+    }
+}
+
+/// A press of the button in Slack.
+package struct SlackPress: Sendable, Equatable {
+    package var press: ButtonPress
+    /// It is secret.
+    package var responseURL: String
+
+    /// nil: the payload of the envelope is about something else.
+    init?(_ payload: JSONValue?) {
+        guard let payload, payload["type"]?.string == "block_actions",
+            let action = payload["actions"]?.array?.first(where: {
+                $0["action_id"]?.string == SlackButton.actionID
+            })
+        else { return nil }
+        let names = ["username", "name", "id"].compactMap { payload["user"]?[$0]?.string }
+        press = ButtonPress(
+            token: action["value"]?.string ?? "", via: .slack, by: names.first { !$0.isEmpty } ?? "")
+        responseURL = payload["response_url"]?.string ?? ""
+    }
+}

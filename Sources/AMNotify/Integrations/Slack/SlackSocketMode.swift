@@ -1,0 +1,150 @@
+package import AMText
+
+/// Keeps one socket to a Slack app open, and takes the presses from it. It does no I/O.
+///
+/// Sockets are numbered. There are at most two: the current one, and one that Slack has asked to replace, which
+/// stays until its successor is greeted.
+package struct SlackSocketMode: Sendable {
+    package enum Event: Sendable, Equatable {
+        /// Comes about once a second.
+        case tick
+        case message(socket: Int, [UInt8])
+        /// A ping or a pong.
+        case signOfLife(socket: Int)
+        /// It has ended, or could not be opened.
+        case closed(socket: Int, AckChannelFailure)
+        /// An `Action.acknowledge` is done.
+        case acknowledged
+    }
+
+    package enum Action: Sendable, Equatable {
+        /// Ask for an address, and connect to it.
+        case open(socket: Int)
+        case send(socket: Int, [UInt8])
+        case ping(socket: Int)
+        case close(socket: Int)
+        case acknowledge(SlackPress)
+        case works
+        case failed(String)
+    }
+
+    private struct Socket {
+        let number: Int
+        /// When it last gave a sign of life. Before the greeting, when the attempt began.
+        var heardAt: SteadyTime
+        var greetedAt: SteadyTime?
+        var pingedAt: SteadyTime
+        var isProven = false
+    }
+
+    package static let pingInterval = GoDuration.seconds(10)
+    package static let longestSilence = GoDuration.seconds(30)
+    /// A socket counts as a success when it has lasted so long. So the pauses also grow while Slack greets
+    /// each socket and closes it at once.
+    package static let trial = GoDuration.seconds(2)
+    /// Limit: the presses that wait for the engine.
+    package static let mostPresses = 100
+    /// Limit: the id of an envelope. Unit: bytes.
+    private static let longestID = 256
+    /// The reasons of `disconnect` with which Slack renews a socket that works.
+    private static let routine = ["warning", "refresh_requested"]
+
+    private var current: Socket?
+    private var retiring: Socket?
+    private var lastNumber = 0
+    /// nil: at once.
+    private var retryAt: SteadyTime?
+    private var pause = GrowingPause()
+    private var presses = 0
+
+    package init() {}
+
+    package mutating func handle(_ event: Event, at now: SteadyTime) -> [Action] {
+        switch event {
+        case .tick: return tick(now)
+        case .message(let number, let bytes):
+            guard number == current?.number || number == retiring?.number else { return [] }
+            hear(number, at: now)
+            return (try? JSONValue(parsing: bytes)).map { take($0, from: number, at: now) } ?? []
+        case .signOfLife(let number): hear(number, at: now)
+        case .closed(let number, let failure): return end(number, failure, at: now)
+        case .acknowledged: presses -= 1
+        }
+        return []
+    }
+
+    private mutating func tick(_ now: SteadyTime) -> [Action] {
+        var actions: [Action] = []
+        for case let socket? in [retiring, current] where now - socket.heardAt >= Self.longestSilence {
+            let words =
+                socket.greetedAt == nil ? "Slack has not greeted the socket" : "the socket has been silent"
+            actions += end(socket.number, AckChannelFailure("\(words) for \(Self.longestSilence)"), at: now)
+        }
+        guard var socket = current else { return actions + (now >= retryAt ?? now ? open(at: now) : []) }
+        guard let greetedAt = socket.greetedAt else { return actions }
+        if !socket.isProven, now - greetedAt >= Self.trial {
+            socket.isProven = true
+            pause = GrowingPause()
+            actions.append(.works)
+        }
+        if now - socket.pingedAt >= Self.pingInterval {
+            socket.pingedAt = now
+            actions.append(.ping(socket: socket.number))
+        }
+        current = socket
+        return actions
+    }
+
+    private mutating func open(at now: SteadyTime) -> [Action] {
+        lastNumber += 1
+        current = Socket(number: lastNumber, heardAt: now, pingedAt: now)
+        return [.open(socket: lastNumber)]
+    }
+
+    private mutating func hear(_ number: Int, at now: SteadyTime) {
+        if number == retiring?.number { retiring?.heardAt = now }
+        if number == current?.number, current?.greetedAt != nil { current?.heardAt = now }
+    }
+
+    private mutating func take(_ message: JSONValue, from number: Int, at now: SteadyTime) -> [Action] {
+        if let id = message["envelope_id"]?.string { return take(envelope: id, message, from: number) }
+        guard var socket = current, socket.number == number else { return [] }
+        switch message["type"]?.string {
+        case "hello":
+            (socket.greetedAt, socket.heardAt) = (socket.greetedAt ?? now, now)
+            current = socket
+            defer { retiring = nil }
+            return retiring.map { [.close(socket: $0.number)] } ?? []
+        case "disconnect":
+            let reason = message["reason"]?.string ?? "no reason"
+            guard socket.isProven, Self.routine.contains(reason) else {
+                return end(number, AckChannelFailure("Slack has closed the socket: \(reason)"), at: now)
+            }
+            retiring = socket
+            return open(at: now)
+        default: return []
+        }
+    }
+
+    private mutating func take(envelope id: String, _ message: JSONValue, from number: Int) -> [Action] {
+        guard id.utf8.count <= Self.longestID else { return [] }
+        var confirmation: [UInt8] = []
+        JSONObject(sorting: [("envelope_id", id)]).append(to: &confirmation)
+        guard let press = SlackPress(message["payload"]) else { return [.send(socket: number, confirmation)] }
+        // Without the confirmation, Slack tells the person that the press has failed.
+        guard presses < Self.mostPresses else { return [] }
+        presses += 1
+        return [.send(socket: number, confirmation), .acknowledge(press)]
+    }
+
+    private mutating func end(_ number: Int, _ failure: AckChannelFailure, at now: SteadyTime) -> [Action] {
+        if number == retiring?.number {
+            retiring = nil
+            return [.close(socket: number)]
+        }
+        guard number == current?.number else { return [] }
+        current = nil
+        retryAt = now + pause.next(atLeast: failure.retryAfter)
+        return [.close(socket: number), .failed(failure.text)]
+    }
+}

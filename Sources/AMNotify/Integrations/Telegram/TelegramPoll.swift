@@ -1,0 +1,128 @@
+package import AMBytes
+package import AMCore
+package import AMText
+
+/// The requests with which the presses of a bot's buttons are fetched and answered. It does no I/O.
+///
+/// One round: send `request`, give the answer to `updates`, and call `finish` for each of them in turn.
+/// Source: Telegram Bot API, "getUpdates", "answerCallbackQuery".
+package struct TelegramPoll: Sendable {
+    package struct Update: Sendable, Equatable {
+        var id: Int
+        /// nil: the update is about something else.
+        package var press: ButtonPress?
+        var queryID = ""
+    }
+
+    /// How long Telegram holds a poll while nothing happens. Unit: seconds.
+    private static let wait = 25
+    /// Limit: the updates of one answer, each of which repeats its message, and their size. Unit: updates,
+    /// bytes.
+    private static let mostUpdates = 10
+    private static let longestAnswer = 4 << 20
+    /// Limit: the text that answers a press. Unit: UTF-16 code units.
+    private static let longestText = 200
+
+    private let connection: AckConnection
+    /// Confirms all updates before it. None is kept over an empty answer, because after a quiet week the ids
+    /// begin anew.
+    package private(set) var offset: Int?
+    /// After a failure, a poll that does not wait shows at once that the channel works again.
+    private var isProbing = false
+
+    package init(_ connection: AckConnection) { self.connection = connection }
+
+    /// The `reply_markup` of a message with the button.
+    static func keyboard(token: String) -> JSONValue {
+        let button = JSONValue.object([("text", .string("Acknowledge")), ("callback_data", .string(token))])
+        return .object([("inline_keyboard", .array([.array([button])]))])
+    }
+
+    package var request: OutgoingRequest {
+        var body = JSONObject()
+        if let offset { body.integer("offset", offset) }
+        body.integer("limit", Self.mostUpdates)
+        body.integer("timeout", isProbing ? 0 : Self.wait)
+        body.texts("allowed_updates", ["callback_query"])
+        var request = connection.post(body, to: url(of: "getUpdates"), within: Self.wait + 10)
+        request.keptBodyLimit = Self.longestAnswer
+        return request
+    }
+
+    package mutating func updates(in answer: Result<IncomingResponse, TransportFailure>, at now: Timestamp)
+        throws(AckChannelFailure) -> [Update]
+    {
+        // A poll that does not wait would succeed while another program polls too.
+        let isConflict = (try? answer.get())?.status == 409
+        isProbing = !isConflict
+        let listed: [JSONValue]?
+        do throws(AckChannelFailure) {
+            listed = try answer.acceptedJSON(of: "getUpdates", at: now)["result"]?.array
+        } catch {
+            throw isConflict ? AckChannelFailure("the bot is used elsewhere: " + error.text) : error
+        }
+        let updates = listed?.prefix(Self.mostUpdates).compactMap(Self.update) ?? []
+        guard let listed, updates.isEmpty == listed.isEmpty else {
+            throw AckChannelFailure("getUpdates: the answer has no list of updates")
+        }
+        isProbing = false
+        if updates.isEmpty { offset = nil }
+        return updates
+    }
+
+    /// Passes an update, so that the next request confirms it.
+    /// - Parameter result: That of its press; nil: it has none.
+    /// Returns: the request that tells the person.
+    /// Throws: the press may succeed later. Leave the rest of the round: all of it will be read again.
+    package mutating func finish(_ update: Update, _ result: PressResult?) throws(AckChannelFailure)
+        -> OutgoingRequest?
+    {
+        if let result, result.kind == .unavailable {
+            isProbing = true
+            throw AckChannelFailure(result.notice.text)
+        }
+        offset = update.id + 1
+        guard let result else { return nil }
+        var body = JSONObject()
+        body.text("callback_query_id", update.queryID)
+        body.text("text", Self.fitted(result.notice))
+        // Other texts vanish after a few seconds.
+        body.boolIfTrue("show_alert", result.kind != .acknowledged)
+        return connection.post(body, to: url(of: "answerCallbackQuery"), within: 10)
+    }
+
+    /// Why the answer to a press has not arrived; nil: it has.
+    package static func failure(
+        ofAnswer outcome: Result<IncomingResponse, TransportFailure>, at now: Timestamp
+    ) -> String? {
+        do throws(AckChannelFailure) {
+            _ = try outcome.acceptedJSON(of: "answerCallbackQuery", at: now)
+            return nil
+        } catch {
+            return error.text
+        }
+    }
+
+    private func url(of method: String) -> String { "\(connection.url)/bot\(connection.token)/\(method)" }
+
+    private static func update(_ json: JSONValue) -> Update? {
+        guard let id = json["update_id"]?.integer, id < .max else { return nil }
+        guard let query = json["callback_query"], let queryID = query["id"]?.string else {
+            return Update(id: id)
+        }
+        let names = ["username", "first_name"].compactMap { query["from"]?[$0]?.string }
+        let press = ButtonPress(
+            token: query["data"]?.string ?? "", via: .telegram, by: names.first { !$0.isEmpty } ?? "")
+        return Update(id: id, press: press, queryID: queryID)
+    }
+
+    /// As many whole sentences as fit, or else the beginning of the first.
+    private static func fitted(_ notice: AckNotice) -> String {
+        var text = notice.text[...]
+        while text.utf16.count > longestText, let end = text.ranges(of: ". ").last {
+            text = text[...end.lowerBound]
+        }
+        return text.utf16.count > longestText
+            ? Truncate.runes(String(text), longestText / 2).text : String(text)
+    }
+}

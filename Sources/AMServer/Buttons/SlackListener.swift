@@ -1,0 +1,121 @@
+import AMBytes
+import AMCore
+import AMNet
+import AMNotify
+import AMSystem
+import AMText
+import Synchronization
+
+/// Drives a `SlackSocketMode` until its task is cancelled.
+final class SlackListener: Sendable {
+    private struct Line {
+        let opening: Task<Void, Never>
+        /// Its first messages may come before `connect` has returned it.
+        let socket: Promise<WebSocket>
+    }
+
+    private struct State {
+        var mode = SlackSocketMode()
+        var lines: [Int: Line] = [:]
+        var lastPress: Task<Void, Never>?
+        var isOver = false
+    }
+
+    private let state = Mutex(State())
+    private let context: AckChannelContext
+    private let sockets: WebSocketClient
+    private let button: SlackButton
+
+    init(_ context: AckChannelContext, _ sockets: WebSocketClient) {
+        self.context = context
+        self.sockets = sockets
+        button = SlackButton(context.connection)
+    }
+
+    func run() async {
+        while !Task.isCancelled {
+            handle(.tick)
+            await Tasks.sleep(for: .seconds(1))
+        }
+        let numbers = state.withLock { state in
+            state.isOver = true
+            return state.lines.keys.sorted()
+        }
+        numbers.forEach(close)
+    }
+
+    private func handle(_ event: SlackSocketMode.Event) {
+        let actions = state.withLock { $0.isOver ? [] : $0.mode.handle(event, at: SystemClock.steady()) }
+        for action in actions {
+            switch action {
+            case .open(let number): open(number)
+            case .send(let number, let text): socket(number)?.observe { $0.send(text: text) }
+            case .ping(let number): socket(number)?.observe { $0.ping() }
+            case .close(let number): close(number)
+            case .acknowledge(let press): acknowledge(press)
+            case .works: context.works()
+            case .failed(let cause): context.failed(AckChannelFailure(cause))
+            }
+        }
+    }
+
+    private func socket(_ number: Int) -> Promise<WebSocket>? { state.withLock { $0.lines[number]?.socket } }
+
+    private func open(_ number: Int) {
+        let socket = Promise<WebSocket>()
+        state.withLock { state in
+            guard !state.isOver else { return }
+            let opening = Tasks.start { [self] in
+                do throws(AckChannelFailure) {
+                    socket.fulfil(try await connect(number))
+                } catch {
+                    handle(.closed(socket: number, error))
+                }
+            }
+            state.lines[number] = Line(opening: opening, socket: socket)
+        }
+    }
+
+    private func connect(_ number: Int) async throws(AckChannelFailure) -> WebSocket {
+        let answer = await context.ask(button.addressRequest)
+        let url = try button.address(in: answer, at: SystemClock.wall()).get()
+        do throws(TransportFailure) {
+            return try await sockets.connect(to: url, context.connection.client) { [self] event in
+                switch event {
+                case .message(let bytes): handle(.message(socket: number, bytes))
+                case .signOfLife: handle(.signOfLife(socket: number))
+                case .closed(let cause):
+                    handle(.closed(socket: number, AckChannelFailure("the socket has ended: " + cause)))
+                }
+            }
+        } catch {
+            throw AckChannelFailure("the socket cannot be opened: " + error.text)
+        }
+    }
+
+    private func close(_ number: Int) {
+        let line = state.withLock { $0.lines.removeValue(forKey: number) }
+        line?.opening.cancel()
+        line?.socket.observe { $0.close() }
+    }
+
+    /// Presses take turns, so that the second of two finds the acknowledgement of the first. One that was
+    /// confirmed is finished even if its socket is closed meanwhile.
+    private func acknowledge(_ press: SlackPress) {
+        state.withLock { state in
+            state.lastPress = Tasks.start { [self, earlier = state.lastPress] in
+                await earlier?.value
+                let result = await context.acknowledger.acknowledge(press.press)
+                handle(.acknowledged)
+                Tasks.start { await self.answer(press, result) }
+            }
+        }
+    }
+
+    private func answer(_ press: SlackPress, _ result: PressResult) async {
+        guard let request = button.answer(to: press, result) else {
+            return context.answerFailed("the press has no response_url with https://")
+        }
+        SlackButton.failure(ofAnswer: await context.answer(request)).map(context.answerFailed)
+    }
+}

@@ -1,0 +1,42 @@
+import AMBytes
+import AMCore
+import AMNotify
+import AMSystem
+import AMText
+
+/// Drives a `TelegramPoll` until its task is cancelled.
+struct TelegramListener {
+    /// The least time for a round that confirms nothing, in case a server does not hold the poll.
+    private static let shortestIdleRound = GoDuration.seconds(1)
+
+    let context: AckChannelContext
+
+    func run() async {
+        var poll = TelegramPoll(context.connection)
+        while !Task.isCancelled {
+            let (begin, offset) = (SystemClock.steady(), poll.offset)
+            do throws(AckChannelFailure) {
+                try await round(&poll)
+                context.works()
+                guard poll.offset == offset else { continue }
+                await Tasks.sleep(for: begin + Self.shortestIdleRound - SystemClock.steady())
+            } catch {
+                await Tasks.sleep(for: context.failed(error))
+            }
+        }
+    }
+
+    private func round(_ poll: inout TelegramPoll) async throws(AckChannelFailure) {
+        let answer = await context.ask(poll.request)
+        for update in try poll.updates(in: answer, at: SystemClock.wall()) {
+            var result: PressResult?
+            if let press = update.press { result = await context.acknowledger.acknowledge(press) }
+            guard let request = try poll.finish(update, result) else { continue }
+            // An answer that hangs must not delay the next press.
+            Tasks.start { [context] in
+                let outcome = await context.answer(request)
+                TelegramPoll.failure(ofAnswer: outcome, at: SystemClock.wall()).map(context.answerFailed)
+            }
+        }
+    }
+}

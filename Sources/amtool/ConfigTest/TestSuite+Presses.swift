@@ -1,0 +1,75 @@
+import AMConfig
+import AMCore
+import AMNotify
+import AMText
+
+extension TestSuite {
+    /// Somebody presses the button of the latest message that a receiver has got with one.
+    struct Press: Sendable {
+        var place: SourceLocation
+        var at: Timestamp
+        var receiver: Named
+        /// `slack`, `slack[1]`; nil: any integration of the receiver.
+        var integration: Named?
+        /// All labels of the message's group; nil: any group.
+        var group: LabelSet?
+        /// Empty: the receiver.
+        var createdBy: String
+    }
+}
+
+extension TestSuite.Press {
+    private static let keys = ["at", "receiver", "integration", "group", "created_by"]
+
+    static func read(_ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader) -> Self? {
+        guard let keys = reader.keys(node, "a press", Self.keys) else { return nil }
+        func named(_ key: String) -> TestSuite.Named? {
+            guard let member = keys[key], let text = reader.text(member) else { return nil }
+            return TestSuite.Named(text: text, place: member.value.place)
+        }
+        guard let time = named("at"), let receiver = named("receiver") else {
+            reader.refuse(node.place, "a press needs at and receiver")
+            return nil
+        }
+        let integration = named("integration")
+        let at = reader.read(time.place) { () throws(SuiteClock.InvalidTime) in try clock.time(time.text) }
+        guard let at else { return nil }
+        return Self(
+            place: node.place, at: at, receiver: receiver, integration: integration,
+            group: reader.labels(keys["group"]), createdBy: reader.text(keys["created_by"]) ?? "")
+    }
+
+    /// The acknowledgement that the press makes.
+    /// - Parameter messages: Those that were sent so far, in their order.
+    /// Throws: why it acknowledges nothing.
+    func draft(after messages: [SimulatedMessage], in view: AlertmanagerView) throws(SourceError)
+        -> SilenceDraft
+    {
+        guard let message = messages.last(where: isMeant), let press = press(of: message, view.settings)
+        else {
+            throw SourceError(place, "\(receiver.text) has got no such message with a button by then")
+        }
+        switch press.decide(in: view, at: at) {
+        case .submit(let draft): return draft
+        case .answer(let result):
+            throw SourceError(place, "the press acknowledges nothing: \(result.notice.title)")
+        }
+    }
+
+    private func isMeant(_ message: SimulatedMessage) -> Bool {
+        let notification = message.notification
+        return message.failure == nil && notification.hasButton
+            && notification.receiver.sameBytes(as: receiver.text)
+            && integration.map { [message.integration, notification.integration.kind].contains($0.text) }
+                != false
+            && group.map { $0 == notification.groupLabels } != false
+    }
+
+    private func press(of message: SimulatedMessage, _ settings: Settings) -> ButtonPress? {
+        let kind = message.notification.integration.kind
+        guard let link = AckLink(message.notification, sentAt: message.at), let keys = settings.ackKeys,
+            let channel = AckChannel.allCases.first(where: { $0.integration == kind })
+        else { return nil }
+        return ButtonPress(token: keys.token(for: link), via: channel, by: createdBy)
+    }
+}
