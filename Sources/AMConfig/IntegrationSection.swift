@@ -26,6 +26,8 @@ package protocol IntegrationSection: Sendable {
     var server: String { get }
     /// The pause of an entry without that key.
     static var defaultPause: GoDuration { get }
+    /// The same, if it depends on the entry.
+    var defaultPause: GoDuration { get }
     /// Equal for the entries of a kind that share their pause; nil: it shares it with none. It may be secret.
     var destination: String? { get }
     /// For how long the button of the entry's messages acknowledges; nil: they have none.
@@ -50,6 +52,7 @@ extension IntegrationSection {
     package static var isOwn: Bool { false }
     package var server: String { "" }
     package static var defaultPause: GoDuration { .zero }
+    package var defaultPause: GoDuration { Self.defaultPause }
     package var destination: String? { nil }
     package var ackDuration: GoDuration? { nil }
     package static func check(_ global: GlobalSettings) throws(ConfigError) {}
@@ -112,7 +115,7 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
             reference.after = written?.after ?? .zero
             reference.ackDuration = section.ackDuration
             reference.timeout = written?.timeout ?? .zero
-            reference.pause = written?.pause ?? Entry.defaultPause
+            reference.pause = written?.pause ?? section.defaultPause
             if reference.pause > .zero, let destination = section.destination {
                 var digest = ContentDigest()
                 digest.add(destination)

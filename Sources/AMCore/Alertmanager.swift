@@ -180,6 +180,7 @@ package struct Alertmanager: Sendable {
             expireSilence(id: id, request, user: user, permission)
         case .beat(let name, let request): takeBeat(name, request)
         case .delivered(let outcome): take(outcome)
+        case .finalStatus(let status): take(status)
         case .reload(let settings, let generation): reload(settings, generation: generation)
         case .journal(let failure): journalChanged(failure)
         case .gossip(let event): pass(.gossip(event))

@@ -20,6 +20,8 @@ package enum Input: Sendable {
     case beat(String, RequestID)
     /// An attempt to send a notification ended.
     case delivered(DeliveryOutcome)
+    /// A service has said what became of a notification that it had accepted.
+    indirect case finalStatus(FinalStatus)
     /// Use this configuration from now on. Notifications carry its generation.
     case reload(Settings, generation: Int)
     /// The journal cannot write, and `failure` says why; nil: it works again, and gets the whole state anew.

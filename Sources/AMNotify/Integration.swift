@@ -21,6 +21,8 @@ package struct Receipt: Sendable {
     package var keep: [LogEntry.ReceiverPair]?
     /// Whom the notification did not reach, and why; nil: it reached everybody.
     package var unreached: String?
+    /// How to ask whether it has arrived; nil: the service does not say.
+    var question: StatusQuestion?
 
     package init(keep: [LogEntry.ReceiverPair]? = nil, unreached: String? = nil) {
         self.keep = keep

@@ -26,6 +26,7 @@ extension SharedKeys: IntegrationSection {
     static var typeName: String { Base.typeName }
     static var opensIncidents: Bool { Base.opensIncidents }
     var server: String { base.server }
+    var defaultPause: GoDuration { base.defaultPause }
     var destination: String? { base.destination }
     var ackDuration: GoDuration? { base.ackDuration }
 

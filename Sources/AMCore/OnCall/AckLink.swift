@@ -5,6 +5,8 @@ package import AMText
 package struct AckLink: Sendable, Equatable {
     /// Below the server's URL; the token follows.
     package static let path = "/ack/"
+    /// After the token, for the keys that are pressed in a call: any post to the link itself acknowledges.
+    package static let callPath = "/call"
     /// Limit: how long a link works, and the longest acknowledgement that it makes.
     package static let lifetime = GoDuration.hours(24)
 
@@ -14,6 +16,8 @@ package struct AckLink: Sendable, Equatable {
     package var latestStart: Timestamp
     /// Shape: whole seconds.
     package var sentAt: Timestamp
+
+    package static func callURL(base: String, token: String) -> String { base + path + token + callPath }
 
     static func hash(receiver: String) -> UInt32 {
         UInt32(truncatingIfNeeded: NotificationLog.hash(receiver))

@@ -129,7 +129,7 @@ private struct LoggedAlerts {
         // any order, they end up in sets
         view.logEntries.forEach { _, entry in
             guard let entry, NotificationLog.hash(entry.key.groupKey) == link.groupHash,
-                AckLink.hash(receiver: entry.key.receiver) == link.receiverHash
+                AckLink.hash(receiver: entry.key.receiver) == link.receiverHash, !entry.key.isOfStatus
             else { return }
             entries.append(entry)
         }

@@ -65,6 +65,7 @@ extension OnCall {
         } else {
             let review = escalationReview(at, watch, survey, flush, tables)
             review.update(&watch.escalation)
+            followFinalStatuses(&watch.escalation, of: at, tables)
             if entry.route.hasFallback, let next = review.nextFailure { nextFailure = [next] }
         }
         let steps =

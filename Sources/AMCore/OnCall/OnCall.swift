@@ -10,7 +10,7 @@ enum OnCallInput {
     case silencesRenumbered([UInt32?])
     /// The overrides of these on-call receivers have changed.
     case overridesChanged(Set<ByteKey>)
-    /// An entry of a peer was put into the notification log.
+    /// An entry of a peer, or a final status, was put into the notification log.
     case entryMerged(LogKey)
 
     case groupCreated(UInt32)
@@ -98,7 +98,9 @@ struct OnCall: Sendable {
         case .attemptFailed(let delivery, let at): noteFailure(of: delivery, in: at, tables)
         case .failuresVoid(let integration, let at, let since):
             watches[at]?.escalation.failures.removeAll { $0.integration == integration && $0.since >= since }
-        case .delivered(let integration, let at): noteSuccess(of: integration, in: at)
+        case .delivered(let integration, let at):
+            noteSuccess(of: integration, in: at)
+            restoreLateFailures(of: at, tables)
         case .groupIsDue(let at, let isRegrouping): reviewIsDue(at, isRegrouping: isRegrouping, tables)
         case .silenceIsDue(let number, let node): reviewIsDue(silence: number, node, tables)
         }

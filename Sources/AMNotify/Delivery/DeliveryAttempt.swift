@@ -18,6 +18,8 @@ package enum DeliveryAttempt {
         package var unreached: String?
         /// Whether some recipients have the notification although the attempt failed.
         package var hasReachedSome = false
+        /// How to ask whether a delivered notification has arrived; nil: the service does not say.
+        package var question: StatusQuestion?
 
         package init(result: DeliveryOutcome.Result, retryAfter: GoDuration) {
             self.result = result
@@ -60,6 +62,11 @@ package enum DeliveryAttempt {
             let receipt = try await integration.deliver(notification, over: observed)
             var ending = Ending(result: .delivered(keep: receipt.keep), retryAfter: .zero)
             ending.unreached = receipt.unreached.map { Truncate.bytes(seen.hide($0), longestUnreached).text }
+            ending.question = receipt.question
+            ending.question?.hide = { seen.hide($0) }
+            ending.question?.request.dialer = kind
+            // Owners take turns, so questions that hang delay no notification.
+            ending.question?.request.owner = "status of " + owner
             return ending
         } catch {
             let (failure, answer) = (timeout?.explaining(error) ?? error, last.answer)

@@ -35,7 +35,7 @@ package final class DryRun: Sendable {
         body: Array(
             #"""
             {"ok":true,"success":true,"errcode":0,"code":0,"access_token":"made-up","id":"made-up",\#
-            "event_id":"made-up","issues":[]}
+            "event_id":"made-up","sid":"madeup","issues":[]}
             """#.utf8))
 
     /// The number of requests and mails.
@@ -123,6 +123,12 @@ extension DryRun {
             }
         }
         append(request.body, redactor, to: &out)
+        guard request.headers["Content-Type"]?.hasPrefix("application/x-www-form-urlencoded") == true else {
+            return
+        }
+        let fields = URLQuery.parse(String(decoding: request.body, as: UTF8.self)).parameters
+        let decoded = fields.map { "  \($0): \($1)\n" }.joined()
+        if !fields.isEmpty { append(Array("The fields of this form:\n\(decoded)".utf8), redactor, to: &out) }
     }
 
     private static func show(_ mail: DryRunMailServer, _ redactor: SecretRedactor, to out: inout [UInt8]) {

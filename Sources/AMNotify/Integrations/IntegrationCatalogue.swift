@@ -29,6 +29,7 @@ extension IntegrationCatalogue where Integration == any AMNotify.Integration {
             IntegrationKind(GoogleChatSection.self, GoogleChat.init),
             IntegrationKind(MatrixSection.self, Matrix.init),
             IntegrationKind(NtfySection.self, Ntfy.init),
+            IntegrationKind(TwilioSection.self, Twilio.init),
         ],
         printing: [
             "discord", "email", "incidentio", "pagerduty", "slack", "webhook", "opsgenie", "wechat",

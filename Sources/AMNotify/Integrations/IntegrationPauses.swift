@@ -34,6 +34,13 @@ extension NtfySection {
     var destination: String? { serverURL?.text }
 }
 
+extension TwilioSection {
+    /// A call rings for a minute, and then takes its time to be heard.
+    var defaultPause: GoDuration { isCall ? .minutes(2) : .zero }
+    /// A text message does not wait for a call to the same telephone.
+    var destination: String? { (isCall ? "call " : "text ") + to }
+}
+
 extension WebhookSection {
     package var destination: String? { urlFile.isEmpty ? url.revealed : urlFile }
 }

@@ -8,7 +8,7 @@ enum BuiltInTemplates {
     static let files = [texts, DefaultEmailTemplate.source]
 
     /// All but the HTML page for e-mails.
-    static let texts = blocks + chat + pagers + BriefTemplates.source
+    static let texts = blocks + chat + pagers + BriefTemplates.source + TelephoneTemplates.source
 
     /// The building blocks of the others.
     private static let blocks = ##"""

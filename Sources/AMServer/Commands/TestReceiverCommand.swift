@@ -23,6 +23,7 @@ struct TestReceiverCommand {
         var isResolved = false
         var isDryRun = false
         var externalURL = ""
+        var ackURL = ""
         var timeout = GoDuration.zero
         var features = ""
     }
@@ -41,6 +42,8 @@ struct TestReceiverCommand {
 
     /// How long after the timeout an outcome is still awaited.
     private static let grace = GoDuration.seconds(2)
+    /// How long it asks what became of a call or a message. Carriers refuse most within seconds.
+    private static let longestInquiry = GoDuration.seconds(10)
 
     static func flagSet(program: String) -> FlagSet<Options> {
         var command = Command<Options>(
@@ -71,6 +74,9 @@ struct TestReceiverCommand {
             .string(
                 "web.external-url", \.externalURL, default: "",
                 help: "The server's URL for people, for links in the message."),
+            .string(
+                "web.ack-url", \.ackURL, default: "",
+                help: "The server's URL for a key in a call; by default --web.external-url."),
             .value(
                 "timeout", \.timeout, default: "30s",
                 help: "The longest time for each integration; 0: no limit."
@@ -102,6 +108,7 @@ struct TestReceiverCommand {
     private func notified() throws(StartFailure) -> Answer {
         guard options.timeout > .zero else { throw StartFailure("--timeout must not be negative") }
         let external = try ExternalURL.determine(options.externalURL, listen: ":9093").url
+        let ackBaseURL = try ExternalURL.baseOfLinks(options.ackURL, external: external)
         let now = environment.now()
         let alert = TestAlert(
             labels: try Self.labels(options.labels, of: "alert"),
@@ -116,7 +123,10 @@ struct TestReceiverCommand {
                     to: receiver, integration, number: UInt64(index), until: end),
                 dryRun: options.isDryRun ? DryRun(hiding: configuration.secrets) : nil)
         }
-        return answer(runs, send(runs, by: loaded, in: environment.context(external), until: end))
+        var context = environment.context(external)
+        context.ackBaseURL = ackBaseURL
+        let outcomes = send(runs, by: loaded, in: context, until: end)
+        return answer(runs, outcomes, inquire(runs, in: context, until: end))
     }
 }
 
@@ -204,6 +214,8 @@ extension TestReceiverCommand {
         var notification: Notification
         /// Records the messages; nil: they are sent.
         var dryRun: DryRun?
+        /// How to ask whether it has arrived, once a service that can say so has accepted it.
+        let question = ConditionLock<StatusQuestion?>(nil)
 
         var isReported: Bool {
             notification.integration.sendResolved || !notification.alerts.allSatisfy(\.isResolved)
@@ -220,9 +232,10 @@ extension TestReceiverCommand {
         let configurations = ConfigurationStore(configuration)
         let senders = runs.map { run in
             let context = run.dryRun?.recordingContext(in: context) ?? context
-            let sender = NotificationSender(configurations, in: context) { outcome in
-                outcomes.change { $0[outcome.id] = outcome }
-            }
+            let sender = NotificationSender(
+                configurations, in: context,
+                follow: { [kept = run.question] question, _ in kept.change { $0 = question } },
+                report: { outcome in outcomes.change { $0[outcome.id] = outcome } })
             if run.isReported { sender.deliver(run.notification) }
             return sender
         }
@@ -233,7 +246,26 @@ extension TestReceiverCommand {
         }
     }
 
-    private func answer(_ runs: [Run], _ outcomes: [DeliveryOutcome?]) -> Answer {
+    /// Asks the services at the same time what became of the notifications that they have accepted.
+    private func inquire(_ runs: [Run], in context: IntegrationContext, until end: SteadyTime)
+        -> [DeliveryID: MessageStatus]
+    {
+        let limit = min(end - environment.now().steady, Self.longestInquiry)
+        let statuses = ConditionLock<[DeliveryID: MessageStatus]>([:])
+        let tasks = runs.compactMap { run -> Task<Void, Never>? in
+            guard run.dryRun == nil, let question = run.question.withLock({ $0 }) else { return nil }
+            return Tasks.start { [id = run.notification.id] in
+                let inquiry = await StatusInquiries.inquire(question, over: context, for: limit)
+                statuses.change { $0[id] = inquiry.status }
+            }
+        }
+        if !tasks.isEmpty { Tasks.wait { for task in tasks { await task.value } } }
+        return statuses.withLock { $0 }
+    }
+
+    private func answer(
+        _ runs: [Run], _ outcomes: [DeliveryOutcome?], _ statuses: [DeliveryID: MessageStatus]
+    ) -> Answer {
         var answer = Answer()
         for (run, outcome) in zip(runs, outcomes) {
             let name = Self.name(run.notification.integration)
@@ -258,8 +290,20 @@ extension TestReceiverCommand {
                 let success = outcome?.unreached.map { "partly accepted: \($0)" } ?? "accepted"
                 answer.out += Array("\(name): \(isTaken ? success : "failed: \(failure)")\n".utf8)
             }
+            guard let status = statuses[run.notification.id] else { continue }
+            if case .failed = status { answer.code = 1 }
+            answer.out += Array("\(name): \(Self.words(status))\n".utf8)
         }
         return answer
+    }
+
+    private static func words(_ status: MessageStatus) -> String {
+        switch status {
+        case .pending(let word): "its status is still \(word)"
+        case .ended(let word): "its status is \(word)"
+        case .failed(let cause): "did not arrive: \(cause)"
+        case .unknown(let cause): "its status is not known: \(cause)"
+        }
     }
 
     /// The report of a dry run.

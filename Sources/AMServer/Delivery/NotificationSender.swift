@@ -50,15 +50,19 @@ final class NotificationSender: Sendable {
     private let configurations: ConfigurationStore
     private let context: IntegrationContext
     private let spans: SpanExporter?
+    private let follow: @Sendable (StatusQuestion, Notification) -> Void
     private let report: @Sendable (DeliveryOutcome) -> Void
 
+    /// - Parameter follow: Gets a notification that was accepted, if its service can say what became of it.
     init(
         _ configurations: ConfigurationStore, in context: IntegrationContext, spans: SpanExporter? = nil,
+        follow: @escaping @Sendable (StatusQuestion, Notification) -> Void = { _, _ in },
         report: @escaping @Sendable (DeliveryOutcome) -> Void
     ) {
         self.configurations = configurations
         self.context = context
         self.spans = spans
+        self.follow = follow
         self.report = report
     }
 
@@ -129,6 +133,7 @@ final class NotificationSender: Sendable {
             let ending =
                 await configuration?.deliver(notification, in: context) ?? .notConfigured(notification)
             trace?.finish(ending.result)
+            if let question = ending.question { follow(question, notification) }
             outcome = DeliveryOutcome(
                 id: notification.id, result: ending.result,
                 seconds: (SystemClock.now().steady - begun).inSeconds, retryAfter: ending.retryAfter)

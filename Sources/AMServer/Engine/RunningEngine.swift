@@ -23,6 +23,7 @@ final class RunningEngine: Sendable {
     let exporter: SnapshotExporter
 
     let sender: NotificationSender
+    private let inquiries: StatusInquiries
     /// The context in which integrations run and route labels are rendered.
     let integrationContext: IntegrationContext
     let fallbacks: TemplateFallbacks
@@ -50,9 +51,11 @@ final class RunningEngine: Sendable {
             ackBaseURL: services.ackBaseURL, zone: services.zones.local, log: log)
         spans = SpanExporter(send: { clients.http.send($0, completion: $1) }, log: log)
         spans.use(configuration.collector)
-        sender = NotificationSender(configurations, in: integrationContext, spans: spans) {
-            inbox.submit(.delivered($0))
-        }
+        let inquiries = StatusInquiries(in: integrationContext) { inbox.submit(.finalStatus($0)) }
+        self.inquiries = inquiries
+        sender = NotificationSender(
+            configurations, in: integrationContext, spans: spans, follow: { inquiries.start($0, about: $1) },
+            report: { inbox.submit(.delivered($0)) })
         events = EventConsumers(services, cluster?.settings, configuration)
 
         let options = EngineOptions(services, cluster: cluster?.settings, events: events.scope)
@@ -108,6 +111,7 @@ final class RunningEngine: Sendable {
 
     /// Returns when the engine has left the cluster, everything is written, and events and spans are sent.
     func stop() {
+        inquiries.stop()
         inbox.stop()
         events.close()
         spans.stop()

@@ -7,6 +7,7 @@ extension Endpoint {
 
     static let v2Root = "/api/v2/"
     static let ownRoot = "/api/amserver/v1/"
+    static let callPath = AckLink.path + ":token" + AckLink.callPath
 
     /// `APIRouter` finds these.
     static let apiV2 = [
@@ -65,6 +66,7 @@ extension Endpoint {
         Endpoint(.get, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
         Endpoint(.head, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
         Endpoint(.post, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.post),
+        Endpoint(.post, callPath, access: .signed(.silence), CallEndpoint.post),
         Endpoint(.get, CalendarEndpoint.path + ":token", access: .signed(.read), CalendarEndpoint.signed),
         Endpoint(.head, CalendarEndpoint.path + ":token", access: .signed(.read), CalendarEndpoint.signed),
     ]

@@ -28,11 +28,13 @@ struct Endpoint: Sendable {
     typealias Handler = @Sendable (inout EndpointCall) throws(APIError) -> WebAction
 
     let method: String
-    /// Without the route prefix; also the `handler` label of the metrics. The last segment may be a
-    /// parameter: `:name` or `{name}`.
+    /// Without the route prefix; also the `handler` label of the metrics. One segment may be a
+    /// parameter: `:name` or `{name}`. Only in a signed link do others follow it.
     let path: String
     /// The path up to its parameter.
     let stem: String
+    /// The segments after its parameter.
+    let tail: String
     let access: Access
     let feature: Feature?
     /// Whether requests wait for their turn, instead of being refused by the limit of concurrent requests.
@@ -50,6 +52,7 @@ struct Endpoint: Sendable {
         self.feature = feature
         self.handler = handler
         stem = String(path.prefix { $0 != ":" && $0 != "{" })
+        tail = String(path.dropFirst(stem.count).drop { $0 != "/" })
         isOfOwnAPI = path.hasPrefix(Self.ownRoot)
         // A probe that is refused because others read would have a healthy server restarted.
         isQueued = isOfOwnAPI || access == .open
@@ -75,7 +78,10 @@ struct Endpoint: Sendable {
     }
 
     private func perform(_ call: inout EndpointCall) -> WebAction {
-        if access.right == .silence, call.options.interface.isReadOnly { return .answer(readOnlyRefusal) }
+        // In a call, the refusal must be spoken.
+        if access.right == .silence, call.options.interface.isReadOnly, path != Self.callPath {
+            return .answer(readOnlyRefusal)
+        }
         do throws(APIError) {
             if isOfOwnAPI { try call.reader.checkQuery() }
             return try handler(&call)

@@ -7,7 +7,11 @@ enum LinkRouter {
     static func match(_ request: HTTPRequest, _ target: RequestTarget, in app: WebApp) -> RouteMatch? {
         guard app.options.hasAckLinks else { return nil }
         let prefix = app.options.routePrefix
-        let endpoints = Endpoint.links.filter { target.path.hasPrefix(prefix + $0.stem) }
+        let fitting = Endpoint.links.filter {
+            target.path.hasPrefix(prefix + $0.stem)
+                && target.path.dropFirst(prefix.count + $0.stem.count).hasSuffix($0.tail)
+        }
+        let endpoints = fitting.contains { !$0.tail.isEmpty } ? fitting.filter { !$0.tail.isEmpty } : fitting
         guard let first = endpoints.first else { return nil }
         guard let endpoint = endpoints.first(where: { $0.method == request.method }) else {
             return RouteMatch(first.access) { _ in
@@ -16,7 +20,8 @@ enum LinkRouter {
                 return WebRoute(.answer(answer), handler: first.path)
             }
         }
-        let token = String(target.path.dropFirst(prefix.count + endpoint.stem.count))
+        let token = String(
+            target.path.dropFirst(prefix.count + endpoint.stem.count).dropLast(endpoint.tail.count))
         return RouteMatch(endpoint.access) { caller in
             endpoint.route(EndpointCall(app, request, target, parameter: token, caller: caller))
         }

@@ -1,0 +1,51 @@
+/// What Twilio says in a call, and where it posts the key that somebody presses meanwhile.
+/// Source: Twilio, "TwiML for Programmable Voice", Say and Gather.
+package struct TwiML: Sendable {
+    package static let contentType = "application/xml; charset=utf-8"
+    /// What is said while a key is awaited.
+    package static let prompt = "Press 1 to acknowledge."
+    /// The value of the field `Digits` that acknowledges.
+    package static let acknowledgingKey = "1"
+
+    package var text: String
+    /// How often the text is said.
+    package var times = 1
+    /// Empty: the account's default.
+    package var language = ""
+    package var voice = ""
+    /// The URL that gets the key; nil: the call ends after the text.
+    package var action: String?
+
+    package init(saying text: String) { self.text = text }
+
+    package var xml: String {
+        let attributes = [("language", language), ("loop", times == 1 ? "" : "\(times)"), ("voice", voice)]
+        var verb = Self.element("Say", attributes, Self.escaped(text))
+        if let action { verb = Self.element("Gather", [("action", action), ("numDigits", "1")], verb) }
+        return #"<?xml version="1.0" encoding="UTF-8"?>"# + Self.element("Response", [], verb)
+    }
+
+    /// Attributes without a value are left out.
+    private static func element(_ name: String, _ attributes: [(String, String)], _ content: String) -> String
+    {
+        let written = attributes.filter { !$1.isEmpty }.map { " \($0)=\"\(escaped($1, isAttribute: true))\"" }
+        return "<\(name)\(written.joined())>\(content)</\(name)>"
+    }
+
+    /// Leaves out the characters that XML forbids. Source: XML 1.0 §2.2.
+    private static func escaped(_ text: String, isAttribute: Bool = false) -> String {
+        var out = ""
+        for scalar in text.unicodeScalars {
+            switch scalar {
+            case "&": out += "&amp;"
+            case "<": out += "&lt;"
+            case ">": out += "&gt;"
+            case "\"" where isAttribute: out += "&quot;"
+            case "\t", "\n", "\r": out.unicodeScalars.append(scalar)
+            case "\0"..."\u{1F}", "\u{FFFE}", "\u{FFFF}": break
+            default: out.unicodeScalars.append(scalar)
+            }
+        }
+        return out
+    }
+}

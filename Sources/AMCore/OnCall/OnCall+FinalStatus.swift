@@ -1,0 +1,67 @@
+internal import AMText
+
+/// A call that nobody answers, or a message that does not arrive, is a failure that comes after a success.
+/// It stands until a later one ends without a failure, whatever the service accepts meanwhile.
+extension OnCall {
+    /// The log entry for a final status; nil: no escalation counts it, or that of a later message is known.
+    func entry(for status: FinalStatus, _ tables: Tables, at moment: Timestamp) -> LogEntry? {
+        let groups = watches.groups(withKey: status.group.key)
+        let running = groups.compactMap { at in watches[at]?.escalation.unacknowledgedSince.map { (at, $0) } }
+        let key = LoggedStatus.key(status.group.key, status.integration)
+        let replaced = tables.notificationLog[key]
+        let known = LoggedStatus(replaced)
+        // A time ahead of the clock proves nothing: the clock was set back.
+        if let known, status.flushedAt < known.flushedAt, known.flushedAt <= moment { return nil }
+        guard !running.isEmpty || known?.hasFailed == true else { return nil }
+        var logged = LoggedStatus(
+            flushedAt: status.flushedAt, hasFailed: status.failure != nil, since: known?.since ?? .zero)
+        let goesOn = running.contains { at, begin in
+            known.map { counts($0, in: at, since: begin, tables, at: moment) } ?? false
+        }
+        if logged.hasFailed, !goesOn { logged.since = moment }
+        return LogEntry(
+            key: key, timestamp: max(moment, (replaced?.timestamp ?? .zero) + GoDuration(nanoseconds: 1)),
+            firing: [], resolved: [], receiverValues: logged.values,
+            expiresAt: LogMerge.expiry(
+                writtenAt: moment, retention: retention,
+                repeatInterval: max(status.repeatInterval, Self.shortestStatusLife)))
+    }
+
+    /// With a pause, repeats may be further apart than `repeat_interval`.
+    private static let shortestStatusLife = GoDuration.hours(1)
+
+    /// Adds the failures that the final statuses of the route's receiver report, and removes those that they
+    /// end.
+    func followFinalStatuses(_ escalation: inout Escalation, of at: UInt32, _ tables: Tables) {
+        guard let begin = escalation.unacknowledgedSince else { return }
+        let receiver = tables.ownRecipient(of: tables.route(of: at), at: now.wall)
+        let groupKey = tables.key(of: at)
+        for integration in receiver.integrations {
+            let id = IntegrationID(integration, of: receiver)
+            guard let logged = LoggedStatus(tables.notificationLog[LoggedStatus.key(groupKey, id)]) else {
+                continue
+            }
+            if !logged.hasFailed {
+                escalation.failures.removeAll { $0.integration == id && $0.since <= logged.since }
+            } else if counts(logged, in: at, since: begin, tables, at: now.wall) {
+                escalation.add(Escalation.Failure(integration: id, since: min(logged.since, now.wall)))
+            }
+        }
+    }
+
+    /// The service has accepted another message, which ends no failure of a final status.
+    mutating func restoreLateFailures(of at: UInt32, _ tables: Tables) {
+        guard var escalation = watches[at]?.escalation else { return }
+        followFinalStatuses(&escalation, of: at, tables)
+        if escalation != watches[at]?.escalation { watches[at]?.escalation = escalation }
+    }
+
+    /// Whether it is a failure of the escalation that runs, and of the turn of whoever is on call.
+    private func counts(
+        _ logged: LoggedStatus, in at: UInt32, since begin: Timestamp, _ tables: Tables, at moment: Timestamp
+    ) -> Bool {
+        guard logged.hasFailed, logged.since >= begin else { return false }
+        let rotation = tables.settings.rotation(named: tables.route(of: at).receiver.name)
+        return rotation?.handover(after: max(logged.since, moment - Rotation.horizon), until: moment) == nil
+    }
+}

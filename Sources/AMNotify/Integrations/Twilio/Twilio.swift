@@ -1,0 +1,78 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMText
+
+/// Sends each notification as a text message or a call. An attempt ends when Twilio has accepted it; its
+/// receipt says how to ask what became of it.
+/// Source: Twilio's API 2010-04-01, the resources Message and Call.
+struct Twilio: Integration {
+    /// How long a text message may wait in Twilio's queue. Its default is ten hours. Unit: seconds.
+    private static let validity = 600
+
+    private let client: HTTPClientOptions
+    /// The URL of the account's calls or messages, without `.json`.
+    private let resources: String
+    private let user: String
+    private let token: SecretKey
+    private let numbers: [(String, String)]
+    private let message: MessageTemplate
+    /// The settings of a call, without its text; nil: it sends text messages.
+    private let call: TwiML?
+
+    init(_ section: TwilioSection, _ resources: IntegrationResources) throws(ConfigError) {
+        client = try HTTPClientOptions(section.http ?? .standard, resources.files)
+        var base = section.apiURL?.text ?? ""
+        while base.hasSuffix("/") { base.removeLast() }
+        self.resources =
+            "\(base)/2010-04-01/Accounts/\(section.accountSID)/\(section.isCall ? "Calls" : "Messages")"
+        user = section.apiKeySID.isEmpty ? section.accountSID : section.apiKeySID
+        token = section.token
+        numbers = [("To", section.to), ("From", section.from)]
+        message = resources.text(section.message)
+        var call = TwiML(saying: "")
+        (call.times, call.language, call.voice) = (3, section.language, section.voice)
+        self.call = section.isCall ? call : nil
+    }
+
+    /// Whether a text can be the id of something at Twilio, and stand in a path.
+    static func isSID(_ text: String) -> Bool {
+        (1...64).contains(text.utf8.count) && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
+    }
+
+    func deliver(
+        _ notification: Notification, over context: IntegrationContext
+    ) async throws(DeliveryFailure) -> Receipt {
+        var client = client
+        client.authorization = .basic(
+            username: .inline(user), password: .inline(try await token.current(context)))
+        let form = URLQuery.encode(numbers + content(Rendering(notification, over: context)))
+        let answer = try await AttemptHTTPClient(notification, over: context, by: client).response(
+            to: "POST", resources + ".json", Array(form.utf8), as: "application/x-www-form-urlencoded")
+        let request = OutgoingRequest(
+            method: "GET", url: "\(resources)/\(try TwilioResponse(answer).acceptedSID()).json",
+            headers: HTTPFields([.init("User-Agent", context.userAgent)]), options: client,
+            timeoutMilliseconds: Int(StatusInquiry.interval.nanoseconds / 1_000_000))
+        var receipt = Receipt()
+        receipt.question = StatusQuestion(request: request) { TwilioResponse($0).status }
+        return receipt
+    }
+
+    private func content(_ rendering: Rendering) -> [(String, String)] {
+        let whole = rendering.mainText(message, "message").trimmingWhiteSpace()
+        let fitted: TwilioText
+        if var call {
+            call.action = rendering.notification.buttonToken.map {
+                AckLink.callURL(base: rendering.context.ackBaseURL, token: $0)
+            }
+            fitted = TwilioText(saying: whole, in: call)
+        } else {
+            fitted = TwilioText(message: whole)
+        }
+        if fitted.isCut {
+            rendering.warn("Truncated message", [LogField("group_key", rendering.notification.groupKey)])
+        }
+        return call == nil
+            ? [("Body", fitted.value), ("ValidityPeriod", "\(Self.validity)")] : [("Twiml", fitted.value)]
+    }
+}

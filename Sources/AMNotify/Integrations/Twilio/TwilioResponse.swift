@@ -1,0 +1,58 @@
+import AMBytes
+import AMCore
+import AMText
+
+/// A response of Twilio: to a new call or message, or to the question for its status.
+struct TwilioResponse {
+    /// Limit: the error text, and a status. Unit: Unicode scalars.
+    private static let longest = (text: 500, status: 40)
+
+    private let answer: IncomingResponse
+    private let json: JSONValue
+
+    init(_ answer: IncomingResponse) {
+        self.answer = answer
+        json = answer.verdictJSON
+    }
+
+    private var isAccepted: Bool { answer.status / 100 == 2 }
+
+    /// The id of the new call or message.
+    /// Throws: the refusal. Retried are 429, 5xx, and a 2xx that is neither a refusal nor a confirmation.
+    func acceptedSID() throws(DeliveryFailure) -> String {
+        if isAccepted, let sid = json["sid"]?.string, Twilio.isSID(sid) { return sid }
+        let isUnconfirmed = isAccepted && json["code"]?.code == nil
+        var failure = DeliveryFailure(
+            refusal, mayRetry: isUnconfirmed || answer.status == 429 || answer.status / 100 == 5,
+            reason: isAccepted && !isUnconfirmed ? .clientError : StatusRule.reason(answer.status))
+        failure.longestText = Self.longest.text
+        throw failure
+    }
+
+    /// A status that is not known is taken for one that is under way, since Twilio adds new ones.
+    var status: MessageStatus {
+        guard isAccepted, let word = json["status"]?.string,
+            (1...Self.longest.status).contains(word.utf8.count),
+            word.allSatisfy({ $0.isASCII && ($0.isLetter || "-_".contains($0)) })
+        else { return .unknown(refusal) }
+        switch word {
+        case "completed", "delivered", "read": return .ended(word)
+        case "failed", "undelivered", "busy", "no-answer", "canceled":
+            let code = json["error_code"]?.code.map { ", code \($0)" } ?? ""
+            return .failed(word + code + (json["error_message"]?.string.map { ": " + $0 } ?? ""))
+        default: return .pending(word)
+        }
+    }
+
+    /// Twilio's errors have `message`, or `detail` and `title` as in RFC 9457.
+    private var refusal: String {
+        guard let code = json["code"]?.code else {
+            let body = String(decoding: answer.body, as: UTF8.self)
+            return isAccepted
+                ? "status code \(answer.status) without the confirmation of Twilio: \(body)"
+                : "unexpected status code \(answer.status)" + (body.isEmpty ? "" : ": " + body)
+        }
+        let words = ["message", "detail", "title"].compactMap { json[$0]?.string }.first.map { ": " + $0 }
+        return "Twilio refused the request with status \(answer.status), code \(code)\(words ?? "")"
+    }
+}

@@ -1,0 +1,132 @@
+import AMConfig
+import AMText
+
+/// An entry of `twilio_configs`: alerts become text messages or calls to one telephone.
+struct TwilioSection: Sendable {
+    /// Whether to send a notification when alerts are resolved. Default: `true`, and `false` for calls.
+    var wantsResolved: Bool?
+    /// How the HTTP client connects. Its authentication is not used. Default: `http_config` of `global`.
+    var http: HTTPClientSettings?
+    /// The URL of Twilio's API. Default: `twilio_api_url` of `global`, or else `https://api.twilio.com`.
+    var apiURL: WebURL?
+    /// The SID of the account, which begins with `AC`. Default: `twilio_account_sid` of `global`.
+    var accountSID = ""
+    /// The SID of an API key, which then logs in instead of the account, with its secret as the token.
+    var apiKeySID = ""
+    /// The account's token, or the secret of the API key. Default: `twilio_auth_token` of `global`.
+    var authToken = Secret()
+    /// A file that contains the token. It is read at each attempt. Default: `twilio_auth_token_file` of
+    /// `global`.
+    var authTokenFile = ""
+    /// A number of the account, such as `+12125550100`. Default: `twilio_from` of `global`.
+    var from = ""
+    /// The number of the telephone, such as `+12125550101`. Required.
+    var to = ""
+    /// Whether to call instead of sending a text message.
+    var isCall = false
+    /// The text that is sent or said. Default: the template `twilio.default.message`, and for calls
+    /// `twilio.default.call`.
+    var message = ""
+    /// The language of a call, such as `en-GB`. Default: that of the account.
+    var language = ""
+    /// The voice of a call, such as `Polly.Amy`. Default: that of the account.
+    var voice = ""
+    var button = AckButtonKeys()
+}
+
+extension TwilioSection: IntegrationSection {
+    static let kind = "twilio"
+    static let typeName = "twilio.Config"
+    static let isOwn = true
+    static var globalFields: [Field<GlobalSettings>] { Global.fields }
+
+    /// Limit: `language` and `voice`, which must leave room for the message. Unit: bytes.
+    private static let longestName = 100
+
+    static let section = Section<TwilioSection>(
+        "twilio.plain", zero: TwilioSection(), defaults: TwilioSection(),
+        fields: ownFields + AckButtonKeys.fields.map { Field<TwilioSection>($0, in: \.button) }
+    ) { (entry, _) throws(ConfigError) in
+        try entry.check()
+    }
+
+    private static let ownFields: [Field<TwilioSection>] = [
+        Field("send_resolved", \.wantsResolved, .optional(.bool)),
+        Field("http_config", \.http, .optional(HTTPClientSettings.section.type)),
+        Field("api_url", \.apiURL, .url),
+        Field("account_sid", \.accountSID, .string),
+        Field("api_key_sid", \.apiKeySID, .string),
+        Field("auth_token", \.authToken, .secret),
+        Field("auth_token_file", \.authTokenFile, .string),
+        Field("from", \.from, .string),
+        Field("to", \.to, .string),
+        Field("call", \.isCall, .bool),
+        Field("message", \.message, .template),
+        Field("language", \.language, .string),
+        Field("voice", \.voice, .string),
+    ]
+
+    var sendResolved: Bool { wantsResolved ?? !isCall }
+    var ackDuration: GoDuration? { button.ackDuration }
+    var token: SecretKey { SecretKey("auth_token", authToken, file: authTokenFile) }
+
+    private func check() throws(ConfigError) {
+        try token.check()
+        try button.check()
+        try Self.check(number: to, "to")
+        if button.isOn, !isCall {
+            throw ConfigError("ack_button needs call: true; a text message has a link instead")
+        }
+        for (key, value) in [("language", language), ("voice", voice)] where !value.isEmpty {
+            guard isCall else { throw ConfigError("\(key) needs call: true") }
+            guard value.utf8.count <= Self.longestName else {
+                throw ConfigError("\(key) must have at most \(Self.longestName) bytes")
+            }
+        }
+    }
+
+    /// Source: ITU-T E.164.
+    private static func check(number: String, _ key: String) throws(ConfigError) {
+        if number.isEmpty { throw ConfigError("\(key) must be configured") }
+        let digits = number.utf8.dropFirst()
+        guard number.hasPrefix("+"), (2...15).contains(digits.count), digits.first != UInt8(ascii: "0"),
+            digits.allSatisfy((UInt8(ascii: "0")...UInt8(ascii: "9")).contains)
+        else {
+            throw ConfigError(
+                "\(key) must be one number with its country code and no spaces, such as +12125550100, "
+                    + "not \(Quote.quote(number))")
+        }
+    }
+
+    mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
+        http = HTTPClientSettings.inherited(http, from: global.http)
+        apiURL = apiURL ?? global[Global.apiURL] ?? WebURL(known: "https://api.twilio.com")
+        if accountSID.isEmpty { accountSID = global[Global.accountSID] }
+        if from.isEmpty { from = global[Global.from] }
+        if !token.isSet { (authToken, authTokenFile) = (global[Global.token], global[Global.tokenFile]) }
+        if message.isEmpty { message = BuiltIn.call("twilio.default.\(isCall ? "call" : "message")") }
+        wantsResolved = sendResolved
+        if accountSID.isEmpty { throw ConfigError("account_sid must be configured") }
+        for (key, sid) in [("account_sid", accountSID), ("api_key_sid", apiKeySID)] where !sid.isEmpty {
+            // It is not quoted: the token may stand here by mistake.
+            guard Twilio.isSID(sid) else { throw ConfigError("\(key) must have only letters and digits") }
+        }
+        try token.check(isRequired: true)
+        try Self.check(number: from, "from")
+    }
+
+    mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
+}
+
+/// The keys of `global` for Twilio.
+private enum Global {
+    static let apiURL = GlobalKey("twilio_api_url", .url)
+    static let accountSID = GlobalKey("twilio_account_sid", .string)
+    static let token = GlobalKey("twilio_auth_token", .secret)
+    static let tokenFile = GlobalKey("twilio_auth_token_file", .string)
+    static let from = GlobalKey("twilio_from", .string)
+
+    static let fields = [Field(apiURL), Field(accountSID), Field(token), Field(tokenFile), Field(from)].map {
+        $0.own()
+    }
+}

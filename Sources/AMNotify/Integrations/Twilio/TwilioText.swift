@@ -1,0 +1,58 @@
+import AMBytes
+import AMText
+
+/// The body of a text message, or the TwiML of a call, within Twilio's limits.
+struct TwilioText {
+    /// Limit: what Twilio accepts. Unit: UTF-16 code units, the larger reading of its "characters".
+    static let longest = (message: 1_600, call: 4_000)
+    /// One character outside GSM-7, such as `…`, would more than double the segments that are billed.
+    private static let omission = "..."
+
+    let value: String
+    let isCut: Bool
+
+    /// A link at the end of the text stays whole, unless it is too long by itself.
+    init(message whole: String) {
+        isCut = whole.utf16.count > Self.longest.message
+        guard isCut else {
+            value = whole
+            return
+        }
+        var (text, tail) = (whole.unicodeScalars[...], Self.omission)
+        let start = text.lastIndex(where: \.properties.isWhitespace).map(text.index(after:))
+        if let start, case let link = String(text[start...]),
+            link.hasPrefix("http://") || link.hasPrefix("https://"),
+            link.utf16.count + tail.utf16.count < Self.longest.message
+        {
+            (text, tail) = (text[..<start], tail + " " + link)
+        }
+        value = Self.beginning(of: text) { ($0 + tail).utf16.count <= Self.longest.message } + tail
+    }
+
+    /// - Parameter call: With an action, the prompt follows the text.
+    init(saying whole: String, in call: TwiML) {
+        func xml(_ text: String) -> String {
+            var call = call
+            // Without a full stop, the voice would run into the prompt.
+            let stop = text.last?.isPunctuation == true ? "" : "."
+            call.text = call.action == nil ? text : "\(text)\(stop) \(TwiML.prompt)"
+            return call.xml
+        }
+        func fits(_ text: String) -> Bool { xml(text).utf16.count <= Self.longest.call }
+        isCut = !fits(whole)
+        value = xml(
+            isCut
+                ? Self.beginning(of: whole.unicodeScalars[...]) { fits($0 + Self.omission) } + Self.omission
+                : whole)
+    }
+
+    /// The longest beginning of a text that fits.
+    private static func beginning(of text: Substring.UnicodeScalarView, fits: (String) -> Bool) -> String {
+        var (length, tooLong) = (0, longest.call)
+        while tooLong - length > 1 {
+            let middle = (length + tooLong) / 2
+            if fits(String(text.prefix(middle))) { length = middle } else { tooLong = middle }
+        }
+        return String(text.prefix(length))
+    }
+}

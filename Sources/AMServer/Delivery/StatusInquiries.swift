@@ -1,0 +1,72 @@
+import AMCore
+import AMNotify
+import AMSystem
+import AMText
+import Synchronization
+
+/// Asks what became of the calls and messages that this node has sent: one task for each.
+final class StatusInquiries: Sendable {
+    /// Limit: the inquiries of one integration at a time, so that a storm of text messages neither floods the
+    /// service with questions nor leaves a call without them.
+    static let mostAtOnce = 32
+
+    /// nil: the server has stopped.
+    private let tasks = Mutex<[IntegrationID: [DeliveryID: Task<Void, Never>]]?>([:])
+    private let context: IntegrationContext
+    private let report: @Sendable (FinalStatus) -> Void
+
+    init(in context: IntegrationContext, report: @escaping @Sendable (FinalStatus) -> Void) {
+        self.context = context
+        self.report = report
+    }
+
+    func start(_ question: StatusQuestion, about sent: Notification) {
+        let integration = IntegrationID(sent)
+        let isFull = tasks.withLock { tasks in
+            guard tasks?[integration]?.count ?? 0 < Self.mostAtOnce else { return true }
+            tasks?[integration, default: [:]][sent.id] = Tasks.start { await self.follow(question, sent) }
+            return false
+        }
+        if isFull { warn(sent, "\(Self.mostAtOnce) earlier ones of this integration are still under way") }
+    }
+
+    func stop() {
+        // any order, all are cancelled
+        for task in tasks.withLock({ $0.take() })?.values.flatMap(\.values) ?? [] { task.cancel() }
+    }
+
+    /// Asks until the inquiry is over, or the task is cancelled.
+    static func inquire(
+        _ question: StatusQuestion, over context: IntegrationContext,
+        for limit: GoDuration = StatusInquiry.longest
+    ) async -> StatusInquiry {
+        var inquiry = StatusInquiry(acceptedAt: SystemClock.steady(), for: limit)
+        while let due = inquiry.nextAt {
+            await context.machine.pause(max(0, Int((due - SystemClock.steady()).nanoseconds / 1_000_000)))
+            if Task.isCancelled { break }
+            inquiry.take(await question.ask(over: context), at: SystemClock.steady())
+        }
+        return inquiry
+    }
+
+    private func follow(_ question: StatusQuestion, _ sent: Notification) async {
+        let (integration, begun) = (IntegrationID(sent), SystemClock.steady())
+        let inquiry = await Self.inquire(question, over: context)
+        tasks.withLock { tasks in
+            tasks?[integration]?[sent.id] = nil
+            if tasks?[integration]?.isEmpty == true { tasks?[integration] = nil }
+        }
+        guard !Task.isCancelled else { return }
+        if case .unknown(let cause) = inquiry.status { warn(sent, cause) }
+        report(FinalStatus(of: sent, failure: inquiry.failure, after: SystemClock.steady() - begun))
+    }
+
+    private func warn(_ sent: Notification, _ cause: String) {
+        context.log(
+            .warn, "Could not find out whether a notification has arrived", sent,
+            [
+                LogField("receiver", sent.receiver), LogField("group_key", sent.groupKey),
+                LogField("err", cause),
+            ])
+    }
+}

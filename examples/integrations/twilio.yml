@@ -1,0 +1,16 @@
+# Twilio
+#
+# Sends each notification as a text message, or calls a telephone and says it.
+# Only AMServer has it; see [calls and text messages](paging.md#calls-and-text-messages).
+global:
+  twilio_account_sid: AC00000000000000000000000000000000
+  twilio_auth_token_file: /etc/amserver/twilio-token
+  twilio_from: '+12125550100'
+route:
+  receiver: phone
+receivers:
+  - name: phone
+    twilio_configs:
+      - to: '+12125550101'
+      - to: '+12125550101'
+        call: true
