@@ -58,6 +58,7 @@ struct Simulation {
     /// Shape: by time, the last one first.
     private var presses: [TestSuite.Press]
     private var delivered: [DeliveryOutcome] = []
+    private var telephones: SimulatedTelephones
     private var outcome = Outcome()
     private var places: [UInt64: SourceLocation] = [:]
     private var nextRequest: UInt64 = 1
@@ -76,6 +77,7 @@ struct Simulation {
         self.setup = setup
         self.test = test
         environment = Environment(test.start)
+        telephones = SimulatedTelephones(test.calls)
         now = Now(wall: test.start, steady: SteadyTime(nanoseconds: 1_000_000_000))
         var options = EngineOptions(dispatchAt: now.steady)
         options.dialect = setup.dialect
@@ -108,6 +110,7 @@ struct Simulation {
             var inputs = dueAlerts()
             inputs += madeSilences()
             inputs += beats.take(until: next).map { .beat($0, request(for: test.place)) }
+            inputs += endedCalls()
             inputs.append(.wake)
             await turn(inputs)
             await pressButtons()
@@ -124,6 +127,7 @@ struct Simulation {
         note(silences.last?.window.from)
         note(posts.next)
         note(presses.last?.at)
+        note(telephones.next)
         note(beats.next)
         return next
     }
@@ -190,6 +194,14 @@ extension Simulation {
             } catch {
                 outcome.refusals.append(error)
             }
+        }
+    }
+
+    private mutating func endedCalls() -> [Input] {
+        telephones.take(until: now.wall).flatMap { ended -> [Input] in
+            guard let (place, draft) = ended.acknowledgement(in: value)
+            else { return [.finalStatus(ended.status)] }
+            return [.setSilence(draft, request(for: place)), .finalStatus(ended.status)]
         }
     }
 
@@ -289,6 +301,7 @@ extension Simulation {
             // Another attempt would fail in the same way.
             result = .failed(text: text, retry: false, reason: reason)
         }
+        if ending.question != nil { telephones.ring(message) }
         outcome.notified.append(message)
         return DeliveryOutcome(id: notification.id, result: result, seconds: 0)
     }

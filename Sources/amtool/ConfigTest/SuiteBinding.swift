@@ -23,8 +23,11 @@ struct SuiteBinding {
         for test in suite.routes { for one in test.receivers { _ = check(one) } }
         for test in suite.tests {
             problems += test.beats.compactMap { $0.problem(in: settings) }
-            let named = test.ignored + test.outages.map(\.receiver)
+            let named = test.ignored + test.outages.map(\.receiver) + test.calls.map(\.receiver)
             for one in named { _ = check(one) }
+            for call in test.calls where settings.rotation(named: call.receiver.text) == nil {
+                if let fault = receivers[call.receiver.text].flatMap(call.fault) { problems.append(fault) }
+            }
             var listed: Set<TestSuite.Named> = []
             for one in named + test.expected.map(\.receiver) + test.presses.map(\.receiver)
             where listed.insert(one).inserted {

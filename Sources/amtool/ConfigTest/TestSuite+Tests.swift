@@ -5,7 +5,8 @@ import AMText
 // Parsing of tests.
 extension TestSuite.Test {
     private static let keys = [
-        "name", "start", "until", "alerts", "silences", "acks", "presses", "overrides", "outages", "beats",
+        "name", "start", "until", "alerts", "silences", "acks", "presses", "overrides", "outages", "calls",
+        "beats",
         "ignore",
         "expect",
     ]
@@ -60,6 +61,7 @@ extension TestSuite.Test {
             test.outages += TestSuite.Outage.read(node, clock, &reader)
         }
         test.beats = reader.list(keys["beats"]).compactMap { TestSuite.Beats.read($0, clock, &reader) }
+        for node in reader.list(keys["calls"]) { test.calls += TestSuite.Call.read(node, clock, &reader) }
         for node in reader.list(keys["expect"]) {
             test.expected += TestSuite.Expectation.read(node, clock, &reader)
         }
@@ -81,6 +83,7 @@ extension TestSuite.Test {
         for press in presses { last = max(last, press.at) }
         for outage in outages { last = max(last, outage.window.to) }
         for time in beats.flatMap({ $0.times ?? [] }) { last = max(last, time) }
+        for call in calls { last = max(last, call.window.to) }
         for expected in expected { last = max(last, expected.window.to) }
         return last
     }
@@ -233,7 +236,7 @@ extension TestSuite.Outage {
 
 extension SuiteReader {
     /// Reads the key `active`, which must be there and have a length.
-    fileprivate mutating func active(
+    mutating func active(
         _ keys: [String: SourceNode.Member], of node: SourceNode, _ clock: SuiteClock
     ) -> SuiteClock.Window? {
         guard let active = keys["active"], let text = text(active) else {

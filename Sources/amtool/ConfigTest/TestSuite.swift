@@ -35,6 +35,7 @@ struct TestSuite: Sendable {
         var expected: [Expectation]
         var outages: [Outage] = []
         var presses: [Press] = []
+        var calls: [Call] = []
         var beats: [Beats] = []
     }
 

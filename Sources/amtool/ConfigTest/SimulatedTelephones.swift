@@ -1,0 +1,57 @@
+import AMConfig
+import AMCore
+import AMNotify
+import AMText
+
+/// The calls and text messages of a simulation that are under way. They end as the test's `calls` say, and
+/// else without a failure when the server first asks.
+struct SimulatedTelephones {
+    struct Ending {
+        fileprivate let sent: SimulatedMessage
+        fileprivate let call: TestSuite.Call?
+
+        private var delay: GoDuration { call?.delay ?? StatusInquiry.interval }
+        fileprivate var at: Timestamp { sent.at + delay }
+
+        var status: FinalStatus {
+            let failure = call.flatMap { $0.answer == .key ? nil : $0.answer.rawValue }
+            return FinalStatus(of: sent.notification, failure: failure, after: delay)
+        }
+
+        /// What the key acknowledges, with its place in the suite; nil: none is pressed, or to no effect.
+        func acknowledgement(in engine: Alertmanager) -> (SourceLocation, SilenceDraft)? {
+            guard let call, call.answer == .key, sent.notification.integration.ackDuration != nil,
+                let link = AckLink(sent.notification, sentAt: sent.at),
+                let token = engine.settings.ackKeys?.token(for: link),
+                case .submit(let draft) = ButtonPress(token: token, via: .call).decide(
+                    in: engine.view(), at: at)
+            else { return nil }
+            return (call.receiver.place, draft)
+        }
+    }
+
+    private let calls: [TestSuite.Call]
+    /// Shape: by time.
+    private var endings: [Ending] = []
+
+    init(_ calls: [TestSuite.Call]) { self.calls = calls }
+
+    var next: Timestamp? { endings.first?.at }
+
+    /// Notes a notification that Twilio has accepted. The first of `calls` that fits it decides.
+    mutating func ring(_ sent: SimulatedMessage) {
+        let call = calls.first { call in
+            call.receiver.text == sent.notification.receiver && call.window.from <= sent.at
+                && sent.at < call.window.to
+                && call.answer.isPossible(inCall: MessageTexts(sent.dryRun).text(at: "Twiml") != .none)
+        }
+        let ending = Ending(sent: sent, call: call)
+        endings.insert(ending, at: endings.lastIndex { $0.at <= ending.at }.map { $0 + 1 } ?? 0)
+    }
+
+    mutating func take(until now: Timestamp) -> [Ending] {
+        let due = Array(endings.prefix { $0.at <= now })
+        endings.removeFirst(due.count)
+        return due
+    }
+}

@@ -1,0 +1,66 @@
+import AMConfig
+import AMCore
+import AMText
+
+extension TestSuite {
+    /// What becomes of the calls and text messages that a receiver gets in a period.
+    struct Call: Sendable {
+        /// The key that acknowledges, or a status of Twilio.
+        enum Answer: String, Sendable, CaseIterable {
+            case key
+            case noAnswer = "no-answer"
+            case busy, undelivered, failed, canceled
+
+            func isPossible(inCall isCall: Bool) -> Bool {
+                switch self {
+                case .key, .noAnswer, .busy: isCall
+                case .undelivered: !isCall
+                case .failed, .canceled: true
+                }
+            }
+        }
+
+        var receiver: Named
+        var window: SuiteClock.Window
+        var answer: Answer
+        /// The time from the notification to its answer.
+        var delay: GoDuration
+    }
+}
+
+extension TestSuite.Call {
+    /// Twilio lets a telephone ring for so long.
+    private static let ringing = GoDuration.minutes(1)
+    private static let usualDelay = GoDuration.seconds(20)
+
+    /// Returns: one for each receiver.
+    static func read(_ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader) -> [Self] {
+        guard let keys = reader.keys(node, "a call", ["receivers", "active", "answer", "after"]),
+            let window = reader.active(keys, of: node, clock)
+        else { return [] }
+        let receivers = reader.names(keys["receivers"])
+        if receivers.isEmpty { reader.refuse(node.place, "a call needs receivers") }
+        guard let answer = reader.text(keys["answer"]).flatMap(Answer.init) else {
+            let words = Answer.allCases.map(\.rawValue).joined(separator: ", ")
+            reader.refuse(keys["answer"]?.value.place ?? node.place, "answer must be one of: \(words)")
+            return []
+        }
+        var delay = answer == .noAnswer ? ringing : usualDelay
+        if let member = keys["after"], let text = reader.text(member) {
+            if let given = SuiteClock.duration(text), given >= .seconds(1), given <= .minutes(2) {
+                delay = given
+            } else {
+                reader.refuse(member.value.place, "\(Quote.quote(text)) is no duration from 1s to 2m")
+            }
+        }
+        return receivers.map { Self(receiver: $0, window: window, answer: answer, delay: delay) }
+    }
+
+    /// Why it can never happen to its receiver; nil: it can.
+    func fault(at configured: Receiver) -> SourceError? {
+        let entries = configured.integrations.filter { $0.kind == AckChannel.call.integration }
+        if entries.isEmpty { return SourceError(receiver.place, "\(receiver.text) has no twilio_configs") }
+        guard answer == .key, entries.allSatisfy({ $0.ackDuration == nil }) else { return nil }
+        return SourceError(receiver.place, "no call to \(receiver.text) has ack_button: true")
+    }
+}
