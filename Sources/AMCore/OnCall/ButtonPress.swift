@@ -38,20 +38,27 @@ package struct ButtonPress: Sendable, Equatable {
     /// - Parameter sizeLimit: That of silences. Unit: bytes; 0: none.
     package func decide(in view: AlertmanagerView, at now: Timestamp, sizeLimit: Int = 0) -> Decision {
         if token == Self.testToken { return .answer(PressResult(.tested, .tested)) }
-        let carrier: AckNotice.Carrier = channel == .call ? .call : .button
         guard let link = view.settings.ackKeys?.link(from: token) else {
             return .answer(PressResult(.invalid, .invalid(carrier)))
         }
         guard now <= link.sentAt + AckLink.lifetime else {
             return .answer(PressResult(.nothingToDo, .expired(carrier)))
         }
-        let linked = LinkedAlerts(link, in: view, at: now)
+        return decide(
+            about: LinkedAlerts(link, in: view, at: now), view.settings, at: now, sizeLimit: sizeLimit)
+    }
+
+    private var carrier: AckNotice.Carrier { channel == .call ? .call : .button }
+
+    func decide(about linked: LinkedAlerts, _ settings: Settings, at now: Timestamp, sizeLimit: Int)
+        -> Decision
+    {
         if let absence = linked.absence {
             return .answer(PressResult(.nothingToDo, AckNotice(absence, carrier)))
         }
         let draft = linked.draft(
             by: author.isEmpty ? linked.receiver : author, via: channel, from: now,
-            until: now + duration(at: linked.receiver, view.settings), sizeLimit: sizeLimit)
+            until: now + duration(at: linked.receiver, settings), sizeLimit: sizeLimit)
         guard let draft else { return .answer(PressResult(.refused, .failed(AckNotice.noMatchers))) }
         return .submit(draft)
     }

@@ -36,7 +36,8 @@ package struct LinkedAlerts: Sendable {
     private(set) var extensible: [(number: UInt32, silence: Silence)] = []
     let link: AckLink
 
-    package init(_ link: AckLink, in view: AlertmanagerView, at now: Timestamp) {
+    /// - Parameter freeSince: Leaves out the alerts that have not been free ever since this time.
+    package init(_ link: AckLink, in view: AlertmanagerView, at now: Timestamp, freeSince: Timestamp? = nil) {
         self.link = link
         let (group, logged) = (view.group(of: link), LoggedAlerts(link, in: view))
         receiver =
@@ -50,7 +51,12 @@ package struct LinkedAlerts: Sendable {
                 isOpen: logged.open.contains(hash))
         }
         let firing = known.filter { !$0.alert.times.isResolved(at: now) }
-        let chosen = Self.choose(firing.filter { !$0.isNewer(than: link) }, isLogged: logged.isCurrent)
+        var chosen = Self.choose(firing.filter { !$0.isNewer(than: link) }, isLogged: logged.isCurrent)
+        if let freeSince {
+            chosen = chosen.filter {
+                $0.status.isActive && view.wasNotFreed($0.alert, after: freeSince, at: now)
+            }
+        }
         alerts = chosen.map(\.alert)
         labelSets = alerts.map { view.labels.set($0.labels) }
         groupLabels = group.map { view.labels.set($0.labels) } ?? LabelSet(commonTo: labelSets)

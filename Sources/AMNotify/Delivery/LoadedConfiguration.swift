@@ -110,6 +110,15 @@ extension LoadedConfiguration {
             notification, by: integration, over: context, hiding: redactor)
     }
 
+    /// The entries of Pushover that have a button.
+    package var receiptSources: [IntegrationID: PushoverReceipts] {
+        integrations.compactMapValues { integration in
+            var receipts = (integration as? Pushover)?.receipts
+            receipts?.secrets = redactor
+            return receipts
+        }
+    }
+
     /// The labels of a route for a group of alerts. One that fails is left out, and reported to `note`.
     package func rendered(
         _ labels: LabelSet, for group: RouteLabels.Group, in context: IntegrationContext,

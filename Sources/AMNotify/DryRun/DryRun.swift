@@ -35,7 +35,7 @@ package final class DryRun: Sendable {
         body: Array(
             #"""
             {"ok":true,"success":true,"errcode":0,"code":0,"access_token":"made-up","id":"made-up",\#
-            "event_id":"made-up","sid":"madeup","issues":[]}
+            "event_id":"made-up","sid":"madeup","receipt":"madeup","issues":[]}
             """#.utf8))
 
     /// The number of requests and mails.

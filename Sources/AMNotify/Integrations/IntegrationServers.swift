@@ -49,6 +49,10 @@ extension OpsGenieSection {
     package var server: String { apiURL.host }
 }
 
+extension PushoverSection {
+    package var server: String { apiURL.host == "api.pushover.net" ? "" : apiURL.host }
+}
+
 extension MatrixSection {
     var server: String { homeserverURL.host }
 }

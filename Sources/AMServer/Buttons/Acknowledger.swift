@@ -27,7 +27,16 @@ struct Acknowledger: Sendable {
 
     /// Returns when the acknowledgement is on disk, or it is known that there will be none.
     func acknowledge(_ press: ButtonPress) async -> PressResult {
-        switch await view().map({ press.decide(in: $0, at: SystemClock.wall(), sizeLimit: sizeLimit) }) {
+        await perform(view().map { press.decide(in: $0, at: SystemClock.wall(), sizeLimit: sizeLimit) })
+    }
+
+    /// The same for a press that a receipt reports.
+    func acknowledge(_ receipt: ButtonReceipt) async -> PressResult {
+        await perform(view().map { receipt.press(in: $0, at: SystemClock.wall(), sizeLimit: sizeLimit) })
+    }
+
+    private func perform(_ decision: ButtonPress.Decision?) async -> PressResult {
+        switch decision {
         case .answer(let result): result
         case .submit(let draft): await submit(draft)
         case nil: Self.busy

@@ -24,6 +24,7 @@ final class RunningEngine: Sendable {
 
     let sender: NotificationSender
     private let inquiries: StatusInquiries
+    private let receipts = ReceiptReader()
     /// The context in which integrations run and route labels are rendered.
     let integrationContext: IntegrationContext
     let fallbacks: TemplateFallbacks
@@ -71,6 +72,7 @@ final class RunningEngine: Sendable {
         // The first turn connects to peers, so the network must be running.
         cluster?.connection.start()
         SystemThread.detached { loop.run() }
+        receipts.start(ifNeededBy: configuration, self)
     }
 
     /// Reads the journal and logs the result. Unreadable state does not stop the start: without a running
@@ -100,6 +102,7 @@ final class RunningEngine: Sendable {
             inbox.submitAndWait(.reload(configuration.settings, generation: generation))
             // Tokens that were issued for an earlier configuration may not be valid for this one.
             services.clients.http.forgetTokens()
+            receipts.start(ifNeededBy: configuration, self)
             events.reloaded(configuration, by: users)
             return .done
         } catch {
@@ -112,6 +115,7 @@ final class RunningEngine: Sendable {
     /// Returns when the engine has left the cluster, everything is written, and events and spans are sent.
     func stop() {
         inquiries.stop()
+        receipts.stop()
         inbox.stop()
         events.close()
         spans.stop()

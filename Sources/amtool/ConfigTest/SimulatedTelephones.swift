@@ -20,7 +20,7 @@ struct SimulatedTelephones {
 
         /// What the key acknowledges, with its place in the suite; nil: none is pressed, or to no effect.
         func acknowledgement(in engine: Alertmanager) -> (SourceLocation, SilenceDraft)? {
-            guard let call, call.answer == .key, sent.notification.integration.ackDuration != nil,
+            guard let call, call.answer == .key, sent.notification.hasButton,
                 let link = AckLink(sent.notification, sentAt: sent.at),
                 let token = engine.settings.ackKeys?.token(for: link),
                 case .submit(let draft) = ButtonPress(token: token, via: .call).decide(

@@ -15,8 +15,10 @@ package struct Pushover: Integration {
     private let isHTML: Bool
     private let isMonospace: Bool
     private let hasDefaultPriority: Bool
+    private let base: String
+    /// nil: the entry has no `ack_button`.
+    let receipts: PushoverReceipts?
 
-    private static let apiURL = "https://api.pushover.net/1/messages.json"
     /// The longest texts that Pushover accepts. Unit: Unicode scalars.
     private static let longestTitle = 250
     private static let longestMessage = 1024
@@ -40,19 +42,39 @@ package struct Pushover: Integration {
         isHTML = section.isHTML
         isMonospace = section.isMonospace
         hasDefaultPriority = section.priority == PushoverSection.defaultPriority
+        var base = section.apiURL?.text ?? "https://api.pushover.net"
+        while base.hasSuffix("/") { base.removeLast() }
+        self.base = base
+        let key = SecretKey("token", section.token, file: section.tokenFile)
+        receipts = section.button.isOn ? PushoverReceipts(base: base, token: key, client: client) : nil
     }
 
     package func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
         let parameters = try await parameters(Rendering(notification, over: context), context)
-        let address = Self.apiURL + "?" + URLQuery.encode(URLQuery.sorted(parameters))
+        let address = base + "/1/messages.json?" + URLQuery.encode(URLQuery.sorted(parameters))
         let sender = AttemptHTTPClient(notification, over: context, by: client)
         switch await sender.send("POST", address, as: "text/plain") {
-        case .success(let answer): try Self.check(answer)
         case .failure(let failure): throw failure.delivery(ownLimit: nil)
+        case .success(let answer):
+            try Self.check(answer)
+            let hasButton = notification.buttonToken != nil && parameters.contains { $0 == ("priority", "2") }
+            return Receipt(keep: hasButton ? Self.values(keeping: answer, of: notification, context) : nil)
         }
-        return Receipt()
+    }
+
+    /// The receipt of a message for its log entry. Without one, the message has arrived all the same.
+    private static func values(
+        keeping answer: IncomingResponse, of notification: Notification, _ context: IntegrationContext
+    ) -> [LogEntry.ReceiverPair]? {
+        guard let id = answer.verdictJSON["receipt"]?.string, ButtonReceipt.isValid(id) else {
+            context.log(
+                .warn, "Pushover gave no receipt, so the button of this message acknowledges nothing here",
+                notification, [LogField("group_key", notification.groupKey)])
+            return nil
+        }
+        return ButtonReceipt.values(keeping: id, of: notification, at: context.machine.now())
     }
 
     /// Applies `StatusRule`. Pushover also responds with 200 if the user has no device that gets the message.

@@ -39,6 +39,9 @@ package struct PushoverSection: Sendable {
     package var isHTML = false
     /// Whether the message appears in a monospaced font.
     package var isMonospace = false
+    /// The base of the URLs for messages and receipts. Default: `https://api.pushover.net`.
+    package var apiURL: WebURL?
+    var button = AckButtonKeys()
 
     private init() {}
 }
@@ -83,14 +86,22 @@ extension PushoverSection: IntegrationSection {
             Field("ttl", \.ttl, .textDuration),
             Field("html", \.isHTML, .bool),
             Field("monospace", \.isMonospace, .bool),
-        ]
+            Field("api_url", \.apiURL, .url).own(),
+        ] + AckButtonKeys.fields.map { Field<PushoverSection>($0, in: \.button) }
     ) { (pushover, _) throws(ConfigError) in
         try need(pushover.userKey, pushover.userKeyFile, "user_key", "user_key_file")
         try need(pushover.token, pushover.tokenFile, "token", "token_file")
         if pushover.isHTML && pushover.isMonospace {
             throw ConfigError("at most one of monospace & html must be configured")
         }
+        try pushover.button.check()
+        // The node that reads a receipt may never have seen its notification.
+        if pushover.button.isOn, pushover.token.revealed.contains("{{") {
+            throw ConfigError("with ack_button, token must not be a template")
+        }
     }
+
+    package var ackDuration: GoDuration? { button.ackDuration }
 
     private static func need(
         _ secret: Secret, _ file: String, _ name: String, _ fileName: String

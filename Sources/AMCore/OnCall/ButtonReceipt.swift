@@ -1,0 +1,136 @@
+package import AMText
+
+/// A message that sounds until somebody presses the service's own button, as Pushover's of priority 2 do.
+/// The service tells of the press only when it is asked with the receipt. So the receipt is kept in the entry
+/// of the notification log, where the first node finds it, whichever node has sent the message.
+package struct ButtonReceipt: Sendable, Hashable {
+    /// Limit: how long a receipt is followed. No message sounds for more than three hours.
+    package static let lifetime = GoDuration.minutes(190)
+
+    package let id: String
+    package let key: LogKey
+    package let sentAt: Timestamp
+    /// With `key` and `sentAt`, the fields of the message's token.
+    private let latestStart: Timestamp
+
+    private static let valueKey = "amserver_receipt"
+    /// The receipt before that one, so that it is cancelled even if no node has seen it as the first.
+    private static let replacedKey = "amserver_replaced_receipt"
+
+    package var integration: IntegrationID { key.integrationID }
+
+    /// Whether a text can be a receipt, and stand in a path. Pushover's have 30 letters and digits.
+    package static func isValid(_ id: String) -> Bool {
+        (1...64).contains(id.utf8.count) && id.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
+    }
+
+    /// The values for the log entry of a message; nil: none of its alerts fires.
+    /// Shape: `ID SENT LATEST-START`, and sorted by key.
+    package static func values(keeping id: String, of sent: Notification, at now: Timestamp)
+        -> [LogEntry.ReceiverPair]?
+    {
+        guard let link = AckLink(sent, sentAt: now) else { return nil }
+        // The alerts were free at the flush, by the clock of the cluster, which may be ahead of this one.
+        let text = "\(id) \(max(now, sent.flushedAt).rfc3339Nano()) \(link.latestStart.rfc3339Nano())"
+        let replaced = sent.receiverValues.filter { $0.key == valueKey }.prefix(1)
+        return [.init(key: valueKey, value: .text(text))]
+            + replaced.map { .init(key: replacedKey, value: $0.value) }
+    }
+
+    private init?(_ entry: LogEntry, _ valueKey: String) {
+        guard case .text(let text) = entry.receiverValues.first(where: { $0.key == valueKey })?.value else {
+            return nil
+        }
+        let words = text.split(separator: " ", maxSplits: 3).map(String.init)
+        guard words.count >= 3, Self.isValid(words[0]), let sentAt = Timestamp(rfc3339: words[1]),
+            let latestStart = Timestamp(rfc3339: words[2])
+        else { return nil }
+        (id, key, self.sentAt, self.latestStart) = (words[0], entry.key, sentAt, latestStart)
+    }
+
+    /// A receipt that the notification log has.
+    package struct Logged: Sendable {
+        package let receipt: ButtonReceipt
+        /// Whether it is the latest of an entry that has open alerts.
+        package let isCurrent: Bool
+    }
+
+    /// Those that are not too old. Shape: in a reproducible order.
+    package static func all(in view: AlertmanagerView, at now: Timestamp) -> [Logged] {
+        var found: [Logged] = []
+        view.logEntries.forEach { _, entry in
+            guard let entry, entry.key.integration == AckChannel.pushover.integration else { return }
+            for key in [replacedKey, valueKey] {
+                guard let receipt = ButtonReceipt(entry, key), !receipt.isTooOld(at: now) else { continue }
+                found.append(
+                    Logged(receipt: receipt, isCurrent: key == valueKey && !entry.openAlerts.isEmpty))
+            }
+        }
+        return found
+    }
+
+    package func isTooOld(at now: Timestamp) -> Bool { now - sentAt > Self.lifetime }
+
+    private var link: AckLink {
+        AckLink(
+            groupHash: NotificationLog.hash(key.groupKey), receiverHash: AckLink.hash(receiver: key.receiver),
+            latestStart: latestStart, sentAt: Timestamp(seconds: sentAt.seconds))
+    }
+}
+
+extension ButtonReceipt {
+    /// Whether its message should go on sounding: one of its alerts is free, and its receiver has not dropped
+    /// out. A node that does not know the alerts, because it has come back empty, stops no siren.
+    package func isWanted(in view: AlertmanagerView, at now: Timestamp) -> Bool {
+        switch LinkedAlerts(link, in: view, at: now, freeSince: now).absence {
+        case .unknown: true
+        case .resolved, .othersFire: false
+        case nil: view.pages(integration, about: key.groupKey, at: now)
+        }
+    }
+
+    /// What a press does. It counts only for alerts that have been free ever since the message: the service
+    /// reports it for a week, and it must not renew an acknowledgement that ran out or was taken back.
+    /// - Parameter sizeLimit: That of silences. Unit: bytes; 0: none.
+    package func press(in view: AlertmanagerView, at now: Timestamp, sizeLimit: Int = 0)
+        -> ButtonPress.Decision
+    {
+        let linked = LinkedAlerts(link, in: view, at: now, freeSince: sentAt)
+        if linked.absence == .unknown {
+            return .answer(PressResult(.unavailable, AckNotice(.unknown, .button)))
+        }
+        return ButtonPress(token: "", via: .pushover).decide(
+            about: linked, view.settings, at: now, sizeLimit: sizeLimit)
+    }
+}
+
+extension AlertmanagerView {
+    /// Whether an integration belongs to the receiver of a group with this key, or to a step that is due.
+    fileprivate func pages(_ id: IntegrationID, about groupKey: String, at now: Timestamp) -> Bool {
+        let keyHash = NotificationLog.hash(groupKey)
+        return (0..<groups.count).contains { at in
+            guard let group = groups[at], group.keyHash == keyHash || group.keyHash == 0 else { return false }
+            let entry = routes.entries[group.route]
+            guard entry.recipient(named: id.receiver).integration(id) != nil,
+                GroupKey.text(routeKey: entry.key, labels: labels.set(group.labels)).sameBytes(as: groupKey)
+            else { return false }
+            let escalation = at < watches.count ? watches[at]?.escalation : nil
+            // A new node does not know yet which steps are due.
+            let steps =
+                escalation?.running(of: entry.route, settings).filter { $0.dueAt <= now }.map(\.step)
+                ?? entry.route.escalation
+            return ([entry.route.receiver] + steps.map(\.receiver)).contains { name in
+                (settings.rotation(named: name)?.member(at: now) ?? name).sameBytes(as: id.receiver)
+            }
+        }
+    }
+
+    /// Whether no silence or acknowledgement of an alert has ended after a time.
+    func wasNotFreed(_ alert: Alert, after moment: Timestamp, at now: Timestamp) -> Bool {
+        !alert.silences.contains { number in
+            let silence = silences[taken: Int(number)]
+            return silence.shownState(at: now) == .expired && max(moment, silence.startsAt) < silence.endsAt
+                && silence.effect(onAlertSince: alert.times.beganAt) != .predates
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package import AMText
+
+/// What the first node asks about receipts, and when: one request at a time.
+///
+/// A receipt is read until its message is acknowledged or has expired. One that is no longer wanted is
+/// cancelled, so that sirens do not add up, and read once more, so that a late press is not lost.
+package struct ReceiptRounds: Sendable {
+    package enum Request: Sendable, Equatable {
+        case read(ButtonReceipt)
+        case cancel(ButtonReceipt)
+
+        package var receipt: ButtonReceipt {
+            switch self {
+            case .read(let receipt), .cancel(let receipt): receipt
+            }
+        }
+    }
+
+    /// How a request has ended.
+    package enum Outcome: Sendable, Equatable {
+        /// It was answered, and nobody has pressed.
+        case answered
+        /// The press has been dealt with, the message has expired, or the service does not know it.
+        case over
+        /// Somebody has pressed, and that could not be recorded yet.
+        case pressWaits
+        /// With the pause that the service asked for; zero: none.
+        case failed(retryAfter: GoDuration)
+    }
+
+    /// The time between two readings of a receipt.
+    package static let interval = GoDuration.seconds(10)
+    /// Limit: the pause after failed readings, unless the service asks for more.
+    private static let longestPause = GoDuration.minutes(1)
+    /// Limit: the attempts to cancel a receipt.
+    private static let mostCancellations = 5
+    /// Limit: the receipts that are followed at a time. The others wait for a place, the newest first.
+    package static let most = 500
+
+    private struct Followed: Sendable {
+        var nextRead: SteadyTime
+        var pause = ReceiptRounds.interval
+        /// nil: it is wanted.
+        var cancellationsLeft: Int?
+        /// When to cancel it; nil: not before the next reading.
+        var cancelAt: SteadyTime?
+    }
+
+    private var followed: [ButtonReceipt: Followed] = [:]
+    /// Those that need no more requests, and are still in the log.
+    private var finished: Set<ButtonReceipt> = []
+
+    package init() {}
+
+    /// Whether no request will follow unless there are new receipts.
+    package var isIdle: Bool { followed.isEmpty }
+    /// The integrations of the receipts that are followed.
+    package var integrations: Set<IntegrationID> { Set(followed.keys.map(\.integration)) }
+
+    /// Compares the receipts with the notification log and the alerts.
+    /// - Parameter canAsk: Whether the node knows the address and the token of an integration.
+    package mutating func review(_ view: AlertmanagerView, at now: Now, canAsk: (IntegrationID) -> Bool) {
+        let logged = ButtonReceipt.all(in: view, at: now.wall)
+        finished.formIntersection(logged.map(\.receipt))
+        followed = followed.filter { !$0.key.isTooOld(at: now.wall) }
+        let new = logged.map(\.receipt).filter {
+            followed[$0] == nil && !finished.contains($0) && canAsk($0.integration)
+        }
+        for receipt in new.sorted(by: { $0.sentAt > $1.sentAt }).prefix(Self.most - followed.count) {
+            followed[receipt] = Followed(nextRead: now.steady)
+        }
+        let current = Set(logged.filter(\.isCurrent).map(\.receipt))
+        // any order, each is decided by itself
+        for (receipt, state) in followed where state.cancellationsLeft == nil {
+            if current.contains(receipt), receipt.isWanted(in: view, at: now.wall) { continue }
+            followed[receipt]?.cancellationsLeft = Self.mostCancellations
+            followed[receipt]?.cancelAt = now.steady
+        }
+    }
+
+    /// The request to make next, and when. A cancellation does not wait for readings that are overdue.
+    package var next: (request: Request, at: SteadyTime)? {
+        let first = followed.min { a, b in
+            if (a.value.cancelAt == nil) != (b.value.cancelAt == nil) { return a.value.cancelAt != nil }
+            return (a.value.cancelAt ?? a.value.nextRead, a.key.id) < (
+                b.value.cancelAt ?? b.value.nextRead, b.key.id
+            )
+        }
+        return first.map { receipt, state in
+            state.cancelAt.map { (.cancel(receipt), $0) } ?? (.read(receipt), state.nextRead)
+        }
+    }
+
+    package mutating func take(_ outcome: Outcome, of request: Request, at now: SteadyTime) {
+        guard var state = followed.removeValue(forKey: request.receipt) else { return }
+        state.nextRead = now + Self.interval
+        switch (request, outcome) {
+        case (.cancel, .failed(let retryAfter)):
+            (state.cancellationsLeft, state.cancelAt) = (state.cancellationsLeft.map { $0 - 1 }, nil)
+            state.nextRead = now + max(Self.interval, retryAfter)
+        case (.cancel, _): (state.cancellationsLeft, state.cancelAt) = (0, nil)
+        case (.read, .failed(let retryAfter)):
+            state.nextRead = now + max(state.pause, retryAfter)
+            state.pause = min(state.pause * 2, Self.longestPause)
+        case (.read, .pressWaits): state.pause = Self.interval
+        case (.read, .answered) where state.cancellationsLeft != 0:
+            state.pause = Self.interval
+            if state.cancellationsLeft != nil { state.cancelAt = now }
+        case (.read, .answered), (.read, .over):
+            finished.insert(request.receipt)
+            return
+        }
+        followed[request.receipt] = state
+    }
+}

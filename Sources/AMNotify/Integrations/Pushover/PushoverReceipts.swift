@@ -1,0 +1,72 @@
+internal import AMBytes
+internal import AMConfig
+package import AMCore
+package import AMText
+
+/// Reads and cancels the receipts of one entry's messages.
+/// Source: Pushover, "Receipts and Callbacks API".
+package struct PushoverReceipts: Sendable {
+    package enum Answer: Sendable, Equatable {
+        /// It was cancelled as asked, or nobody has pressed yet.
+        case unpressed
+        case pressed
+        /// It has expired, or Pushover does not know it.
+        case over
+        /// Shape: the text has no secrets.
+        case failed(String, retryAfter: GoDuration)
+    }
+
+    /// Limit: the time of one request, for which all other receipts wait. Unit: milliseconds.
+    private static let timeout = 5_000
+
+    let base: String
+    let token: SecretKey
+    @Indirect var client: HTTPClientOptions
+    var secrets = SecretRedactor(hiding: [])
+
+    package func send(_ request: ReceiptRounds.Request, over context: IntegrationContext) async -> Answer {
+        let seen = SeenSecrets(secrets, over: context)
+        do throws(DeliveryFailure) {
+            let token = try await token.current(seen.observing(to: context))
+            let outgoing = outgoing(request, token: token, userAgent: context.userAgent)
+            if let late = await seen.note(outgoing) { throw DeliveryFailure(late.text, mayRetry: true) }
+            let response = try await context.http(outgoing).mapError { $0.delivery(ownLimit: nil) }.get()
+            if let answer = Self.answer(in: response) { return answer }
+            let body = String(decoding: response.body, as: UTF8.self)
+            return .failed(
+                seen.hide("unexpected answer with status code \(response.status): \(body)"),
+                retryAfter: DeliveryAttempt.pause(response, at: context.machine.now()))
+        } catch {
+            return .failed(seen.hide(error.text), retryAfter: .zero)
+        }
+    }
+
+    private func outgoing(_ request: ReceiptRounds.Request, token: String, userAgent: String)
+        -> OutgoingRequest
+    {
+        let (path, form) = ("\(base)/1/receipts/\(request.receipt.id)", URLQuery.encode([("token", token)]))
+        var outgoing = OutgoingRequest(
+            method: "GET", url: "\(path).json?\(form)", headers: HTTPFields([.init("User-Agent", userAgent)]),
+            options: client, timeoutMilliseconds: Self.timeout)
+        if case .cancel = request {
+            (outgoing.method, outgoing.url, outgoing.body) = ("POST", path + "/cancel.json", Array(form.utf8))
+            outgoing.headers.add("Content-Type", "application/x-www-form-urlencoded")
+        }
+        (outgoing.dialer, outgoing.owner) = (PushoverSection.kind, "receipts")
+        return outgoing
+    }
+
+    /// nil: it is a refusal, or not from Pushover.
+    private static func answer(in response: IncomingResponse) -> Answer? {
+        let json = response.verdictJSON
+        // Pushover names the parameter that it refuses. A bare 404 may be a proxy's.
+        if response.status / 100 == 4, json["status"]?.code == "0", json["token"] == nil,
+            response.status == 404 || json["receipt"] != nil
+        {
+            return .over
+        }
+        guard response.status / 100 == 2, json["status"]?.code == "1" else { return nil }
+        if json["acknowledged"]?.code == "1" { return .pressed }
+        return json["expired"]?.code == "1" ? .over : .unpressed
+    }
+}

@@ -1,0 +1,106 @@
+import AMCore
+import AMNotify
+import AMSystem
+import AMText
+import Synchronization
+
+/// Makes the requests of `ReceiptRounds` while this node is the first. Its task begins with the first
+/// configuration in which Pushover has a button.
+final class ReceiptReader: Sendable {
+    /// How often the notification log is compared with the receipts.
+    private static let reviewInterval = GoDuration.seconds(2)
+
+    private let task = Mutex<Task<Void, Never>?>(nil)
+
+    /// Call it when a configuration is in force.
+    func start(ifNeededBy configuration: LoadedConfiguration, _ engine: RunningEngine) {
+        guard !configuration.receiptSources.isEmpty else { return }
+        task.withLock { task in
+            guard task == nil else { return }
+            task = Tasks.start {
+                var rounds = Rounds(engine)
+                while !Task.isCancelled {
+                    await rounds.run(until: SystemClock.steady() + Self.reviewInterval)
+                }
+            }
+        }
+    }
+
+    func stop() { task.withLock { $0?.cancel() } }
+}
+
+/// The state of the reader's task.
+private struct Rounds {
+    private typealias Source = (receipts: PushoverReceipts, channel: AckChannelMonitor.Handle)
+
+    private let engine: RunningEngine
+    private let acknowledger: Acknowledger
+    private var rounds = ReceiptRounds()
+    /// The entries with a button, and those that a reload has removed while their messages sound.
+    private var sources: [IntegrationID: Source] = [:]
+
+    init(_ engine: RunningEngine) { (self.engine, acknowledger) = (engine, Acknowledger(engine)) }
+
+    private var monitor: AckChannelMonitor { engine.services.ackChannels }
+
+    /// Reviews the receipts, and makes the requests that are due before the next review.
+    mutating func run(until end: SteadyTime) async {
+        await review()
+        while !Task.isCancelled, let (request, due) = rounds.next, due < end {
+            await sleep(until: due)
+            rounds.take(await outcome(of: request), of: request, at: SystemClock.steady())
+            if SystemClock.isDue(end) { break }
+        }
+        await sleep(until: end)
+    }
+
+    private func sleep(until moment: SteadyTime) async {
+        let left = moment - SystemClock.steady()
+        if left > .zero { await Tasks.sleep(for: left) }
+    }
+
+    private mutating func review() async {
+        guard let view = await acknowledger.view() else { return }
+        guard view.isFirstNode else {
+            rounds = ReceiptRounds()
+            return use([:])
+        }
+        use(engine.configurations.configuration(of: view.generation)?.receiptSources ?? [:])
+        rounds.review(view, at: SystemClock.now()) { [sources] in sources[$0] != nil }
+    }
+
+    private mutating func use(_ configured: [IntegrationID: PushoverReceipts]) {
+        let sounding = rounds.integrations
+        // any order, each is opened or closed by itself
+        for (id, source) in sources where configured[id] == nil && !sounding.contains(id) {
+            monitor.close(source.channel)
+            sources[id] = nil
+        }
+        // any order, as above
+        for (id, receipts) in configured {
+            sources[id] = (receipts, sources[id]?.channel ?? monitor.open(.pushover, name: id.name))
+        }
+    }
+
+    private func outcome(of request: ReceiptRounds.Request) async -> ReceiptRounds.Outcome {
+        guard let (receipts, channel) = sources[request.receipt.integration] else { return .over }
+        let answer = await receipts.send(request, over: engine.integrationContext)
+        if case .failed(let cause, let retryAfter) = answer {
+            // Each receipt has its own pauses, so that one that fails does not hold up the others.
+            if !Task.isCancelled { _ = monitor.failed(channel, cause) }
+            return .failed(retryAfter: retryAfter)
+        }
+        monitor.succeeded(channel)
+        guard answer == .pressed, case .read(let receipt) = request else {
+            return answer == .over ? .over : .answered
+        }
+        let result = await acknowledger.acknowledge(receipt)
+        if result.kind == .refused {
+            let fields = [
+                LogField("integration", receipt.integration.name), LogField("err", result.notice.text),
+            ]
+            engine.services.log(LogLine(.warn, "A press of Pushover's button was refused", fields))
+        }
+        return result.kind == .unavailable ? .pressWaits : .over
+    }
+}
