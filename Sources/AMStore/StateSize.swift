@@ -17,7 +17,21 @@ package struct StateSize: Sendable {
     package init() {}
 
     package init(_ view: AlertmanagerView) {
-        alerts = Self.sizeOfRecords(view)
+        alerts = Self.ofRecords(count: view.alertCount) { take in
+            view.alerts.forEach { slot, alert in
+                guard let alert else { return }
+                take(UInt32(slot)) {
+                    var body = ByteBuilder()
+                    view.labels.append(alert.labels, to: &body)
+                    let offset = body.count
+                    body.append(alert.details)
+                    // Each in a group of its own, at worst.
+                    return AlertRow(
+                        body: AlertBody(bytes: body.array[...], detailsOffset: offset), times: alert.times,
+                        groups: [UInt64(slot)])
+                }
+            }
+        }
         growth = 2 * alerts
         lasting += Self.size(of: view.silences) { silence in
             var row = RowWriter()
@@ -30,9 +44,10 @@ package struct StateSize: Sendable {
     }
 
     /// The size of the alerts, from runs of neighbours at even distances, which are packed as the journal does.
-    private static func sizeOfRecords(_ view: AlertmanagerView) -> Int {
+    /// `alerts` offers each slot with a way to get its row.
+    static func ofRecords(count: Int, _ alerts: (_ take: (UInt32, () -> AlertRow) -> Void) -> Void) -> Int {
         let run = AlertRecord.mostAlerts
-        let distance = view.alertCount / samples + 1
+        let distance = count / samples + 1
         var (record, packer, packed, groups) = (AlertRecord(), RecordPacker(), RowWriter(), RowWriter())
         var (seen, measured, bytes) = (0, 0, 0)
         func close() {
@@ -42,19 +57,10 @@ package struct StateSize: Sendable {
             (measured, bytes) = (measured + record.tally.alerts, bytes + room(ofRow: packed.count + 16))
             record.clear()
         }
-        view.alerts.forEach { slot, alert in
-            guard let alert else { return }
+        alerts { slot, row in
             defer { seen += 1 }
             guard seen / run % distance == 0 else { return close() }
-            var body = ByteBuilder()
-            view.labels.append(alert.labels, to: &body)
-            let offset = body.count
-            body.append(alert.details)
-            // Each in a group of its own, at worst.
-            let row = AlertRow(
-                body: AlertBody(bytes: body.array[...], detailsOffset: offset), times: alert.times,
-                groups: [UInt64(slot)])
-            AlertEntry.with(row, slot: UInt32(slot), scratch: &groups) { record.add($0) }
+            AlertEntry.with(row(), slot: slot, scratch: &groups) { record.add($0) }
             if record.isFull { close() }
         }
         close()

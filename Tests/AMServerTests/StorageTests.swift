@@ -172,8 +172,10 @@ import Testing
         let node = try TestNode(route, ["--alerts.gc-interval=20ms"]) {
             ($0.journal.pageLimit, $0.journalProbe) = (256, .milliseconds(20))
         }
-        _ = try await node.post(
-            "Large", ",\"annotations\":{\"a\":\"\(String(repeating: "x", count: 2 << 20))\"}")
+        // The journal would shorten a text that repeats.
+        var random = SeededRandom(seed: 1)
+        let large = (0..<120_000).map { _ in String(random.next(), radix: 36) }.joined()
+        _ = try await node.post("Large", ",\"annotations\":{\"a\":\"\(large)\"}")
         while try await node.metric("amserver_journal_failures_total") ?? 0 < 6 { await Task.yield() }
         #expect(try await node.get("/api/v2/status").text.contains("the volume is full"))
         _ = try await node.post("Large", ",\"endsAt\":\"2020-01-01T00:00:00Z\"")

@@ -15,7 +15,7 @@ extension HistoryTests {
     /// A closed file whose blocks have one record and three pages each; every third is a failed attempt.
     private func fill() throws -> [UInt8] {
         let file = try file()
-        let padding = String(repeating: "x", count: 10_000)
+        let padding = String.noise(10_000, seed: 1)
         for n in 0..<Self.blockCount {
             let event = notification("r\(n)", [["p": "pad\(n)-\(padding)"]], failure: n % 3 == 0 ? "no" : nil)
             try file.append([EventBatch([event], at: now - .hours(2 * Int64(n)))], at: now)
@@ -113,7 +113,7 @@ extension HistoryTests {
         options.fileLayer = layer.name
         // Its commit fills the log, so that a checkpoint follows.
         let large = [
-            EventBatch([notification("x", [["p": String(repeating: "x", count: 600_000)]])], at: now)
+            EventBatch([notification("x", [["p": .noise(600_000, seed: 1)]])], at: now)
         ]
         var storage = storage(options)
         func write(failingAfter allowed: Int) -> (isWritten: Bool, calls: Int) {

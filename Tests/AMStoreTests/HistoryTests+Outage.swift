@@ -41,7 +41,7 @@ extension HistoryTests {
         let earlier = now - .hours(3)
         try file.append([EventBatch([.configuration(.loaded), notification("first")], at: earlier)], at: now)
         var evicted: [HistoryShare: Int] = [:]
-        let padding = String(repeating: "x", count: 30_000)
+        let padding = String.noise(30_000, seed: 1)
         for round in 0..<30 {
             let groups = (0..<(size == 1 ? 300 : 1000 / size)).map { round * 1000 + $0 }
             var events = groups.map { notification("down", pods($0, count: size), failure: "no") }

@@ -197,7 +197,7 @@ import Testing
     @Test func `the file keeps its size, and alerts do not displace notifications`() throws {
         var options = HistoryOptions()
         options.maxBytes = HistoryOptions.leastBytes
-        let padding = String(repeating: "x", count: 10_000)
+        let padding = String.noise(10_000, seed: 1)
         do {
             let file = try file(options)
             try file.append([EventBatch([notification("first")], at: now - .hours(2))], at: now)
@@ -277,7 +277,10 @@ import Testing
         #expect(annotations == [kept, kept, [:]])
     }
 
-    @Test(arguments: [("storage/history-1", 1_798_241_400), ("storage/history-2", 1_798_254_175)])
+    @Test(arguments: [
+        ("storage/history-1", 1_798_241_400), ("storage/history-2", 1_798_254_175),
+        ("storage/history-3", 1_798_266_876),
+    ])
     func `a folder of an earlier format opens whole and takes new records`(saved: String, writtenAt: Int64)
         throws
     {
@@ -314,9 +317,9 @@ import Testing
     }
 
     @Test func `the file of a newer version is left as it is`() throws {
-        try Database(path: folder.path + "/history.db").run("PRAGMA user_version = 4")
+        try Database(path: folder.path + "/history.db").run("PRAGMA user_version = 5")
         let (bytes, history) = (folder.read("history.db"), history())
-        #expect(throws: HistoryFailure(folder.path + "/history.db: a newer version wrote it, in format 4")) {
+        #expect(throws: HistoryFailure(folder.path + "/history.db: a newer version wrote it, in format 5")) {
             try history.page(HistoryQuery()).get()
         }
         history.close()

@@ -7,7 +7,7 @@ extension String {
         var random = SeededRandom(seed: seed)
         var bytes: [UInt8] = []
         while bytes.count < count {
-            withUnsafeBytes(of: random.next() & 0x1F1F_1F1F_1F1F_1F1F | 0x4040_4040_4040_4040) { bytes += $0 }
+            withUnsafeBytes(of: random.next() & 0x0F0F_0F0F_0F0F_0F0F | 0x6060_6060_6060_6060) { bytes += $0 }
         }
         return String(decoding: bytes[..<count], as: UTF8.self)
     }

@@ -22,7 +22,8 @@ struct UpgradeTests {
                 "\($0.times.endsAt) \($0.groups)" == "2099-01-01T00:00:00Z [1]"
             })
         #expect(group.flush?.done == [0])
-        #expect(group.missed == [IntegrationID(receiver: version < 4 ? "" : "team", kind: "webhook", index: 1)])
+        #expect(
+            group.missed == [IntegrationID(receiver: version < 4 ? "" : "team", kind: "webhook", index: 1)])
         #expect((group.watch != nil) == (version >= 3))
         #expect(entry.openAlerts == labels.map { AlertHash.hash(of: $0) })
         #expect(contents.silences.values.map(\.annotations) == [["ticket": "42"]])
@@ -34,5 +35,43 @@ struct UpgradeTests {
         journal.close()
         for change in changes { contents.apply(change) }
         #expect(try folder.recovered() == contents && journal.damagedFiles == 0)
+    }
+
+    /// A folder of format 4, and its contents.
+    private static func earlier() throws -> (TestFolder, JournalContents) {
+        let (folder, copy) = (TestFolder(), TestFolder())
+        OpeningTests.sql(folder, try VectorFile.text("storage/version-4.sql") + "PRAGMA journal_mode = WAL")
+        folder.copyAll(to: copy)
+        return (folder, try copy.recovered())
+    }
+
+    @Test func `an upgrade that fails at any write loses nothing, and the server starts`() throws {
+        let (source, whole) = try Self.earlier()
+        let layer = FaultLayer("upgrade")
+        var failed = 0
+        for budget in stride(from: 0, to: 100, by: 3) {
+            let (folder, killed) = (TestFolder(), TestFolder())
+            source.copyAll(to: folder)
+            layer.failWrites(after: budget)
+            let journal = try folder.start(layer.options)
+            #expect(try journal.load() == whole)
+            folder.copyAll(to: killed)
+            #expect(try killed.recovered() == whole)
+            if journal.isHealthy { break }
+            failed += 1
+        }
+        #expect((3..<30).contains(failed))
+    }
+
+    @Test func `a damaged row of an earlier version costs only that row`() throws {
+        let (folder, whole) = try Self.earlier()
+        var expected = whole
+        OpeningTests.sql(folder, "UPDATE alert SET body = x'01' WHERE slot = 1")
+        (expected.alerts[1], expected.stateFiles) = (nil, SnapshotFileStamps())
+        let journal = try folder.open()
+        #expect(try journal.load() == expected)
+        #expect(journal.damagedFiles == 1)
+        journal.close()
+        #expect(try folder.recovered() == expected)
     }
 }

@@ -72,11 +72,11 @@ class Check:
         self.faults += 0 if condition else 1
 
     def post(self, name, count=200):
-        """Posts alerts of one group. Returns the status."""
+        """Posts alerts of one group, with texts that the journal cannot shorten. Returns the status."""
         now = time.time()
         status, _ = self.server.json("POST", "/api/v2/alerts", json.dumps([{
             "labels": {"alertname": name, "instance": "machine-%04d" % number},
-            "annotations": {"description": "this is a line of some length, so that the file grows " * 4},
+            "annotations": {"description": os.urandom(108).hex()},
             "startsAt": stamp(now), "endsAt": stamp(now + 7200)} for number in range(count)]))
         if status == 200:
             self.alerts |= {(name, "machine-%04d" % number) for number in range(count)}

@@ -9,6 +9,10 @@ enum HistoryBlocks {
             must(HistoryPosition(cursor.description) == cursor, "a written cursor is read")
         }
         guard let first = input.first else { return }
+        var packed = RowWriter()
+        for byte in HistoryBlockWriter.packedMark + input { packed.byte(byte) }
+        packed.seal(RowSum(1))
+        packed.read { HistoryBlock($0, kind: .alert, id: 1) }?.forEachRecord { _, _ in }
         var row = RowWriter()
         row.text("node")
         row.piece(Array(input.dropFirst().prefix(Int(first))))

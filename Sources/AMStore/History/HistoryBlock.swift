@@ -14,9 +14,18 @@ final class HistoryBlock {
     init?(_ bytes: UnsafeRawBufferPointer, kind: HistoryBlockKind, id: Int64) {
         self.kind = kind
         self.id = id
-        storage = .allocate(byteCount: bytes.count, alignment: 1)
-        storage.copyMemory(from: bytes)
-        var row = RowReader(sealed: UnsafeRawBufferPointer(storage), RowSum(UInt64(bitPattern: id)))
+        var sealed = RowReader(sealed: bytes, RowSum(UInt64(bitPattern: id)))
+        let content: [UInt8]?
+        if bytes.starts(with: HistoryBlockWriter.packedMark) {
+            _ = sealed.number()
+            content = RecordPacker.unpack(&sealed)
+        } else {
+            content = Array(bytes.prefix(sealed.remaining))
+        }
+        guard let content else { return nil }
+        storage = .allocate(byteCount: content.count, alignment: 1)
+        content.withUnsafeBytes(storage.copyMemory)
+        var row = RowReader(UnsafeRawBufferPointer(storage))
         node = row.text()
         texts = row.piece()
         records = row.piece()

@@ -4,8 +4,8 @@ import AMText
 
 /// Collects records of one kind in a block, which is one row of `history.db`. Texts and labels are stored
 /// once in a block, and records refer to them by their offset.
-/// Shape: node, texts, records, checksum. A record is the steps in time and sequence from the record before
-/// it, and its length and fields. `HistoryBlock` reads it.
+/// Shape: `packedMark`; node, texts and records, packed by `RecordPacker`; checksum. A record is the steps in
+/// time and sequence from the record before it, and its length and fields. `HistoryBlock` reads it.
 final class HistoryBlockWriter {
     /// The first byte of a notification.
     enum Outcome: UInt8 { case delivered, failed, deliveredByPeer, partial }
@@ -26,6 +26,8 @@ final class HistoryBlockWriter {
     private var lists: Set<Int64> = []
     private var listBytes = 0
 
+    /// No length of a node's name is written like this, with which a block begins that is not packed.
+    static let packedMark: [UInt8] = [0x80, 0]
     /// A block ends at this size, because it is written again with every new record. Unit: bytes.
     private static let size = 32 * 1024
     /// It also ends after this time, because it is deleted as a whole. Unit: milliseconds.
@@ -65,14 +67,17 @@ final class HistoryBlockWriter {
         row.text(node)
         row.piece(encoder.texts.bytes)
         row.piece(records)
-        row.seal(RowSum(UInt64(bitPattern: lowest.sequence)))
-        return row.bytes
+        var (packer, packed) = (RecordPacker(), RowWriter(capacity: row.count / 2))
+        for byte in Self.packedMark { packed.byte(byte) }
+        row.read { packer.pack($0, to: &packed) }
+        packed.seal(RowSum(UInt64(bitPattern: lowest.sequence)))
+        return packed.bytes
     }
 }
 
 /// The alerts of a failed attempt. They are stored apart from its record, so that all attempts with the same
 /// alerts share them.
-/// Shape: a block whose records are the alerts, as a delivered notification has them.
+/// Shape: a block, not packed, whose records are the alerts, as a delivered notification has them.
 struct HistoryAlertList {
     /// The beginning of a digest of its content.
     let id: Int64

@@ -1,0 +1,180 @@
+import AMCore
+import AMSystem
+import AMText
+import Testing
+
+@testable import AMStore
+
+/// What changes of alerts cost, and what is left of them after damage.
+@Suite struct AlertRecordTests {
+    private let folder = TestFolder()
+
+    /// The alerts of a Kubernetes cluster, and the changes that an engine writes for them.
+    private struct Sender {
+        private(set) var contents = JournalContents()
+        private var random = RandomChanges(seed: 61)
+
+        mutating func post(_ slots: some Sequence<UInt32>, start: Int64 = 1_795_262_468) -> [Change] {
+            let now = Timestamp(
+                seconds: 1_795_262_468 + Int64(random.number(0...9999)), nanoseconds: 123_456_789)
+            let times = AlertTimes(
+                startsAt: Timestamp(seconds: start), endsAt: now + .minutes(4), updatedAt: now)
+            let changes = slots.map { slot -> Change in
+                let body = body(slot)
+                guard let old = contents.alerts[slot] else {
+                    return .alert(slot: slot, AlertRow(body: body, times: times, groups: [UInt64(slot % 5)]))
+                }
+                return .details(slot: slot, DetailsPatch(from: old.body, to: body), times)
+            }
+            return (changes + [.alive(now)]).map { note($0) }
+        }
+
+        mutating func note(_ change: Change) -> Change {
+            contents.apply(change)
+            return change
+        }
+
+        private mutating func body(_ slot: UInt32) -> AlertBody {
+            let (pod, value) = ("web-" + .noise(10, seed: UInt64(slot)), random.number(0...20_000) / 7)
+            let labels: LabelSet = [
+                "alertname": "MemoryHigh\(slot % 5)", "cluster": "eu-1", "container": "app", "job": "kubelet",
+                "instance": "10.1.0.\(slot % 256):8080", "namespace": "shop", "pod": pod,
+                "severity": "warning",
+            ]
+            let annotations: LabelSet = [
+                "description":
+                    "Pod shop/\(pod) uses \(value) MiB, which is close to the limit of its container.",
+                "runbook_url": "https://runbooks.example.org/kubernetes/memory-high",
+                "summary": "A container uses \(value) MiB.",
+            ]
+            return AlertBody(
+                labels: labels, annotations: annotations, generatorURL: "http://prometheus:9090/graph")
+        }
+    }
+
+    private func size(_ journal: SQLiteJournal, of table: String, _ column: String) throws -> Int {
+        Int(try journal.database.integer("SELECT coalesce(sum(length(\(column))), 0) FROM \(table)") ?? 0)
+    }
+
+    @Test func `a request with changed values writes one page, and new alerts a fraction of their size`()
+        throws
+    {
+        var options = JournalOptions()
+        options.recentPages = 6
+        let journal = try folder.open(options)
+        var sender = Sender()
+        try journal.commit(sender.post(0..<256))
+        let whole = sender.contents.alerts.values.reduce(0) { $0 + $1.body.bytes.count }
+        #expect((1..<whole / 5).contains(try size(journal, of: "record", "entries")))
+        var pages: [Int] = []
+        for _ in 0..<30 {
+            let before = journal.logFrames
+            try journal.commit(sender.post(stride(from: 0, to: 256, by: 4)))
+            pages.append(journal.logFrames - before)
+        }
+        // The first round adds the pages to the file, and one commit in each round empties them.
+        #expect(pages.suffix(15).count { $0 != 1 } <= 2, "\(pages)")
+        #expect(try journal.load() == sender.contents)
+    }
+
+    @Test func `the records of a journal that is never quiet stay bounded`() throws {
+        var options = JournalOptions()
+        (options.recentPages, options.foldBytes) = (2, 1000)
+        let journal = try folder.open(options)
+        var sender = Sender()
+        try journal.commit(sender.post(0..<40))
+        var (largest, folds) = (0, 0)
+        for round in 0..<50 as Range<UInt32> {
+            try journal.commit([sender.note(.dropAlert(slot: round % 40))] + sender.post(0..<40))
+            largest = max(largest, try size(journal, of: "record", "entries"))
+            guard journal.isUpkeepOverdue else { continue }
+            try journal.upkeep()
+            folds += 1
+        }
+        #expect(largest < 24_000)
+        #expect((2...6).contains(folds))
+        #expect(try journal.load() == sender.contents)
+    }
+
+    @Test func `a start finds the later of the times in the node's row and in the recent pages`() throws {
+        var journal = try folder.open()
+        // The clock may have been set back.
+        for (second, hasAlerts) in [(9, true), (8, false), (7, true), (6, true), (5, false)]
+            as [(Int64, Bool)]
+        {
+            try journal.commit((hasAlerts ? Change.alerts(0..<1) : []) + [.alive(Timestamp(seconds: second))])
+            journal.close()
+            journal = try folder.open()
+            try journal.probe()
+            #expect(try journal.load().aliveAt == Timestamp(seconds: second))
+        }
+    }
+
+    /// Commits each batch as a record of its own, and damages the second one.
+    private func recovered(losingSecondOf batches: [[Change]], inRecentPages: Bool) throws -> JournalContents
+    {
+        var options = JournalOptions()
+        if !inRecentPages { options.recentPages = 0 }
+        for batch in batches {
+            // After a start, the journal goes on with a new page.
+            let journal = try folder.open(options)
+            try journal.commit(batch)
+            journal.close()
+        }
+        let change = inRecentPages ? "recent SET page" : "record SET entries"
+        OpeningTests.sql(folder, "UPDATE \(change) = x'00' WHERE id = 1")
+        return try folder.recovered()
+    }
+
+    @Test(arguments: [false, true])
+    func `a lost record costs its alerts only their newest texts`(inRecentPages: Bool) throws {
+        var sender = Sender()
+        let batches = [sender.post(0..<20), sender.post(0..<10), sender.post(0..<20)]
+        let found = try recovered(losingSecondOf: batches, inRecentPages: inRecentPages)
+        let first = JournalContents(batches[0])
+        for (slot, newest) in sender.contents.alerts {
+            let alert = try #require(found.alerts[slot])
+            #expect(alert.times == newest.times)
+            #expect(alert.body == newest.body || slot < 10 && alert.body == first.alerts[slot]?.body)
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `an alert whose drop is lost does not get the changes of its successor`(inRecentPages: Bool) throws {
+        var sender = Sender()
+        let batches = [
+            sender.post([7]), [sender.note(.dropAlert(slot: 7))] + sender.post([7], start: 5),
+            sender.post([7], start: 5),
+        ]
+        let found = try recovered(losingSecondOf: batches, inRecentPages: inRecentPages)
+        #expect(found.alerts == JournalContents(batches[0]).alerts)
+    }
+
+    @Test func `pages of an earlier round do not count when the first page is lost`() throws {
+        var options = JournalOptions()
+        options.recentPages = 8
+        let journal = try folder.open(options)
+        var sender = Sender()
+        repeat { try journal.commit(sender.post(0..<40)) } while !journal.state.recent.isEmpty
+        journal.close()
+        OpeningTests.sql(folder, "UPDATE recent SET page = x'00' WHERE id = 0")
+        #expect(try folder.recovered() == sender.contents)
+    }
+
+    @Test func `the estimate of a state is close to the size of its file`() throws {
+        var sender = Sender()
+        let changes = sender.post(0..<2500)
+        let journal = try folder.open()
+        try journal.rewrite { put in put(changes) }
+        var random = RandomChanges(seed: 1)
+        let empty = TestFolder()
+        try empty.open().close()
+        let taken = folder.read("amserver.db").count - empty.read("amserver.db").count
+        let estimate = StateSize.ofRecords(count: 2500) { take in
+            for slot in 0..<2500 as Range<UInt32> {
+                take(slot) { sender.contents.alerts[slot] ?? random.row() }
+            }
+        }
+        #expect((taken * 9 / 10...taken * 2).contains(estimate), "\(taken)")
+    }
+}
