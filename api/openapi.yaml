@@ -1399,7 +1399,7 @@ components:
       properties:
         since: {$ref: "#/components/schemas/Time"}
         next:
-          description: The steps to come.
+          description: The steps and the integrations with `after` to come.
           type: array
           items:
             type: object
@@ -1408,6 +1408,7 @@ components:
             properties:
               receiver: {type: string}
               member: {type: string, description: Who is on call for the receiver then.}
+              integration: {type: string, description: "Only for an integration with `after`, such as `webhook[1]`."}
               at: {$ref: "#/components/schemas/Time"}
               if: {$ref: "#/components/schemas/EscalationCondition"}
     Heartbeat:

@@ -77,6 +77,8 @@ public struct APIEscalation: Sendable, Hashable {
         public var at: APITime
         /// `unacknowledged` or `failed`.
         public var condition: String
+        /// An integration with `after` that is due then, such as `webhook[1]`; empty: it is the whole receiver.
+        public var integration = ""
     }
 
     /// From when the steps are counted.
@@ -89,7 +91,7 @@ public struct APIEscalation: Sendable, Hashable {
         next = try members.objects("next").map { (step) throws(ClientError) in
             Step(
                 receiver: try step.text("receiver"), member: try step.text("member"), at: try step.time("at"),
-                condition: try step.text("if"))
+                condition: try step.text("if"), integration: try step.text("integration"))
         }
     }
 
@@ -102,6 +104,7 @@ public struct APIEscalation: Sendable, Hashable {
                 var out = JSONObject()
                 out.text("receiver", step.receiver)
                 out.textIfAny("member", step.member)
+                out.textIfAny("integration", step.integration)
                 out.text("at", step.at.description)
                 out.text("if", step.condition)
                 return out

@@ -15,6 +15,7 @@ extension Alertmanager {
         sharing?.configuration = new.contentHash
         tables.routes = RouteTable(tables.settings)
         tellOnCall(.reloaded)
+        handovers.reviewSoon(at: now)
         defer { tellPacing(.configured) }
         if !keepsInhibition { replaceInhibition(new) }
         guard !tables.routes.routesAlike(old) else {

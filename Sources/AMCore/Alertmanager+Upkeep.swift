@@ -62,7 +62,7 @@ extension Alertmanager {
         isStopping = true
         regroup(isWhole: true)
         writeRefreshes()
-        for id in deliveries.keys.sorted() { pending.add(.effect(.cancel(id))) }
+        for id in deliveries.keys.sorted() + handovers.stop() { pending.add(.effect(.cancel(id))) }
         deliveries = [:]
         out.changes.append(.alive(now.wall))
         if options.exportsFiles { pending.add(.effect(.export(snapshot()))) }

@@ -24,6 +24,7 @@ package struct Alertmanager: Sendable {
     var onCall: OnCall
     var pacing: Pacing
     var heartbeats: Heartbeats
+    var handovers: Handovers
     /// nil: no events are reported.
     var events: EventReporter?
     var tracer: Tracer
@@ -91,6 +92,7 @@ package struct Alertmanager: Sendable {
         onCall = OnCall(options, at: now)
         pacing = Pacing(options.limits, at: now)
         heartbeats = Heartbeats(settings.heartbeats, options.limits, at: now)
+        handovers = Handovers(options.limits, at: now)
         events = EventReporter(options.events)
         tracer = Tracer(seededBy: randomSource, alertLimit: options.limits.tracedAlerts)
         nameLimit = AlertnameLimit(limit: options.perAlertnameLimit)
@@ -129,10 +131,15 @@ package struct Alertmanager: Sendable {
             work += weight(item)
             perform(item)
         }
+        // After the timers, so that a page at the handover leaves first.
+        if !isStopping, let due = handovers.wakeAt, due <= now.steady { reviewHandovers() }
         removeOutdatedTimers()
         _ = tables.labels.recycle()
         endTurn(durableUpTo: durableUpTo)
-        let own = isStopping ? nil : earliest(earliest(timers.first, heartbeats.wakeAt), sharing?.wakeAt)
+        let own =
+            isStopping
+            ? nil
+            : earliest(earliest(timers.first, heartbeats.wakeAt), earliest(handovers.wakeAt, sharing?.wakeAt))
         out.wakeAt = earliest(own, cluster?.wakeAt)
         out.spans = tracer.takeEnded()
         standstill.end(wakeAt: out.wakeAt)

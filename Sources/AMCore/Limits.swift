@@ -99,6 +99,11 @@ package struct Limits: Sendable {
     package var unansweredAttempt: GoDuration = .seconds(20)
     /// The shortest time between two notices of acknowledgements to one integration about one group.
     package var noticePause: GoDuration = .seconds(10)
+    /// For how long after a handover its notice is sent, and the time of one attempt.
+    package var handoverNotice: GoDuration = .hours(1)
+    package var handoverAttempt: GoDuration = .minutes(1)
+    /// The wait after a service has refused that notice. A group would try again with its next flush.
+    package var refusedHandoverRetry: GoDuration = .minutes(5)
     /// For how long a node that joins keeps a log entry whose end is still owed, until it knows the alerts.
     package var owedEntryLife: GoDuration = .minutes(15)
     /// A place in a line with new firing alerts comes before other places that are up to this much older.

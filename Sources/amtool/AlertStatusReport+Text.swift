@@ -88,7 +88,8 @@ extension OutputFormats {
         for step in group.escalation?.next ?? [] {
             let name = Self.plain(step.receiver + (step.member.isEmpty ? "" : " (\(step.member))"))
             let unless = step.condition == "failed" ? "delivered" : "acknowledged"
-            out.append("escalates to \(name) \(date(step.at)) unless \(unless)")
+            let owner = step.integration.isEmpty ? "" : Self.plain(step.integration) + " of "
+            out.append("escalates to \(owner)\(name) \(date(step.at)) unless \(unless)")
         }
         out.append(group.dueAt.map { "next flush \(date($0))" } ?? "a flush is running")
         return out

@@ -26,6 +26,8 @@ extension Configuration {
         review.reviewTimes()
         review.reviewUse()
         review.reviewOnCall()
+        review.reviewDelays()
+        review.reviewNotices()
         review.reviewShifts()
         review.reviewBackups()
         review.reviewHeartbeats()

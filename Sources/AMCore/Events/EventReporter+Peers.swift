@@ -26,7 +26,9 @@ extension EventReporter {
             origin: .peer(
                 at: entry.timestamp, firing: entry.firing.count, resolved: resolved.count,
                 reason: entry.reason))
-        if let at = findGroup(key: key.groupKey, tables) {
+        if let notice = HandoverNotice(entry) {
+            (event.group.labels, event.alerts) = (notice.groupLabels, [notice.alert()])
+        } else if let at = findGroup(key: key.groupKey, tables) {
             event.group.labels = tables.groupLabels(of: at)
             event.alerts = notifiedAlerts(in: at, firing: Set(entry.firing), resolved: Set(resolved), tables)
         }

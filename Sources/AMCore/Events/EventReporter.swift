@@ -103,13 +103,7 @@ struct EventReporter: Sendable {
     }
 
     mutating func attemptEnded(_ attempt: Attempt, of flush: Flush, _ i: Int, _ tables: Tables) {
-        let (id, outcome) = (attempt.integration, attempt.outcome)
-        var own = NotificationAttempt(
-            number: attempt.number, reason: attempt.reason.rawValue, seconds: outcome.seconds)
-        own.unreached = outcome.unreached
-        if case .failed(let text, _, _) = outcome.result {
-            own.failure = text.isEmpty ? DeliveryOutcome.deadlineExceeded : text
-        }
+        let (id, own) = (attempt.integration, NotificationAttempt(attempt))
         var event = NotificationEvent(
             group: EventGroup(key: flush.groupKey, labels: flush.groupLabels, receiver: id.receiver),
             integration: (id.kind, id.index), alerts: attempt.alerts, origin: .own(own))
@@ -123,6 +117,16 @@ struct EventReporter: Sendable {
                 })
         }
         add(.notification(event))
+    }
+}
+
+extension NotificationAttempt {
+    init(_ attempt: Attempt) {
+        self.init(number: attempt.number, reason: attempt.reason.rawValue, seconds: attempt.outcome.seconds)
+        unreached = attempt.outcome.unreached
+        if case .failed(let text, _, _) = attempt.outcome.result {
+            failure = text.isEmpty ? DeliveryOutcome.deadlineExceeded : text
+        }
     }
 }
 

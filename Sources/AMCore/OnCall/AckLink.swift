@@ -25,9 +25,11 @@ package struct AckLink: Sendable, Equatable {
 }
 
 extension AckLink {
-    /// nil: no alert of the notification fires.
+    /// nil: no alert of the notification fires, or it is the notice of a handover.
     package init?(_ notification: Notification, sentAt: Timestamp) {
-        guard let latest = notification.alerts.filter({ !$0.isResolved }).map(\.startsAt).max() else {
+        guard notification.reason != .handover,
+            let latest = notification.alerts.filter({ !$0.isResolved }).map(\.startsAt).max()
+        else {
             return nil
         }
         self.init(

@@ -21,11 +21,6 @@ package struct EscalationStep: Sendable, Hashable {
     }
 }
 
-extension Route {
-    /// Whether one of its steps follows a failure.
-    var hasFallback: Bool { escalation.contains { $0.condition == .failed } }
-}
-
 /// The times from which the escalation steps of a group are counted.
 package struct Escalation: Sendable, Hashable {
     /// An integration of the route's receiver that has delivered nothing since it failed.
@@ -96,20 +91,43 @@ package struct Escalation: Sendable, Hashable {
 
 /// A running escalation, for readers.
 package struct EscalationOutlook: Sendable {
+    /// A step, or an integration with `after`, that is still to come.
+    package struct Next: Sendable {
+        /// As the route or the step names it.
+        package var receiver: String
+        /// Who is on call then, if that is an on-call receiver.
+        package var member: String?
+        /// nil: it is a step.
+        package var integration: IntegrationID?
+        package var dueAt: Timestamp
+        package var condition: EscalationStep.Condition
+    }
+
     package var since: Timestamp
-    /// The steps to come, each with the member who is on call then if it names an on-call receiver.
-    package var coming: [(step: Escalation.RunningStep, member: String?)]
+    /// Shape: in the order in which they are due.
+    package var coming: [Next]
 }
 
 extension AlertmanagerView {
-    func escalation(of group: UInt32, _ route: Route, at now: Timestamp) -> EscalationOutlook? {
-        guard Int(group) < watches.count,
-            let steps = watches[Int(group)]?.escalation.running(of: route, settings),
-            let since = steps.map(\.since).min()
-        else { return nil }
-        let coming = steps.filter { $0.dueAt > now }
-        return EscalationOutlook(
-            since: since,
-            coming: coming.map { ($0, settings.rotation(named: $0.step.receiver)?.member(at: $0.dueAt)) })
+    func escalation(of group: UInt32, _ route: RouteTable.Entry, at now: Timestamp) -> EscalationOutlook? {
+        guard Int(group) < watches.count, let escalation = watches[Int(group)]?.escalation else { return nil }
+        let steps = escalation.running(of: route.route, settings)
+        guard let since = route.hasDelays ? escalation.unacknowledgedSince : steps.map(\.since).min() else {
+            return nil
+        }
+        func next(
+            _ name: String, at dueAt: Timestamp, _ condition: EscalationStep.Condition,
+            _ id: IntegrationID? = nil
+        ) -> EscalationOutlook.Next {
+            .init(
+                receiver: name, member: settings.rotation(named: name)?.member(at: dueAt), integration: id,
+                dueAt: dueAt, condition: condition)
+        }
+        let coming =
+            steps.filter { $0.dueAt > now }.map { next($0.step.receiver, at: $0.dueAt, $0.step.condition) }
+            + escalation.comingIntegrations(on: route, settings, at: now).map {
+                next($0.named, at: $0.dueAt, .unacknowledged, $0.id)
+            }
+        return EscalationOutlook(since: since, coming: coming.sorted { $0.dueAt < $1.dueAt })
     }
 }

@@ -110,7 +110,9 @@ struct EscalationReview {
     /// When an escalation begins of which no entry says; nil: the receiver has yet to be notified. Alerts
     /// that are back after a short end or mute cause no notification, and must not escape the steps by that.
     private func beginning(after escalation: Escalation) -> Timestamp? {
-        sent.filter(isOwn).compactMap { one -> Timestamp? in
+        // An integration with `after` may still list an alert whose end the others have long reported.
+        sent.filter { receiver.integration($0.entry.key.integrationID)?.after == .zero }.compactMap {
+            one -> Timestamp? in
             let sentAt = one.entry.timestamp
             guard
                 one.escalation != nil || escalation.hasEnded || sentAt >= configuredAt

@@ -89,7 +89,7 @@ extension LogEntry {
         }
     }
 
-    private subscript(text key: String) -> String? {
+    subscript(text key: String) -> String? {
         get {
             guard case .text(let text) = receiverValues.first(where: { $0.key == key })?.value else {
                 return nil

@@ -4,25 +4,25 @@ internal import AMText
 extension OnCall {
     /// The first attempt to notify the route's receiver of free alerts begins the count.
     mutating func pageBegins(_ at: UInt32, _ hashes: [UInt64], _ tables: Tables) {
-        let route = tables.route(of: at).route
-        if route.hasFallback { scheduleReview(at, in: limits.unansweredAttempt) }
-        guard !route.escalation.isEmpty, watches[at]?.escalation.unacknowledgedSince == nil else { return }
+        let route = tables.route(of: at)
+        if route.followsFailures { scheduleReview(at, in: limits.unansweredAttempt) }
+        guard route.keepsTime, watches[at]?.escalation.unacknowledgedSince == nil else { return }
         // A retry may have only alerts that were muted or resolved since its flush began.
         let free = GroupSurvey(of: at, tables, at: now.wall).freeAlerts.map { tables.hash(of: $0.slot) }
         if !Set(hashes).isDisjoint(with: free) { beginEscalation(at, tables) }
     }
 
     mutating func beginEscalation(_ at: UInt32, _ tables: Tables) {
-        guard !tables.route(of: at).route.escalation.isEmpty,
+        guard tables.route(of: at).keepsTime,
             watches[at]?.escalation.unacknowledgedSince == nil
         else { return }
         watches[at]?.escalation.unacknowledgedSince = now.wall
         scheduleReview(at, in: .zero)
     }
 
-    /// Notes an attempt that failed, for the steps that follow a failure.
+    /// Notes an attempt that failed, for the steps and the integrations that follow a failure.
     mutating func noteFailure(of delivery: Delivery, in at: UInt32, _ tables: Tables) {
-        guard delivery.role == .own, let escalation = watches[at]?.escalation,
+        guard delivery.role.isOfReceiver(of: tables.route(of: at)), let escalation = watches[at]?.escalation,
             escalation.unacknowledgedSince != nil,
             !escalation.failures.contains(where: { $0.integration == delivery.id })
         else { return }
@@ -31,6 +31,10 @@ extension OnCall {
         guard sentAt ?? .zero == delivery.comparedWith else { return }
         let failure = Escalation.Failure(integration: delivery.id, since: now.wall)
         watches[at]?.escalation.add(failure)
+        // An integration may be due from this moment on, which a flush of the same moment has not seen.
+        if tables.route(of: at).hasDelays, watches[at]?.handledUpTo == now.wall {
+            watches[at]?.handledUpTo = now.wall - GoDuration(nanoseconds: 1)
+        }
         scheduleReview(at, in: .zero)
     }
 

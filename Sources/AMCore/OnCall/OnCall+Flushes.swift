@@ -46,8 +46,12 @@ extension OnCall {
         for receiver in route.recipients where waitsForEnd(receiver, flush, tables) {
             wanted.append(.init(receiver: receiver, role: .former))
         }
+        let turns = watches[flush.group]?.escalation.turns(on: route, tables.settings, at: now.wall) ?? []
+        let due = turns.flatMap(\.delayed).filter { $0.dueAt <= now.wall }.sorted { $0.dueAt < $1.dueAt }
         var listed = Set<ByteKey>()
-        return wanted.filter { listed.insert(ByteKey($0.receiver.name)).inserted }
+        return wanted.filter { listed.insert(ByteKey($0.receiver.name)).inserted }.map {
+            FlushPlan.Recipient(receiver: $0.receiver, role: $0.role, due: due)
+        }
     }
 
     /// Whether one of a receiver's integrations has open alerts, or has missed a notification.
@@ -109,9 +113,9 @@ extension Flush {
             }
             let route = tables.route(of: other)
             let own = tables.ownRecipient(of: route, at: now)
-            guard delivery.role == .former, own.name.sameBytes(as: delivery.receiver.name) else {
-                return false
-            }
+            guard delivery.role == .former, delivery.integration.after == .zero,
+                own.name.sameBytes(as: delivery.receiver.name)
+            else { return false }
             return delivery.integration.notifyResolvedWhenMuted
                 || tables.settings.intervals(muting: route.route, at: now).isEmpty
         }

@@ -1,7 +1,8 @@
 internal import AMText
 
-/// Watched groups are also reviewed between their flushes, and flushed at once after an event: a step is due,
-/// an acknowledgement begins or ends, a mute ends. Whether anybody is notified is decided in that flush.
+/// Watched groups are also reviewed between their flushes, and flushed at once after an event: a step or an
+/// integration with `after` is due, an acknowledgement begins or ends, a mute ends. Whether anybody is notified
+/// is decided in that flush.
 extension OnCall {
     /// Begins to watch a group, unless it is watched.
     mutating func watch(_ at: UInt32, from stored: GroupWatch = GroupWatch(), _ tables: Tables) {
@@ -60,17 +61,18 @@ extension OnCall {
         let survey = GroupSurvey(of: at, tables, at: now.wall)
         let isUnmuted = noteMutes(&watch, survey, entry.route, tables)
         var nextFailure: [Timestamp] = []
-        if entry.route.escalation.isEmpty {
+        if !entry.keepsTime {
             watch.escalation = Escalation()
         } else {
             let review = escalationReview(at, watch, survey, flush, tables)
             review.update(&watch.escalation)
             followFinalStatuses(&watch.escalation, of: at, tables)
-            if entry.route.hasFallback, let next = review.nextFailure { nextFailure = [next] }
+            if entry.followsFailures, let next = review.nextFailure { nextFailure = [next] }
         }
         let steps =
             watch.escalation.running(of: entry.route, tables.settings).map(\.dueAt)
             + overrideHandovers(watch, entry.route, tables.settings)
+            + turnTimes(of: watch.escalation, entry, tables.settings)
         let latest = (steps.filter { $0 <= now.wall } + survey.freeAlerts.map(\.marks.freedAt)).max() ?? .zero
         // An acknowledgement also stops the attempts of a running flush.
         let heedsAcknowledgements =
@@ -85,6 +87,15 @@ extension OnCall {
         }
         if !watch.inhibitedAlerts.isEmpty { scheduleReview(at, in: limits.inhibitionReview) }
         return (hasEvent || isUnmuted, !survey.freeAlerts.isEmpty)
+    }
+
+    /// On a route with `after`: the events of the present turns, and when each may pass to another member.
+    private func turnTimes(of escalation: Escalation, _ route: RouteTable.Entry, _ settings: Settings)
+        -> [Timestamp]
+    {
+        escalation.turns(on: route, settings, at: now.wall).flatMap { turn in
+            turn.events + [settings.rotation(named: turn.name)?.boundary(after: now.wall)].compactMap(\.self)
+        }
     }
 
     /// Follows the mutes whose end leaves no record. Returns: whether one has ended for an alert that fires.

@@ -13,13 +13,13 @@ struct WatchHandover: Sendable {
     }
 
     /// Removes and returns the watch of a former group with the same key. Among routes with equal matchers, a
-    /// running escalation goes to one with steps.
+    /// running escalation goes to one that keeps time.
     mutating func take(for route: RouteTable.Entry, labels: LabelSet) -> GroupWatch? {
         let key = Self.key(labels)
         guard let former = watches[key] else { return nil }
         let alike = former.indices.filter { route.hasKey(ofIdentity: former[$0].route) }
         let running = alike.filter { former[$0].watch.escalation.unacknowledgedSince != nil }
-        let preferred = route.route.escalation.isEmpty ? nil : running.first
+        let preferred = route.keepsTime ? running.first : nil
         guard let chosen = preferred ?? alike.first(where: { !running.contains($0) }) else { return nil }
         watches[key]?.remove(at: chosen)
         return former[chosen].watch

@@ -32,7 +32,7 @@ extension Alertmanager {
     }
 
     /// How much longer than the pause this node waits after another one has delivered.
-    private var peerWait: GoDuration {
+    var peerWait: GoDuration {
         guard let cluster, cluster.peers.count > 1 else { return .zero }
         return turnWait + cluster.settings.peerTimeout
     }

@@ -14,6 +14,8 @@ enum PacingInput {
     /// A flush found nothing to send to an integration.
     case nothingToSend(IntegrationID, group: UInt32)
     case attemptBegins(IntegrationID, group: UInt32)
+    /// The notice of a handover leaves. It has no place, and its outcome does not concern the groups.
+    case noticeBegins(IntegrationID)
     case delivered(IntegrationID)
     case attemptFailed(Delivery, retryAt: SteadyTime)
     /// An attempt has ended in a way that says nothing about the service.
@@ -65,6 +67,12 @@ struct Pacing: Sendable {
             && line.tickets.first == table.place(of: group, id)?.ticket
     }
 
+    /// Whether the pause is over and no group waits.
+    func isIdle(_ id: IntegrationID, at now: SteadyTime, peerWait: GoDuration) -> Bool {
+        guard let line = table.lineIndices[id].map({ table.lines[$0] }) else { return true }
+        return line.readyAt(peerWait: peerWait) <= now && line.tickets.isEmpty
+    }
+
     /// How long a line waits after a failed attempt. The other members do not see the attempt, and try too.
     func wait(after outcome: DeliveryOutcome, of id: IntegrationID, members: Int) -> GoDuration {
         let pause = table.lineIndices[id].map { table.lines[$0].pause } ?? .zero
@@ -105,6 +113,10 @@ struct Pacing: Sendable {
             withdraw(id, of: group, tables)
             return 0..<0
         case .attemptBegins(let id, let group): return change(id) { $0.begin(id, of: group, line: $1) }
+        case .noticeBegins(let id):
+            return change(id) {
+                ($0.table.lines[$1].startedAt, $0.table.lines[$1].retryAt) = ($0.now.steady, nil)
+            }
         case .delivered(let id): return change(id) { $0.noteSuccess(line: $1, at: $0.now.wall) }
         case .attemptFailed(let delivery, let retryAt):
             return change(delivery.id) { $0.noteFailure(of: delivery, line: $1, retryAt: retryAt) }

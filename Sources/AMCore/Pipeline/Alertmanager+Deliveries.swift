@@ -44,7 +44,7 @@ extension Alertmanager {
     mutating func take(_ outcome: DeliveryOutcome) {
         guard let (number, i) = deliveries.removeValue(forKey: outcome.id),
             var flush = tables.flushes.removeValue(forKey: number)
-        else { return }
+        else { return takeNoticeOutcome(outcome) }
         if outcome.wasTooLate {
             paceAfter(outcome, of: flush.deliveries[i])
             flush.deliveries[i].takeBack()

@@ -6,10 +6,17 @@ struct Delivery: Sendable {
     enum Role: Sendable, Equatable {
         /// It is the route's receiver, or the member who is on call for it.
         case own
-        /// An escalation step is due. It names this receiver, or an on-call one that stands for it.
+        /// An escalation step is due, or an integration with `after`. The step or the route names this
+        /// receiver, or an on-call one that stands for it.
         indirect case step(named: String, since: Timestamp, dueAt: Timestamp, NotifyReason)
         /// It was one of these, and only waits for the end of alerts that are open or that it has missed.
         case former
+
+        /// Whether it takes part as an integration of the route's receiver. No step names that one.
+        func isOfReceiver(of route: RouteTable.Entry) -> Bool {
+            guard case .step(let name, _, _, _) = self else { return self == .own }
+            return name.sameBytes(as: route.receiver.name)
+        }
     }
 
     enum State: Sendable, Hashable {

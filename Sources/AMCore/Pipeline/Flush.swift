@@ -113,9 +113,10 @@ struct Flush: Sendable {
     /// Adds a delivery for each integration of a receiver that the flush is for. One that was taken over and
     /// is still busy goes on in its new role.
     /// Returns: the positions of those whose stages are to run now.
-    mutating func address(_ receiver: Receiver, as role: Delivery.Role, at now: SteadyTime) -> [Int] {
-        let earlier = deliveries.indices
+    mutating func address(_ recipient: FlushPlan.Recipient, at now: SteadyTime) -> [Int] {
+        let (receiver, earlier) = (recipient.receiver, deliveries.indices)
         return receiver.integrations.compactMap { integration in
+            let role = recipient.role(of: integration)
             var new = Delivery(receiver: receiver, role: role, integration: integration, startedAt: now)
             // It had its turn before it took its place.
             new.hadTurn = called != nil

@@ -11,6 +11,14 @@ enum FlushPlan: Sendable {
     struct Recipient: Sendable {
         var receiver: Receiver
         var role: Delivery.Role
+        /// The integrations with `after` that are due, of any receiver. Shape: the earliest first.
+        var due: [DelayedIntegration] = []
+
+        /// Until an integration with `after` is due, it only waits for the end of its open alerts.
+        func role(of integration: IntegrationRef) -> Delivery.Role {
+            guard integration.after > .zero else { return role }
+            return due.first { $0.id == IntegrationID(integration, of: receiver) }?.role ?? .former
+        }
     }
 
     /// What an integration is to be sent.
@@ -36,8 +44,10 @@ extension Flush {
     /// Adds the deliveries of its plan. Returns: the positions of those whose stages are to run now.
     mutating func addressRecipients(_ tables: Tables, at now: SteadyTime) -> [Int] {
         switch plan {
-        case .ordinary: remaining.isEmpty ? [] : address(tables.route(of: group).receiver, as: .own, at: now)
-        case .onCall(let recipients, _): recipients.flatMap { address($0.receiver, as: $0.role, at: now) }
+        case .ordinary:
+            remaining.isEmpty
+                ? [] : address(.init(receiver: tables.route(of: group).receiver, role: .own), at: now)
+        case .onCall(let recipients, _): recipients.flatMap { address($0, at: now) }
         }
     }
 

@@ -31,6 +31,9 @@ package struct RouteTable: Sendable {
         /// Whether its groups count the time for which nobody has acknowledged.
         package var keepsTime: Bool { hasDelays || !route.escalation.isEmpty }
 
+        /// Whether a failure of its receiver makes a step or an integration due.
+        var followsFailures: Bool { hasDelays || route.escalation.contains { $0.condition == .failed } }
+
         /// Whether a route with this identity, of any configuration, has the same key.
         func hasKey(ofIdentity identity: String) -> Bool { identity.utf8.starts(with: "\(key)|\"".utf8) }
 
@@ -63,7 +66,12 @@ package struct RouteTable: Sendable {
         // any order, each route is in one list
         for alike in byKey.values where alike.count > 1 {
             var shared = Set<ByteKey>()
-            for (number, i) in alike.filter({ entries[$0].keepsTime }).enumerated() {
+            // Those with steps come first, so that their numbers do not depend on who stands in.
+            let timed = alike.filter { entries[$0].keepsTime }
+            let numbered =
+                timed.filter { !entries[$0].route.escalation.isEmpty }
+                + timed.filter { entries[$0].route.escalation.isEmpty }
+            for (number, i) in numbered.enumerated() {
                 entries[i].escalationNumber = number
                 let steps = Set(entries[i].route.escalation.flatMap { members($0.receiver) })
                 let others = alike.filter { $0 != i }.flatMap { members(entries[$0].receiver.name) }

@@ -58,6 +58,6 @@ extension AlertmanagerView {
                 return group.lastNotifications.first { $0.integration == id }
                     ?? LastNotification(integration: id)
             } + known.filter { !$0.integration.receiver.sameBytes(as: own.name) },
-            onCall: member, escalation: escalation(of: index, entry.route, at: now), waiting: waiting)
+            onCall: member, escalation: escalation(of: index, entry, at: now), waiting: waiting)
     }
 }

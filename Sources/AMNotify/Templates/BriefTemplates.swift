@@ -8,6 +8,7 @@ enum BriefTemplates {
     private static let blocks = ##"""
 
         {{ define "__subject_brief" -}}
+        {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_subject" . }}{{ else -}}
         {{ serviceEscape "[" }}
         {{- if eq (print .NotificationReason) "acknowledged" }}{{ template "__acknowledged_status" . }}
         {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
@@ -17,6 +18,7 @@ enum BriefTemplates {
         {{- end }}
         {{- with .CommonLabels.severity }} {{ printf "(%s)" . | serviceEscape }}{{ end }}
         {{- end }}
+        {{- end }}
 
         {{ define "__brief_text" -}}
         {{ $line := reReplaceAll `\s+` " " . | trimSpace }}{{ $start := printf "%.500s" $line -}}
@@ -24,6 +26,9 @@ enum BriefTemplates {
         {{ end }}
 
         {{ define "__brief_alerts" -}}
+        {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_text" . }}
+
+        {{ else -}}
         {{ $summary := .CommonAnnotations.summary -}}
         {{ $details := or .CommonAnnotations.description .CommonAnnotations.message -}}
         {{ $shared := .CommonLabels.Names }}{{ $hidden := stringSlice "uid" }}{{ $isFirst := true -}}
@@ -59,6 +64,7 @@ enum BriefTemplates {
         {{ end -}}
         {{ with .CommonAnnotations.runbook_url }}Runbook: {{ template "__brief_text" . }}
 
+        {{ end -}}
         {{ end -}}
         {{ end }}
 

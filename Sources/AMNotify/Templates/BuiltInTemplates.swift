@@ -14,9 +14,12 @@ enum BuiltInTemplates {
     private static let blocks = ##"""
         {{ define "__alertmanager" }}Alertmanager{{ end }}
         {{ define "__alertmanagerURL" -}}
-        {{ .ExternalURL }}/#/alerts?receiver={{ .Receiver | urlquery }}
+        {{ .ExternalURL }}/#/alerts?receiver=
+        {{- if eq (print .NotificationReason) "handover" }}{{ .CommonLabels.on_call | urlquery }}
+        {{- else }}{{ .Receiver | urlquery }}{{ end }}
         {{- end }}
         {{ define "__subject" -}}
+        {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_subject" . }}{{ else -}}
         {{ serviceEscape "[" }}
         {{- if eq (print .NotificationReason) "acknowledged" }}{{ template "__acknowledged_status" . }}
         {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
@@ -27,7 +30,15 @@ enum BuiltInTemplates {
         {{- serviceEscape ")" }}
         {{- end }}
         {{- end }}
+        {{- end }}
         {{ define "__description" }}{{ end }}
+
+        {{ define "__handover_subject" -}}
+        {{ printf "[ON CALL] %s (%s)" .CommonLabels.member .CommonLabels.on_call | serviceEscape }}
+        {{- end }}
+        {{ define "__handover_text" -}}
+        {{ if eq (print .NotificationReason) "handover" }}{{ .CommonAnnotations.summary | serviceEscape }}{{ end }}
+        {{- end }}
 
         {{ define "__acknowledged_by" -}}
         {{ $names := list -}}
@@ -47,7 +58,10 @@ enum BuiltInTemplates {
         {{- else }}Alerts Firing{{ end }}:
         {{- end }}
 
-        {{ define "__annotation_values" }}{{ join " " .CommonAnnotations.Values | serviceEscape }}{{ end }}
+        {{ define "__annotation_values" -}}
+        {{ if ne (print .NotificationReason) "handover" }}{{ join " " .CommonAnnotations.Values | serviceEscape }}
+        {{- end }}
+        {{- end }}
 
         {{ define "__text_alert_list" -}}
         {{ $item := serviceEscape " - " }}{{ $is := serviceEscape " = " -}}
@@ -77,13 +91,16 @@ enum BuiltInTemplates {
         {{ end }}
 
         {{ define "__alerts_dense" -}}
+        {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_text" . }}{{ else -}}
         {{ with .Alerts.Firing }}{{ template "__firing_heading" $ }}
         {{ template "__text_alert_list" . }}{{ end }}
         {{ with .Alerts.Resolved }}Alerts Resolved:
         {{ template "__text_alert_list" . }}{{ end }}
         {{- end }}
+        {{- end }}
 
-        {{ define "__alerts_airy" }}
+        {{ define "__alerts_airy" -}}
+        {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_text" . }}{{ else }}
         {{ with .Alerts.Firing }}
         {{ template "__firing_heading" $ }}
         {{ template "__text_alert_list" . }}
@@ -92,9 +109,10 @@ enum BuiltInTemplates {
         Alerts Resolved:
         {{ template "__text_alert_list" . }}
         {{ end }}
-        {{ end }}
+        {{ end }}{{ end }}
 
-        {{ define "__alerts_markdown" }}
+        {{ define "__alerts_markdown" -}}
+        {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_text" . }}{{ else }}
         {{ with .Alerts.Firing }}
         # {{ template "__firing_heading" $ }}
         {{ template "__text_alert_list_markdown" . }}
@@ -103,10 +121,11 @@ enum BuiltInTemplates {
         # Alerts Resolved:
         {{ template "__text_alert_list_markdown" . }}
         {{ end }}
-        {{ end }}
+        {{ end }}{{ end }}
 
         {{ define "__color" -}}
         {{ if eq (print .NotificationReason) "acknowledged" }}warning
+        {{- else if eq (print .NotificationReason) "handover" }}#2f6fde
         {{- else if eq .Status "firing" }}danger{{ else }}good{{ end }}
         {{- end }}
 
@@ -125,7 +144,7 @@ enum BuiltInTemplates {
         {{ define "slack.default.pretext" }}{{ end }}
         {{ define "slack.default.iconemoji" }}{{ end }}
         {{ define "slack.default.iconurl" }}{{ end }}
-        {{ define "slack.default.text" }}{{ end }}
+        {{ define "slack.default.text" }}{{ template "__handover_text" . }}{{ end }}
         {{ define "slack.default.footer" }}{{ end }}
 
         {{ define "mattermost.default.title" }}{{ template "__subject" . }}{{ end }}
@@ -142,7 +161,7 @@ enum BuiltInTemplates {
         {{ define "rocketchat.default.titlelink" }}{{ template "__alertmanagerURL" . }}{{ end }}
         {{ define "rocketchat.default.emoji" }}{{ end }}
         {{ define "rocketchat.default.iconurl" }}{{ end }}
-        {{ define "rocketchat.default.text" }}{{ end }}
+        {{ define "rocketchat.default.text" }}{{ template "__handover_text" . }}{{ end }}
 
         {{ define "discord.default.content" }}{{ end }}
         {{ define "discord.default.title" }}{{ template "__subject" . }}{{ end }}

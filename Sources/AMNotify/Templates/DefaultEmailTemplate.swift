@@ -94,6 +94,18 @@ enum DefaultEmailTemplate {
         </tr>
         {{ end }}
 
+        {{ define "__email_handover" -}}
+        <tr>
+        <td class="am-pad" align="center" bgcolor="#0b57d0" style="padding:18px 24px;background-color:#0b57d0;border-radius:8px 8px 0 0;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:18px;line-height:26px;font-weight:700;color:#ffffff;">
+        {{- template "__handover_subject" . }}</td>
+        </tr>
+        <tr>
+        <td class="am-pad am-text" style="padding:20px 24px 0;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:15px;line-height:22px;color:#1f2328;word-break:break-word;">
+        {{- template "__handover_text" . }}</td>
+        </tr>
+        {{ template "__email_button" . -}}
+        {{ end }}
+
         {{ define "__email_button" -}}
         <tr>
         <td class="am-pad" align="left" style="padding:20px 24px 12px;">
@@ -124,6 +136,7 @@ enum DefaultEmailTemplate {
         <tr>
         <td class="am-outer" align="center" style="padding:20px 8px;">
         <table role="presentation" class="am-card" width="600" cellpadding="0" cellspacing="0" border="0" bgcolor="#ffffff" style="width:100%;max-width:600px;background-color:#ffffff;border:1px solid #d6dce2;border-radius:8px;border-collapse:separate;">
+        {{ if eq (print .NotificationReason) "handover" }}{{ template "__email_handover" . }}{{ else -}}
         {{ template "__email_banner" . -}}
         {{ template "__email_button" . -}}
         {{ $firing := .Alerts.Firing -}}
@@ -138,6 +151,7 @@ enum DefaultEmailTemplate {
         </tr>
         {{ end -}}
         {{ template "__email_section" $resolved -}}
+        {{ end -}}
         {{ end -}}
         <tr>
         <td style="height:8px;line-height:8px;font-size:8px;">&nbsp;</td>

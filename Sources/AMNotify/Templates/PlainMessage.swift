@@ -19,7 +19,8 @@ struct PlainMessage {
     var title: String {
         let firing = notification.alerts.count { !$0.isResolved }
         let usual = firing == 0 ? "RESOLVED" : "FIRING:\(firing)"
-        let status = notification.reason == .acknowledged ? "ACKNOWLEDGED" : usual
+        let notices: [NotifyReason: String] = [.acknowledged: "ACKNOWLEDGED", .handover: "ON CALL"]
+        let status = notices[notification.reason] ?? usual
         let labels =
             notification.groupLabels.isEmpty
             ? LabelSet(commonTo: notification.alerts.map(\.labels)) : notification.groupLabels

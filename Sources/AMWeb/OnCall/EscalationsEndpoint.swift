@@ -52,6 +52,7 @@ enum EscalationsEndpoint {
         out.integer("index", integration.index)
         out.number("after", integration.after.inSeconds)
         out.bool("notifyHandover", integration.notifyHandover)
+        if integration.ackDuration != nil { out.bool("ackButton", true) }
         return out
     }
 }

@@ -63,12 +63,13 @@ extension JSONObject {
         escalation.text("since", outlook.since.apiText())
         escalation.objects(
             "next",
-            outlook.coming.map { running, member in
+            outlook.coming.map { next in
                 var out = JSONObject()
-                out.text("receiver", running.step.receiver)
-                if let member { out.text("member", member) }
-                out.text("at", running.dueAt.apiText())
-                out.text("if", running.step.condition.rawValue)
+                out.text("receiver", next.receiver)
+                if let member = next.member { out.text("member", member) }
+                if let id = next.integration { out.text("integration", "\(id.kind)[\(id.index)]") }
+                out.text("at", next.dueAt.apiText())
+                out.text("if", next.condition.rawValue)
                 return out
             })
         object("escalation", escalation)

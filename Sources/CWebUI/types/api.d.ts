@@ -102,7 +102,10 @@ interface ApiGroup {
   state?: string;
   onCall?: string;
   integrations: ApiIntegration[];
-  escalation?: { since: string; next: { receiver: string; member?: string; at: string; if: string }[] };
+  escalation?: {
+    since: string;
+    next: { receiver: string; member?: string; integration?: string; at: string; if: string }[];
+  };
 }
 
 interface ApiRoute {

@@ -278,10 +278,7 @@ extension Simulation {
 // Output.
 extension Simulation {
     private mutating func deliver(_ notification: Notification) async -> DeliveryOutcome {
-        for outage in test.outages
-        where outage.receiver.text == notification.receiver && outage.window.from <= now.wall
-            && now.wall < outage.window.to
-        {
+        if test.outages.contains(where: { $0.hits(IntegrationID(notification), at: now.wall) }) {
             let failure = DeliveryOutcome.Result.failed(text: "outage", retry: true, reason: .serverError)
             return DeliveryOutcome(id: notification.id, result: failure, seconds: 0)
         }

@@ -28,6 +28,12 @@ struct SuiteBinding {
             for call in test.calls where settings.rotation(named: call.receiver.text) == nil {
                 if let fault = receivers[call.receiver.text].flatMap(call.fault) { problems.append(fault) }
             }
+            for outage in test.outages {
+                guard let receiver = receivers[outage.receiver.text], let named = outage.integration else {
+                    continue
+                }
+                check(named, of: receiver)
+            }
             var listed: Set<TestSuite.Named> = []
             for one in named + test.expected.map(\.receiver) + test.presses.map(\.receiver)
             where listed.insert(one).inserted {

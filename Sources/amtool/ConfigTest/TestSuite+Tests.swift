@@ -225,12 +225,13 @@ extension TestSuite.Outage {
     static func read(_ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader) -> [TestSuite
         .Outage]
     {
-        guard let keys = reader.keys(node, "an outage", ["receivers", "active"]),
+        guard let keys = reader.keys(node, "an outage", ["receivers", "integration", "active"]),
             let window = reader.active(keys, of: node, clock)
         else { return [] }
         let receivers = reader.names(keys["receivers"])
         if receivers.isEmpty { reader.refuse(node.place, "an outage needs receivers") }
-        return receivers.map { TestSuite.Outage(receiver: $0, window: window) }
+        let integration = reader.names(keys["integration"]).first
+        return receivers.map { TestSuite.Outage(receiver: $0, integration: integration, window: window) }
     }
 }
 

@@ -42,7 +42,14 @@ struct TestSuite: Sendable {
     /// A time in which every attempt to notify a receiver fails.
     struct Outage: Sendable {
         var receiver: Named
+        /// `slack` or `slack[1]`; nil: all its integrations.
+        var integration: Named?
         var window: SuiteClock.Window
+
+        func hits(_ id: IntegrationID, at moment: Timestamp) -> Bool {
+            receiver.text == id.receiver && window.from <= moment && moment < window.to
+                && integration.map { [id.kind, "\(id.kind)[\(id.index)]"].contains($0.text) } ?? true
+        }
     }
 
     /// A test of routing only.

@@ -12,6 +12,7 @@ extension Alertmanager {
         if changed.contains(where: { $0.membersAndStandIns != $1.membersAndStandIns }) {
             tables.routes = RouteTable(tables.settings)
         }
+        handovers.reviewSoon(at: now)
         tellOnCall(.overridesChanged(Set(changed.map { ByteKey($0.0.name) })))
     }
 

@@ -82,8 +82,8 @@ struct ChatMessage {
 }
 
 extension Notification {
-    /// Whether it is about alerts that fire, and not the notice that somebody has acknowledged them.
-    var asksForAttention: Bool { isFiring && reason != .acknowledged }
+    /// Whether it is about alerts that fire, and no notice.
+    var asksForAttention: Bool { isFiring && !isNotice }
 }
 
 extension String {

@@ -58,7 +58,8 @@ package struct Discord: Integration {
         embed.text("description", text)
         embed.integer(
             "color",
-            rendering.notification.color(firing: 0x99_2D22, acknowledged: 0xDA_A038, resolved: 0x2E_CC71))
+            rendering.notification.color(
+                firing: 0x99_2D22, acknowledged: 0xDA_A038, handover: 0x2F_6FDE, resolved: 0x2E_CC71))
         var body = JSONObject()
         body.text("content", content)
         body.objects("embeds", [embed])

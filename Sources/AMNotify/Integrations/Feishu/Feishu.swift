@@ -68,7 +68,8 @@ struct Feishu: Integration {
         header.map("title", [("content", message.title), ("tag", "plain_text")])
         header.text(
             "template",
-            message.rendering.notification.color(firing: "red", acknowledged: "orange", resolved: "green"))
+            message.rendering.notification.color(
+                firing: "red", acknowledged: "orange", handover: "blue", resolved: "green"))
         var content = JSONObject()
         content.objects("elements", [JSONObject(sorting: [("content", text), ("tag", "markdown")])])
         var card = JSONObject()

@@ -41,7 +41,9 @@ package struct MSTeams: Integration {
             card.text("summary", Truncate.runes(summary, Self.longestSummary).text)
             card.text("text", text)
             card.text(
-                "themeColor", notification.color(firing: "8C1A1A", acknowledged: "DAA038", resolved: "2DC72D")
+                "themeColor",
+                notification.color(
+                    firing: "8C1A1A", acknowledged: "DAA038", handover: "2F6FDE", resolved: "2DC72D")
             )
             return card.body()
         }

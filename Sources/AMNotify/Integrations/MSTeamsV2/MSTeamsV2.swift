@@ -25,7 +25,8 @@ package struct MSTeamsV2: Integration {
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context, markup: .markdown)
         let url = try await address.current(context)
-        let color = notification.color(firing: "Attention", acknowledged: "Warning", resolved: "Good")
+        let color = notification.color(
+            firing: "Attention", acknowledged: "Warning", handover: "Accent", resolved: "Good")
         let body = TeamsCard.fitting(rendering, title: rendering.title(title, "title"), text: text) {
             Self.body(title: $0, text: $1, color: color)
         }

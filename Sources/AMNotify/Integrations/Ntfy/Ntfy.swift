@@ -67,6 +67,8 @@ struct Ntfy: Integration {
                 "Used the default priority, since priority is no number from 1 to 5",
                 [LogField("receiver", rendering.notification.receiver)])
         }
+        // The notice of a handover makes a sound, since it also tests the telephone.
+        if rendering.notification.reason == .handover { return 3 }
         return rendering.notification.asksForAttention ? 4 : 2
     }
 
@@ -85,7 +87,7 @@ struct Ntfy: Integration {
     /// The action with which the app posts the form of the link's page.
     private func button(_ rendering: Rendering) -> JSONObject? {
         let notification = rendering.notification
-        guard let ackDuration,
+        guard let ackDuration, notification.reason != .handover,
             notification.alerts.contains(where: { !$0.isResolved && $0.acknowledgedBy.isEmpty })
         else { return nil }
         guard !notification.ackURL.isEmpty else {

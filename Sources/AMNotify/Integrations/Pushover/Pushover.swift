@@ -119,8 +119,7 @@ package struct Pushover: Integration {
     /// A priority that Pushover supports, since it refuses messages with others. The default replaces those:
     /// while alerts fire, that sounds until somebody acknowledges the message.
     private func priorityText(_ rendering: Rendering) -> String {
-        let isNotice = rendering.notification.reason == .acknowledged
-        let standard = rendering.notification.isFiring && !isNotice ? "2" : "0"
+        let standard = rendering.notification.asksForAttention ? "2" : "0"
         if hasDefaultPriority { return standard }
         let text = rendering.optional(priority, "priority", orElse: standard).trimmingWhiteSpace()
         return ["", "-2", "-1", "0", "1", "2"].contains(text) ? text : standard

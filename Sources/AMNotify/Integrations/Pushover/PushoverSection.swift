@@ -27,7 +27,7 @@ package struct PushoverSection: Sendable {
     package var device = ""
     /// The name of the sound. Default: that of the user.
     package var sound = ""
-    /// The priority, -2 to 2. With the default, the notice of an acknowledgement has 0.
+    /// The priority, -2 to 2. With the default, the notice of an acknowledgement or a handover has 0.
     package var priority = ""
     /// How often a message of priority 2 repeats until it is acknowledged. At least `30s`.
     package var retry = GoDuration.zero

@@ -105,7 +105,8 @@ package struct Rocketchat: Integration {
         attachment.textIfAny("title_link", optional("title_link", "title_link"))
         attachment.textIfAny("text", templates["text"].map { rendering.message($0, "text") } ?? "")
         for key in ["image_url", "thumb_url"] { attachment.textIfAny(key, optional(key, key)) }
-        let color = rendering.notification.color(firing: "red", acknowledged: "orange", resolved: "green")
+        let color = rendering.notification.color(
+            firing: "red", acknowledged: "orange", handover: "blue", resolved: "green")
         attachment.textIfAny("color", hasDefaultColor ? color : optional("color", "color"))
         if !fields.isEmpty { attachment.objects("fields", fieldObjects(rendering)) }
         if !actions.isEmpty { attachment.objects("actions", actionObjects(rendering)) }

@@ -86,7 +86,7 @@ export function nextEscalation(groups, calendar) {
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
   if (!step) return "";
   const who = step.member ? `${step.member} (${step.receiver})` : step.receiver;
-  return `escalates to ${who} at ${calendar.moment(step.at)}`;
+  return `escalates to ${step.integration ? `${step.integration} of ` : ""}${who} at ${calendar.moment(step.at)}`;
 }
 
 /**

@@ -99,10 +99,10 @@ function escalationLines(group) {
   );
   return [
     ...taken.map((recipient) => ({ receiver: recipient.name, ...lastAttempt(recipient) })),
-    ...next.map(({ receiver, member, at }) => ({
+    ...next.map(({ receiver, member, integration, at }) => ({
       receiver: member ? `${member} (${receiver})` : receiver,
       mark: icon("waiting", "escalates to"),
-      text: `due ${calendar.moment(at)}`,
+      text: `${integration ? `${integration} ` : ""}due ${calendar.moment(at)}`,
       isStep: true,
     })),
   ];

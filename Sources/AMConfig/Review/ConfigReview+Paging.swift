@@ -1,0 +1,71 @@
+internal import AMCore
+internal import AMText
+
+extension ConfigReview {
+    /// Finds integrations with `after` that wait until a step has notified somebody else.
+    mutating func reviewDelays() {
+        var firstSteps: [[UInt8]: EscalationStep] = [:]
+        walk(settings.route, at: ConfigPath().key("route")) { route, _ in
+            let steps = route.escalation.filter { $0.condition == .unacknowledged }
+            guard let step = steps.min(by: { $0.after < $1.after }) else { return }
+            for name in settings.asRotation(route.receiver).members.map({ Array($0.utf8) })
+            where firstSteps[name].map({ step.after < $0.after }) ?? true {
+                firstSteps[name] = step
+            }
+        }
+        for (place, receiver) in settings.receivers.enumerated() {
+            guard let step = firstSteps[Array(receiver.name.utf8)] else { continue }
+            for integration in receiver.integrations where integration.after >= step.after {
+                add(
+                    .note, "after-behind-step", at: path(of: integration, in: place).key("after"),
+                    "this integration waits \(integration.after.prometheusText), but the step to "
+                        + "\(Quote.quote(step.receiver)) only \(step.after.prometheusText)",
+                    suggestion: "Shorten after, so that the person on call is woken before the next one.")
+            }
+        }
+    }
+
+    /// Finds `announce` and `notify_handover` that cause no notice.
+    mutating func reviewNotices() {
+        for (place, receiver) in settings.receivers.enumerated() {
+            for (index, name) in (settings.rotation(named: receiver.name)?.announce ?? []).enumerated()
+            where settings.receivers.first(where: { $0.name.sameBytes(as: name) })?.handoverIntegrations == []
+            {
+                add(
+                    .warning, "announce-tells-nobody",
+                    at: ConfigPath().key("receivers").index(place).key("announce").index(index),
+                    "receiver \(Quote.quote(name)) is not told of handovers: it has no integration with notify_handover",
+                    suggestion: "Set notify_handover: true on one of its integrations.")
+            }
+        }
+        let reached = Set(
+            settings.receivers.reachedByHandovers(of: settings.rotations).map { Array($0.name.utf8) })
+        for (place, receiver) in settings.receivers.enumerated()
+        where !reached.contains(Array(receiver.name.utf8)) {
+            // An entry that an alias repeats has the key for the sake of its first receiver.
+            let paths = receiver.handoverIntegrations.map { path(of: $0, in: place).key("notify_handover") }
+            guard let first = paths.first(where: { !isRepeated($0, outside: place) }) else { continue }
+            add(
+                .note, "handover-never-sent", at: first,
+                "receiver \(Quote.quote(receiver.name)) is told of no handover: no shift and no announce names it",
+                suggestion:
+                    "Name it in announce of an on-call receiver, unless it only stands in by overrides.")
+        }
+    }
+
+    /// Whether the key at a path is also that of an integration of another receiver.
+    private func isRepeated(_ key: ConfigPath, outside own: Int) -> Bool {
+        let node = written.places.node(at: key)
+        return settings.receivers.enumerated().contains { place, receiver in
+            place != own
+                && receiver.handoverIntegrations.contains {
+                    written.places.node(at: path(of: $0, in: place).key("notify_handover")) == node
+                }
+        }
+    }
+
+    private func path(of integration: IntegrationRef, in receiver: Int) -> ConfigPath {
+        ConfigPath().key("receivers").index(receiver).key(integration.kind + "_configs").index(
+            integration.index)
+    }
+}

@@ -1,0 +1,58 @@
+internal import AMText
+
+/// What the notice of a handover tells people: who takes over until when, and what awaits them.
+struct HandoverSummary {
+    /// The end of the turn; nil: no handover follows within `Rotation.horizon`.
+    let end: Timestamp?
+    private let notice: HandoverNotice
+    /// That of the shift in which the turn begins.
+    private let zone: Zone
+    private let counts: (firing: Int, acknowledged: Int)
+
+    init(_ notice: HandoverNotice, of rotation: Rotation, _ tables: Tables, at now: Timestamp) {
+        self.notice = notice
+        end = rotation.handover(after: notice.since, until: notice.since + Rotation.horizon)
+        zone = rotation.shifts[rotation.shift(at: notice.since)].zone
+        counts = Self.countAlerts(for: notice.onCall, tables, at: now)
+    }
+
+    /// Shape: `two takes over rota from one until Mon 19 Jan 09:00 CET. 2 alerts fire, 1 is acknowledged.`
+    var text: String {
+        let until = end.map { " until " + GoTimeLayout("Mon 2 Jan 15:04 MST").format($0, in: zone) } ?? ""
+        return "\(notice.member) takes over \(notice.onCall) from \(notice.previous)\(until). \(alerts)."
+    }
+
+    private var alerts: String {
+        switch counts {
+        case (0, _): "No alert fires"
+        case (1, 0): "1 alert fires and is not acknowledged"
+        case (1, _): "1 alert fires and is acknowledged"
+        case (let firing, 0): "\(firing) alerts fire, none is acknowledged"
+        case (let firing, 1): "\(firing) alerts fire, 1 is acknowledged"
+        case (let firing, let acknowledged): "\(firing) alerts fire, \(acknowledged) are acknowledged"
+        }
+    }
+
+    /// The alerts that fire and are not muted, on the routes that name a receiver as their own or in a step.
+    private static func countAlerts(for name: String, _ tables: Tables, at now: Timestamp) -> (
+        firing: Int, acknowledged: Int
+    ) {
+        let isCounted = tables.routes.entries.map { entry in
+            entry.recipients.contains { $0.name.sameBytes(as: name) }
+                && tables.settings.intervals(muting: entry.route, at: now).isEmpty
+        }
+        var slots = Set<UInt32>()
+        tables.groups.slots.forEach { _, group in
+            if let group, isCounted[group.route] { slots.formUnion(group.alerts) }
+        }
+        var counts = (firing: 0, acknowledged: 0)
+        // any order, they are only counted
+        for slot in slots where !tables.isResolved(slot, at: now) {
+            let muting = AlertMarks(of: slot, notifiesUnmuted: false, tables, at: now).muting
+            guard !muting.isSilenced, tables.inhibitor(of: slot, at: now) == nil else { continue }
+            counts.firing += 1
+            if muting.acknowledgedBy != nil { counts.acknowledged += 1 }
+        }
+        return counts
+    }
+}

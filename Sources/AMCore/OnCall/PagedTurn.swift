@@ -1,0 +1,104 @@
+internal import AMText
+
+/// The turn of the route's receiver, or of a step's, in a running escalation. Its integrations with `after`
+/// are counted from it. It follows from the escalation and the shifts, and is not stored.
+struct PagedTurn {
+    /// The receiver as the route or the step names it.
+    let name: String
+    /// That receiver, or the member who is on call for it.
+    let receiver: Receiver
+    /// When the member took over, if that was after the turn of the on-call receiver had come.
+    private let handover: Timestamp?
+    private let beganAt: Timestamp
+    /// Older notifications belong to another escalation, or to an earlier turn of the member.
+    private let since: Timestamp
+    /// When the last of its integrations without `after` failed; nil: not all have.
+    private var failedAt: Timestamp?
+
+    /// - Parameters:
+    ///   - since: From when the escalation is counted.
+    ///   - cameAt: When the turn of the named receiver came.
+    ///   - moment: Decides who is on call. Not before `cameAt`.
+    fileprivate init(
+        of name: String, on route: RouteTable.Entry, _ settings: Settings, since: Timestamp,
+        cameAt: Timestamp, at moment: Timestamp
+    ) {
+        let rotation = settings.rotation(named: name)
+        self.name = name
+        receiver = route.recipient(named: rotation?.member(at: moment) ?? name)
+        handover = rotation?.lastHandover(after: max(cameAt, moment - Rotation.horizon), until: moment)
+        beganAt = handover ?? cameAt
+        self.since = handover ?? since
+    }
+
+    /// The times at which its group is flushed: the handover, so that the integrations without `after` come
+    /// first, and when each of the others is due.
+    var events: [Timestamp] { [handover].compactMap(\.self) + delayed.map(\.dueAt) }
+
+    fileprivate mutating func note(_ failures: [Escalation.Failure]) {
+        let times = receiver.integrations.filter { $0.after == .zero }.map { integration in
+            failures.first { $0.integration == IntegrationID(integration, of: receiver) }?.since
+        }
+        failedAt = times.contains(nil) ? nil : times.compactMap(\.self).max()
+    }
+
+    var delayed: [DelayedIntegration] {
+        receiver.integrations.filter { $0.after > .zero }.map { integration in
+            let usual = beganAt + integration.after
+            return DelayedIntegration(
+                named: name, id: IntegrationID(integration, of: receiver), since: since,
+                dueAt: min(usual, max(beganAt, failedAt ?? usual)))
+        }
+    }
+}
+
+/// An integration with `after` whose time is being counted, or has come.
+struct DelayedIntegration: Sendable {
+    /// Its receiver as the route or the step names it.
+    var named: String
+    var id: IntegrationID
+    var since: Timestamp
+    var dueAt: Timestamp
+
+    var role: Delivery.Role { .step(named: named, since: since, dueAt: dueAt, .notAcknowledged) }
+}
+
+extension Escalation {
+    /// The turns that have come at a moment. Shape: empty unless the route has integrations with `after`.
+    func turns(on route: RouteTable.Entry, _ settings: Settings, at moment: Timestamp)
+        -> [PagedTurn]
+    {
+        guard route.hasDelays, let since = unacknowledgedSince else { return [] }
+        let name = route.receiver.name
+        var own = PagedTurn(of: name, on: route, settings, since: since, cameAt: since, at: moment)
+        own.note(failures)
+        return [own]
+            + running(of: route.route, settings).filter { $0.dueAt <= moment }.map { due in
+                let name = due.step.receiver
+                return PagedTurn(
+                    of: name, on: route, settings, since: due.since, cameAt: due.dueAt, at: moment)
+            }
+    }
+
+    /// The integrations with `after` that will be due if nothing changes, each once.
+    /// Limit: of each on-call receiver, those of the present member and of the next one.
+    func comingIntegrations(on route: RouteTable.Entry, _ settings: Settings, at now: Timestamp)
+        -> [DelayedIntegration]
+    {
+        func delayed(at moment: Timestamp) -> [DelayedIntegration] {
+            turns(on: route, settings, at: moment).flatMap(\.delayed)
+        }
+        func handover(before one: DelayedIntegration, after moment: Timestamp) -> Timestamp? {
+            settings.rotation(named: one.named)?.handover(after: moment, until: one.dueAt)
+        }
+        let starts = [now] + running(of: route.route, settings).map(\.dueAt).filter { $0 > now }
+        let handovers = starts.flatMap { start in
+            delayed(at: start).compactMap { handover(before: $0, after: start) }
+        }
+        let all = (starts + handovers).flatMap { moment in
+            delayed(at: moment).filter { handover(before: $0, after: moment) == nil }
+        }
+        var listed = Set<IntegrationID>()
+        return all.sorted { $0.dueAt < $1.dueAt }.filter { listed.insert($0.id).inserted && $0.dueAt > now }
+    }
+}
