@@ -7,6 +7,7 @@ struct Request {
         case onCall
         case teams
         case storm
+        case paging
         case heartbeats
     }
 
@@ -21,7 +22,8 @@ struct Request {
     /// Nil: the arguments are wrong.
     init?(_ arguments: ArraySlice<String>) {
         let named: [String: Kind] = [
-            "on-call": .onCall, "teams": .teams, "storm": .storm, "heartbeats": .heartbeats,
+            "on-call": .onCall, "teams": .teams, "storm": .storm, "paging": .paging,
+            "heartbeats": .heartbeats,
         ]
         guard let seed = arguments.first.flatMap({ UInt64($0) }), let word = arguments.dropFirst().first,
             let kind = named[word] ?? Double(word).map(Kind.hours)
@@ -52,6 +54,10 @@ struct Request {
             return (world.run(), world.trace)
         case .onCall:
             var run = OnCallRun(seed: seed, nodes: nodes)
+            run.world.isTraced = isTraced
+            return (run.run(), run.world.trace)
+        case .paging:
+            var run = PagingRun(seed: seed, nodes: nodes)
             run.world.isTraced = isTraced
             return (run.run(), run.world.trace)
         case .storm:

@@ -1,3 +1,5 @@
+internal import AMCore
+
 /// A time in which the service behind some receivers accepts nothing.
 struct Outage: Sendable {
     enum Kind: CaseIterable {
@@ -13,8 +15,11 @@ struct Outage: Sendable {
     var kind: Kind
     /// Unit: seconds of the run.
     var span: Range<Double>
+    /// The one integration of each receiver that it concerns; nil: all.
+    var index: Int?
 
-    func hits(_ receiver: String, at second: Double) -> Bool {
-        span.contains(second) && receivers.contains(receiver)
+    func hits(_ notification: Notification, at second: Double) -> Bool {
+        span.contains(second) && receivers.contains(notification.receiver)
+            && index.map { $0 == notification.integration.index } ?? true
     }
 }

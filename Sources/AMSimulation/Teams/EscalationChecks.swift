@@ -244,8 +244,3 @@ struct EscalationChecks {
         "after \(step.after) \(step.condition), the step to \(step.receiver)"
     }
 }
-
-extension ReceivedNotification {
-    /// When its flush began. Unit: seconds of the run.
-    fileprivate var flushSecond: Double { (notification.flushedAt - World.start).inSeconds }
-}

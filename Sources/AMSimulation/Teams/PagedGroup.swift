@@ -71,7 +71,7 @@ struct PagedGroup {
     var turns: Double { Double(plan.cluster.nodes - 1) * plan.cluster.peerTimeout }
 
     func outage(of attempt: ReceivedNotification) -> Outage? {
-        plan.outages.first { $0.hits(attempt.notification.receiver, at: attempt.second) }
+        plan.outages.first { $0.hits(attempt.notification, at: attempt.second) }
     }
 
     /// The messages that the first line accepted in a span.

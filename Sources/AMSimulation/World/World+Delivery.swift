@@ -33,7 +33,7 @@ extension World {
             attempts.append(
                 ReceivedNotification(second: second, machine: process.machine, notification: notification))
         }
-        if let outage = outages.first(where: { $0.hits(notification.receiver, at: second) }) {
+        if let outage = outages.first(where: { $0.hits(notification, at: second) }) {
             let delay = outage.kind == .hangs ? outage.span.upperBound - second : latency
             return fail(notification, process, delay, retry: outage.kind != .refuses)
         }

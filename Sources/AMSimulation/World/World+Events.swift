@@ -107,7 +107,10 @@ extension World {
         // All updates go on streams, which `dial` drops.
         if neverGossips(machine) { options.limits.gossipMessage = 0 }
         var settings = workload.settings[generation % workload.settings.count]
-        if originals.contains(machine) { settings.heartbeats = [] }
+        if originals.contains(machine) {
+            settings = originalSettings ?? settings
+            settings.heartbeats = []
+        }
         let value = Alertmanager(
             options: options, settings: settings,
             recovered: machines[machine].disk.contents, randomSource: SeededRandom(seed: randomSource.next()),

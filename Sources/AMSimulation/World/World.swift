@@ -88,6 +88,8 @@ package struct World {
     var robot: Robot?
     /// Machines that stand for an Alertmanager: they share no alerts and have no heartbeats.
     var originals: Set<Int> = []
+    /// The configuration with which they start; nil: that of the others.
+    var originalSettings: Settings?
     /// Notifications that always fail.
     var isRefused: (Notification) -> Bool = { _ in false }
     package var isTraced = false
@@ -297,4 +299,7 @@ package struct ReceivedNotification: Sendable {
     package var second: Double
     package var machine: Int
     package var notification: Notification
+
+    /// When its flush began. Unit: seconds of the run.
+    var flushSecond: Double { (notification.flushedAt - World.start).inSeconds }
 }

@@ -1,0 +1,169 @@
+internal import AMCore
+internal import AMText
+
+/// A member is called when an alert has stayed free for long enough in their turn: not early, after a push
+/// message, on time, and once. Unit of all times: seconds of the run.
+struct CallChecks {
+    /// After this time an attempt without an answer counts as failed.
+    private static let patience = 20.0
+
+    /// One member's part of a time in which an alert is free.
+    private struct Duty {
+        var group: String
+        var member: String
+        /// Whether the member is on call for the route's receiver, and not for its step.
+        var isFirstLine: Bool
+        /// When the member's turn came at the earliest, and at the latest; nil: a new node may count anew.
+        var came: (earliest: Double, latest: Double?)
+        /// Until when the member is on call and the alert is free, and until when a node may think so.
+        var end: (sure: Double, possible: Double)
+
+        func contains(_ message: ReceivedNotification) -> Bool {
+            message.notification.receiver == member && message.isPage(about: group)
+                && (came.earliest..<max(came.earliest, end.possible)).contains(message.flushSecond + 0.001)
+        }
+    }
+
+    private(set) var faults: [String] = []
+    private let record: PagingRecord
+    private var plan: PagingPlan { record.plan }
+
+    init(_ record: PagingRecord) {
+        self.record = record
+        let duties = plan.freeSpans.flatMap(duties)
+        for attempt in record.attempts where attempt.notification.integration.index == 1 {
+            guard PagingPlan.groups.contains(where: attempt.isPage) else {
+                checkEnd(attempt)
+                continue
+            }
+            checkNotEarly(attempt, in: duties.first { $0.contains(attempt) })
+        }
+        for duty in duties { checkCalled(duty) }
+    }
+
+    private func duties(in free: PagingPlan.FreeSpan) -> [Duty] {
+        // An end reaches a node with the next post, and an acknowledgement at once.
+        let isHeld = plan.timelines.allSatisfy {
+            $0.firing.allSatisfy { $0.upperBound != free.span.upperBound }
+        }
+        var known = free.span.upperBound + (isHeld ? record.race : PagingPlan.resend) + 0.1
+        for restart in plan.restarts where restart.span.overlaps(free.span.upperBound..<known) {
+            known = restart.span.upperBound + PagingPlan.resend + 0.1
+        }
+        let pages = record.attempts.filter {
+            $0.isPage(about: free.group) && (free.span.lowerBound..<known).contains($0.flushSecond + 0.001)
+        }
+        guard let first = pages.first else { return [] }
+        let start = (earliest: earliestCount(first, in: free), latest: latestCount(first, in: free))
+        let offsets = plan.settings.route.escalation.isEmpty ? [0] : [0, plan.delays.step]
+        return zip(plan.rosters, offsets).flatMap { roster, offset in
+            roster.turns.map { turn in
+                let began = turn.span.lowerBound
+                return Duty(
+                    group: free.group, member: turn.member, isFirstLine: offset == 0,
+                    came: (max(began, start.earliest + offset), start.latest.map { max(began, $0 + offset) }),
+                    end: (min(turn.span.upperBound, free.span.upperBound), min(turn.span.upperBound, known)))
+            }
+        }
+    }
+
+    /// The count begins with the first attempt. A node that was stopped may have begun it and sent nothing.
+    private func earliestCount(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double {
+        let stop = plan.restarts.map(\.span.lowerBound).first {
+            free.span.lowerBound < $0 && $0 < first.second
+        }
+        return max(free.span.lowerBound, min(stop ?? first.second, first.second) - PagingRecord.travel)
+    }
+
+    private func latestCount(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double? {
+        let told = record.accepted.first { $0.second > first.second && $0.isPage(about: free.group) }
+        let knownFrom = (told?.second ?? .infinity) + record.race + PagingRecord.travel
+        // Until a delivery, each node counts from its own first attempt.
+        if plan.restarts.contains(where: {
+            $0.span.overlaps(first.second - PagingRecord.travel..<min(knownFrom, free.span.upperBound + 1))
+        }), plan.cluster.nodes > 1 {
+            return nil
+        }
+        return first.second
+    }
+
+    /// When the push messages of a duty count as failed at a moment; nil: they do not.
+    private func failure(in duty: Duty, at moment: Double, ignoringDeliveriesFrom late: Double) -> Double? {
+        guard duty.isFirstLine else { return nil }
+        let isPush = { (one: ReceivedNotification) in
+            one.notification.integration.index == 0 && duty.contains(one)
+        }
+        let delivered = record.accepted.last { isPush($0) && $0.second < late }?.second ?? 0
+        return record.attempts.filter { isPush($0) && $0.second > delivered }.compactMap { attempt in
+            record.outage(of: attempt).map { outage in
+                outage.kind == .hangs
+                    ? min(attempt.second + Self.patience, outage.span.upperBound) : attempt.second
+            }
+        }.filter { $0 <= moment }.min()
+    }
+
+    private mutating func checkNotEarly(_ call: ReceivedNotification, in duty: Duty?) {
+        let text = "\(call.notification.receiver) was called at \(call.second.shown) by node \(call.machine)"
+        guard let duty else { return faults.append("\(text), but had no free alert") }
+        let decided = call.flushSecond + PagingRecord.travel
+        let hasFailed =
+            failure(
+                in: duty, at: decided,
+                ignoringDeliveriesFrom: call.flushSecond - record.race - PagingRecord.travel) != nil
+        if call.flushSecond + 0.001 < duty.came.earliest + plan.delays.call, !hasFailed {
+            faults.append("\(text), too early for a turn from \(duty.came.earliest.shown)")
+        }
+        let wasPushed = record.attempts.contains {
+            $0.notification.integration.index == 0 && duty.contains($0)
+                && $0.second <= call.second + PagingRecord.travel
+        }
+        if !wasPushed { faults.append("\(text), before any push message") }
+    }
+
+    /// Only who was called gets the end by a call.
+    private mutating func checkEnd(_ message: ReceivedNotification) {
+        let before = record.accepted.filter {
+            $0.second < message.second && $0.notification.groupKey == message.notification.groupKey
+                && IntegrationID($0.notification) == IntegrationID(message.notification)
+        }
+        let start = message.notification.alerts[0].startsAt
+        guard
+            !before.contains(where: {
+                $0.notification.alerts[0].isFree && $0.notification.alerts[0].startsAt == start
+            })
+        else { return }
+        faults.append("\(message.notification.receiver) got an end at \(message.second.shown), but no call")
+    }
+
+    private mutating func checkCalled(_ duty: Duty) {
+        let calls = record.accepted.filter { $0.notification.integration.index == 1 && duty.contains($0) }
+        let text =
+            "the call of \(duty.member) about \(duty.group), whose turn came at \(duty.came.earliest.shown),"
+        for (first, second) in zip(calls, calls.dropFirst())
+        where !record.mayRepeat(first, second, dueAt: duty.came.earliest) {
+            faults.append("\(text) was sent twice: at \(first.second.shown) and \(second.second.shown)")
+        }
+        if let first = calls.first, first.notification.reason != .notAcknowledged {
+            faults.append("\(text) has the reason \(first.notification.reason.rawValue)")
+        }
+        guard let came = duty.came.latest else { return }
+        var latest = record.deadline(came + plan.delays.call)
+        // A node that takes over must first fail by itself.
+        if let failed = failure(in: duty, at: latest, ignoringDeliveriesFrom: latest),
+            !plan.restarts.contains(where: {
+                $0.span.overlaps(failed - Self.patience..<record.deadline(failed))
+            })
+        {
+            latest = min(latest, record.deadline(failed))
+        }
+        if latest < duty.end.sure, calls.allSatisfy({ $0.second > latest }) {
+            faults.append("\(text) was not sent by \(latest.shown)")
+        }
+    }
+}
+
+extension ReceivedNotification {
+    fileprivate func isPage(about group: String) -> Bool {
+        notification.groupLabels["alertname"] == group && notification.alerts[0].isFree
+    }
+}

@@ -1,0 +1,71 @@
+internal import AMCore
+internal import AMText
+
+/// Each handover is told to the new member and to the chat: not early, on time, once, and with the right names.
+/// Unit of all times: seconds of the run.
+struct NoticeChecks {
+    /// The longest wait between two attempts, by the kind of the outage.
+    private static let retries: [Outage.Kind: Double] = [.fails: 90, .refuses: 300, .hangs: 150]
+
+    private(set) var faults: [String] = []
+    private let record: PagingRecord
+
+    init(_ record: PagingRecord) {
+        self.record = record
+        for roster in record.plan.rosters {
+            let turns = roster.turns
+            let isNotice = { (one: ReceivedNotification) in
+                one.notification.groupKey == "oncall/\(roster.name)"
+            }
+            for attempt in record.attempts.filter(isNotice) { checkTruth(attempt, turns) }
+            for turn in turns {
+                let told = record.accepted.filter {
+                    isNotice($0) && Self.start(of: $0) == turn.span.lowerBound
+                }
+                for receiver in [turn.member, PagingPlan.chat] {
+                    check(turn, told.filter { $0.notification.receiver == receiver }, to: receiver)
+                }
+            }
+        }
+    }
+
+    private static func start(of notice: ReceivedNotification) -> Double {
+        (notice.notification.alerts[0].startsAt - World.start).inSeconds
+    }
+
+    private mutating func checkTruth(_ attempt: ReceivedNotification, _ turns: [Roster.Turn]) {
+        let sent = attempt.notification
+        let labels = sent.alerts[0].labels
+        let isRight = zip(turns, turns.dropFirst()).contains { before, turn in
+            turn.span.contains(attempt.flushSecond) && turn.span.lowerBound == Self.start(of: attempt)
+                && labels["member"] == turn.member && labels["previous"] == before.member
+                && [turn.member, PagingPlan.chat].contains(sent.receiver)
+        }
+        guard !isRight || sent.reason != .handover || sent.integration.index != 0 else { return }
+        faults.append(
+            "a wrong notice went to \(IntegrationID(sent).name) at \(attempt.second.shown): \(labels)")
+    }
+
+    private mutating func check(_ turn: Roster.Turn, _ told: [ReceivedNotification], to receiver: String) {
+        let text = "the notice to \(receiver) of the turn of \(turn.member) from \(turn.span.lowerBound)"
+        // The first nodes start within three seconds, and then find each other.
+        let due = max(
+            turn.span.lowerBound,
+            3 + (record.turns > 0 ? PagingPlan.resend + record.plan.cluster.peerTimeout : 0))
+        var latest = record.deadline(due)
+        for outage in record.plan.outages where outage.receivers.contains(receiver) {
+            guard outage.span.overlaps(turn.span.lowerBound..<latest), let wait = Self.retries[outage.kind]
+            else { continue }
+            let slots = Double(record.plan.cluster.nodes) * Limits().retrySlot.inSeconds
+            latest = max(latest, record.deadline(outage.span.upperBound + wait + slots))
+        }
+        if latest < min(turn.span.upperBound, PagingPlan.phases.end), told.allSatisfy({ $0.second > latest })
+        {
+            faults.append("\(text) was not sent by \(latest.shown)")
+        }
+        for (first, second) in zip(told, told.dropFirst())
+        where !record.mayRepeat(first, second, dueAt: turn.span.lowerBound) {
+            faults.append("\(text) was sent twice: at \(first.second.shown) and \(second.second.shown)")
+        }
+    }
+}
