@@ -22,7 +22,9 @@ import Testing
     ]
 
     /// - Parameter holders: Who has acknowledged each alert, for the notice of that; empty: the page.
-    private static func run(_ kind: String, _ entry: String, holders: [String] = []) async throws -> Shown {
+    private static func run(_ kind: String, _ entry: String, holders: [String] = [], isHandover: Bool = false)
+        async throws -> Shown
+    {
         let loader = ConfigurationLoader(
             catalogue: .known,
             environment: DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil }))
@@ -48,6 +50,13 @@ import Testing
             notification.reason = .acknowledged
             notification.alerts = Array(repeating: notification.alerts[0], count: holders.count)
             for (i, holder) in holders.enumerated() { notification.alerts[i].acknowledgedBy = holder }
+        }
+        if isHandover {
+            notification.reason = .handover
+            notification.alerts[0].labels = [
+                "alertname": "OnCallHandover", "member": "two", "on_call": "rota",
+            ]
+            notification.alerts[0].annotations = ["summary": "two takes over"]
         }
         let dryRun = DryRun(hiding: configuration.secrets)
         let ending = await DeliveryAttempt.make(
@@ -193,6 +202,36 @@ import Testing
         async throws
     {
         let shown = try await Self.run(kind, entry, holders: ["db", ""])
+        #expect((shown.script + shown.texts.joined()).contains(seen), "\(shown)")
+    }
+
+    @Test func `every integration's notice of a handover says who takes over, and looks like no page`()
+        async throws
+    {
+        // These send the alerts as data, or refuse the key.
+        let others = ["webhook", "incidentio", "jira", "opsgenie", "pagerduty", "victorops"]
+        for (kind, entry, _, _) in Self.table where !others.contains(kind) {
+            let entry = kind == "email" ? "{to: 'to@far', from: 'from@here', smarthost: 'mail:25'}" : entry
+            let shown = try await Self.run(kind, entry, isHandover: true)
+            let text = shown.texts.joined(separator: "\n")
+            #expect(text.contains("two takes over"), "\(kind): \(text)")
+            #expect(!text.lowercased().contains("firing"), "\(kind): \(text)")
+            #expect(!text.contains("OnCallHandover"), "\(kind): \(text)")
+        }
+    }
+
+    @Test(arguments: [
+        ("pushover", "{user_key: uu, token: tt}", "priority=0"),
+        ("pushover", "{user_key: uu, token: tt}", "title=[ON CALL] two (rota)"),
+        ("pushover", "{user_key: uu, token: tt}", "url=http://am/#/alerts?receiver=rota"),
+        ("ntfy", "{server_url: 'https://far', topic: HUSH}", #""priority":3"#),
+        ("slack", "{api_url: 'https://far/HUSH', channel: c}", ##""color":"#2f6fde""##),
+        ("msteamsv2", "{webhook_url: 'https://far/HUSH'}", #""color":"Accent""#),
+    ])
+    func `the notice of a handover has a colour and a sound of its own`(
+        kind: String, entry: String, seen: String
+    ) async throws {
+        let shown = try await Self.run(kind, entry, isHandover: true)
         #expect((shown.script + shown.texts.joined()).contains(seen), "\(shown)")
     }
 

@@ -1,0 +1,96 @@
+import AMConfig
+import AMCore
+import AMNotify
+import AMTesting
+import AMText
+import Testing
+
+/// `after`, `notify_handover` and `announce`.
+struct PagingKeysTests {
+    private static let hook = "url: 'http://x/'"
+
+    private static func file(_ receivers: [String]) -> String {
+        "route: {receiver: a}\nreceivers:\n" + receivers.map { "- {\($0)}\n" }.joined()
+    }
+
+    private static let complete = file([
+        "name: a, on_call: [{receivers: [b]}], announce: [c]",
+        "name: b, webhook_configs: [{\(hook), notify_handover: true}, {\(hook), after: 5m}]",
+        "name: c, webhook_configs: [{\(hook), notify_handover: true}]", "name: d",
+    ])
+
+    @Test func `they reach the engine, also from the printed configuration`() throws {
+        let printed = try Loading.load(Self.complete).original.replacing("<secret>", with: "http://x/")
+        for text in [Self.complete, printed] {
+            let settings = try Loading.load(text).settings
+            #expect(settings.receivers[1].integrations.map(\.after) == [.zero, .minutes(5)])
+            #expect(settings.receivers[1].integrations.map(\.notifyHandover) == [true, false])
+            #expect(settings.rotations.map(\.announce) == [["c"]])
+        }
+    }
+
+    @Test func `announced receivers are built without a route, and the keys are ours`() throws {
+        let loaded = try Loading.load(Self.complete)
+        #expect(loaded.usedReceivers == ["a", "b", "c"])
+        #expect(
+            loaded.ownKeys.map(\.key) == [
+                "on_call", "announce", "notify_handover", "after", "notify_handover",
+            ])
+    }
+
+    private static let refused: [(String, String)] = [
+        ("name: a, webhook_configs: [{\(hook), after: 1m}]", "every integration of receiver \"a\" has after"),
+        ("name: a, webhook_configs: [{\(hook)}, {\(hook), after: -1m}]", "not a valid duration"),
+        ("name: a, announce: [a]", "announce needs a receiver with on_call"),
+        ("name: a, on_call: [{receivers: [b]}], announce: [x]", "undefined receiver \"x\" used in announce"),
+        ("name: a, on_call: [{receivers: [b]}], announce: [a]", "on-call receiver \"a\" used in announce"),
+        ("name: a, pagerduty_configs: [{routing_key: k, notify_handover: true}]", "would open an incident"),
+        ("name: a, opsgenie_configs: [{api_key: k, notify_handover: true}]", "would open an incident"),
+        (
+            "name: a, victorops_configs: [{api_key: k, routing_key: r, notify_handover: true}]",
+            "would open an"
+        ),
+        (
+            "name: a, incidentio_configs: [{\(hook), alert_source_token: t, notify_handover: true}]",
+            "would open"
+        ),
+        (
+            "name: a, jira_configs: [{api_url: 'http://x/', project: P, issue_type: B, notify_handover: true}]",
+            "would open an incident"
+        ),
+    ]
+
+    @Test(arguments: refused) func `what cannot work is refused`(receiver: String, cause: String) {
+        let error = #expect(throws: ConfigError.self) { try Loading.load(Self.file([receiver, "name: b"])) }
+        #expect(error?.text.contains(cause) == true, "\(error?.text ?? "")")
+    }
+
+    private static let told = "webhook_configs: [&told {\(hook), notify_handover: true}]"
+    private static let reviewed: [(String, [String])] = [
+        (
+            file(["name: a, on_call: [{receivers: [b]}], announce: [c]", "name: b, \(told)", "name: c"]),
+            ["announce-tells-nobody"]
+        ),
+        (file(["name: a, \(told)"]), ["handover-never-sent"]),
+        (
+            file([
+                "name: a, on_call: [{receivers: [b]}]", "name: b, \(told)",
+                "name: c, webhook_configs: [*told]",
+            ]), []
+        ),
+        (
+            complete.replacing("receiver: a", with: "receiver: a, escalate: [{after: 5m, receiver: c}]"),
+            ["after-behind-step"]
+        ),
+        (complete.replacing("receiver: a", with: "receiver: a, escalate: [{after: 6m, receiver: c}]"), []),
+    ]
+
+    @Test(arguments: reviewed) func `the review finds what has no effect, or comes too late`(
+        text: String, codes: [String]
+    ) throws {
+        let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
+        let found = try Loading.load(text).review(ReviewOptions(looksForFiles: false), files: files)
+        let ours = ["announce-tells-nobody", "handover-never-sent", "after-behind-step"]
+        #expect(found.map(\.code).filter(ours.contains) == codes)
+    }
+}
