@@ -33,15 +33,25 @@ package struct AckNotice: Sendable, Equatable {
             advice: "A \(carrier) works for one day. Try the latest notification.")
     }
 
-    package static func held(by author: String, for duration: GoDuration) -> AckNotice {
-        AckNotice(
+    package static func held(by author: String, for duration: GoDuration, isSpoken: Bool = false) -> AckNotice
+    {
+        let time = isSpoken ? spoken(duration) : words(duration)
+        return AckNotice(
             title: "Acknowledged" + (author.isEmpty ? "" : " by " + VisibleText.line(author)),
-            advice: "If it still fires in \(words(duration)), whoever is on call is notified again.")
+            advice: "If it still fires in \(time), whoever is on call is notified again.")
     }
 
     /// - Parameter problem: Shape: in small letters, without a full stop.
     package static func failed(_ problem: String) -> AckNotice {
         AckNotice(title: "Not acknowledged", advice: "The reason: \(problem).")
+    }
+
+    /// The same as `words` without its abbreviations, which a voice would spell.
+    private static func spoken(_ duration: GoDuration) -> String {
+        let parts = words(duration).split(separator: " ").map(String.init)
+        return zip([""] + parts, parts).map { number, word in
+            ["h": "hour", "min": "minute"][word].map { number == "1" ? $0 : $0 + "s" } ?? word
+        }.joined(separator: " ")
     }
 
     /// A duration, rounded for people.

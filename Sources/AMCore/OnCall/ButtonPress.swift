@@ -98,7 +98,8 @@ package struct PressResult: Sendable, Equatable {
     /// The result of a draft that was submitted.
     package init(_ reply: Reply, to draft: SilenceDraft) {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
-        var held = AckNotice.held(by: draft.createdBy, for: end - draft.startsAt)
+        let isSpoken = draft.annotations[SilenceAnnotation.channel] == AckChannel.call.rawValue
+        var held = AckNotice.held(by: draft.createdBy, for: end - draft.startsAt, isSpoken: isSpoken)
         switch reply {
         case .silence: self.init(.acknowledged, held)
         case .inMemory:

@@ -37,6 +37,9 @@ package struct ButtonReceipt: Sendable, Hashable {
             + replaced.map { .init(key: replacedKey, value: $0.value) }
     }
 
+    /// The latest receipt of an entry; nil: it has none that can be read.
+    package init?(_ entry: LogEntry) { self.init(entry, Self.valueKey) }
+
     private init?(_ entry: LogEntry, _ valueKey: String) {
         guard case .text(let text) = entry.receiverValues.first(where: { $0.key == valueKey })?.value else {
             return nil
