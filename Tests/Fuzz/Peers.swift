@@ -17,8 +17,17 @@ enum Peers {
         let settings = Settings(route: route, receivers: [Receiver(name: "team", integrations: [])])
         var node = Alertmanager(
             options: options, settings: settings, randomSource: SeededRandom(seed: 1), now: start)
+        // With a peer, posts lead to offers, which a message can answer.
+        let alive = Alive(
+            incarnation: 1, node: NodeName("a"), address: address, port: 9095,
+            metadata: PeerMetadata(sharesAlerts: true).bytes, versions: [1, 5, 2, 0, 0, 0])
+        let hello = GossipEvent.datagram(from: Endpoint(address, 9095), Message.alive(alive).encoded(.v2))
+        _ = node.turn([.gossip(hello)], at: start)
         let alerts = (0..<3).map { PlainAlert(labels: ["alertname": "A\($0)"]) }
         _ = node.turn([.alerts(AlertBatch(alerts: alerts, now: start.wall), RequestID(number: 1))], at: start)
+        let changed = (0..<3).map { PlainAlert(labels: ["alertname": "A\($0)"], annotations: ["value": "1"]) }
+        _ = node.turn(
+            [.alerts(AlertBatch(alerts: changed, now: start.wall), RequestID(number: 2))], at: start)
         return node
     }()
 
@@ -29,6 +38,9 @@ enum Peers {
             must(
                 (try? PeerMessage(parsing: message.encoded)) == message, "an encoded message is decoded"
             )
+            must(
+                (try? PeerMessage(parsing: message.encoded(withDifferences: true))) == message,
+                "a message with differences is decoded")
             for record in message.records {
                 must(
                     record.registers.count <= AlertRegisters.limit, "a record has at most this many registers"

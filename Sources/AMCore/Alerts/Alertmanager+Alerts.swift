@@ -119,8 +119,8 @@ extension Alertmanager {
         if sharing != nil {
             let hasChangedState = old.isResolved(at: now.wall) != times.isResolved(at: now.wall)
             // By the start, the others decide whether an acknowledgement holds the alert.
-            let isNews = hasOthers || joins || hasChangedState || times.startsAt < old.startsAt
-            sharing?.sendSoon(slot, until: times.endsAt, isNews: isNews)
+            let isNews = joins || hasChangedState || times.startsAt < old.startsAt
+            sharing?.sendSoon(slot, until: times.endsAt, isNews: isNews, hasNewDetails: hasOthers)
         }
     }
 

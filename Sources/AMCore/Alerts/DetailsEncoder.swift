@@ -29,7 +29,7 @@ struct DetailsEncoder: Sendable {
 }
 
 /// Details from which others are encoded, with a hash table that finds eight bytes in them.
-private struct DetailsBase: Sendable {
+struct DetailsBase: Sendable {
     let bytes: [UInt8]
     /// By the hash of eight bytes: where they may stand. Shape: a power of two of them.
     private let positions: [UInt16]

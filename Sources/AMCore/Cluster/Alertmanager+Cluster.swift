@@ -19,7 +19,8 @@ extension Alertmanager {
         case .merge(let message): merge(message)
         case .membersChanged:
             if let cluster { events?.membersChanged(cluster.peers, own: cluster.settings.gossip.name) }
-            share(.peers(cluster?.metadata.filter(\.card.sharesAlerts).map(\.name) ?? []))
+            let peers = cluster?.metadata.filter(\.card.sharesAlerts).map(\.name) ?? []
+            share(.peers(peers, makesOffers: cluster?.knowOffers(peers) == true))
             tellPacing(.membersChanged)
         case .missedAlerts: share(.compare)
         case .resume:

@@ -32,10 +32,10 @@ extension Cluster {
     }
 
     /// Sends a message to AMServer nodes. The next comparisons find what does not arrive.
-    mutating func share(_ data: [UInt8], alerts: Int, to names: [NodeName]) {
+    mutating func share(_ data: [UInt8], alerts: Int, to names: [NodeName], isCompact: Bool) {
         guard !names.isEmpty else { return }
         let part = ClusterCodec.encodePart(key: PeerMessage.key, data: data)
-        events.append(.sendToMembers(names, part, tag: tag(.alerts)))
+        events.append(.sendToMembers(names, part, tag: tag(.alerts), isCompact: isCompact))
         counters.sharedSent.alerts += UInt64(alerts * names.count)
         counters.sharedSent.bytes += UInt64(data.count * names.count)
     }

@@ -96,7 +96,8 @@ struct Cluster: Sendable {
         self.limits = limits
         self.now = now
         var gossip = settings.gossip
-        gossip.metadata = PeerMetadata(sharesAlerts: settings.sharesAlerts).bytes
+        gossip.metadata =
+            PeerMetadata(sharesAlerts: settings.sharesAlerts, knowsOffers: settings.knowsOffers).bytes
         membership = Membership(gossip)
     }
 
@@ -114,7 +115,8 @@ struct Cluster: Sendable {
         case .publish(let update): publish(update)
         case .forward(let data, let kind, let subject): forward(data, kind, subject)
         case .relay(let data, let kind, let name): relay(data, kind, to: name)
-        case .share(let data, let alerts, let names): share(data, alerts: alerts, to: names)
+        case .share(let data, let alerts, let names, let isCompact):
+            share(data, alerts: alerts, to: names, isCompact: isCompact)
         case .merged:
             undecoded = max(0, undecoded - 1)
             checkCaughtUp()
@@ -179,6 +181,11 @@ struct Cluster: Sendable {
         position = membership.position
         keepOutboxes(for: live.map(\.name).filter { $0 != own })
         actions.append(.membersChanged)
+    }
+
+    /// Whether this node and all of these members know offers.
+    func knowOffers(_ names: [NodeName]) -> Bool {
+        settings.knowsOffers && metadata.allSatisfy { $0.card.knowsOffers || !names.contains($0.name) }
     }
 
     /// Registers a message on streams and returns its tag.

@@ -15,8 +15,9 @@ enum ClusterInput: Sendable {
     case forward([UInt8], kind: ClusterUpdate.Kind, subject: String?)
     /// Pass records on to the member with this name, which their sender cannot reach.
     case relay([UInt8], kind: ClusterUpdate.Kind, to: String)
-    /// Send a message with so many alerts to AMServer nodes, each on its own stream.
-    case share([UInt8], alerts: Int, to: [NodeName])
+    /// Send a message with so many alerts to AMServer nodes, each on its own stream. `isCompact`: it holds
+    /// little but hashes and differences, so compressing it would not pay.
+    case share([UInt8], alerts: Int, to: [NodeName], isCompact: Bool)
     /// The state of another node is merged.
     case merged
     /// The newest timestamp in the records of another member.

@@ -17,6 +17,8 @@ package struct ClusterSettings: Sendable {
     package var reconnectTimeout: GoDuration = .hours(6)
     /// Whether alerts are shared with other AMServer nodes.
     package var sharesAlerts = true
+    /// No flag sets it. The simulation uses false for nodes of versions without offers.
+    package var knowsOffers = true
 
     package init(gossip: GossipSettings, peers: [String] = []) {
         self.gossip = gossip

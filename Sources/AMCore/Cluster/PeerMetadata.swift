@@ -4,14 +4,22 @@
 package struct PeerMetadata: Sendable, Hashable {
     /// Whether the node takes part in sharing alerts.
     package var sharesAlerts: Bool
+    /// Whether it reads offers of details, and bodies that are written as differences.
+    package var knowsOffers: Bool
 
-    package init(sharesAlerts: Bool) { self.sharesAlerts = sharesAlerts }
+    package init(sharesAlerts: Bool, knowsOffers: Bool = true) {
+        self.sharesAlerts = sharesAlerts
+        self.knowsOffers = sharesAlerts && knowsOffers
+    }
 
     private static let mark = Array("amserver/1".utf8)
     private static let sharing = Array(" alerts".utf8)
+    private static let offers = Array(" offers".utf8)
 
     /// The encoded metadata.
-    package var bytes: [UInt8] { Self.mark + (sharesAlerts ? Self.sharing : []) }
+    package var bytes: [UInt8] {
+        Self.mark + (sharesAlerts ? Self.sharing : []) + (knowsOffers ? Self.offers : [])
+    }
 
     /// Decodes metadata; nil: the node is not an AMServer node. Later versions may add words.
     package init?(_ metadata: [UInt8]) {
@@ -20,5 +28,6 @@ package struct PeerMetadata: Sendable, Hashable {
         guard rest.isEmpty || rest.first == UInt8(ascii: " ") else { return nil }
         let words = rest.split(separator: UInt8(ascii: " "))
         sharesAlerts = words.contains { $0.elementsEqual("alerts".utf8) }
+        knowsOffers = words.contains { $0.elementsEqual("offers".utf8) }
     }
 }

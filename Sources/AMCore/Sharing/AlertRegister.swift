@@ -4,12 +4,14 @@ internal import CXXHash
 /// What one node accepted of an alert: its times as of the last post to that node, merged with everything
 /// that the node knew at that time.
 package struct AlertRegister: Sendable, Hashable {
+    // In this order the small fields fill the gap behind the stamp.
+
+    package var stamp: HybridStamp
     /// The node, as its number in `OriginTable`.
     package var origin: UInt16
     /// Whether the node knew that the alert had ended before this start, although an older register still has
     /// it firing then. The register that had that end may have been replaced since.
     package var followsEnd: Bool
-    package var stamp: HybridStamp
     /// A hash of annotations and generator URL. It shows whether a node holds the right ones.
     package var details: UInt64
     /// `updatedAt` is the time of the post by the clock of that node.

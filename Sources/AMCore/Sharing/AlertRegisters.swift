@@ -36,6 +36,8 @@ package struct AlertRegisters: Sendable, Hashable {
             return false
         }
         let place = all.firstIndex { Self.isBefore(register, $0, origins) } ?? all.count
+        // An array that grows by itself would have room for four registers when it has three.
+        all.reserveCapacity(all.count + 1)
         all.insert(register, at: place)
         guard let last = all.last else { return true }
         let oldest = last.stamp.wall - Self.fade

@@ -25,7 +25,7 @@ extension AlertSharing {
     private mutating func countMissingSenders() {
         missingSenders = 0
         guard !peers.isEmpty else { return }
-        let oldest = now.steady.nanoseconds / 1_000_000_000 - limits.missingFor.nanoseconds / 1_000_000_000
+        let oldest = Int64(SharedAlert.second(of: now.steady)) - limits.missingFor.nanoseconds / 1_000_000_000
         var firing = 0
         var missing = 0
         var via = Set<UInt16>()

@@ -18,6 +18,8 @@ extension AlertSharing {
             let origins = numbers(of: message.names)
             for record in message.records { actions.append(.merge(record, origins: origins)) }
         }
+        if !message.offers.isEmpty { answerOffers(of: message, reader) }
+        if message.answeredNumber != 0 { takeAnswer(message, reader) }
         if !message.digest.isEmpty { compare(message.digest, of: message.from, steps: message.steps) }
         if !message.markedBuckets.isEmpty { compare(message, reader) }
         if !message.wanted.isEmpty {
@@ -86,7 +88,8 @@ extension AlertSharing {
                 if let wall = entry.pending?.stamp.wall {
                     entry.pending?.stamp = HybridStamp(wall: wall &+ shift.nanoseconds)
                 }
-                entry.settle(origins)
+                entry.detailsAt = HybridStamp(wall: entry.detailsAt.wall &+ shift.nanoseconds)
+                entry.settle(origins, makesOffers: makesOffers)
             }
             entries[slot] = entry
         }
@@ -117,7 +120,8 @@ extension AlertSharing {
         entry.postedAt = 0
         entry.needsBody = false
         for register in registers { _ = entry.registers.put(register, origins) }
-        entry.settle(origins)
+        entry.detailsAt = stamp(of: details, in: record, entry) ?? entry.detailsAt
+        entry.settle(origins, makesOffers: makesOffers)
         guard let times = entry.registers.effective(pending: nil, origins)?.times,
             !times.isResolved(at: decisionTime)
         else { return nil }
@@ -132,6 +136,7 @@ extension AlertSharing {
         guard !registers.isEmpty, Int(slot) < entries.count, var entry = entries[Int(slot)].take() else {
             return nil
         }
+        let wasUnknown = entry.registers.isEmpty
         var isNew = false
         for register in registers where entry.registers.put(register, origins) {
             isNew = true
@@ -151,17 +156,72 @@ extension AlertSharing {
             entry.pending = nil
         }
         let held = entry.registers.effective(pending: entry.pending, origins)
-        var details: ArraySlice<UInt8>?
-        if let held, let body = record.body, held.details != entry.details,
-            AlertRegister.hash(details: body.details) == held.details
-        {
-            details = body.details
-            entry.details = held.details
-        }
-        entry.settle(origins)
+        let isAdopted = held.map { mergeDetails(of: record, newest: $0.details, into: &entry) } ?? false
+        entry.settle(origins, makesOffers: makesOffers)
+        // A new alert that reached all nodes has to be announced by only one of them.
+        let isAnnounced = makesOffers && wasUnknown && entry.isQueued && firesForPeers(entry)
+        if isAnnounced { (entry.isQueued, entry.isChanged) = (false, false) }
         entries[Int(slot)] = entry
-        guard let held, isNew || details != nil else { return nil }
-        return SharedAlertChange(times: held.times, details: details)
+        if isAnnounced, let held {
+            sendSoon(slot, until: held.times.endsAt, isNews: false, hasNewDetails: true)
+        } else if isNew, wasJustOvertaken(record, by: entry) {
+            correctPeers(slot)
+        }
+        guard let held, isNew || isAdopted else { return nil }
+        return SharedAlertChange(times: held.times, details: isAdopted ? record.body?.details : nil)
+    }
+
+    /// Whether a record has recent details, and a post to this node that no peer knows of has replaced them.
+    private func wasJustOvertaken(_ record: PeerMessage.Record, by entry: borrowing SharedAlert) -> Bool {
+        let span = limits.sameEvaluation
+        guard let body = record.body, let stamp = record.detailsAt, let own = entry.pending?.stamp,
+            stamp < own, presentStamp.wall - stamp.wall <= span.nanoseconds
+        else { return false }
+        return !entry.has(AlertRegister.hash(details: body.details), postedAt: stamp, within: span)
+    }
+
+    /// Whether the others know that an alert fires, and since when, without the last post to this node.
+    private func firesForPeers(_ entry: borrowing SharedAlert) -> Bool {
+        guard let own = entry.pending?.times,
+            let shared = entry.registers.effective(pending: nil, origins)?.times
+        else { return false }
+        return min(own.endsAt, shared.endsAt) > now.wall && shared.startsAt <= own.startsAt
+    }
+
+    /// Returns: whether the details of a record replace those that this node holds.
+    /// - Parameter newest: the hash of the details of the newest register.
+    private func mergeDetails(
+        of record: PeerMessage.Record, newest: UInt64, into entry: inout SharedAlert
+    ) -> Bool {
+        let span = makesOffers ? limits.sameEvaluation : nil
+        func has(_ details: UInt64, _ stamp: HybridStamp) -> Bool {
+            span.map { entry.has(details, postedAt: stamp, within: $0) } ?? (details == entry.details)
+        }
+        if let last = entry.registers.all.last, has(last.details, last.stamp) {
+            entry.confirmDetails(at: last.stamp)
+        }
+        guard let body = record.body else { return false }
+        let details = AlertRegister.hash(details: body.details)
+        guard let stamp = stamp(of: details, in: record, entry) else { return false }
+        if has(details, stamp) {
+            entry.confirmDetails(at: stamp)
+            return false
+        }
+        // Between equal stamps, and without offers, the order of the registers decides.
+        let isDecidedByStamp = makesOffers && stamp != entry.detailsAt
+        guard isDecidedByStamp ? stamp > entry.detailsAt : details == newest else { return false }
+        entry.adopt(details, postedAt: stamp)
+        return true
+    }
+
+    /// When the details of a record were last posted; nil: neither the record nor a register says it.
+    private func stamp(
+        of details: UInt64, in record: PeerMessage.Record, _ entry: borrowing SharedAlert
+    ) -> HybridStamp? {
+        let registered = entry.registers.all.last { $0.details == details }?.stamp
+        let latest = max(presentStamp, entry.registers.newest ?? presentStamp)
+        guard let given = record.detailsAt.map({ min($0, latest) }) else { return registered }
+        return max(given, registered ?? given)
     }
 }
 

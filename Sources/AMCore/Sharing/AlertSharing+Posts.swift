@@ -4,32 +4,13 @@ import AMText
 extension AlertSharing {
     /// Adds a posted alert that is new in the table.
     mutating func add(_ alert: Alert, at slot: UInt32) {
+        if peers.isEmpty, staysWithoutEntry(slot) { return }
         let hash = AlertRegister.hash(details: alert.details)
         add(SharedAlert(alert.fingerprint, details: hash, at: now.steady), at: slot)
         _ = post(slot, alert.times, receivedAt: alert.times.updatedAt, details: nil)
         // A resolved alert that no node knew needs no update.
         guard !alert.times.isResolved(at: decisionTime) else { return }
         sendSoon(slot, until: alert.times.endsAt, isNews: true)
-    }
-
-    /// Adds an alert that was restored from the journal. Its register keeps the time at which the alert was
-    /// last received, so all changes made while this node was down are newer. If its sender gets extra time
-    /// after the restart, only this node knows that.
-    mutating func restore(_ alert: Alert, at slot: UInt32, written: AlertTimes) {
-        let hash = AlertRegister.hash(details: alert.details)
-        var entry = SharedAlert(alert.fingerprint, details: hash, at: now.steady)
-        let stamp = HybridStamp(min(written.updatedAt, now.wall))
-        var own = AlertRegister(origin: OriginTable.own, stamp: stamp, details: hash, times: written)
-        _ = entry.registers.put(own, origins)
-        if alert.times != written {
-            own.times = alert.times
-            entry.pending = own
-            entry.isGrace = true
-        }
-        entry.isRestored = true
-        entry.settle(origins)
-        clock.receive(stamp, at: now.wall)
-        add(entry, at: slot)
     }
 
     /// Puts a posted alert into the register of this node. Returns the resulting times.
@@ -40,14 +21,15 @@ extension AlertSharing {
     mutating func post(
         _ slot: UInt32, _ merged: AlertTimes, receivedAt: Timestamp, details: ArraySlice<UInt8>?
     ) -> AlertTimes {
-        guard var entry = entries[Int(slot)].take() else { return merged }
-        if let details {
-            entry.details = AlertRegister.hash(details: details)
-            entry.needsBody = true
-        }
         var times = merged
         times.updatedAt = receivedAt
+        if peers.isEmpty, staysWithoutEntry(slot) { return times }
+        guard var entry = entries[Int(slot)].take() else { return merged }
         let stamp = clock.stamp(at: now.wall, after: entry.newest)
+        let heldNewest = entry.holdsNewestDetails
+        entry.noteDetails(
+            details.map { AlertRegister.hash(details: $0) }, postedAt: stamp, within: limits.sameEvaluation)
+        if makesOffers, !heldNewest { entry.settle(origins, makesOffers: true) }
         // Without an end in between, merging would have given the post the start of such a register.
         let followsEnd = entry.registers.all.contains {
             $0.times.startsAt < merged.startsAt && merged.startsAt < $0.times.endsAt
@@ -57,33 +39,29 @@ extension AlertSharing {
             followsEnd: followsEnd)
         entry.isGrace = false
         entry.isRestored = false
-        entry.postedAt = now.steady.nanoseconds / 1_000_000_000
+        entry.postedAt = SharedAlert.second(of: now.steady)
         entry.refreshes = 0
         let held = entry.registers.effective(pending: entry.pending, origins)?.times ?? merged
-        if peers.isEmpty { entry.sendPending(origins) }
+        if peers.isEmpty { entry.sendPending(origins, makesOffers: makesOffers) }
         entries[Int(slot)] = entry
         return held
     }
 
-    /// Sends a post to the others: at once if it changes the alert, otherwise when they need the refresh.
-    mutating func sendSoon(_ slot: UInt32, until end: Timestamp, isNews: Bool) {
+    /// Sends a post to the others: at once if it changes the state of the alert, otherwise when they need its
+    /// details or the refresh.
+    mutating func sendSoon(_ slot: UInt32, until end: Timestamp, isNews: Bool, hasNewDetails: Bool = false) {
         guard !peers.isEmpty else { return }
-        if isNews {
+        if isNews || hasNewDetails && !makesOffers {
             queue(slot, asNews: true)
             scheduleBatch()
-        } else if let patience = refreshDelay(slot, until: end) {
-            if patience <= limits.sweepSpacing {
-                queue(slot, asNews: false)
-                scheduleBatch()
-            } else {
-                delay(slot, to: now.steady + patience)
-                scheduleDelayed()
-            }
+        } else {
+            if hasNewDetails { offerSoon(slot) }
+            refresh(slot, until: end, hasWaited: false)
         }
     }
 
     /// Adds an alert to the next batch.
-    private mutating func queue(_ slot: UInt32, asNews isNews: Bool) {
+    mutating func queue(_ slot: UInt32, asNews isNews: Bool) {
         guard !peers.isEmpty, entries[Int(slot)] != nil else { return }
         if isNews { entries[taken: Int(slot)].isChanged = true }
         guard !entries[taken: Int(slot)].isQueued else { return }
@@ -93,28 +71,37 @@ extension AlertSharing {
 
     // MARK: Refreshes that can wait
 
-    /// How long a refresh can wait: until less than half of the time to the known end is left, and in any
-    /// case until shortly before that end. If all nodes receive the same posts, the first one sends the
-    /// refresh and the others wait for it. nil: there is nothing to send, because the others already know a
-    /// later end.
-    private func refreshDelay(_ slot: UInt32, until end: Timestamp) -> GoDuration? {
-        guard let shared = entries[Int(slot)]?.sharedEnd, end > decisionTime || shared > decisionTime else {
-            return nil
-        }
-        if end == shared { return nil }
-        // The alert ends earlier than the others know.
-        if end < shared { return .zero }
+    /// Sends a refresh when less than half of the time to the known end is left, and in any case shortly
+    /// before that end. If all nodes receive the same posts, the first one sends the refresh and the others
+    /// wait for it.
+    private mutating func refresh(_ slot: UInt32, until end: Timestamp, hasWaited: Bool) {
+        guard let shared = entries[Int(slot)]?.sharedEnd, end != shared,
+            end > decisionTime || shared > decisionTime
+        else { return }
         let left = shared - decisionTime
+        // No wait if the alert ends earlier than the others know.
+        let longest = end < shared ? .zero : left - limits.shortestLead
         let rank = Int64(peers.firstIndex { own < $0 } ?? peers.count)
-        return min(left - (end - shared) + limits.turn * rank, left - limits.shortestLead)
+        let patience = min(left - (end - shared) + limits.turn * rank, longest)
+        if patience > limits.sweepSpacing {
+            if !entries[taken: Int(slot)].isDelayed { delay(slot, by: patience) }
+            return
+        }
+        // If the post itself makes the refresh due, it does so on all nodes. With new details even the first
+        // one waits: a peer that the sender has not reached yet would fetch them with its next comparison.
+        let waitsForSender = makesOffers && entries[taken: Int(slot)].hasDetailsToOffer
+        let turns = min(limits.turn * (waitsForSender ? rank + 1 : rank), longest)
+        if !hasWaited, turns > limits.sweepSpacing { return delay(slot, by: turns) }
+        queue(slot, asNews: false)
+        scheduleBatch()
     }
 
-    private mutating func delay(_ slot: UInt32, to moment: SteadyTime) {
-        guard entries[Int(slot)]?.isDelayed == false else { return }
+    private mutating func delay(_ slot: UInt32, by span: GoDuration) {
         entries[taken: Int(slot)].isDelayed = true
-        let second = moment.nanoseconds / 1_000_000_000
+        let second = (now.steady + span).nanoseconds / 1_000_000_000
         delayed[second, default: []].append(slot)
         firstDelayed = min(firstDelayed ?? second, second)
+        scheduleDelayed()
     }
 
     /// Schedules the next check of refreshes that can wait.
@@ -128,7 +115,7 @@ extension AlertSharing {
     mutating func sendDelayed(_ reader: AlertReader) {
         delayedCheckAt = nil
         for slot in takeDelayed(until: now.steady) {
-            sendSoon(slot, until: reader.alerts[slot].times.endsAt, isNews: false)
+            refresh(slot, until: reader.alerts[slot].times.endsAt, hasWaited: true)
         }
         scheduleDelayed()
     }

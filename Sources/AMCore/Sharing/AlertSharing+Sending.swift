@@ -29,8 +29,10 @@ extension AlertSharing {
             next += 1
             // It may have been dropped meanwhile.
             guard var entry = entries[Int(slot)].take() else { continue }
-            let isBehindDisk = entry.isChanged || entry.needsBody || entry.batch > lastSentBatch
-            let isWanted = entry.isQueued && entry.pending != nil && !entry.isGrace
+            let hasBody = entry.needsBody && (entry.isChanged || !makesOffers)
+            let isBehindDisk = entry.isChanged || hasBody || entry.batch > lastSentBatch
+            // A refresh may have taken the register along, without the details.
+            let isWanted = entry.isQueued && (entry.pending != nil || hasBody) && !entry.isGrace
             if isWanted, isBehindDisk, isBlocked {
                 remaining.append(slot)
             } else {
@@ -38,16 +40,16 @@ extension AlertSharing {
                 entry.isChanged = false
             }
             if isWanted, !entry.isQueued {
-                entry.sendPending(origins)
+                entry.sendPending(origins, makesOffers: makesOffers)
                 let own = entry.registers[OriginTable.own].map { [$0] } ?? []
-                let body = entry.needsBody ? reader.body(of: slot) : nil
+                let body = hasBody ? reader.body(of: slot) : nil
                 if isBehindDisk {
                     entry.batch = lastBatch + 1
-                    changes.add(entry.fingerprint, body, own, origins)
+                    changes.add(entry, body, own, origins)
                 } else {
-                    refreshes.add(entry.fingerprint, body, own, origins)
+                    refreshes.add(entry, body, own, origins)
                 }
-                entry.needsBody = false
+                if hasBody { entry.needsBody = false }
                 entry.isOwnSent = true
             }
             entries[Int(slot)] = entry
@@ -58,10 +60,11 @@ extension AlertSharing {
         scheduleBatch()
     }
 
-    /// Sends all delayed refreshes before the node leaves, because the others continue without it, and then
-    /// the goodbye.
+    /// Sends all details that peers may still ask for and all delayed refreshes before the node leaves,
+    /// because the others continue without it, and then the goodbye.
     mutating func sendAllAndLeave(_ reader: AlertReader) {
         guard !peers.isEmpty else { return }
+        queueDetails(of: offers.takeAll())
         queueDelayed()
         while !outbox.isEmpty {
             let before = outbox.count
@@ -84,7 +87,7 @@ extension AlertSharing {
                 break
             }
             guard let entry = entry(slot), !entry.registers.isEmpty else { continue }
-            packer.add(entry.fingerprint, reader.body(of: slot), entry.registers.all, origins)
+            packer.add(entry, reader.body(of: slot), entry.registers.all, origins)
             entries[taken: Int(slot)].isOwnSent = true
         }
         sendWhenWritten(packer.finish(), to: name)

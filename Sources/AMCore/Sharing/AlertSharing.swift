@@ -4,10 +4,10 @@ import AMText
 /// Shares alerts with the other AMServer nodes, as a value that takes input and returns actions: for each
 /// alert it holds what is known from which node, and what still has to be sent.
 ///
-/// Alerts posted to this node go into its own register. New alerts, new details and ends are sent at once; a
-/// refresh only when the end that the others know comes near. Comparing digests finds what was lost on the
-/// way. The times of an alert result from all registers. So nodes that know the same show the same, and an
-/// alert ends when the freshest copy that any of them holds has ended.
+/// Alerts posted to this node go into its own register. New alerts and ends are sent at once, new details
+/// when a peer asks for them, and a refresh when the end that the others know comes near. Comparing digests
+/// finds what was lost on the way. The times of an alert result from all registers. So nodes that know the
+/// same show the same, and an alert ends when the freshest copy that any of them holds has ended.
 struct AlertSharing: Sendable {
     let own: NodeName
     let limits: SharingLimits
@@ -20,9 +20,14 @@ struct AlertSharing: Sendable {
     var origins: OriginTable
     /// By slot of the alert.
     var entries: Chunked<SharedAlert?> = Chunked()
+    /// Whether some alerts have no entry yet, and which of those were not posted since the start.
+    var lacksEntries = false
+    var restored = SlotSet()
     /// Other live AMServer nodes that share alerts.
     /// Shape: sorted.
     private(set) var peers: [NodeName] = []
+    /// Whether this node and all peers know offers. Otherwise new details are sent at once.
+    private(set) var makesOffers = true
     /// These peers, and some that are gone.
     var known: [NodeName: PeerKnowledge] = [:]
 
@@ -33,6 +38,7 @@ struct AlertSharing: Sendable {
     var delayed: [Int64: ContiguousArray<UInt32>] = [:]
     /// The earliest of these seconds.
     var firstDelayed: Int64?
+    var offers = OfferQueue()
     /// When the last batch was sent.
     var sentAt: SteadyTime?
     /// The numbers of the last batch with changes that was made, and of the last one that was sent. Those
@@ -50,10 +56,11 @@ struct AlertSharing: Sendable {
     var missingSenders = 0
     var missingSendersVia: [NodeName] = []
 
-    /// When to send the next batch, to check the refreshes that can wait, and to continue comparisons; nil:
-    /// there is nothing to do.
+    /// When to send the next batch, to check the refreshes that can wait, to end a round of offers, and to
+    /// continue comparisons; nil: there is nothing to do.
     var sendAt: SteadyTime?
     var delayedCheckAt: SteadyTime?
+    var offerAt: SteadyTime?
     var compareAt: SteadyTime?
     private var heartbeatAt: SteadyTime
     /// What `handle` returns so far.
@@ -85,12 +92,18 @@ struct AlertSharing: Sendable {
         _ input: SharingInput, _ reader: AlertReader, using random: inout SeededRandom
     ) -> [SharingAction] {
         switch input {
-        case .peers(let names): peersChanged(names, using: &random)
-        case .message(let message, let isLate): take(message, reader, isLate: isLate)
+        case .peers(let names, let makesOffers):
+            if !names.isEmpty { completeEntries(reader) }
+            peersChanged(names, using: &random)
+            setMakesOffers(makesOffers)
+        case .message(let message, let isLate):
+            completeEntries(reader)
+            take(message, reader, isLate: isLate)
         case .compare: compareWithAnyPeer(using: &random)
         case .wake:
             if let sendAt, sendAt <= now.steady { sendBatch(reader) }
             if let delayedCheckAt, delayedCheckAt <= now.steady { sendDelayed(reader) }
+            if let offerAt, offerAt <= now.steady { sendOffers() }
             if let compareAt, compareAt <= now.steady { sendDigests() }
             if heartbeatAt <= now.steady {
                 heartbeatAt = now.steady + limits.heartbeat
@@ -104,7 +117,7 @@ struct AlertSharing: Sendable {
 
     /// When the next timer is due.
     var wakeAt: SteadyTime {
-        let next = earliest(sendAt, earliest(delayedCheckAt, compareAt))
+        let next = earliest(earliest(sendAt, offerAt), earliest(delayedCheckAt, compareAt))
         return min(heartbeatAt, next ?? heartbeatAt)
     }
 
@@ -118,7 +131,8 @@ struct AlertSharing: Sendable {
     var decisionTime: Timestamp { now.wall + time.behind }
 
     mutating func forget(_ slot: UInt32) {
-        if Int(slot) < entries.count { entries[Int(slot)] = nil }
+        if Int(slot) < entries.count, entries[Int(slot)] != nil { entries[Int(slot)] = nil }
+        restored.remove(slot)
     }
 
     mutating func add(_ entry: SharedAlert, at slot: UInt32) {
@@ -174,11 +188,22 @@ struct AlertSharing: Sendable {
             known[name]?.receivedAt = now.steady
         }
         send(header(), to: fresh)
+        offerAll(to: fresh)
         // A node for which most peers are new is itself the new one, and asks one of them. The first message
         // tells each node how the other's clock differs before anything is compared.
         if 2 * fresh.count >= live.count, let chosen = fresh.randomElement(using: &random) {
             scheduleComparison(with: chosen, steps: limits.steps)
         }
+    }
+
+    /// A node that knows no offers expects all details at once, and compares them exactly.
+    private mutating func setMakesOffers(_ makesOffers: Bool) {
+        if makesOffers != self.makesOffers {
+            self.makesOffers = makesOffers
+            for slot in 0..<entries.count { entries[slot]?.settle(origins, makesOffers: makesOffers) }
+            if !makesOffers { queueDetails(of: (0..<UInt32(entries.count)).map { $0 }) }
+        }
+        if !makesOffers { _ = offers.takeAll() }
     }
 
     /// Forgets the peer that was heard from least recently among the lost ones, if too many are remembered.

@@ -17,7 +17,9 @@ extension Alertmanager {
     private mutating func perform(_ action: SharingAction) {
         switch action {
         case .send(let message, let names):
-            pass(.share(message.encoded, alerts: message.records.count, to: names))
+            let isCompact = cluster?.knowOffers(names) == true
+            let data = message.encoded(withDifferences: isCompact)
+            pass(.share(data, alerts: message.records.count, to: names, isCompact: isCompact))
         case .sendWhenWritten(let messages, let name): pending.add(.share(messages, to: name))
         case .merge(let record, let origins): merge(record, origins: origins)
         case .log(let line): log(line)
@@ -82,7 +84,8 @@ extension Alertmanager {
         let joins = setTimes(slot, times)
         if let details = change.details {
             setDetails(slot, details, joins: joins)
-        } else {
+        } else if joins || times.startsAt != old.startsAt || times.endsAt != old.endsAt {
+            // That another node got the same post a moment later is not worth a write.
             writeTimes(slot, old: old, joins: joins)
         }
     }

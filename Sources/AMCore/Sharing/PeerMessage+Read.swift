@@ -34,11 +34,12 @@ extension PeerMessage {
         self.init(from: NodeName(""))
         guard bytes.count <= Self.longest else { throw .tooMuch }
         var version: UInt64 = 0
+        var bodies = BodyDifferences.Reader()
         var reader = ProtobufReader(bytes)
         do throws(ClusterCodecError) {
             while let field = try reader.field() {
                 if field.number == 1, case .varint(let number) = field.value { version = number }
-                try take(field)
+                try take(field, &bodies)
             }
         } catch {
             throw .malformed
@@ -58,7 +59,9 @@ extension PeerMessage {
     }
 
     // one switch
-    private mutating func take(_ field: ProtobufReader.Field) throws(ClusterCodecError) {
+    private mutating func take(
+        _ field: ProtobufReader.Field, _ bodies: inout BodyDifferences.Reader
+    ) throws(ClusterCodecError) {
         switch (field.number, field.value) {
         case (2, .bytes(let name)): from = NodeName(name)
         case (3, .fixed64(let number)): configuration = number
@@ -66,7 +69,9 @@ extension PeerMessage {
         case (5, .bytes(let inner)): missingSenders = try Self.missingSenders(inner)
         case (6, .bytes(let name)): if names.count <= Self.mostNames { names.append(NodeName(name)) }
         case (7, .bytes(let inner)):
-            guard records.count <= Self.mostRecords, let record = try Self.record(inner) else { return }
+            guard records.count <= Self.mostRecords, let record = try Self.record(inner, &bodies) else {
+                return
+            }
             records.append(record)
         case (8, .bytes(let inner)): digest = Self.numbers(inner)
         case (9, .bytes(let inner)):
@@ -80,6 +85,16 @@ extension PeerMessage {
         case (11, .bytes(let inner)): wanted = Self.numbers(inner).map { Fingerprint(rawValue: $0) }
         case (12, .varint(let number)): steps = Int(min(number, 1 << 16))
         case (13, .varint(let number)): isLeaving = number != 0
+        case (14, .bytes(let inner)):
+            let numbers = Self.numbers(inner)
+            offers = stride(from: 0, to: numbers.count - 2, by: 3).map {
+                Offer(
+                    fingerprint: Fingerprint(rawValue: numbers[$0]), details: numbers[$0 + 1],
+                    postedAt: Self.wall(numbers[$0 + 2]))
+            }
+        case (15, .varint(let number)): offerNumber = number
+        case (16, .varint(let number)): answeredNumber = number
+        case (17, .bytes(let inner)): accepted = Self.numbers(inner).map { Fingerprint(rawValue: $0) }
         default: break
         }
     }
@@ -100,9 +115,14 @@ extension PeerMessage {
         return missing
     }
 
-    private static func record(_ bytes: ArraySlice<UInt8>) throws(ClusterCodecError) -> Record? {
+    private static func record(
+        _ bytes: ArraySlice<UInt8>, _ bodies: inout BodyDifferences.Reader
+    ) throws(ClusterCodecError) -> Record? {
         var record = Record(fingerprint: Fingerprint(rawValue: 0), body: nil, registers: [])
         var hasBody = false
+        var base: UInt64 = 0
+        var difference: ArraySlice<UInt8>?
+        var counter: UInt32 = 0
         var reader = ProtobufReader(bytes)
         while let field = try reader.field() {
             switch (field.number, field.value) {
@@ -110,13 +130,23 @@ extension PeerMessage {
             case (2, .bytes(let inner)):
                 hasBody = true
                 record.body = AlertBody(checking: inner)
+                if bodies.whole.count < mostRecords { bodies.whole.append(inner) }
             case (3, .bytes(let inner)):
                 guard let register = try register(inner), record.registers.count < AlertRegisters.limit else {
                     continue
                 }
                 record.registers.append(register)
+            case (4, .varint(let number)): base = number
+            case (5, .bytes(let inner)): difference = inner
+            case (6, .varint(let number)): record.detailsAt = HybridStamp(wall: wall(number))
+            case (7, .varint(let number)): counter = UInt32(truncatingIfNeeded: number)
             default: break
             }
+        }
+        record.detailsAt?.counter = counter
+        if let difference {
+            hasBody = true
+            record.body = bodies.body(difference, from: base).flatMap { AlertBody(checking: $0) }
         }
         if let body = record.body { record.fingerprint = body.fingerprint }
         return hasBody == (record.body != nil) ? record : nil
@@ -129,8 +159,7 @@ extension PeerMessage {
         while let field = try reader.field() {
             switch (field.number, field.value) {
             case (1, .varint(let number)): register.origin = Int(min(number, 1 << 16))
-            case (2, .varint(let number)):
-                register.stamp.wall = Int64(min(number, UInt64(HybridStamp.latest)))
+            case (2, .varint(let number)): register.stamp.wall = wall(number)
             case (3, .varint(let number)): register.stamp.counter = UInt32(truncatingIfNeeded: number)
             case (4, .fixed64(let number)): register.details = number
             case (5, .bytes): register.times.startsAt = try field.timestamp() ?? .zero
@@ -148,6 +177,9 @@ extension PeerMessage {
         return given.startsAt.isZero || given.endsAt.isZero || given.endsAt < given.startsAt
             ? nil : register
     }
+
+    /// The wall clock of a stamp.
+    private static func wall(_ number: UInt64) -> Int64 { Int64(min(number, UInt64(HybridStamp.latest))) }
 
     /// Little-endian numbers of eight bytes each; an incomplete one at the end is ignored.
     private static func numbers(_ bytes: ArraySlice<UInt8>) -> [UInt64] {

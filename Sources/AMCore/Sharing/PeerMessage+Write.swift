@@ -6,9 +6,12 @@ extension PeerMessage {
     /// The format version that this version writes. Later versions may add fields, which this one skips.
     static let version: UInt64 = 1
 
-    /// The encoded message.
+    /// The encoded message, in the form that every AMServer node reads.
+    package var encoded: [UInt8] { encoded(withDifferences: false) }
+
+    /// The encoded message. Only nodes that know offers read differences.
     /// Source: docs/internals/cluster-protocol.md, "Between AMServer nodes".
-    package var encoded: [UInt8] {
+    package func encoded(withDifferences: Bool) -> [UInt8] {
         var out = ProtobufWriter()
         out.uint(1, Self.version)
         out.bytes(2, from.bytes)
@@ -21,13 +24,25 @@ extension PeerMessage {
             }
         }
         for name in names { out.bytes(6, name.bytes, .always) }
-        for record in records { out.message(7) { Self.write(record, to: &$0) } }
+        var differences = withDifferences ? BodyDifferences() : nil
+        for record in records { out.message(7) { Self.write(record, &differences, to: &$0) } }
         if !digest.isEmpty { out.bytes(8, Self.bytes(digest)) }
         out.packed(9, markedBuckets.map { UInt64($0) })
         if !marks.isEmpty { out.bytes(10, Self.bytes(marks.flatMap { [$0.fingerprint.rawValue, $0.mark] })) }
         if !wanted.isEmpty { out.bytes(11, Self.bytes(wanted.map(\.rawValue))) }
         out.uint(12, UInt64(steps))
         out.bool(13, isLeaving)
+        var numbers: [UInt64] = []
+        numbers.reserveCapacity(3 * offers.count)
+        for offer in offers {
+            numbers.append(offer.fingerprint.rawValue)
+            numbers.append(offer.details)
+            numbers.append(UInt64(offer.postedAt))
+        }
+        out.bytes(14, Self.bytes(numbers))
+        out.uint(15, offerNumber)
+        out.uint(16, answeredNumber)
+        out.bytes(17, Self.bytes(accepted.map(\.rawValue)))
         return out.bytes
     }
 
@@ -37,13 +52,22 @@ extension PeerMessage {
         24 + (record.body?.bytes.count ?? 0) + 80 * record.registers.count
     }
 
-    private static func write(_ record: Record, to out: inout ProtobufWriter) {
-        if let body = record.body {
+    private static func write(
+        _ record: Record, _ differences: inout BodyDifferences?, to out: inout ProtobufWriter
+    ) {
+        if let body = record.body, let difference = differences?.difference(of: body.bytes) {
+            out.uint(4, UInt64(difference.number))
+            out.bytes(5, difference.bytes)
+        } else if let body = record.body {
             out.bytes(2, body.bytes)
         } else {
             out.fixed64(1, record.fingerprint.rawValue)
         }
         for register in record.registers { out.message(3) { write(register, to: &$0) } }
+        if let stamp = record.detailsAt {
+            out.uint(6, UInt64(stamp.wall), .always)
+            out.uint(7, UInt64(stamp.counter))
+        }
     }
 
     private static func write(_ register: Register, to out: inout ProtobufWriter) {
@@ -62,13 +86,6 @@ extension PeerMessage {
 
     /// Little-endian numbers of eight bytes each.
     private static func bytes(_ numbers: [UInt64]) -> [UInt8] {
-        var out: [UInt8] = []
-        out.reserveCapacity(8 * numbers.count)
-        for number in numbers {
-            for shift: UInt64 in stride(from: 0, to: 64, by: 8) {
-                out.append(UInt8(truncatingIfNeeded: number >> shift))
-            }
-        }
-        return out
+        numbers.map(\.littleEndian).withUnsafeBytes { Array($0) }
     }
 }

@@ -12,6 +12,8 @@ package struct PeerMessage: Sendable, Hashable {
     package struct Record: Sendable, Hashable {
         package var fingerprint: Fingerprint
         package var body: AlertBody?
+        /// The last post of the details in `body`; nil: only the registers say it.
+        package var detailsAt: HybridStamp?
         /// Shape: at most `AlertRegisters.limit`.
         package var registers: [Register]
 
@@ -53,6 +55,23 @@ package struct PeerMessage: Sendable, Hashable {
         }
     }
 
+    /// Details that were posted to the sender, and that it sends if a peer asks for them.
+    package struct Offer: Sendable, Hashable {
+        package var fingerprint: Fingerprint
+        package var details: UInt64
+        /// The wall clock of the post's stamp.
+        package var postedAt: Int64
+
+        /// Unit: bytes.
+        static let size = 24
+
+        package init(fingerprint: Fingerprint, details: UInt64, postedAt: Int64) {
+            self.fingerprint = fingerprint
+            self.details = details
+            self.postedAt = postedAt
+        }
+    }
+
     /// Alerts whose senders reach other nodes but not the sender of this message.
     package struct MissingSenders: Sendable, Hashable {
         package var alerts: Int
@@ -90,6 +109,13 @@ package struct PeerMessage: Sendable, Hashable {
     package var wanted: [Fingerprint] = []
     /// How many more steps a comparison may take if its differences do not fit into one.
     package var steps = 0
+    /// Offers, and the number that the answer to them has.
+    package var offers: [Offer] = []
+    package var offerNumber: UInt64 = 0
+    /// The number of the offers that this message answers (0: none), and the alerts whose details the sender
+    /// asks for.
+    package var answeredNumber: UInt64 = 0
+    package var accepted: [Fingerprint] = []
 
     /// Creates a message with only the sender.
     package init(from: NodeName) { self.from = from }

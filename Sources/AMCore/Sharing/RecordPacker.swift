@@ -20,10 +20,11 @@ struct RecordPacker {
     }
 
     mutating func add(
-        _ fingerprint: Fingerprint, _ body: AlertBody?, _ registers: some Sequence<AlertRegister>,
+        _ entry: borrowing SharedAlert, _ body: AlertBody?, _ registers: some Sequence<AlertRegister>,
         _ origins: borrowing OriginTable
     ) {
-        var record = PeerMessage.Record(fingerprint: fingerprint, body: body, registers: [])
+        var record = PeerMessage.Record(fingerprint: entry.fingerprint, body: body, registers: [])
+        if body != nil { record.detailsAt = entry.detailsAt }
         for register in registers {
             record.registers.append(
                 PeerMessage.Register(

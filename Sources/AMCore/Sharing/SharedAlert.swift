@@ -2,26 +2,39 @@ import AMText
 
 /// The state of a shared alert, besides the alert itself.
 struct SharedAlert: Sendable {
+    // In this order the fields have no gaps between them.
+
     let fingerprint: Fingerprint
     /// What all AMServer nodes know, with the register that this node sent last.
     var registers = AlertRegisters()
+    /// The hash of the details that this node holds.
+    private(set) var details: UInt64
+    /// Its number in a digest; 0: the other nodes know nothing of it.
+    var mark: UInt64 = 0
+    /// The last batch with a change of it.
+    var batch: UInt64 = 0
     /// The current register of this node, if the others do not know it yet.
     var pending: AlertRegister?
+    /// Half of the hash of other details that were posted to this node just before those that it holds; 0:
+    /// there were none.
+    private var twin: UInt32 = 0
+    /// The last known post, to any node, of the details that this node holds or of their twin.
+    var detailsAt = HybridStamp(wall: 0)
+    /// When it became known, and when a sender last posted it to this node.
+    /// Unit: seconds of the steady clock.
+    var knownSince: Int32
+    /// The end that results from `registers`.
+    var sharedEnd = Timestamp.zero
+    var postedAt: Int32
     /// Whether `pending` only contains the extra time that the alert's sender gets after a restart. It is
     /// never sent, and ends when a node that was up sends anything about the alert.
     var isGrace = false
-    /// The hash of the details that this node holds.
-    var details: UInt64
-    /// Its number in a digest; 0: the other nodes know nothing of it.
-    var mark: UInt64 = 0
-    /// The end that results from `registers`.
-    var sharedEnd = Timestamp.zero
-    /// The last batch with a change of it.
-    var batch: UInt64 = 0
     /// Whether this node's register was restored from the journal, so that its stamp is as old as possible.
     var isRestored = false
     /// Whether other nodes may not have its labels and details.
     var needsBody = true
+    /// Whether a sender posted the details to this node.
+    private(set) var wasPosted = false
     /// Whether it is in the next batch, and whether that contains a change or only a refresh.
     var isQueued = false
     var isChanged = false
@@ -29,40 +42,90 @@ struct SharedAlert: Sendable {
     var isDelayed = false
     /// Whether this node's register was sent to another node.
     var isOwnSent = false
-    /// When it became known, and when a sender last posted it to this node.
-    /// Unit: seconds of the steady clock.
-    var knownSince: Int64
-    var postedAt: Int64
-    /// How often other nodes received it since then. Stops at the largest value of the type.
+    /// How often other nodes received it since `postedAt`. Stops at the largest value of the type.
     var refreshes: UInt8 = 0
 
     init(_ fingerprint: Fingerprint, details: UInt64, at now: SteadyTime) {
         self.fingerprint = fingerprint
         self.details = details
-        knownSince = now.nanoseconds / 1_000_000_000
+        knownSince = Self.second(of: now)
         postedAt = knownSince
     }
 
+    static func second(of moment: SteadyTime) -> Int32 { Int32(clamping: moment.nanoseconds / 1_000_000_000) }
+
     /// Its newest known stamp.
-    var newest: HybridStamp? {
-        guard let pending else { return registers.newest }
-        return registers.newest.map { max($0, pending.stamp) } ?? pending.stamp
+    var newest: HybridStamp {
+        max(detailsAt, max(registers.newest ?? detailsAt, pending?.stamp ?? detailsAt))
     }
 
     /// Whether it is part of a digest at this time. Resolved alerts are not compared.
     func isCompared(at moment: Timestamp) -> Bool { mark != 0 && (isGrace || sharedEnd > moment) }
 
     /// Updates `mark` and `sharedEnd` after `registers` changed.
-    mutating func settle(_ origins: borrowing OriginTable) {
-        mark = registers.mark(fingerprint, details: details, origins)
-        sharedEnd = registers.effective(pending: nil, origins)?.times.endsAt ?? .zero
+    /// - Parameter makesOffers: whether details spread by offers. Then nodes hold different ones most of the
+    ///   time, and the mark shows only those that are older than the newest register.
+    mutating func settle(_ origins: borrowing OriginTable, makesOffers: Bool) {
+        let shared = registers.effective(pending: nil, origins)
+        let shown = makesOffers && holdsNewestDetails ? shared?.details : nil
+        mark = registers.mark(fingerprint, details: shown ?? details, origins)
+        sharedEnd = shared?.times.endsAt ?? .zero
     }
 
     /// Moves this node's register to those that all nodes know, because it is being sent.
-    mutating func sendPending(_ origins: borrowing OriginTable) {
+    mutating func sendPending(_ origins: borrowing OriginTable, makesOffers: Bool) {
         guard let own = pending, !isGrace else { return }
         pending = nil
         _ = registers.put(own, origins)
-        settle(origins)
+        settle(origins, makesOffers: makesOffers)
+    }
+
+    // MARK: Details
+
+    /// Whether no register is newer than its details.
+    var holdsNewestDetails: Bool { registers.newest.map { $0 <= detailsAt } ?? true }
+
+    var hasDetailsToOffer: Bool { wasPosted && needsBody }
+
+    var offer: PeerMessage.Offer {
+        PeerMessage.Offer(fingerprint: fingerprint, details: details, postedAt: detailsAt.wall)
+    }
+
+    /// The stamp of the last post to this node.
+    private var ownStamp: HybridStamp? { (pending ?? registers[OriginTable.own])?.stamp }
+
+    /// Notes a post to this node, before its register is stored.
+    /// - Parameters:
+    ///   - other: the hash of its details, if they differ.
+    ///   - span: how far apart twins may be.
+    mutating func noteDetails(_ other: UInt64?, postedAt stamp: HybridStamp, within span: GoDuration) {
+        let isSoon = wasPosted && ownStamp.map { stamp.wall - $0.wall <= span.nanoseconds } == true
+        if !isSoon { twin = 0 }
+        if let other {
+            if isSoon { twin = UInt32(truncatingIfNeeded: details) }
+            details = other
+            needsBody = true
+        }
+        detailsAt = stamp
+        wasPosted = true
+    }
+
+    /// Whether this node holds details that were posted to another node, or had them as well and at about the
+    /// same time. The posts of two senders reach the nodes in either order, and neither is the better one.
+    func has(_ other: UInt64, postedAt stamp: HybridStamp, within span: GoDuration) -> Bool {
+        if other == details { return true }
+        guard twin != 0, twin == UInt32(truncatingIfNeeded: other), let ownStamp else { return false }
+        return stamp.wall - ownStamp.wall <= span.nanoseconds
+    }
+
+    /// Notes that its details were still the newest ones at a time.
+    mutating func confirmDetails(at stamp: HybridStamp) { detailsAt = max(detailsAt, stamp) }
+
+    /// Notes that its details are replaced by a peer's.
+    mutating func adopt(_ other: UInt64, postedAt stamp: HybridStamp) {
+        details = other
+        detailsAt = stamp
+        twin = 0
+        wasPosted = false
     }
 }

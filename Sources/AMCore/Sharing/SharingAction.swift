@@ -3,8 +3,9 @@ import AMGossip
 /// What `AlertSharing` handles, besides posted alerts.
 enum SharingInput: Sendable {
     /// The other live AMServer nodes that share alerts.
-    /// Shape: sorted.
-    case peers([NodeName])
+    /// - names: sorted.
+    /// - makesOffers: this node and all of them know offers.
+    case peers([NodeName], makesOffers: Bool)
     /// A message of another AMServer node.
     /// - isLate: it may have waited for long, because this node stood still.
     case message(PeerMessage, isLate: Bool)

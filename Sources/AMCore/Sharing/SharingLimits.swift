@@ -18,6 +18,12 @@ package struct SharingLimits: Sendable {
     package var turn: GoDuration = .seconds(2)
     /// The shortest time between two checks of delayed refreshes.
     package var sweepSpacing: GoDuration = .seconds(1)
+    /// The time between two rounds of offers. New details are offered after one to three of them.
+    package var offerRound: GoDuration = .seconds(2)
+    /// An offer that a peer has not answered is repeated after this time.
+    package var offerRepeat: GoDuration = .seconds(10)
+    /// Two posts of an alert that reach a node within this time count as equally new.
+    package var sameEvaluation: GoDuration = .seconds(10)
     /// How often a node sends its status, and compares its alerts with one other node.
     package var heartbeat: GoDuration = .seconds(10)
     /// The largest number of alerts that one step of a comparison lists.

@@ -35,8 +35,8 @@ package enum GossipEvent: Sendable {
     /// subject that still waits. Limit: it must fit into a packet.
     case broadcast([UInt8], about: NodeName? = nil)
     /// A message of the layer above, to be sent to those of these members that are live, each on a stream of
-    /// its own.
-    case sendToMembers([NodeName], [UInt8], tag: UInt64)
+    /// its own. A compact one is not compressed.
+    case sendToMembers([NodeName], [UInt8], tag: UInt64, isCompact: Bool = false)
     /// Exchange states with these nodes, to join a cluster or to end a split.
     case join([Endpoint])
     /// Leave the cluster.

@@ -34,13 +34,15 @@ extension Membership {
     /// Opens a stream. Returns: false if there are too many.
     mutating func dial(
         _ message: StreamMessage, to endpoint: Endpoint, _ exchange: OutgoingStream, timeout: Nanoseconds,
-        _ step: inout Step
+        isCompact: Bool = false, _ step: inout Step
     ) -> Bool {
         guard let id = register(exchange) else { return false }
         let awaitsAnswer = if case .reliableSend = exchange { false } else { true }
+        var form = settings.form
+        if isCompact { form.isCompressing = false }
         let dial = Dial(
             id: .dialled(id), to: endpoint, message: message, awaitsAnswer: awaitsAnswer, timeout: timeout,
-            form: settings.form)
+            form: form)
         step.actions.append(.dial(dial))
         return true
     }
@@ -206,7 +208,7 @@ extension Membership {
     // MARK: Sending to members
 
     mutating func startSend(
-        _ message: [UInt8], to names: [NodeName], _ tag: UInt64, _ step: inout Step
+        _ message: [UInt8], to names: [NodeName], _ tag: UInt64, isCompact: Bool, _ step: inout Step
     ) {
         let targets = liveMembers.filter { member in
             member.name != settings.name && names.contains(member.name)
@@ -215,7 +217,7 @@ extension Membership {
         for target in targets {
             let isTaken = dial(
                 .user(message), to: target.endpoint, .reliableSend(tag), timeout: settings.streamTimeout,
-                &step)
+                isCompact: isCompact, &step)
             if !isTaken {
                 progress.ended += 1
                 progress.failures += 1

@@ -13,7 +13,7 @@ import Testing
         let annotations = LabelSet((0..<random.below(3)).map { Label("text\($0)", "") })
         return AlertBody(
             labels: LabelSet(labels), annotations: annotations,
-            generatorURL: random.below(2) == 0 ? "" : "http://x/?q=1")
+            generatorURL: random.below(2) == 0 ? "" : "http://x/?q=" + String(repeating: "up+", count: 40))
     }
 
     private func message(_ random: inout TestRandom) -> PeerMessage {
@@ -42,6 +42,10 @@ import Testing
                 PeerMessage.Record(
                     fingerprint: body.fingerprint, body: random.below(2) == 0 ? body : nil,
                     registers: registers))
+            if random.below(2) == 0 {
+                let stamp = HybridStamp(wall: Int64(random.below(3)), counter: UInt32(random.below(2)))
+                message.records[message.records.count - 1].detailsAt = stamp
+            }
         }
         if random.below(3) == 0 { message.digest = (0..<PeerMessage.buckets).map { _ in random.next() } }
         if random.below(3) == 0 {
@@ -52,6 +56,14 @@ import Testing
         }
         if random.below(3) == 0 { message.wanted = [Fingerprint(rawValue: random.next())] }
         message.steps = random.below(9)
+        for _ in 0..<random.below(3) {
+            let fingerprint = Fingerprint(rawValue: random.next())
+            let postedAt = Int64(random.below(1 << 60))
+            message.offers.append(.init(fingerprint: fingerprint, details: random.next(), postedAt: postedAt))
+            message.accepted.append(fingerprint)
+        }
+        message.offerNumber = UInt64(random.below(3))
+        message.answeredNumber = UInt64(random.below(3))
         return message
     }
 
@@ -60,9 +72,61 @@ import Testing
         var faults: [Int] = []
         for round in 0..<300 {
             let message = message(&random)
-            if try PeerMessage(parsing: message.encoded) != message { faults.append(round) }
+            let bytes = message.encoded(withDifferences: round % 2 == 0)
+            if try PeerMessage(parsing: bytes) != message { faults.append(round) }
         }
         #expect(faults.isEmpty)
+    }
+
+    /// A message with alerts of one rule, whose description has about this many bytes.
+    private func similarAlerts(_ count: Int, length: Int) -> PeerMessage {
+        var message = PeerMessage(from: NodeName("a"))
+        message.names = [message.from]
+        let start = Timestamp(seconds: 1_800_000_000)
+        let times = AlertTimes(startsAt: start, endsAt: start, updatedAt: start)
+        let register = PeerMessage.Register(origin: 0, stamp: HybridStamp(start), details: 1, times: times)
+        let text = (0..<length / 4).map { "\(1000 + $0)" }.joined()
+        for number in 0..<count {
+            let body = AlertBody(
+                labels: ["alertname": "A", "pod": "web-\(number)"],
+                annotations: ["description": "\(number) \(text)"], generatorURL: "")
+            message.records.append(.init(fingerprint: body.fingerprint, body: body, registers: [register]))
+        }
+        return message
+    }
+
+    @Test func `the alerts of one rule are written as differences`() throws {
+        let message = similarAlerts(50, length: 600)
+        let bytes = message.encoded(withDifferences: true)
+        #expect(4 * bytes.count < message.encoded.count)
+        #expect(try PeerMessage(parsing: bytes) == message)
+    }
+
+    @Test func `differences stand for at most a mebibyte, and further bodies are written whole`() throws {
+        let message = similarAlerts(140, length: 8000)
+        let bytes = message.encoded(withDifferences: true)
+        // The records of a second message refer to the first body of this one.
+        let twice = try PeerMessage(parsing: bytes + bytes)
+        #expect(try PeerMessage(parsing: bytes) == message)
+        #expect((141..<160).contains(twice.records.count))
+    }
+
+    @Test(
+        arguments: [
+            (0, [0, 0, 9]), (2, [0, 0, 9]), (1, [0, 0, 99]), (1, [0, 99, 0]), (1, [9, 1]), (1, [0, 0]),
+            (1, [0, 0, 9]),
+        ] as [(UInt64, [UInt8])])
+    func `a record whose difference is invalid is left out`(base: UInt64, difference: [UInt8]) throws {
+        let message = similarAlerts(1, length: 40)
+        var out = ProtobufWriter(appendingTo: message.encoded)
+        out.message(7) { record in
+            record.uint(4, base)
+            record.bytes(5, difference)
+            record.message(3) { register in
+                for field in [5, 6] { register.message(field) { $0.uint(1, 1_800_000_000) } }
+            }
+        }
+        #expect(try PeerMessage(parsing: out.bytes) == message)
     }
 
     @Test func `nodes are not listed without alerts that came through them`() throws {
@@ -90,7 +154,7 @@ import Testing
         var random = TestRandom(seed: 5)
         var read = 0
         for _ in 0..<3000 {
-            var bytes = message(&random).encoded
+            var bytes = message(&random).encoded(withDifferences: true)
             for _ in 0..<(1 + random.below(4)) where !bytes.isEmpty {
                 switch random.below(3) {
                 case 0: bytes[random.below(bytes.count)] = UInt8(random.below(256))

@@ -35,6 +35,14 @@ struct SharingNetwork {
         let notification: AMCore.Notification
     }
 
+    /// A message between AMServer nodes.
+    struct SentMessage {
+        let from: Int
+        let to: Int
+        let data: [UInt8]
+        let isCompressed: Bool
+    }
+
     private enum Event {
         case wake(number: Int)
         case inputs([Input])
@@ -53,6 +61,9 @@ struct SharingNetwork {
 
     var nodes: [Node] = []
     var sent: [SentNotification] = []
+    /// Empty unless `keepsMessages`.
+    private(set) var messages: [SentMessage] = []
+    var keepsMessages = false
     /// How many of 1000 streams with user messages fail.
     var brokenStreams = 0
     /// The time since the beginning.
@@ -271,6 +282,13 @@ struct SharingNetwork {
             return
         }
         if !dial.awaitsAnswer { streams += 1 }
+        if keepsMessages, case .user(let bytes) = dial.message,
+            let part = try? ClusterCodec.decodePart(bytes),
+            part.key == PeerMessage.key
+        {
+            let isCompressed = dial.bytes != dial.message.plain(.v2)
+            messages.append(SentMessage(from: node, to: peer, data: part.data, isCompressed: isCompressed))
+        }
         later(peer, 1 + Int64(random.below(20)), .request(from: node, process: nodes[node].process, dial))
     }
 

@@ -1,0 +1,55 @@
+import AMText
+
+/// Creates the entries of alerts that did not come with a post to a node that has peers.
+///
+/// While a node is alone, the table says all that there is to know of an alert: the times and details of its
+/// last post. So such an alert gets its entry only when another node appears.
+extension AlertSharing {
+    /// Adds an alert that was restored from the journal. Its register keeps the time at which the alert was
+    /// last received, so all changes made while this node was down are newer. If its sender gets extra time
+    /// after the restart, only this node knows that.
+    mutating func restore(_ alert: Alert, at slot: UInt32, written: AlertTimes) {
+        clock.receive(HybridStamp(min(written.updatedAt, now.wall)), at: now.wall)
+        guard alert.times != written else {
+            lacksEntries = true
+            return restored.insert(slot)
+        }
+        var entry = makeEntry(alert, written, isRestored: true)
+        entry.pending = entry.registers[OriginTable.own]
+        entry.pending?.times = alert.times
+        entry.isGrace = true
+        add(entry, at: slot)
+    }
+
+    /// Notes a post to a node without peers. Returns: whether the alert needs no entry.
+    mutating func staysWithoutEntry(_ slot: UInt32) -> Bool {
+        guard Int(slot) >= entries.count || entries[Int(slot)]?.isGrace != false else { return false }
+        forget(slot)
+        lacksEntries = true
+        return true
+    }
+
+    /// Gives every alert an entry.
+    mutating func completeEntries(_ reader: AlertReader) {
+        guard lacksEntries else { return }
+        reader.alerts.slots.forEach { slot, alert in
+            guard let alert, slot >= entries.count || entries[slot] == nil else { return }
+            let entry = makeEntry(alert, alert.times, isRestored: restored.contains(UInt32(slot)))
+            add(entry, at: UInt32(slot))
+        }
+        lacksEntries = false
+        restored = SlotSet()
+    }
+
+    private mutating func makeEntry(_ alert: Alert, _ times: AlertTimes, isRestored: Bool) -> SharedAlert {
+        let hash = AlertRegister.hash(details: alert.details)
+        let stamp = HybridStamp(min(times.updatedAt, now.wall) + (isRestored ? .zero : clock.shift))
+        var entry = SharedAlert(alert.fingerprint, details: hash, at: now.steady)
+        let own = AlertRegister(origin: OriginTable.own, stamp: stamp, details: hash, times: times)
+        _ = entry.registers.put(own, origins)
+        entry.detailsAt = stamp
+        entry.isRestored = isRestored
+        entry.settle(origins, makesOffers: makesOffers)
+        return entry
+    }
+}

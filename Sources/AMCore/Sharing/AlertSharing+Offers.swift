@@ -1,0 +1,106 @@
+import AMGossip
+import AMText
+
+/// Offers new details to the peers, and sends them only if one asks.
+///
+/// Most alerts have a value in their description, so nearly every post changes them, and usually the sender
+/// posts to every node. So a node tells its peers only the hash and the time of the details, a little later.
+/// A peer that the sender has reached by then needs nothing. No node has to know how senders are set up, and
+/// that may change with any post.
+extension AlertSharing {
+    /// Offers the details of an alert with one of the next rounds.
+    mutating func offerSoon(_ slot: UInt32) {
+        offers.add(slot)
+        scheduleOffers()
+    }
+
+    /// Offers new peers all details that were never sent, when they have had time to compare alerts.
+    mutating func offerAll(to names: [NodeName]) {
+        var slots: [UInt32] = []
+        entries.forEach { slot, entry in
+            if entry?.hasDetailsToOffer == true { slots.append(UInt32(slot)) }
+        }
+        guard !slots.isEmpty else { return }
+        offers.expect(names, toAnswer: slots, by: now.steady + limits.offerRepeat)
+        scheduleOffers()
+    }
+
+    private mutating func scheduleOffers() {
+        if offerAt == nil { offerAt = now.steady + limits.offerRound }
+    }
+
+    /// Ends a round: sends the offers that are due, and repeats those that were not answered.
+    mutating func sendOffers() {
+        offerAt = nil
+        let late = offers.takeUnanswered(at: now.steady)
+        offer(late.slots, to: peers.filter(late.peers.contains))
+        offer(offers.endRound(), to: peers)
+        if !offers.isEmpty { scheduleOffers() }
+    }
+
+    private mutating func offer(_ all: [UInt32], to names: [NodeName]) {
+        guard !names.isEmpty else { return }
+        // Meanwhile the details may have been sent or replaced by a peer's, or the alert may be gone.
+        let slots = all.filter { entries[Int($0)]?.hasDetailsToOffer == true }
+        let most = max(1, limits.messageBytes / PeerMessage.Offer.size)
+        for start in stride(from: 0, to: slots.count, by: most) {
+            let part = Array(slots[start..<min(start + most, slots.count)])
+            var message = header()
+            message.offers = part.map { entries[taken: Int($0)].offer }
+            message.offerNumber = offers.expect(names, toAnswer: part, by: now.steady + limits.offerRepeat)
+            send(message, to: names)
+        }
+    }
+
+    /// Asks for those of the offered details that this node lacks.
+    mutating func answerOffers(of message: PeerMessage, _ reader: AlertReader) {
+        var reply = header()
+        reply.answeredNumber = message.offerNumber
+        for offer in message.offers {
+            let slot = reader.alerts.find(offer.fingerprint)
+            if slot.map({ lacks(offer, $0) }) ?? true { reply.accepted.append(offer.fingerprint) }
+        }
+        send(reply, to: [message.from])
+    }
+
+    private mutating func lacks(_ offer: PeerMessage.Offer, _ slot: UInt32) -> Bool {
+        let index = Int(slot)
+        guard index < entries.count, entries[index] != nil else { return true }
+        let stamp = HybridStamp(wall: offer.postedAt)
+        if entries[taken: index].has(offer.details, postedAt: stamp, within: limits.sameEvaluation) {
+            let heldNewest = entries[taken: index].holdsNewestDetails
+            entries[taken: index].confirmDetails(at: min(stamp, presentStamp))
+            if !heldNewest { entries[taken: index].settle(origins, makesOffers: makesOffers) }
+            return false
+        }
+        guard entries[taken: index].detailsAt.wall > stamp.wall else { return true }
+        correctPeers(slot)
+        return false
+    }
+
+    /// Sends this node's details, because a peer has spread older ones. A post that repeats what its node
+    /// holds causes no offer, although another node may have got other details in between.
+    mutating func correctPeers(_ slot: UInt32) {
+        guard makesOffers, entries[taken: Int(slot)].wasPosted, !offers.contains(slot) else { return }
+        entries[taken: Int(slot)].needsBody = true
+        queueDetails(of: [slot])
+    }
+
+    /// Sends the details that a peer asks for. All peers get them, so that their registers stay the same.
+    mutating func takeAnswer(_ message: PeerMessage, _ reader: AlertReader) {
+        offers.noteAnswer(message.answeredNumber, of: message.from)
+        queueDetails(of: message.accepted.compactMap { reader.alerts.find($0) })
+    }
+
+    /// Adds the details of alerts to the next batch, unless they were sent or replaced by a peer's.
+    mutating func queueDetails(of slots: [UInt32]) {
+        for slot in slots where Int(slot) < entries.count && entries[Int(slot)]?.hasDetailsToOffer == true {
+            queue(slot, asNews: true)
+        }
+        scheduleBatch()
+    }
+
+    /// The stamp of this moment. A later time that is in no register must not be believed: other nodes do
+    /// not know it, so their posts would look older.
+    var presentStamp: HybridStamp { HybridStamp(now.wall + clock.shift) }
+}

@@ -1,0 +1,66 @@
+/// Writes the bodies in a message as differences from earlier ones. The alerts of a rule share most of their
+/// labels and nearly all of their details.
+struct BodyDifferences: Sendable {
+    /// Whole bodies, with their numbers in the message. Shape: the one that was used last comes first.
+    private var bases: [(number: Int, base: DetailsBase)] = []
+    private var wholeCount = 0
+    private var room = mostBytes
+
+    /// Limit: the bodies that a new one is compared with.
+    private static let mostBases = 8
+    /// Limit: all bodies that the differences of one message stand for. Unit: bytes.
+    static let mostBytes = 1 << 20
+
+    /// The next body as a difference from the whole body with a number, counted from 1; nil: it is written
+    /// whole.
+    mutating func difference(of body: ArraySlice<UInt8>) -> (number: Int, bytes: [UInt8])? {
+        let isShort = body.count <= min(DetailsBase.longest, room)
+        var out = ByteBuilder(capacity: 256)
+        for index in bases.indices where isShort {
+            out.removeAll()
+            // An equal body has an empty difference.
+            guard body.withUnsafeBytes({ bases[index].base.appendDifference(of: $0, to: &out) }),
+                out.count > 0
+            else { continue }
+            if index > 0 { bases.insert(bases.remove(at: index), at: 0) }
+            room -= body.count
+            return (bases[0].number, out.array)
+        }
+        wholeCount += 1
+        guard isShort else { return nil }
+        if bases.count == Self.mostBases { bases.removeLast() }
+        bases.insert((wholeCount, DetailsBase(Array(body))), at: 0)
+        return nil
+    }
+
+    /// Restores the bodies of a message.
+    struct Reader {
+        /// The whole bodies so far.
+        var whole: [ArraySlice<UInt8>] = []
+        private var room = mostBytes
+
+        /// The body that a difference stands for; nil: it is invalid, or there is no room for it.
+        mutating func body(_ difference: ArraySlice<UInt8>, from number: UInt64) -> ArraySlice<UInt8>? {
+            guard number >= 1, number <= UInt64(whole.count) else { return nil }
+            let base = whole[Int(number) - 1]
+            var body: [UInt8] = []
+            body.reserveCapacity(min(base.count + difference.count, room, DetailsBase.longest))
+            let isValid = difference.withUnsafeBytes { raw in
+                var cursor = BodyCursor(raw)
+                while cursor.position < raw.count {
+                    guard let text = cursor.text(), text.count <= room else { return false }
+                    body.append(contentsOf: text)
+                    room -= text.count
+                    if cursor.position == raw.count { break }
+                    guard let start = cursor.varint(), let count = cursor.varint(), start <= base.count,
+                        count <= min(base.count - start, room)
+                    else { return false }
+                    body.append(contentsOf: base.dropFirst(start).prefix(count))
+                    room -= count
+                }
+                return true
+            }
+            return isValid ? body[...] : nil
+        }
+    }
+}

@@ -1,0 +1,219 @@
+import AMCore
+import AMGossip
+import AMTesting
+import AMText
+import Testing
+
+/// How new annotations spread between nodes.
+@Suite struct OfferTests {
+    /// So long that the counters of bytes show whether it was sent.
+    private static let padding = String(repeating: "x", count: 100_000)
+
+    @Test func `nodes that both senders reach, in either order, exchange no annotations`() {
+        var network = AlertSharingTests.threeNodes()
+        var before: UInt64 = 0
+        var held: Set<[String]> = []
+        for round in 0..<8 {
+            let at = 20 + 60 * Double(round)
+            for (step, senders) in [["a", "b", "a"], ["b", "a", "b"]].enumerated() {
+                for node in 0..<3 {
+                    network.run(to: at + Double(step) + 0.3 * Double(node))
+                    network.post(value: "\(senders[node])\(round)", to: node, padding: Self.padding)
+                }
+            }
+            network.run(to: at + 59)
+            if round == 0 { before = network.sharedBytes }
+            if round > 0 { held.insert(network.values.map { String($0.prefix(1)) }) }
+        }
+        // Nothing replaced what each node was posted last, so no node wrote it twice.
+        #expect(held == [["b", "a", "b"]])
+        #expect(network.sharedBytes - before < network.digestBytes(seconds: 7 * 60) + 50_000)
+        #expect(network.summaries == ["+1 -0"])
+    }
+
+    @Test(arguments: [1, 2, 3] as [UInt64])
+    func `the newest annotations reach all nodes within seven seconds, however posts are spread`(seed: UInt64)
+    {
+        var network = AlertSharingTests.threeNodes(seed: seed)
+        var faults: [String] = []
+        var value = ""
+        for _ in 0..<25 {
+            // Few values, so that they return; the posts of a burst never reach one node twice.
+            let bursts = [[[0, 1, 2]], [[0]], [[1]], [[2]], [[0, 1]], [[2], [0]], [[1], [2], [0]]]
+            for nodes in bursts[network.random.below(bursts.count)] {
+                network.run(to: network.seconds + 0.05 + Double(network.random.below(30)) / 10)
+                value = "\(network.random.below(3))"
+                for node in nodes { network.post(value: value, to: node) }
+            }
+            network.run(to: network.seconds + 7)
+            if network.values != [value, value, value] {
+                faults.append("\(network.seconds): \(network.values), not \(value)")
+            }
+            network.run(to: network.seconds + 4)
+        }
+        #expect(faults == [])
+        #expect(network.summaries == ["+1 -0"])
+    }
+
+    @Test func `annotations that change all the time still spread`() {
+        var network = AlertSharingTests.threeNodes()
+        var longest = 0
+        for second in 20..<80 {
+            network.run(to: Double(second))
+            network.post(value: "\(second)", to: 2)
+            if second > 20 { longest = max(longest, second - (Int(network.values[0]) ?? 0)) }
+        }
+        #expect(longest <= 7)
+    }
+
+    @Test func `a post that repeats what its node holds replaces what another node got in between`() {
+        var network = AlertSharingTests.threeNodes()
+        network.post(value: "a", to: 0, until: 9000)
+        network.run(to: 40)
+        network.post(value: "b", to: 1, until: 9000)
+        network.run(to: 41)
+        network.post(value: "a", to: 0, until: 9000)
+        network.run(to: 48)
+        #expect(network.values == ["a", "a", "a"])
+    }
+
+    @Test func `an alert that ends takes its annotations along at once`() {
+        var network = AlertSharingTests.threeNodes()
+        network.post(value: "first", to: 2)
+        network.run(to: 79)
+        network.post(value: "last", to: 2, until: 79)
+        network.run(to: 79.5)
+        #expect(network.values == ["last", "last", "last"])
+    }
+
+    @Test(arguments: [0, 300, 1000])
+    func `offers, answers and annotations that are lost are made up for`(lost: Int) {
+        var network = AlertSharingTests.threeNodes(seed: 7)
+        let names = (0..<12).map { "A\($0)" }
+        for name in names { network.post(name, to: 1, from: 20, until: 9000, annotations: ["value": "old"]) }
+        network.run(to: 30)
+        network.brokenStreams = lost
+        for (number, name) in names.enumerated() {
+            network.run(to: 30 + 2 * Double(number))
+            network.post(name, to: number % 3, from: 20, until: 9000, annotations: ["value": "new"])
+        }
+        network.run(to: 62)
+        network.brokenStreams = 0
+        network.run(to: 120)
+        let expected = names.map { "\($0) {value=\"new\"}" }.sorted()
+        #expect((0..<3).map { network.names($0) } == [expected, expected, expected])
+    }
+
+    @Test(arguments: [true, false])
+    func `a new node gets annotations that were never sent, and then nothing more`(knowsOffers: Bool) {
+        var network = AlertSharingTests.threeNodes()
+        network.post(value: "first", to: 0, until: 9000)
+        network.run(to: 40)
+        for senders in [["a", "b", "a"], ["b", "a", "b"]] {
+            for node in 0..<3 { network.post(value: senders[node], to: node, until: 9000) }
+            network.run(to: network.seconds + 1)
+        }
+        network.run(to: 60)
+        network.add("delta", change: { $0.knowsOffers = knowsOffers })
+        network.run(to: 100)
+        let before = network.sharedAlerts
+        network.run(to: 200)
+        #expect(Set(network.values).isSubset(of: ["a", "b"]), "\(network.values)")
+        #expect(network.sharedAlerts == before)
+    }
+
+    @Test func `alerts of a node that was alone reach its first peer, also after a restart`() {
+        var network = SharingNetwork()
+        network.add("alpha")
+        network.post("restored", to: 0, from: 0, until: 9000, annotations: ["value": "a"])
+        network.post("posted", to: 0, from: 0, until: 9000, annotations: ["value": "a"])
+        network.run(to: 10)
+        network.kill(0)
+        network.start(0)
+        network.run(to: 15)
+        network.post("posted", to: 0, from: 0, until: 9100, annotations: ["value": "b"])
+        network.add("bravo")
+        network.run(to: 30)
+        #expect(
+            network.listed(1) == ["posted 0.0 9100.0 {value=\"b\"}", "restored 0.0 9000.0 {value=\"a\"}"])
+    }
+
+    @Test func `a node that leaves sends what it has not offered yet`() {
+        var network = AlertSharingTests.threeNodes()
+        network.post(value: "old", to: 2, until: 9000)
+        network.run(to: 40)
+        network.post(value: "new", to: 2, until: 9000)
+        network.stop(2)
+        #expect(network.values == ["new", "new", "new"])
+    }
+
+    @Test func `a node without offers gets annotations at once, and only messages that it reads`() throws {
+        var network = SharingNetwork()
+        network.keepsMessages = true
+        for name in ["alpha", "bravo", "charlie"] {
+            network.add(name, change: { $0.knowsOffers = name != "bravo" })
+        }
+        var late: [[String]] = []
+        for round in 0..<6 {
+            network.run(to: 20 + 30 * Double(round))
+            for number in 0..<5 {
+                let annotations: LabelSet = ["value": "\(round)", "text": String(repeating: "x", count: 99)]
+                network.post("A\(number)", to: round % 3, from: 20, until: 9000, annotations: annotations)
+            }
+            network.run(to: network.seconds + 0.5)
+            if network.disagreement([0, 1, 2]) != nil { late.append(network.values) }
+        }
+        let received = network.messages.filter { $0.to == 1 }.map(\.data)
+        let read = try received.map { try PeerMessage(parsing: $0) }
+        #expect(late == [])
+        #expect(read.contains { $0.records.count > 1 })
+        #expect(read.map { $0.encoded(withDifferences: false) } == received)
+        #expect(read.allSatisfy { $0.offers.isEmpty && $0.answeredNumber == 0 })
+    }
+
+    @Test func `messages are compressed only for nodes without offers`() {
+        var network = SharingNetwork()
+        network.keepsMessages = true
+        for name in ["alpha", "bravo", "charlie"] {
+            network.add(name) { settings in
+                settings.gossip.form.isCompressing = true
+                settings.knowsOffers = name != "charlie"
+            }
+        }
+        network.run(to: 60)
+        let first = network.messages.filter { $0.from == 0 }
+        #expect(Set(first.filter { $0.to == 2 }.map(\.isCompressed)) == [true])
+        #expect(first.contains { $0.to == 1 && !$0.isCompressed })
+    }
+}
+
+extension SharingNetwork {
+    /// Posts the alert `A` with a value. By default it ends after four minutes.
+    fileprivate mutating func post(
+        value: String, to node: Int, until end: Double? = nil, padding: String = ""
+    ) {
+        post(
+            "A", to: node, from: 20, until: end ?? seconds + 240,
+            annotations: ["value": value, "text": padding])
+    }
+
+    /// The value that each node holds of its first alert.
+    fileprivate var values: [String] {
+        nodes.map { node in
+            let alerts = node.value.view().alerts
+            return (alerts.count > 0 ? alerts[0]?.annotationsAndURL.annotations["value"] : nil) ?? "none"
+        }
+    }
+
+    private var sentCounters: [ClusterCounters.Volume] {
+        nodes.compactMap { $0.value.view().cluster?.counters.sharedSent }
+    }
+
+    fileprivate var sharedBytes: UInt64 { sentCounters.reduce(0) { $0 + $1.bytes } }
+    fileprivate var sharedAlerts: UInt64 { sentCounters.reduce(0) { $0 + $1.alerts } }
+
+    /// What the digests of all nodes take in some time.
+    fileprivate func digestBytes(seconds: Int) -> UInt64 {
+        UInt64(nodes.count * (seconds / 10 + 1) * 8 * PeerMessage.buckets)
+    }
+}
