@@ -27,7 +27,8 @@ enum Program {
             for event in trace { say(event) }
             say(
                 "seed \(seed): \(report.notified) notifications, \(report.crossed) crossed, "
-                    + "\(report.turns) turns, digest \(report.digest)")
+                    + "\(report.turns) turns, \(report.messageBytes) bytes in messages, digest \(report.digest)"
+            )
             if !report.faults.isEmpty {
                 failed = 1
                 let plans =

@@ -61,6 +61,10 @@ import Testing
             plan.network.movesAddresses = true
             plan.faultPlan.crashes = 100
         }
+        if bug == .neverOffers {
+            plan.cluster.senderRoute = .anyNode
+            plan.cluster.sharesAlerts = true
+        }
         return World(plan)
     }
 
@@ -76,6 +80,7 @@ import Testing
         case .neverGossips, .neverCatchesUp: "notified twice"
         case .forgetsMerges: "nodes disagree"
         case .ignoresPosition: "notifications crossed"
+        case .neverOffers: "sent with the description of"
         case .sharesLabel: "another cluster has"
         }
     }

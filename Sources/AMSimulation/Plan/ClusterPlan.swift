@@ -33,6 +33,8 @@ package struct ClusterPlan: Sendable, Equatable {
     package var strangers = 0
     package var strangersLabel = "theirs"
     package var sharesAlerts = true
+    /// How many of the last nodes have a version that knows no offers.
+    package var withoutOffers = 0
     /// Unit for all of these: seconds.
     package var peerTimeout = 15.0
     package var settleTimeout = 60.0

@@ -27,11 +27,13 @@ package enum InjectedBug: Sendable, CaseIterable {
     case sharesLabel
     /// A node that was paused does not ask the others for updates.
     case neverCatchesUp
+    /// No node offers new annotations to the others.
+    case neverOffers
 
     /// Whether the bug needs several nodes.
     package var needsCluster: Bool {
         switch self {
-        case .neverGossips, .forgetsMerges, .ignoresPosition, .sharesLabel, .neverCatchesUp:
+        case .neverGossips, .forgetsMerges, .ignoresPosition, .sharesLabel, .neverCatchesUp, .neverOffers:
             true
         default: false
         }

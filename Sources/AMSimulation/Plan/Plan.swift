@@ -29,6 +29,8 @@ package struct Plan: Sendable {
         if cluster.nodes > 1 { seconds = max(3_000, seconds / 2) }
         faultsEndAt = seconds * (cluster.nodes > 1 ? 0.4 : 0.5)
         workload = Workload(using: &random, seconds: seconds)
+        workload.hasValues = seed % 4 != 1
+        if seed % 5 == 3 { cluster.withoutOffers = 1 }
     }
 
     /// A plan without faults. It has no calm phase, which would end the faults of a scene.

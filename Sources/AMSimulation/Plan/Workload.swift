@@ -48,6 +48,8 @@ package struct Workload: Sendable {
     package var moves = false
     /// The number of senders. All post the same alerts, each at its own times.
     package var senders = 1
+    /// Whether each post has another value in the descriptions.
+    package var hasValues = false
     /// The time after a start without notifications. Unit: seconds.
     package var startDelay = 0.0
 

@@ -23,7 +23,10 @@ extension World {
         }
         checkers.check(
             notification, from: process.machine, at: second, rules: settings.inhibitRules, view)
-        if isStrict, !checkers.followsOnCall { checkTurn(notification, process.machine) }
+        if isStrict, !checkers.followsOnCall {
+            checkTurn(notification, process.machine)
+            checkValues(notification, from: process.machine)
+        }
         travel(notification, process, now)
     }
 

@@ -104,6 +104,7 @@ extension World {
             options.limits.standstill = .hours(1_000)
             options.limits.catchUpRounds = 0
         }
+        if injectedBug == .neverOffers { options.limits.sharing.offerRound = .hours(1_000) }
         // All updates go on streams, which `dial` drops.
         if neverGossips(machine) { options.limits.gossipMessage = 0 }
         var settings = workload.settings[generation % workload.settings.count]

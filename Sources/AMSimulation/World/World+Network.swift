@@ -72,6 +72,7 @@ extension World {
         let key = SimulatedNetwork.DialKey(process: process, id: dial.id)
         connections.open.insert(key)
         let bytes = dial.bytes
+        if case .user = dial.message { messageBytes += bytes.count }
         note(UInt64(bytes.count) ^ UInt64(time))
         let from = SimulatedNetwork.Place(
             machine: process.machine, endpoint: machines[process.machine].endpoint)

@@ -44,10 +44,13 @@ extension World {
                 continue
             }
             let start = timeline.firing.last { $0.lowerBound <= second }?.lowerBound ?? second
+            let body = workload.hasValues ? bodyWithValue(timeline.labels, sender: sender) : body
             posted.append(Posted(body: body, startsAt: Self.moment(start), endsAt: Self.moment(end)))
         }
         guard !posted.isEmpty else { return }
-        for machine in targets(of: sender) {
+        let targets = targets(of: sender)
+        if workload.hasValues, isStrict, !targets.isEmpty { valuesPosted.append(second) }
+        for machine in targets {
             if isCluster {
                 if !haveFaultsEnded, randomSource.fraction() < faultPlan.lostPosts { continue }
                 after(0.001 + randomSource.fraction() * 0.03, .arrive(machine: machine, posted))

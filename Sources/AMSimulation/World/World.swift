@@ -74,6 +74,10 @@ package struct World {
     var silenceIDs: [Int: String] = [:]
     /// The posted form of each alert in the workload.
     var bodies: [AlertBody]
+    /// When senders posted values in the strict phase. Shape: ascending. Unit: seconds of the run.
+    var valuesPosted: [Double] = []
+    /// What nodes have written to streams with messages, as it is on the wire. Unit: bytes.
+    package internal(set) var messageBytes = 0
     /// Alerts that scenes post besides the workload.
     var known: Set<Fingerprint> = []
     var checkers = Checkers()
@@ -165,6 +169,7 @@ package struct World {
         return Report(
             seed: plan.seed, faults: checkers.faults, faultPlan: faultPlan, network: network,
             cluster: plan.cluster, notified: checkers.accepted, crossed: checkers.crossed, turns: turns,
+            messageBytes: messageBytes,
             digest: digest, lastRandom: randomSource.next())
     }
 
@@ -285,6 +290,8 @@ package struct Report: Sendable, Equatable {
     /// How many of them repeated a notification that another node sent at the same time.
     package var crossed: Int
     package var turns: Int
+    /// What nodes wrote to streams with messages. Unit: bytes.
+    package var messageBytes: Int
     /// A digest of all events.
     package var digest: UInt64
     /// The next random number after the run. Equal runs have used equally many.

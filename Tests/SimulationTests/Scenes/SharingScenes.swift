@@ -30,6 +30,28 @@ import Testing
         #expect(wrong == [])
     }
 
+    /// Two senders whose values differ. The checks require the newest description in each notification.
+    @Test(arguments: [(ClusterPlan.SenderRoute.everyNode, 0.35), (.anyNode, 0.9)])
+    func `changing descriptions take fewer bytes with offers`(route: ClusterPlan.SenderRoute, share: Double) {
+        let timelines = (0..<40).map { i in
+            let labels: LabelSet = ["alertname": "Alert\(i % 2)", "instance": "host-\(i)"]
+            return Workload.AlertTimeline(labels: labels, firing: [30...900])
+        }
+        var workload = Workload(SceneSetup.settings(interval: 20, repeats: 40), stories: timelines)
+        workload.senders = 2
+        workload.hasValues = true
+        let reports = [0, 3].map { withoutOffers in
+            var world = SceneSetup.world(nodes: 3, seconds: 400, workload) { plan in
+                plan.cluster.senderRoute = route
+                plan.cluster.withoutOffers = withoutOffers
+            }
+            return world.run()
+        }
+        #expect(reports.flatMap(\.faults) == [])
+        #expect(reports[0].notified > 10)
+        #expect(Double(reports[0].messageBytes) < share * Double(reports[1].messageBytes))
+    }
+
     /// The only sender cannot reach the first node.
     @Test func `a node lists alerts whose sender cannot reach it`() {
         let timelines = [Workload.AlertTimeline(labels: SceneSetup.labels("Down"), firing: [60...700])]

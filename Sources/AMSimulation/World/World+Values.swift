@@ -1,0 +1,42 @@
+internal import AMCore
+internal import AMText
+
+/// Senders put a value into the description of their alerts, and notifications must have a recent one. The
+/// value is the second of the post.
+extension World {
+    /// The time within which a new description reaches every node. Unit: seconds.
+    /// Source: docs/clustering.md, "Where to send alerts".
+    private static let spreading = 7.0
+    /// Two posts that reach a node within this time count as equally new. Unit: seconds.
+    private static let sameEvaluation = 10.0
+
+    /// An alert as a sender posts it now.
+    func bodyWithValue(_ labels: LabelSet, sender: Int) -> AlertBody {
+        AlertBody(
+            labels: labels,
+            annotations: [
+                "description": "\(labels["instance"] ?? "") has used more than its share since \(second)",
+                "summary": "A host uses more than its share, which slows down the other hosts in its rack.",
+            ],
+            generatorURL: "http://prometheus-\(sender).example.org/graph?g0.expr=share_used+%3E+1&g0.tab=1")
+    }
+
+    /// Freshness: whichever node notifies, a firing alert has the newest description that any node got.
+    mutating func checkValues(_ notification: Notification, from machine: Int) {
+        guard isCluster, plan.cluster.sharesAlerts else { return }
+        let flushedAt = second - (now(machine).wall - notification.flushedAt).inSeconds
+        let known = flushedAt - Self.spreading
+        guard let newest = valuesPosted.last(where: { $0 < known }) else { return }
+        // A paused node keeps its posts to itself, and then takes them for new ones.
+        guard clusterNodes.allSatisfy({ machines[$0].lastPause.upperBound < newest - 2 * workload.resend })
+        else { return }
+        let mayBeTwins = workload.senders > 1
+        let oldest = mayBeTwins ? newest - Self.sameEvaluation - 0.1 : newest
+        for alert in notification.alerts where !alert.isResolved {
+            let word = alert.annotations["description"]?.split(separator: " ").last
+            guard let value = word.flatMap({ Double($0) }), value < oldest else { continue }
+            checkers.fault(
+                "sent with the description of \(value), not of \(newest), by \(machine): \(alert.labels)")
+        }
+    }
+}
