@@ -119,9 +119,9 @@ let networkModules: [Target] = [
         name: "ambench",
         dependencies: [
             "CEpoll", "CSQLite", "AMStore", "AMNotify", "AMTemplate", "AMConfig",
-            "AMCore", "AMText", "AMBytes",
+            "AMCore", "AMSystem", "AMText", "AMBytes",
         ],
-        path: "Tests/Bench", exclude: ["run.sh"],
+        path: "Tests/Bench", exclude: ["run.sh", "slack_receiver.py"],
         swiftSettings: strict),
     tests("AMNetTests", ["AMNet", "AMHTTPClient", "AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"]),
     tests(

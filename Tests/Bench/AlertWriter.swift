@@ -17,9 +17,14 @@ struct AlertWriter {
     /// The alerts start a minute before `now` and end an hour after it, plus `later`.
     /// Unit: of `now`, seconds since 1970; of `later`, seconds.
     init(shape: Shape = Shape(), now: UInt64 = Clock.wall() / 1_000_000_000, later: UInt64 = 0) {
+        self.init(shape: shape, startsAt: now - 60, endsAt: now + 3600 + later)
+    }
+
+    /// Unit: seconds since 1970.
+    init(shape: Shape, startsAt: UInt64, endsAt: UInt64) {
         self.shape = shape
-        startsAt = Array(Clock.timestamp(now - 60).utf8)
-        endsAt = Array(Clock.timestamp(now + 3600 + later).utf8)
+        self.startsAt = Array(Clock.timestamp(startsAt).utf8)
+        self.endsAt = Array(Clock.timestamp(endsAt).utf8)
     }
 
     /// Label values of alert n, for filters and checks.
@@ -31,10 +36,42 @@ struct AlertWriter {
 
     /// Appends alert n as JSON.
     func write(_ n: Int, into out: inout [UInt8]) {
-        let mixed = mix(UInt64(n))
+        out.add("{")
+        writeLabels(n, into: &out)
+        out.add(",")
+        writeAnnotations(n, into: &out) { $0.add(Int(Self.mix(UInt64(n)) >> 40 & 1023)) }
+        out.add(",\"startsAt\":\"")
+        out += startsAt
+        out.add("\",\"endsAt\":\"")
+        out += endsAt
+        out.add(
+            "\",\"generatorURL\":\"http://prometheus.example.com:9090/graph?g0.expr=up+%3D%3D+0&g0.tab=1\"}")
+    }
+
+    /// Appends alert n with a value in its description, in Prometheus's order and with Go's escapes.
+    func writeAsPrometheus(_ n: Int, hundredths: Int, into out: inout [UInt8]) {
+        out.add("{")
+        writeAnnotations(n, into: &out) { out in
+            out.add(hundredths / 100)
+            out.add(".")
+            out.add(hundredths / 10 % 10)
+            out.add(hundredths % 10)
+        }
+        out.add(",\"endsAt\":\"")
+        out += endsAt
+        out.add("\",\"startsAt\":\"")
+        out += startsAt
+        out.add("\",\"generatorURL\":\"http://prometheus.example.com:9090/graph?g0.expr=up+%3D%3D+0")
+        out.add("\\u0026g0.tab=1\",")
+        writeLabels(n, into: &out)
+        out.add("}")
+    }
+
+    private func writeLabels(_ n: Int, into out: inout [UInt8]) {
+        let mixed = Self.mix(UInt64(n))
         let severity: StaticString = mixed % 10 == 0 ? "critical" : mixed % 10 < 7 ? "warning" : "info"
         let name = n % shape.alertnames
-        out.add("{\"labels\":{\"alertname\":\"")
+        out.add("\"labels\":{\"alertname\":\"")
         out.add(Self.kinds[name % 10])
         out.add(Self.objects[name / 10 % 10])
         out.add("\",\"cluster\":\"eu-west-")
@@ -57,10 +94,16 @@ struct AlertWriter {
         out.add(severity)
         out.add("\",\"team\":\"team-")
         out.add(10 + n / 7 % shape.teams)
-        out.add("\"},\"annotations\":{\"description\":\"")
+        out.add("\"}")
+    }
+
+    private func writeAnnotations(_ n: Int, into out: inout [UInt8], value: (inout [UInt8]) -> Void) {
+        let mixed = Self.mix(UInt64(n))
+        let name = n % shape.alertnames
+        out.add("\"annotations\":{\"description\":\"")
         out.add(Self.services[Int(mixed >> 16 & 15)])
         out.add(" has been over its limit for more than 15 minutes, last value ")
-        out.add(Int(mixed >> 40 & 1023))
+        value(&out)
         out.add(".\",\"runbook_url\":\"https://runbooks.example.com/alerts/")
         out.add(Self.kinds[name % 10])
         out.add(Self.objects[name / 10 % 10])
@@ -70,15 +113,11 @@ struct AlertWriter {
         out.add(n >> 16 & 255)
         out.add(".")
         out.add(n >> 8 & 255)
-        out.add("\"},\"startsAt\":\"")
-        out += startsAt
-        out.add("\",\"endsAt\":\"")
-        out += endsAt
-        out.add(
-            "\",\"generatorURL\":\"http://prometheus.example.com:9090/graph?g0.expr=up+%3D%3D+0&g0.tab=1\"}")
+        out.add("\"}")
     }
 
-    private func mix(_ seed: UInt64) -> UInt64 {
+    /// Bits that look random, and are the same in each run.
+    static func mix(_ seed: UInt64) -> UInt64 {
         var z = seed &+ 0x9E37_79B9_7F4A_7C15
         z = (z ^ z >> 30) &* 0xBF58_476D_1CE4_E5B9
         z = (z ^ z >> 27) &* 0x94D0_49BB_1331_11EB

@@ -4,13 +4,13 @@ enum ConfigurationText {
     static let quiet = route("group_by: [alertname, cluster]", wait: "1h")
 
     /// One route to a webhook.
-    static func route(_ grouping: String, wait: String, port: UInt16 = 9) -> String {
+    static func route(_ grouping: String, wait: String, interval: String = "1h", port: UInt16 = 9) -> String {
         """
         route:
           receiver: hook
           \(grouping)
           group_wait: \(wait)
-          group_interval: 1h
+          group_interval: \(interval)
           repeat_interval: 4h
         \(receivers(["hook"], port: port))
         """
@@ -50,6 +50,32 @@ enum ConfigurationText {
             text += "  - {receiver: hook-\(number % 20), matchers: [\(matcher)]}\n"
         }
         return text + receivers(["hook"] + (0..<20).map { "hook-\($0)" }, port: 9)
+    }
+
+    /// One route to Slack with its default template.
+    static func slack(port: UInt16, certificate: String) -> String {
+        """
+        route: {receiver: chat, group_by: [alertname, cluster], group_wait: 1s, group_interval: 1h}
+        receivers:
+        - name: chat
+          slack_configs:
+          - api_url: https://127.0.0.1:\(port)/services/bench
+            channel: '#alerts'
+            http_config: {tls_config: {ca_file: '\(certificate)'}}
+
+        """
+    }
+
+    /// A route and an e-mail receiver with the default templates for each team.
+    static func mail(receivers count: Int) -> String {
+        var text = "global: {smtp_from: alerts@example.org, smtp_smarthost: '127.0.0.1:9'}\n"
+        text += "route:\n  receiver: team-1\n  routes:\n"
+        for team in 1...count { text += "  - {matchers: [team=t\(team)], receiver: team-\(team)}\n" }
+        text += "receivers:\n"
+        for team in 1...count {
+            text += "- {name: team-\(team), email_configs: [{to: team-\(team)@example.org}]}\n"
+        }
+        return text
     }
 
     private static func receivers(_ names: [String], port: UInt16) -> String {

@@ -63,6 +63,11 @@ final class EventLoop {
         }
     }
 
+    /// Handles events until a time. Unit: nanoseconds of `Clock.now`.
+    func run(until deadline: UInt64) throws(BenchError) {
+        while Clock.now() < deadline { try turn(until: deadline) }
+    }
+
     /// Handles events until a condition holds.
     /// Throws: after a timeout.
     func turn(

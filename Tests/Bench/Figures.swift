@@ -31,6 +31,14 @@ struct Figures {
 }
 
 extension Double {
+    /// As `short`, with commas between thousands.
+    var grouped: String {
+        guard isFinite, rounded() >= 1000 else { return short }
+        let whole = Int(rounded())
+        let rest = String(1000 + whole % 1000).dropFirst()
+        return (whole < 1_000_000 ? String(whole / 1000) : Double(whole / 1000).grouped) + "," + rest
+    }
+
     /// Three significant digits, without an exponent.
     var short: String {
         guard isFinite else { return "0" }

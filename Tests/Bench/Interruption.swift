@@ -9,11 +9,11 @@ enum Interruption {
         signal(SIGPIPE, SIG_IGN)
     }
 
-    /// Throws: if one of the two signals is pending.
+    /// Throws: once one of the two signals has come.
     static func check() throws(BenchError) {
-        var signals = signalSet()
-        var none = timespec()
-        if sigtimedwait(&signals, nil, &none) > 0 {
+        var pending = sigset_t()
+        sigpending(&pending)
+        if sigismember(&pending, SIGINT) == 1 || sigismember(&pending, SIGTERM) == 1 {
             throw BenchError("stopped by a signal")
         }
     }

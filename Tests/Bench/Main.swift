@@ -21,31 +21,44 @@ import Glibc
             return
         }
         if settings.wantsList {
-            for scenario in Scenario.all { output(scenario.name + (scenario.isLong ? " (long)" : "") + "\n") }
+            for scenario in Scenario.all { output(scenario.name + scenario.kind.rawValue + "\n") }
             return
         }
         guard !settings.servers.isEmpty else { throw BenchError("no --server given, try --help") }
         for name in settings.only where !Scenario.all.contains(where: { $0.name == name }) {
             throw BenchError("there is no scenario \(name), try --list")
         }
+        let page = try settings.page.map { (path) throws(BenchError) in try BenchmarkPage(path) }
         let machine = Machine.text(settings)
-        output(machine)
         var report = Report(results: settings.servers.map { _ in [:] }, servers: settings.servers)
+        var failures: [String] = []
         for scenario in Scenario.all {
             for (index, server) in settings.servers.enumerated()
             where isWanted(scenario, settings, server: index) {
-                let figures = try measure(scenario, settings, server)
-                report.results[index][scenario.name] = figures
-                output(figures.line(scenario: scenario.name, server: server.name), to: 2)
+                do throws(BenchError) {
+                    let began = Clock.now()
+                    var figures = try measure(scenario, settings, server)
+                    figures["wall_s"] = Double(Clock.now() - began) / 1e9
+                    report.results[index][scenario.name] = figures
+                    output(figures.line(scenario: scenario.name, server: server.name), to: 2)
+                } catch {
+                    // The other scenarios still give their figures.
+                    try Interruption.check()
+                    failures.append("\(scenario.name), \(server.name)")
+                    output("ambench: \(error.text)\n", to: 2)
+                }
             }
         }
-        output("\n" + report.table)
-        if let path = settings.table { try write(report.page(machine: machine), to: path) }
+        let figures = machine + "\n" + report.table
+        output(figures + "\n" + report.targets)
+        if let path = settings.table { try ServerProcess.write(figures, to: path) }
+        guard failures.isEmpty else { throw BenchError("failed: " + failures.joined(separator: "; ")) }
+        try page?.write(figures)
     }
 
     private static func isWanted(_ scenario: Scenario, _ settings: Settings, server: Int) -> Bool {
         if !settings.only.isEmpty { return settings.only.contains(scenario.name) }
-        guard scenario.isLong else { return true }
+        guard scenario.kind == .long else { return scenario.kind == .usual }
         switch settings.long {
         case .none: return false
         case .first: return server == 0
@@ -74,14 +87,6 @@ import Glibc
         guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { return }
         limit.rlim_cur = limit.rlim_max
         setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
-    }
-
-    private static func write(_ text: String, to path: String) throws(BenchError) {
-        guard let file = fopen(path, "w") else {
-            throw BenchError("cannot write \(path): \(LastError.text())")
-        }
-        fputs(text, file)
-        fclose(file)
     }
 
     private static func output(_ text: String, to descriptor: Int32 = 1) {

@@ -10,4 +10,9 @@ struct Memory {
         resident = TextFile.number(of: "Rss:", in: text) * 1024
         anonymous = TextFile.number(of: "Anonymous:", in: text) * 1024
     }
+
+    /// A counter of /proc/PID/status, which costs the process nothing to read.
+    static func status(_ name: String, of process: Int32) -> Int {
+        TextFile.number(of: name, in: TextFile.read("/proc/\(process)/status")) * 1024
+    }
 }

@@ -6,30 +6,54 @@ struct Report {
     var results: [[String: Figures]]
     let servers: [Settings.Server]
 
-    /// A table in Markdown.
+    /// The table of docs/benchmarks.md.
     var table: String {
-        var lines = [
-            "| measured | AMServer | Alertmanager | ratio | target | |",
-            "| --- | ---: | ---: | ---: | ---: | --- |",
-        ]
-        for row in Row.all {
-            guard let amserver = figure(row, of: 0) else { continue }
-            let alertmanager = servers.count > 1 ? figure(row, of: 1) : nil
-            let ratio = alertmanager.map { row.ratio(amserver, $0).short + " ×" } ?? ""
-            let result = row.isMet(amserver, alertmanager).map { $0 ? "met" : "missed" } ?? ""
-            let alertmanagerText = alertmanager.map { "\($0.short) \(row.unit)" } ?? ""
-            lines.append(
-                "| \(row.text) | \(amserver.short) \(row.unit) | \(alertmanagerText) | \(ratio) | \(row.aimText) | \(result) |"
-            )
+        var lines = ["| measured | AMServer | Alertmanager | ratio |", "| --- | ---: | ---: | ---: |"]
+        var heading = ""
+        for scenario in Scenario.all {
+            for row in Row.all where row.scenario == scenario.name {
+                guard let cells = cells(row) else { continue }
+                if heading != scenario.heading { lines.append("| **\(scenario.heading)** | | | |") }
+                heading = scenario.heading
+                lines.append(Self.line([row.text] + cells))
+            }
         }
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// The figures for docs/benchmarks.md, with the machine.
-    func page(machine: String) -> String { machine + "\n" + table }
+    /// A table of the results that have a target.
+    var targets: String {
+        var lines = [
+            "| scenario | measured | AMServer | Alertmanager | ratio | target | |",
+            "| --- | --- | ---: | ---: | ---: | ---: | --- |",
+        ]
+        for row in Row.all {
+            guard let cells = cells(row), let amserver = figure(row, of: 0),
+                let isMet = row.isMet(amserver, figure(row, of: 1))
+            else { continue }
+            lines.append(
+                Self.line([row.scenario, row.text] + cells + [row.aimText, isMet ? "met" : "missed"]))
+        }
+        return lines.joined(separator: "\n") + "\n"
+    }
+
+    /// The results of both servers and their ratio; nil: the row was not measured.
+    private func cells(_ row: Row) -> [String]? {
+        func text(_ value: Double, _ unit: String) -> String {
+            value.grouped + (unit.isEmpty ? "" : " " + unit)
+        }
+        guard let amserver = figure(row, of: 0) else { return nil }
+        guard let other = figure(row, of: 1) else { return [text(amserver, row.unit), "", ""] }
+        let ratio = row.hasRatio ? text(row.ratio(amserver, other), "×") : ""
+        return [text(amserver, row.unit), text(other, row.unit), ratio]
+    }
+
+    private static func line(_ cells: [String]) -> String {
+        "|" + cells.map { $0.isEmpty ? " |" : " \($0) |" }.joined()
+    }
 
     private func figure(_ row: Row, of server: Int) -> Double? {
-        results[server][row.scenario]?[row.figure]
+        server < results.count ? results[server][row.scenario]?[row.figure] : nil
     }
 }
 
@@ -44,12 +68,9 @@ enum Machine {
             processors.first?.split(separator: ":").last.map { String($0.drop { $0 == " " }) } ?? "unknown"
         let memory = TextFile.number(of: "MemTotal:", in: TextFile.read("/proc/meminfo")) / 1_048_576
         let kernel = TextFile.read("/proc/sys/kernel/osrelease").filter { $0 != "\n" }
-        let load = TextFile.read("/proc/loadavg").split(separator: " ").first ?? "?"
         var lines = [
-            "- Date: \(Clock.stamp(Clock.wall() / 1_000_000_000, "%Y-%m-%d %H:%M UTC")), "
-                + "load of the machine before: \(load)",
-            "- Machine: \(processors.count) × \(model), \(memory) GiB, Linux \(kernel); "
-                + "fdatasync of 4 KiB: \(synchronisation(below: settings.folder).short) ms (median)",
+            "- Machine: \(processors.count) × \(model), \(memory) GiB, Linux \(kernel)",
+            "- `fdatasync` of 4 KiB: \(synchronisation(below: settings.folder).short) ms",
         ]
         for server in settings.servers {
             lines.append("- \(server.name): \(version(of: server.command, below: settings.folder))")

@@ -19,6 +19,11 @@ enum Request {
 
     /// POST requests for a range of alerts, with `batch` alerts in each.
     static func posts(of alerts: Range<Int>, batch: Int, by writer: AlertWriter) -> [[UInt8]] {
+        posts(of: alerts, batch: batch, write: writer.write)
+    }
+
+    /// The same for the alerts that a function appends.
+    static func posts(of alerts: Range<Int>, batch: Int, write: (Int, inout [UInt8]) -> Void) -> [[UInt8]] {
         var requests: [[UInt8]] = []
         requests.reserveCapacity(alerts.count / batch + 1)
         var start = alerts.lowerBound
@@ -28,7 +33,7 @@ enum Request {
             body.reserveCapacity(batch * 720)
             for number in start..<end {
                 body.add(number == start ? "[" : ",")
-                writer.write(number, into: &body)
+                write(number, &body)
             }
             body.add("]")
             requests.append(post("/api/v2/alerts", body))

@@ -13,42 +13,44 @@ struct RequestSender {
     /// Sends all requests and waits for the responses.
     /// Throws: if a status is not 200.
     func send(_ requests: [[UInt8]]) throws(BenchError) -> Result {
-        let run = Run(requests)
+        let queue = RequestQueue(requests)
         var clients: [HTTPConnection] = []
         for _ in 0..<connections {
             clients.append(try HTTPConnection(loop: session.loop, port: session.server.port))
         }
         defer { for connection in clients { connection.end() } }
         let began = Clock.now()
-        for connection in clients { try run.next(on: connection) }
+        for connection in clients { try queue.send(on: connection) }
         try session.loop.turn(seconds: 600, for: "the answers to \(requests.count) requests") {
-            run.answered == requests.count
+            queue.isAnswered
         }
-        return Result(seconds: Double(Clock.now() - began) / 1e9, latencies: run.latencies)
+        return Result(seconds: Double(Clock.now() - began) / 1e9, latencies: queue.latencies)
+    }
+}
+
+/// Requests that wait for a free connection.
+final class RequestQueue {
+    private let requests: [[UInt8]]
+    private var sent = 0
+    /// Shape: one for each response. Unit: nanoseconds.
+    private(set) var latencies: [UInt64] = []
+
+    init(_ requests: [[UInt8]]) {
+        self.requests = requests
+        latencies.reserveCapacity(requests.count)
     }
 
-    private final class Run {
-        private let requests: [[UInt8]]
-        private var sent = 0
-        var answered = 0
-        var latencies: [UInt64] = []
+    var isAnswered: Bool { latencies.count == requests.count }
 
-        init(_ requests: [[UInt8]]) {
-            self.requests = requests
-            latencies.reserveCapacity(requests.count)
-        }
-
-        func next(on connection: HTTPConnection) throws(BenchError) {
-            guard sent < requests.count else { return }
-            sent += 1
-            try connection.send(requests[sent - 1]) { (answer: Answer) throws(BenchError) in
-                guard answer.status == 200 else {
-                    throw BenchError("a POST was answered with \(answer.status)")
-                }
-                self.answered += 1
-                self.latencies.append(answer.duration)
-                try self.next(on: connection)
-            }
+    /// Sends the next request, and another one after each response. A status other than 200 ends the event
+    /// loop with an error.
+    func send(on connection: HTTPConnection) throws(BenchError) {
+        guard sent < requests.count else { return }
+        sent += 1
+        try connection.send(requests[sent - 1]) { (answer: Answer) throws(BenchError) in
+            guard answer.status == 200 else { throw BenchError("a POST was answered with \(answer.status)") }
+            self.latencies.append(answer.duration)
+            try self.send(on: connection)
         }
     }
 }

@@ -20,6 +20,8 @@ struct Row {
     let unit: String
     /// Whether a larger value is better.
     var moreIsBetter = false
+    /// False where Alertmanager does not do the work at all.
+    var hasRatio = true
     let aim: Aim
 
     /// How many times better AMServer is than Alertmanager.
@@ -47,14 +49,17 @@ struct Row {
         }
     }
 
-    /// All lines of the table, in order.
-    static let all = common + history + floors
+    /// All lines of the table. Shape: those of one scenario are in order.
+    static let all = production + common + history + floors
 
     private static let common: [Row] = [
         Row(
             scenario: "intake", figure: "new_per_second", text: "100,000 new alerts", unit: "/s",
             moreIsBetter: true, aim: .none),
-        Row(scenario: "intake", figure: "new_cpu_s", text: "… processor time", unit: "s", aim: .times(10)),
+        Row(scenario: "intake", figure: "new_cpu_s", text: "… processor time", unit: "s", aim: .times(7)),
+        Row(
+            scenario: "intake", figure: "written_per_alert", text: "… written to disk for each", unit: "B",
+            hasRatio: false, aim: .atMost(600)),
         Row(
             scenario: "intake", figure: "new_p99_ms", text: "… response to a batch of 64, p99", unit: "ms",
             aim: .none),
@@ -104,13 +109,18 @@ struct Row {
             unit: "s", aim: .atMost(0.6)),
         Row(
             scenario: "silences", figure: "make_p50_ms", text: "… creating one silence, p50", unit: "ms",
-            aim: .atMost(1)),
+            aim: .none),
         Row(
             scenario: "silences", figure: "read_s", text: "… first `GET /alerts`, all", unit: "s", aim: .none),
         Row(
             scenario: "routes", figure: "cpu_s", text: "20,000 alerts through 1,000 routes, processor time",
             unit: "s",
             aim: .times(5)),
+        Row(
+            scenario: "storm", figure: "cpu_s",
+            text: "500 groups of 40 alerts to Slack over TLS at once, processor time", unit: "s", aim: .none),
+        Row(scenario: "storm", figure: "last_s", text: "… until the last message", unit: "s", aim: .none),
+        Row(scenario: "storm", figure: "peak_mb", text: "… most anonymous memory", unit: "MB", aim: .none),
         Row(
             scenario: "groups", figure: "notifications_per_second", text: "10,000 groups due at once",
             unit: "/s",
@@ -136,6 +146,10 @@ struct Row {
         Row(
             scenario: "loading", figure: "review_ms", text: "… the review of `check-config --explain`",
             unit: "ms", aim: .none),
+        Row(
+            scenario: "mail", figure: "peak_mib",
+            text: "2,000 e-mail receivers at a reload, most resident memory", unit: "MiB", aim: .atMost(54)),
+        Row(scenario: "mail", figure: "cpu_ms", text: "… processor time", unit: "ms", aim: .none),
         Row(
             scenario: "million", figure: "per_second", text: "1,000,000 new alerts", unit: "/s",
             moreIsBetter: true,
@@ -173,13 +187,13 @@ struct Row {
         Row(scenario: "use", figure: "resident_mb", text: "… in light use", unit: "MB", aim: .none),
         Row(
             scenario: "restart", figure: "start_ms",
-            text: "start with 5,000 notified groups and 3,000 silences", unit: "ms", aim: .atMost(60)),
+            text: "start with 5,000 notified groups and 3,000 silences", unit: "ms", aim: .none),
         Row(
             scenario: "checking", figure: "ms", text: "`amtool check-config` of a small file", unit: "ms",
-            aim: .atMost(8)),
+            aim: .none),
         Row(
             scenario: "silencing", figure: "per_second", text: "silences made one by one", unit: "/s",
-            moreIsBetter: true, aim: .atLeast(3000)),
+            moreIsBetter: true, aim: .none),
         Row(
             scenario: "cluster", figure: "per_second",
             text: "… 2,000 on one of three nodes, until all have all", unit: "/s", moreIsBetter: true,

@@ -1,7 +1,6 @@
 import AMCore
 import AMStore
 import AMText
-import Glibc
 
 /// The history. Alertmanager has none.
 extension Scenario {
@@ -14,7 +13,7 @@ extension Scenario {
         var notifying: [[Double]] = [[], []]
         var receiving: [[Double]] = [[], []]
         // In turns, so that a change in the machine's load meets both.
-        for run in 0..<2 * (settings.repetitions == nil ? 5 : 1) {
+        for run in 0..<2 * (settings.repetitions ?? 3) {
             let server = command + (run % 2 == 0 ? " --history.retention=0" : "")
             notifying[run % 2].append(try groups(settings, server)["cpu_s"] ?? 0)
             receiving[run % 2].append(try costOfNewAlerts(settings, server))
@@ -42,11 +41,7 @@ extension Scenario {
         throws(BenchError)
     {
         let folder = try ServerProcess.makeFolder(below: settings.folder)
-        defer {
-            if let remover = try? ServerProcess.spawn(["/bin/rm", "-rf", folder], log: "/dev/null") {
-                waitpid(remover, nil, 0)
-            }
-        }
+        defer { ServerProcess.remove(folder) }
         let week = HistoryWeek()
         figures["size_mb"] = Double(try week.write(in: folder)) / 1e6
         try Session.with(

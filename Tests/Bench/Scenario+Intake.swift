@@ -18,9 +18,6 @@ extension Scenario {
             let memory = Memory(of: session.server.id)
             figures["idle_resident_mb"] = Double(memory.resident) / 1e6
             figures["idle_anonymous_mb"] = Double(memory.anonymous) / 1e6
-            let before = session.processorTime
-            try rest(session, seconds: 2)
-            figures["idle_cpu_percent"] = (session.processorTime - before) / 2 * 100
         }
         return figures
     }
@@ -34,7 +31,9 @@ extension Scenario {
             (session: Session) throws(BenchError) in
             try session.settle()
             let idle = Memory(of: session.server.id)
+            let written = session.writtenBytes
             try post(count, in: session, as: "new", by: AlertWriter(now: now), to: &figures)
+            figures["written_per_alert"] = (session.writtenBytes - written) / Double(count)
             let full = Memory(of: session.server.id)
             figures["bytes_per_alert"] = Double(full.anonymous - idle.anonymous) / Double(count)
             figures["resident_mb"] = Double(full.resident) / 1e6
@@ -113,7 +112,6 @@ extension Scenario {
 
     /// Waits while the server is idle.
     static func rest(_ session: Session, seconds: Int) throws(BenchError) {
-        let deadline = Clock.now() + UInt64(seconds) * 1_000_000_000
-        while Clock.now() < deadline { try session.loop.turn(until: deadline) }
+        try session.loop.run(until: Clock.now() + UInt64(seconds) * 1_000_000_000)
     }
 }

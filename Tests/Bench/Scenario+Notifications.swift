@@ -33,7 +33,7 @@ extension Scenario {
         let text = ConfigurationText.route("group_by: [alertname, instance]", wait: "1s", port: receiver.port)
         var figures = Figures()
         try Session.with(
-            settings, command, configuration: text, flags: ["--dispatch.start-delay=6s"], loop: loop
+            settings, command, configuration: text, flags: ["--dispatch.start-delay=4s"], loop: loop
         ) {
             (session: Session) throws(BenchError) in
             let writer = AlertWriter()

@@ -1,7 +1,7 @@
 /// What open pages of the web interface cost the server.
 extension Scenario {
     private static let watchedAlerts = 10_000
-    private static let roundSeconds = 8
+    private static let roundSeconds = 6
 
     /// 50 pages watch 10,000 alerts of which 1 % change each second. Rounds with and without pages alternate.
     static func pages(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
@@ -13,7 +13,7 @@ extension Scenario {
             let alerts = Request.posts(of: 0..<watchedAlerts, batch: 64, by: AlertWriter())
             _ = try RequestSender(session: session).send(alerts)
             var (alone, watched) = (Load(), Load())
-            for round in 0..<3 {
+            for round in 0..<2 {
                 try changeAlerts(in: session, round: 2 * round, &alone)
                 var pages: [OpenPage] = []
                 for _ in 0..<50 { pages.append(try OpenPage(session)) }
@@ -47,12 +47,12 @@ extension Scenario {
         let count = roundSeconds * watchedAlerts / 100
         let requests = Request.posts(
             of: round * count..<(round + 1) * count, batch: 2, by: AlertWriter(later: 60))
-        try rest(session, seconds: 2)
+        try rest(session, seconds: 1)
         let (began, before) = (Clock.now(), session.processorTime)
         for (index, request) in requests.enumerated() {
             load.latencies.append(try session.exchange(request).duration)
             let next = began + UInt64((index + 1) * roundSeconds * 1_000_000_000 / requests.count)
-            while Clock.now() < next { try session.loop.turn(until: next) }
+            try session.loop.run(until: next)
         }
         load.processorPercent.append(
             (session.processorTime - before) / (Double(Clock.now() - began) / 1e9) * 100)

@@ -20,25 +20,20 @@ extension Scenario {
     /// 2,000 silences over one connection to one of three nodes, until all nodes have all of them.
     static func cluster(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
         let requests = silencePosts(2000)
-        var nodes: [Session] = []
-        defer { for node in nodes { node.server.stop() } }
-        var peers: [String] = []
-        for _ in 0..<3 {
-            let address = "127.0.0.1:\(try Loopback.freePort())"
-            // Alertmanager gets most of a burst with the next exchange of states, by default after a minute.
-            let flags = ["--cluster.listen-address=\(address)", "--cluster.pushpull-interval=5s"] + peers
-            nodes.append(try Session(settings, command, configuration: ConfigurationText.quiet, flags: flags))
-            peers.append("--cluster.peer=\(address)")
-        }
-        for node in nodes { try wait(for: "alertmanager_cluster_members ", toBe: 3, on: node) }
-        let before = nodes.map(\.processorTime).reduce(0, +)
-        let began = Clock.now()
-        _ = try RequestSender(session: nodes[0], connections: 1).send(requests)
-        for node in nodes { try wait(for: activeSilences, toBe: requests.count, on: node) }
         var figures = Figures()
-        figures["per_second"] = Double(requests.count) / (Double(Clock.now() - began) / 1e9)
-        for node in nodes { try node.settle() }
-        figures["cpu_s"] = nodes.map(\.processorTime).reduce(0, +) - before
+        // Alertmanager gets most of a burst with the next exchange of states, by default after a minute.
+        try Session.withCluster(
+            of: 3, settings, command, configuration: ConfigurationText.quiet,
+            flags: ["--cluster.pushpull-interval=5s"]
+        ) { (nodes: [Session]) throws(BenchError) in
+            let before = nodes.map(\.processorTime).reduce(0, +)
+            let began = Clock.now()
+            _ = try RequestSender(session: nodes[0], connections: 1).send(requests)
+            for node in nodes { try wait(for: activeSilences, toBe: requests.count, on: node) }
+            figures["per_second"] = Double(requests.count) / (Double(Clock.now() - began) / 1e9)
+            for node in nodes { try node.settle() }
+            figures["cpu_s"] = nodes.map(\.processorTime).reduce(0, +) - before
+        }
         return figures
     }
 

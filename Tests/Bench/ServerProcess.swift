@@ -6,6 +6,8 @@ final class ServerProcess {
     let port: UInt16
     /// The time from the start of the program until it was ready. Unit: nanoseconds.
     private(set) var startTime: UInt64 = 0
+    /// When the program was started. Unit: nanoseconds of `Clock.now`.
+    private(set) var startedAt: UInt64 = 0
     private(set) var id: pid_t = 0
     private let arguments: [String]
     private let folder: String
@@ -39,11 +41,11 @@ final class ServerProcess {
     }
 
     private func start() throws(BenchError) {
-        let began = Clock.now()
+        startedAt = Clock.now()
         id = try Self.spawn(arguments, log: folder + "/log")
         isRunning = true
         do throws(BenchError) {
-            try waitUntilReady(began: began)
+            try waitUntilReady(began: startedAt)
         } catch {
             stop()
             throw error
@@ -64,7 +66,12 @@ final class ServerProcess {
         guard !isStopped else { return }
         isStopped = true
         terminate()
-        if let remover = try? Self.spawn(["/bin/rm", "-rf", folder], log: "/dev/null") {
+        Self.remove(folder)
+    }
+
+    /// Removes a folder of `makeFolder`.
+    static func remove(_ folder: String) {
+        if let remover = try? spawn(["/bin/rm", "-rf", folder], log: "/dev/null") {
             // The folder is a temporary one, so a failure does no harm.
             waitpid(remover, nil, 0)
         }
@@ -85,7 +92,8 @@ final class ServerProcess {
         stop()
     }
 
-    private static let killWithParent = ["/usr/bin/setpriv", "--pdeathsig", "KILL", "--"]
+    /// The start of a command whose program ends with this process.
+    static let killWithParent = ["/usr/bin/setpriv", "--pdeathsig", "KILL", "--"]
 
     private func waitUntilReady(began: UInt64) throws(BenchError) {
         let request = Array("GET /-/ready HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n".utf8)

@@ -38,6 +38,31 @@ final class Session {
         }
     }
 
+    /// Runs a benchmark on the nodes of a cluster once they know each other, and always stops them.
+    static func withCluster(
+        of count: Int, _ settings: Settings, _ command: String, configuration: String, flags: [String] = [],
+        loop: EventLoop? = nil, _ body: ([Session]) throws(BenchError) -> Void
+    ) throws(BenchError) {
+        var nodes: [Session] = []
+        defer { for node in nodes { node.server.stop() } }
+        var peers: [String] = []
+        for _ in 0..<count {
+            let address = "127.0.0.1:\(try Loopback.freePort())"
+            let all = ["--cluster.listen-address=\(address)"] + flags + peers
+            nodes.append(try Session(settings, command, configuration: configuration, flags: all, loop: loop))
+            peers.append("--cluster.peer=\(address)")
+        }
+        do throws(BenchError) {
+            for node in nodes {
+                try Scenario.wait(for: "alertmanager_cluster_members ", toBe: count, on: node)
+            }
+            try body(nodes)
+        } catch {
+            Clock.pause(milliseconds: 200)
+            throw BenchError(error.text + nodes.map { $0.server.exitReport() }.joined())
+        }
+    }
+
     /// Stops the server and starts it again with its state.
     func restart() throws(BenchError) {
         connection.end()
@@ -92,12 +117,16 @@ final class Session {
     /// The processor time of the server so far. Unit: seconds.
     var processorTime: Double { Double(Clock.processorTime(of: server.id)) / 1e9 }
 
+    /// What the server has had written to the disk so far. Unit: bytes.
+    var writtenBytes: Double {
+        Double(TextFile.number(of: "write_bytes:", in: TextFile.read("/proc/\(server.id)/io")))
+    }
+
     /// Waits until the server is idle, so that its background work is measured, too.
     func settle() throws(BenchError) {
         var last = processorTime
         for _ in 0..<100 {
-            let deadline = Clock.now() + 200_000_000
-            while Clock.now() < deadline { try loop.turn(until: deadline) }
+            try loop.run(until: Clock.now() + 200_000_000)
             let now = processorTime
             if now - last < 0.006 { return }
             last = now

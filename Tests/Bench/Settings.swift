@@ -8,7 +8,7 @@ struct Settings {
     }
 
     var servers: [Server] = []
-    /// Names of the scenarios to run; empty: all that are not long.
+    /// Names of the scenarios to run; empty: the usual ones.
     var only: [String] = []
     /// The servers for which long scenarios run, too.
     var long = Long.none
@@ -18,6 +18,10 @@ struct Settings {
     var folder = "/var/tmp"
     /// The file for the comparison in Markdown; nil: none is written.
     var table: String?
+    /// The page of the manual that gets the comparison; nil: none.
+    var page: String?
+    /// The size of the scenarios that have one. Unit: percent.
+    var scale = 100
     var wantsList = false
     var wantsHelp = false
 
@@ -35,11 +39,14 @@ struct Settings {
           --list             list the scenarios
           --long             also run the long scenarios, for the first server
           --long-all         also run the long scenarios, for all servers
-          --repeat N         the number of runs of each scenario (default: a few, within 30 s)
+          --repeat N         the number of runs of each scenario (default: a few, within 8 s)
           --folder DIR       the folder for the servers' data (default /var/tmp)
           --table FILE       write the comparison as Markdown
+          --page FILE        replace the comparison in docs/benchmarks.md, unless a scenario fails
+          --scale PERCENT    the size of production, production-cluster, storm and mail, for a quick try
 
-        Prints a table in Markdown. Meanwhile each result goes to standard error as a line of JSON.
+        Prints the comparison and the targets in Markdown. Meanwhile each result goes to standard error as
+        a line of JSON.
         Connects to 127.0.0.1 only.
 
         """
@@ -49,6 +56,12 @@ struct Settings {
         func value(_ flag: String) throws(BenchError) -> String {
             guard let next = rest.popFirst() else { throw BenchError("\(flag) needs a value") }
             return next
+        }
+        func number(_ flag: String) throws(BenchError) -> Int {
+            guard let number = Int(try value(flag)), (1...1000).contains(number) else {
+                throw BenchError("\(flag) needs a number from 1 to 1000")
+            }
+            return number
         }
         while let flag = rest.popFirst() {
             switch flag {
@@ -61,16 +74,17 @@ struct Settings {
             case "--list": wantsList = true
             case "--long": long = .first
             case "--long-all": long = .all
-            case "--repeat":
-                guard let number = Int(try value(flag)), number > 0 else {
-                    throw BenchError("--repeat needs a number above 0")
-                }
-                repetitions = number
+            case "--repeat": repetitions = try number(flag)
+            case "--scale": scale = try number(flag)
+            case "--page": page = try value(flag)
             case "--folder": folder = try value(flag)
             case "--table": table = try value(flag)
             case "--help", "-h": wantsHelp = true
             default: throw BenchError("unknown flag \(flag), try --help")
             }
+        }
+        guard page == nil || only.isEmpty && scale == 100 else {
+            throw BenchError("--page needs a whole run, without --only and --scale")
         }
     }
 }

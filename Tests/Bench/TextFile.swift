@@ -18,9 +18,8 @@ enum TextFile {
 
     /// The number after a name at the start of a line, as in /proc; 0: there is none.
     static func number(of name: String, in text: String) -> Int {
-        for line in text.split(separator: "\n") where line.hasPrefix(name) {
-            return Int(line.dropFirst(name.count).drop { !$0.isNumber }.prefix { $0.isNumber }) ?? 0
+        ("\n" + text).withCString { start in
+            strstr(start, "\n" + name).map { strtol($0 + 1 + name.utf8.count, nil, 10) } ?? 0
         }
-        return 0
     }
 }

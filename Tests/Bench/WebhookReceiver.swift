@@ -9,6 +9,8 @@ final class WebhookReceiver: Watcher {
     /// When the first and the last of them arrived. Unit: nanoseconds of `Clock.now`.
     private(set) var firstAt: UInt64 = 0
     private(set) var lastAt: UInt64 = 0
+    /// Gets the body of each notification, after the response to it.
+    var takeBody: ((ArraySlice<UInt8>) -> Void)?
 
     private let loop: EventLoop
     private let listener: Int32
@@ -80,21 +82,22 @@ final class WebhookReceiver: Watcher {
                 receiver.ended(self)
                 return
             }
-            while let length = wholeRequest() {
-                bytes.removeFirst(length)
+            while let body = bodyOfFirstRequest() {
                 receiver.arrived()
                 _ = Self.response.withUnsafeBytes { send(socket, $0.baseAddress, $0.count, 0) }
+                receiver.takeBody?(bytes[body])
+                bytes.removeFirst(body.upperBound)
             }
         }
 
-        /// The length of the first request; nil: it is incomplete.
-        private func wholeRequest() -> Int? {
+        /// Nil: the request is incomplete.
+        private func bodyOfFirstRequest() -> Range<Int>? {
             guard bytes.count > 3 else { return nil }
             var at = 0
             while at + 3 < bytes.count {
                 if bytes[at] == 13, bytes[at + 1] == 10, bytes[at + 2] == 13, bytes[at + 3] == 10 {
                     let length = at + 4 + bodyLength(head: at)
-                    return length <= bytes.count ? length : nil
+                    return length <= bytes.count ? at + 4..<length : nil
                 }
                 at += 1
             }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures AMServer and Alertmanager in the same run. A full run also writes .build-release/benchmarks.md, whose
-# figures are for docs/benchmarks.md.
+# Measures AMServer and Alertmanager in the same run. A full run also writes .build-release/benchmarks.md;
+# --page docs/benchmarks.md puts the same into the manual.
 #   run.sh [options of ambench]     e.g. --only intake, --repeat 1, --long (a million alerts)
 # AMSERVER and ORIGINAL are paths of other programs to measure.
 set -euo pipefail
@@ -12,8 +12,10 @@ build_release ambench
 
 page=(--table "$root/.build-release/benchmarks.md")
 for word in "$@"; do
-    case $word in --only | --table | --list | --help) page=() ;; esac
+    case $word in --only | --scale | --table | --list | --help) page=() ;; esac
 done
 [ $# -gt 0 ] || set -- --long-all
+[ -x /usr/bin/openssl ] || need_packages openssl
+[ -x /usr/bin/python3 ] || need_packages python3
 exec "$root/.build-release/release/ambench" --server "${AMSERVER:-$server}" \
     --server "${ORIGINAL:-$original/usr/bin/prometheus-alertmanager}" "${page[@]}" "$@"

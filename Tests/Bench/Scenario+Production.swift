@@ -1,0 +1,124 @@
+/// The load of production: a pair of Prometheus servers posts alerts with changing texts to each node.
+extension Scenario {
+    /// The evaluations that are measured, after one that brings the alerts.
+    private static let steadyEvaluations = 3
+
+    static func production(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+        try evaluations(settings, command, nodes: 1)
+    }
+
+    static func productionCluster(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+        try evaluations(settings, command, nodes: 3)
+    }
+
+    private static func evaluations(
+        _ settings: Settings, _ command: String, nodes count: Int
+    ) throws(BenchError) -> Figures {
+        let loop = try EventLoop()
+        let receiver = try WebhookReceiver(loop: loop)
+        defer { receiver.end() }
+        // Each group is flushed halfway between two evaluations.
+        let text = ConfigurationText.route(
+            "group_by: [alertname, cluster]", wait: "\(ProductionLoad.interval / 2)s",
+            interval: "\(ProductionLoad.interval)s", port: receiver.port)
+        var figures = Figures()
+        try Session.withCluster(of: count, settings, command, configuration: text, loop: loop) {
+            (nodes: [Session]) throws(BenchError) in
+            let load = ProductionLoad(scale: settings.scale)
+            let check = ProductionCheck(load, evaluations: 1 + steadyEvaluations)
+            receiver.takeBody = check.take
+            let peak = MemoryPeak(of: nodes.map(\.server.id))
+            defer { peak.stop() }
+            let pair = try PrometheusPair(load, nodes, loop)
+            try pair.evaluate(0)
+            let firstPeak = peak.take()
+            let (processor, written) = (nodes.map(\.processorTime), nodes.map(\.writtenBytes))
+            receiver.reset()
+            for evaluation in 1...steadyEvaluations { try pair.evaluate(evaluation) }
+            func mean(_ after: [Double], _ before: [Double]) -> Double {
+                zip(after, before).map(-).reduce(0, +) / Double(count * steadyEvaluations)
+            }
+            figures["cpu_s"] = mean(nodes.map(\.processorTime), processor)
+            figures["written_mb"] = mean(nodes.map(\.writtenBytes), written) / 1e6
+            let steadyPeak = peak.take()
+            figures["peak_mb"] = Double(max(firstPeak, steadyPeak)) / 1e6
+            figures["steady_peak_mb"] = Double(steadyPeak) / 1e6
+            figures["notifications"] = Double(receiver.count) / Double(steadyEvaluations)
+            if let fault = check.fault { throw BenchError(fault) }
+        }
+        return figures
+    }
+}
+
+/// The senders of a `ProductionLoad`. Each has one connection to each node, and all post at the same time.
+private final class PrometheusPair {
+    private let load: ProductionLoad
+    private let loop: EventLoop
+    /// Shape: for each sender, one for each node.
+    private var connections: [[HTTPConnection]] = []
+    private let began = Clock.now()
+    private var next: [[[UInt8]]]
+
+    init(_ load: ProductionLoad, _ nodes: [Session], _ loop: EventLoop) throws(BenchError) {
+        self.load = load
+        self.loop = loop
+        next = (0..<ProductionLoad.senders).map { load.requests(in: 0, from: $0) }
+        next[0] += load.leftovers
+        for _ in next {
+            connections.append(
+                try nodes.map { (node) throws(BenchError) in
+                    try HTTPConnection(loop: loop, port: node.server.port)
+                })
+        }
+    }
+
+    deinit { for connection in connections.joined() { connection.end() } }
+
+    /// Posts an evaluation, and returns when the next one is due.
+    func evaluate(_ evaluation: Int) throws(BenchError) {
+        var queues: [RequestQueue] = []
+        for (requests, connections) in zip(next, connections) {
+            for connection in connections {
+                let queue = RequestQueue(requests)
+                try queue.send(on: connection)
+                queues.append(queue)
+            }
+        }
+        try loop.turn(seconds: Double(ProductionLoad.interval), for: "the answers of an evaluation") {
+            queues.allSatisfy(\.isAnswered)
+        }
+        next = next.indices.map { load.requests(in: evaluation + 1, from: $0) }
+        try loop.run(until: began + UInt64(evaluation + 1) * ProductionLoad.interval * 1_000_000_000)
+    }
+}
+
+extension Row {
+    static let production: [Row] = [
+        Row(
+            scenario: "production", figure: "cpu_s",
+            text: "20,000 alerts with new texts from two senders, processor time of an evaluation", unit: "s",
+            aim: .times(8)),
+        Row(
+            scenario: "production", figure: "written_mb", text: "… written to disk", unit: "MB",
+            hasRatio: false, aim: .atMost(12)),
+        Row(
+            scenario: "production", figure: "peak_mb", text: "… most anonymous memory", unit: "MB",
+            aim: .times(5)),
+        Row(
+            scenario: "production", figure: "steady_peak_mb", text: "… the same after the first evaluation",
+            unit: "MB", aim: .none),
+        Row(
+            scenario: "production-cluster", figure: "cpu_s",
+            text: "the same on three nodes, processor time of one", unit: "s", aim: .times(7)),
+        Row(
+            scenario: "production-cluster", figure: "written_mb", text: "… written to disk by one",
+            unit: "MB",
+            hasRatio: false, aim: .atMost(12)),
+        Row(
+            scenario: "production-cluster", figure: "peak_mb", text: "… most anonymous memory of one",
+            unit: "MB", aim: .times(5)),
+        Row(
+            scenario: "production-cluster", figure: "steady_peak_mb",
+            text: "… the same after the first evaluation", unit: "MB", aim: .none),
+    ]
+}
