@@ -6,34 +6,34 @@ package struct CompiledTemplate: Sendable {
         /// An empty text, which needs no rendering.
         case empty
         case image(LinkedTemplates)
-        case failure(TemplateError)
+        indirect case failure(TemplateError, undefinedReferences: [String])
     }
 
     private let content: Content
-    /// The names of undefined templates that it calls, directly or through others. Shape: sorted by bytes.
-    package let undefinedReferences: [String]
 
     /// Creates a template that cannot be rendered.
     init(failure: TemplateError, undefinedReferences: [String] = []) {
-        content = .failure(failure)
-        self.undefinedReferences = undefinedReferences
+        content = .failure(failure, undefinedReferences: undefinedReferences)
     }
 
-    init(_ image: LinkedTemplates) {
-        content = .image(image)
-        undefinedReferences = image.undefined
-    }
+    init(_ image: LinkedTemplates) { content = .image(image) }
 
-    private init() {
-        content = .empty
-        undefinedReferences = []
-    }
+    private init() { content = .empty }
 
     static let empty = CompiledTemplate()
 
+    /// The names of undefined templates that it calls, directly or through others. Shape: sorted by bytes.
+    package var undefinedReferences: [String] {
+        switch content {
+        case .empty: []
+        case .image(let image): image.undefined
+        case .failure(_, let names): names
+        }
+    }
+
     /// Why it cannot be rendered; nil if it can.
     package var failure: TemplateError? {
-        guard case .failure(let error) = content else { return nil }
+        guard case .failure(let error, _) = content else { return nil }
         return error
     }
 
@@ -61,7 +61,7 @@ package struct CompiledTemplate: Sendable {
     ) throws(TemplateError) -> TemplateText {
         switch content {
         case .empty: return ""
-        case .failure(let error): throw error
+        case .failure(let error, _): throw error
         case .image(let image):
             if context.nesting >= RenderContext.maximumNesting {
                 throw image.programs[0].error(at: -1, "exceeded maximum depth of renderings")

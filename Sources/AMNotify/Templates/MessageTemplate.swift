@@ -6,9 +6,9 @@ package import AMText
 /// in Alertmanager, its errors show only when it is rendered.
 package struct MessageTemplate: Sendable {
     package let source: String
-    package let engine: TemplateSet.Engine
     /// Nil: the text has nothing to render.
     let compiled: CompiledTemplate?
+    package let engine: TemplateSet.Engine
     /// Whether the result must not be shown.
     private(set) var isSecret = false
 

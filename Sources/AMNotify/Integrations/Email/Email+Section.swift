@@ -15,8 +15,8 @@ extension Email {
         identity = section.authIdentity
         password = Self.secret(section.authPassword, section.authPasswordFile)
         secret = Self.secret(section.authSecret, section.authSecretFile)
-        tokens = try section.authXOAuth2.map { (settings) throws(ConfigError) in
-            try OAuth2Options(settings, proxy: ProxySettings(), resources.files)
+        indirectTokens = try section.authXOAuth2.map { (settings) throws(ConfigError) in
+            Indirect(wrappedValue: try OAuth2Options(settings, proxy: ProxySettings(), resources.files))
         }
         from = resources.text(section.from)
         to = resources.text(section.to)

@@ -37,7 +37,9 @@ package struct Email: Integration {
     let password: HTTPClientOptions.Secret
     let secret: HTTPClientOptions.Secret
     /// How tokens for XOAUTH2 are fetched; nil: it is not used.
-    let tokens: OAuth2Options?
+    var tokens: OAuth2Options? { indirectTokens?.wrappedValue }
+    /// They are large, and few of many receivers have them.
+    let indirectTokens: Indirect<OAuth2Options>?
     let from: MessageTemplate
     let to: MessageTemplate
     /// Shape: sorted by name.
