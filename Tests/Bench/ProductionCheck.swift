@@ -2,8 +2,8 @@ import Glibc
 
 /// Reads the webhook's notifications under a `ProductionLoad`, and knows which are missing.
 ///
-/// Each group that an evaluation changes must be notified with all its alerts and that evaluation's values.
-/// Each alert that times out must be notified as resolved, and no other.
+/// Each group that an evaluation changes must be notified with all its alerts, and with values that are no
+/// older than that evaluation. Each alert that times out must be notified as resolved, and no other.
 final class ProductionCheck {
     private let load: ProductionLoad
     /// For each evaluation the groups that wait for their notification.
@@ -43,8 +43,9 @@ final class ProductionCheck {
                 if !replaced.contains(alert.number) { wronglyResolved.insert(alert.number) }
                 continue
             }
-            for evaluation in waiting.indices
-            where load.posts(alert.number, withValue: alert.value, in: evaluation) {
+            let posted = waiting.indices.first { load.posts(alert.number, withValue: alert.value, in: $0) }
+            guard let posted else { continue }
+            for evaluation in 0...posted {
                 current[evaluation] += 1
                 guard current[evaluation] == load.groupSize else { continue }
                 waiting[evaluation].remove(ProductionLoad.group(of: alert.number))

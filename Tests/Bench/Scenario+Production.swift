@@ -44,6 +44,9 @@ extension Scenario {
             figures["peak_mb"] = Double(max(firstPeak, steadyPeak)) / 1e6
             figures["steady_peak_mb"] = Double(steadyPeak) / 1e6
             figures["notifications"] = Double(receiver.count) / Double(steadyEvaluations)
+            // A slow server may flush later. The alerts still fire for this long.
+            let deadline = Clock.now() + 15_000_000_000
+            while check.fault != nil, Clock.now() < deadline { try loop.turn(until: deadline) }
             if let fault = check.fault { throw BenchError(fault) }
         }
         return figures

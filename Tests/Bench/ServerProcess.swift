@@ -130,8 +130,11 @@ final class ServerProcess {
         return false
     }
 
+    /// Returns: an absolute path, which a configuration in another folder can name.
     static func makeFolder(below parent: String) throws(BenchError) -> String {
-        var name = Array((parent + "/ambench-XXXXXX").utf8CString)
+        guard let absolute = realpath(parent, nil) else { throw BenchError("\(parent): \(LastError.text())") }
+        defer { free(absolute) }
+        var name = Array((String(cString: absolute) + "/ambench-XXXXXX").utf8CString)
         guard mkdtemp(&name) != nil else { throw BenchError("cannot make a folder below \(parent)") }
         return String(decoding: name.dropLast().map(UInt8.init(bitPattern:)), as: UTF8.self)
     }
