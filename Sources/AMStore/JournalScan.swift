@@ -13,9 +13,9 @@ struct JournalScan {
     private(set) var lost = 0
     /// The numbers of changes that were returned.
     var alerts = 0
-    private(set) var groups = 0
+    var groups = 0
     private(set) var silences = 0
-    private(set) var logEntries = 0
+    var logEntries = 0
     /// What folds would save.
     var ledger: FoldLedger
 
@@ -53,7 +53,7 @@ struct JournalScan {
             if reader.isWhole { aliveAt = moment }
             return reader.isWhole
         }
-        let recent = version < 5 ? nil : try readRecent(sequence: sequence, aliveAt: &aliveAt)
+        let recent = version < 5 ? RecentEntries() : try readRecent(sequence: sequence, aliveAt: &aliveAt)
         if let aliveAt { each(.alive(aliveAt)) }
         var patterns = SilenceRowCodec.Patterns()
         try walk("SELECT id, name, row FROM silence WHERE id >= ?1 ORDER BY id") { scan, row in
@@ -64,22 +64,9 @@ struct JournalScan {
             each(.silence(silence))
             return true
         }
-        try walk("SELECT id, name, row FROM log WHERE id >= ?1 ORDER BY id") { scan, row in
-            guard let key = LogEntryRowCodec.key(row.bytes(1)),
-                let entry = LogEntryRowCodec.read(row.bytes(2), key: key)
-            else { return false }
-            scan.logEntries += 1
-            each(.logEntry(entry))
-            return true
-        }
-        try walk("SELECT number, row FROM grp WHERE number >= ?1 ORDER BY number") { scan, row in
-            let number = UInt64(bitPattern: row.integer(0))
-            guard let group = GroupRowCodec.read(row.bytes(1), number: number) else { return false }
-            scan.groups += 1
-            each(.group(group))
-            return true
-        }
-        if let recent { try runAlerts(recent, each) } else { try runEarlierAlerts(each) }
+        try runLogEntries(recent, each)
+        try runGroups(recent, each)
+        if version < 5 { try runEarlierAlerts(each) } else { try runAlerts(recent, each) }
         guard version > 1 else { return }
         try walk("SELECT id, row FROM files WHERE id >= ?1 ORDER BY id") { scan, row in
             guard let files = SnapshotStampsRowCodec.read(row.bytes(1)) else { return false }

@@ -7,37 +7,34 @@ extension SQLiteJournal {
     func apply(_ changes: [Change]) throws(SQLiteFailure) {
         for change in changes {
             switch change {  // one switch
-            case .alert(let slot, let row): AlertEntry.with(row, slot: slot, scratch: &scratch, hold)
+            case .alert(let slot, let row):
+                AlertEntry.with(row, slot: slot, scratch: &scratch) { pending.add($0) }
             case .details(let slot, let patch, let times):
                 patch.read {
-                    hold(AlertEntry(kind: .details, slot: slot, times: times, bytes: $0))
+                    pending.add(AlertEntry(kind: .details, slot: slot, times: times, bytes: $0))
                 }
             case .refresh(let all):
                 for one in all {
-                    hold(AlertEntry(kind: .times, slot: one.slot, times: one.times))
+                    pending.add(AlertEntry(kind: .times, slot: one.slot, times: one.times))
                     try closeFullRecord()
                 }
             case .membership(let slot, let groups):
                 scratch.clear()
                 AlertEntry.write(groups: groups, to: &scratch)
-                scratch.read { hold(AlertEntry(kind: .groups, slot: slot, groups: $0)) }
-            case .dropAlert(let slot): hold(AlertEntry(kind: .drop, slot: slot))
-            case .group(let row): try put(row)
-            case .dropGroup(let number):
-                statements.dropGroup.bind(1, Int64(bitPattern: number))
-                try statements.dropGroup.run()
-                mayHaveFreedPages = true
+                scratch.read { pending.add(AlertEntry(kind: .groups, slot: slot, groups: $0)) }
+            case .dropAlert(let slot): pending.add(AlertEntry(kind: .drop, slot: slot))
+            case .group(let row):
+                scratch.clear()
+                GroupRowCodec.write(row, to: &scratch)
+                scratch.read { pending.add(RowChange(key: .group(Int64(bitPattern: row.number)), row: $0)) }
+            case .dropGroup(let number): pending.add(RowChange(key: .group(Int64(bitPattern: number))))
             case .silence(let silence): try put(silence)
             case .dropSilence(let id):
                 statements.dropSilence.bind(1, id)
                 try statements.dropSilence.run()
                 mayHaveFreedPages = true
-            case .logEntry(let entry): try put(entry)
-            case .dropLogEntry(let key):
-                scratch.clear()
-                LogEntryRowCodec.writeKey(key, to: &scratch)
-                try statements.dropLogEntry.run(borrowing: scratch, at: 1)
-                mayHaveFreedPages = true
+            case .logEntry(let entry): put(entry, under: entry.key)
+            case .dropLogEntry(let key): put(nil, under: key)
             case .alive(let moment):
                 state.aliveAt = moment
                 state.isNodeStale = true
@@ -51,13 +48,6 @@ extension SQLiteJournal {
         }
     }
 
-    private func put(_ group: GroupRow) throws(SQLiteFailure) {
-        scratch.clear()
-        GroupRowCodec.write(group, to: &scratch)
-        statements.putGroup.bind(1, Int64(bitPattern: group.number))
-        try statements.putGroup.run(borrowing: scratch, at: 2)
-    }
-
     private func put(_ silence: Silence) throws(SQLiteFailure) {
         scratch.clear()
         SilenceRowCodec.write(silence, to: &scratch)
@@ -65,20 +55,12 @@ extension SQLiteJournal {
         try statements.putSilence.run(borrowing: scratch, at: 2)
     }
 
-    private func put(_ entry: LogEntry) throws(SQLiteFailure) {
+    private func put(_ entry: LogEntry?, under key: LogKey) {
         scratch.clear()
-        LogEntryRowCodec.writeKey(entry.key, to: &scratch)
+        LogEntryRowCodec.writeKey(key, to: &scratch)
         secondColumn.clear()
-        LogEntryRowCodec.write(entry, to: &secondColumn)
-        let statement = statements.putLogEntry
-        let code = scratch.read { key in
-            secondColumn.read { row in
-                statement.borrow(1, key)
-                statement.borrow(2, row)
-                return statement.runBorrowing()
-            }
-        }
-        try statement.finish(code)
+        if let entry { LogEntryRowCodec.write(entry, to: &secondColumn) }
+        scratch.read { name in secondColumn.read { pending.add(RowChange(key: .logEntry(name), row: $0)) } }
     }
 
     /// Empties every table.

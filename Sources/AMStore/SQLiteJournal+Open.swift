@@ -206,7 +206,7 @@ extension SQLiteJournal {
                 state.aliveAt = reader.moment()
                 guard reader.isWhole else { return "row 0 cannot be read" }
             }
-            let found = try readRecentPages(sequence: hasRow ? row.integer(0) : 0) { _ in true }
+            let found = try readRecentPages(sequence: hasRow ? row.integer(0) : 0) { _, _ in true }
             (state.recent, state.aliveAt) = (found.pages, found.aliveAt)
             return nil
         } catch {

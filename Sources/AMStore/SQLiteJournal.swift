@@ -6,8 +6,8 @@ import CSQLite
 /// The journal on SQLite: one file in the storage folder, written in transactions that are on disk when
 /// `commit` returns. It is used by one thread at a time.
 ///
-/// Groups, silences and log entries are rows that are replaced. Changes of alerts are appended as records
-/// (`SQLiteJournal+Alerts.swift`).
+/// Silences are rows that are replaced at once. Changes of alerts, groups and log entries are first appended as
+/// records (`SQLiteJournal+Records.swift`).
 package final class SQLiteJournal {
     package static let fileName = "amserver.db"
     /// The name of a new file that is complete and replaces the current one. It counts from the moment at
@@ -29,7 +29,7 @@ package final class SQLiteJournal {
     /// Another column of the same row.
     var secondColumn = RowWriter()
     var state = Progress()
-    var pending = PendingAlerts()
+    var pending = PendingRecords()
     var ledger: FoldLedger
     /// Whether anything was deleted since the free pages were last counted.
     var mayHaveFreedPages = true

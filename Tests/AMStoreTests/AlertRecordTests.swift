@@ -77,6 +77,29 @@ import Testing
         #expect(try journal.load() == sender.contents)
     }
 
+    @Test func `the end of a flush writes one page, and groups are returned by number`() throws {
+        let journal = try folder.open()
+        var random = RandomChanges(seed: 62)
+        func group(_ number: UInt64) -> Change {
+            .group(
+                GroupRow(number: number, route: "{}", labels: [:], dueAt: random.moment(), wasFlushed: true))
+        }
+        let filed: [Change] = [.startOver] + [2, 4, 6, 8].map(group)
+        let recent: [Change] = [9, 4, 5, 1].map(group) + [.dropGroup(number: 6)]
+        try journal.commit(filed)
+        try journal.commit(recent)
+        let entry = LogEntry(
+            key: random.logKey(), timestamp: .epoch, firing: [1, 2], resolved: [], receiverValues: [],
+            expiresAt: .epoch)
+        let (before, end) = (journal.logFrames, [group(2), .logEntry(entry), .alive(.epoch)])
+        try journal.commit(end)
+        #expect(journal.logFrames == before + 1)
+        var numbers: [UInt64] = []
+        try journal.load { if case .group(let row) = $0 { numbers.append(row.number) } }
+        #expect(numbers == [1, 2, 4, 5, 8, 9])
+        #expect(try journal.load() == JournalContents(filed + recent + end))
+    }
+
     @Test func `the records of a journal that is never quiet stay bounded`() throws {
         var options = JournalOptions()
         (options.recentPages, options.foldBytes) = (2, 1000)

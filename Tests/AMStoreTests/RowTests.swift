@@ -140,7 +140,9 @@ import Testing
         sealed(RowSum(0)) { _ = RefreshRowCodec.entries($0, id: 0) }
         var (partition, pages) = (Partition(0), RecentPages.Reader(sequence: 0, aliveAt: nil))
         sealed(RowSum(0)) { _ = partition.take($0, key: 0) }
-        sealed(RowSum(0)) { _ = pages.take($0, key: 0) { _ in true } }
+        sealed(RowSum(0)) {
+            _ = pages.take($0, key: 0) { _, packed in RowChange.read(packed: packed) { _ in } }
+        }
         bytes.withUnsafeBytes { _ = AlertRecord.read($0) { partition.apply($0) } }
         _ = groups(in: bytes)
         bytes.withUnsafeBytes { _ = LogEntryRowCodec.key($0) }

@@ -54,7 +54,7 @@ enum Rows {
         case 6:
             var reader = RecentPages.Reader(sequence: 0, aliveAt: nil)
             _ = sealed(rest, RowSum(0)) { page in
-                reader.take(page, key: 0) { AlertRecord.read(packed: RowReader($0)) { _ in true } != nil }
+                reader.take(page, key: 0) { _, packed in RowChange.read(packed: packed) { _ in } }
             }
         default:
             let (old, new) = (Array(rest.prefix(rest.count / 2)), Array(rest.dropFirst(rest.count / 2)))
@@ -67,6 +67,7 @@ enum Rows {
 
     /// Reads a packed record, as a start does.
     private static func records(_ packed: [UInt8]) {
+        _ = packed.withUnsafeBytes { RowChange.read(packed: $0) { _ in } }
         var partition = Partition(0)
         _ = sealed(packed, RowSum(0)) { partition.take($0, key: 0) }
         _ = partition.forEach { _, row in

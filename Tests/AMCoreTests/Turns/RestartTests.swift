@@ -19,6 +19,24 @@ import Testing
         #expect(alertA.map(\.notification.reason) == [.firstNotification])
     }
 
+    @Test(arguments: [false, true])
+    func `an alert that damage has left in two slots is restored once, from the later one`(isLaterFirst: Bool)
+        throws
+    {
+        var scene = EngineScene(.simple())
+        scene.post(["alertname": "A"], until: 1, annotations: ["value": "1"])
+        scene.advance(to: 10)
+        let earlier = try #require(scene.disk.alerts[0])
+        scene.post(["alertname": "A"], until: 1000, annotations: ["value": "2"])
+        let later = try #require(scene.disk.alerts[0])
+        scene.disk.alerts = isLaterFirst ? [0: later, 5: earlier] : [0: earlier, 5: later]
+        scene.restart()
+        scene.advance(to: 30)
+        #expect(scene.disk.alerts.mapValues(\.body) == [0: later.body])
+        #expect(scene.disk.alerts[0]?.times == later.times)
+        #expect(scene.notifications.last?.notification.alerts.map(\.isResolved) == [false])
+    }
+
     @Test func `an alert that its sender resolved stays resolved after a restart`() {
         var scene = EngineScene(.simple())
         scene.post(["alertname": "A"], until: 1000)

@@ -2,9 +2,13 @@ import AMCore
 import AMText
 
 extension JournalScan {
-    /// The entries of the recent pages, by partition.
+    /// What the recent pages hold.
     struct RecentEntries {
+        /// The entries of alerts, by partition.
         var records: [UInt32: AlertRecord] = [:]
+        /// The newest rows by their keys. An empty one is removed.
+        var groups: [Int64: [UInt8]] = [:]
+        var logEntries: [[UInt8]: [UInt8]] = [:]
         /// Whether some could not be read.
         var hasGaps = false
     }
@@ -17,7 +21,15 @@ extension JournalScan {
         var reader = RecentPages.Reader(sequence: sequence, aliveAt: aliveAt)
         let lostBefore = lost
         try walk(RecentPages.Reader.query) { _, row in
-            reader.take(row.bytes(1), key: row.integer(0)) { packed in
+            reader.take(row.bytes(1), key: row.integer(0)) { kind, packed in
+                guard kind == .alerts else {
+                    return RowChange.read(packed: packed) { change in
+                        switch change.key {
+                        case .group(let number): recent.groups[number] = Array(change.row)
+                        case .logEntry(let name): recent.logEntries[Array(name)] = Array(change.row)
+                        }
+                    }
+                }
                 let tally = AlertRecord.read(packed: RowReader(packed)) { entry in
                     recent.records[Partition.number(of: entry.slot), default: AlertRecord()].add(entry)
                     return true
@@ -28,6 +40,61 @@ extension JournalScan {
         if !reader.isAtEnd { note("a recent page is missing") }
         (recent.hasGaps, aliveAt) = (lost > lostBefore, reader.aliveAt)
         return recent
+    }
+
+    /// Returns the log entries: those of their table, unless the recent pages have newer ones, and then these.
+    mutating func runLogEntries(_ recent: RecentEntries, _ each: (Change) -> Void) throws(SQLiteFailure) {
+        func take(_ scan: inout JournalScan, _ name: UnsafeRawBufferPointer, _ row: UnsafeRawBufferPointer)
+            -> Bool
+        {
+            guard let key = LogEntryRowCodec.key(name), let entry = LogEntryRowCodec.read(row, key: key)
+            else {
+                return false
+            }
+            scan.logEntries += 1
+            each(.logEntry(entry))
+            return true
+        }
+        try walk("SELECT id, name, row FROM log WHERE id >= ?1 ORDER BY id") { scan, row in
+            recent.logEntries[Array(row.bytes(1))] != nil || take(&scan, row.bytes(1), row.bytes(2))
+        }
+        let newer = recent.logEntries.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+        for (name, row) in newer where !row.isEmpty {
+            let isRead = name.withUnsafeBytes { name in row.withUnsafeBytes { take(&self, name, $0) } }
+            if !isRead { note("a recent log entry cannot be read") }
+        }
+    }
+
+    /// Returns the groups by number, from the recent pages or else from their table.
+    mutating func runGroups(_ recent: RecentEntries, _ each: (Change) -> Void) throws(SQLiteFailure) {
+        func take(_ scan: inout JournalScan, _ number: Int64, _ row: UnsafeRawBufferPointer) -> Bool {
+            guard let group = GroupRowCodec.read(row, number: UInt64(bitPattern: number)) else {
+                return false
+            }
+            scan.groups += 1
+            each(.group(group))
+            return true
+        }
+        var newer = recent.groups.filter { !$0.value.isEmpty }.sorted { $0.key < $1.key }[...]
+        func takeNewer(_ scan: inout JournalScan, through last: Int64) {
+            while let (number, row) = newer.first, number <= last {
+                newer.removeFirst()
+                if !row.withUnsafeBytes({ take(&scan, number, $0) }) {
+                    scan.note("group \(number) cannot be read")
+                }
+            }
+        }
+        try walk("SELECT number, row FROM grp WHERE number >= ?1 ORDER BY number") { scan, row in
+            let number = row.integer(0)
+            guard recent.groups[number] == nil else { return true }
+            // A number that damage has changed must not let the newer groups pass the others.
+            guard RowReader(sealed: row.bytes(1), RowSum(UInt64(bitPattern: number))).hasMore else {
+                return false
+            }
+            takeNewer(&scan, through: number)
+            return take(&scan, number, row.bytes(1))
+        }
+        takeNewer(&self, through: .max)
     }
 
     /// Returns the alerts by slot. Only one partition is in memory at a time.

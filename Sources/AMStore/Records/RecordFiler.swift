@@ -1,8 +1,8 @@
 import AMCore
 import CSQLite
 
-/// Sorts entries by partition and appends them to the table `record`, within one transaction. After a failure
-/// it ignores all entries, and `finish` throws.
+/// Sorts entries by partition and appends them to the table `record`, and changes the rows of groups and log
+/// entries, within one transaction. After a failure it ignores all else, and `finish` throws.
 struct RecordFiler {
     /// A record that was written.
     struct Filed {
@@ -54,8 +54,14 @@ struct RecordFiler {
         return record.isFull
     }
 
-    /// Adds the entries of a packed record. Returns: false if it is damaged.
-    mutating func add(packed: UnsafeRawBufferPointer) -> Bool {
+    mutating func add(_ change: RowChange) {
+        guard failure == nil else { return }
+        do throws(SQLiteFailure) { try change.apply(statements) } catch { failure = error }
+    }
+
+    /// Adds all of a packed record. Returns: false if it is damaged.
+    mutating func add(_ kind: RecentPages.Kind, packed: UnsafeRawBufferPointer) -> Bool {
+        if kind == .rows { return RowChange.read(packed: packed) { add($0) } }
         let tally = AlertRecord.read(packed: RowReader(packed)) { entry in
             add(entry)
             return true

@@ -2,22 +2,18 @@ import AMCore
 import CSQLite
 
 /// Changes of alerts go into the recent pages, from there to the records of their partitions, and are at last
-/// folded into whole alerts.
+/// folded into whole alerts. Those of groups and log entries go from the recent pages to their tables.
 extension SQLiteJournal {
     /// Limit: the size of the recent records before packing, which a start holds in memory. Unit: bytes.
     private static let mostUnpackedBytes = 2 << 20
     /// Limit: the drops that wait in the recent pages.
     private static let mostDrops = Partition.slots / 2
 
-    /// Adds an entry to the commit. Call `closeFullRecord` after it.
-    func hold(_ entry: AlertEntry) {
-        if pending.filer == nil { pending.open.add(entry) } else { pending.filer?.add(entry) }
-    }
-
+    /// Call after each change that was added to `pending`.
     func closeFullRecord() throws(SQLiteFailure) {
         if let failure = pending.filer?.failure { throw failure }
-        guard pending.open.isFull else { return }
-        pending.closeRecord()
+        guard pending.hasFullRecord else { return }
+        pending.close()
         if !fitsRecentPages { try passRecentPages() }
     }
 
@@ -31,7 +27,7 @@ extension SQLiteJournal {
 
     /// Writes what the commit held back. Must be the last step of a transaction.
     func flush() throws(SQLiteFailure) {
-        pending.closeRecord()
+        pending.close()
         if !pending.records.isEmpty, !fitsRecentPages { try passRecentPages() }
         if let filed = try pending.filer?.finish() {
             for record in filed { ledger.note(record) }
@@ -52,21 +48,24 @@ extension SQLiteJournal {
         state.isNodeStale = false
     }
 
-    /// Empties the recent pages into the partitions, where the entries of this commit follow them.
+    /// Empties the recent pages into the other tables, where the changes of this commit follow them.
     private func passRecentPages() throws(SQLiteFailure) {
         var filer = RecordFiler(statements)
         if !state.recent.isEmpty {
-            let found = try readRecentPages(sequence: state.recent.sequence) { filer.add(packed: $0) }
+            let found = try readRecentPages(sequence: state.recent.sequence) { filer.add($0, packed: $1) }
+            // After a failed write, SQLite may have ended the transaction.
+            if let failure = filer.failure { throw failure }
             guard found.pages.sequence == state.recent.sequence else {
                 throw SQLiteFailure(code: SQLITE_CORRUPT, text: "the last recent page cannot be read")
             }
             try state.recent.startAgain(statements.putRecent)
             state.isNodeStale = true
         }
-        for record in pending.records {
-            let isRead = record.withUnsafeBytes { filer.add(packed: $0) }
+        for (kind, record) in pending.records {
+            let isRead = record.withUnsafeBytes { filer.add(kind, packed: $0) }
             precondition(isRead, "a record is read as it was written")
         }
+        if let failure = filer.failure { throw failure }
         pending.clear()
         pending.filer = filer
     }
@@ -74,7 +73,7 @@ extension SQLiteJournal {
     /// Calls `each` with the packed records of the recent pages.
     /// Throws: also if one is damaged.
     func readRecentPages(
-        sequence: Int64, _ each: (UnsafeRawBufferPointer) -> Bool
+        sequence: Int64, _ each: (RecentPages.Kind, UnsafeRawBufferPointer) -> Bool
     ) throws(SQLiteFailure) -> RecentPages.Reader {
         var reader = RecentPages.Reader(sequence: sequence, aliveAt: state.aliveAt)
         let rows = try database.prepare(RecentPages.Reader.query)

@@ -3,11 +3,19 @@ import AMText
 /// The table `recent`: the records of the latest commits, in rows that each fill a page of the file and are
 /// overwritten in place. So a small commit changes one page, where a new row would change up to five.
 ///
-/// When the pages are full, their entries go to the table `record`, and the next round begins at page 0.
+/// When the pages are full, their changes go to the other tables, and the next round begins at page 0.
 ///
 /// Shape of a page: its sequence number, when the node last ran, a text of fragments, padding, checksum. A
-/// fragment is a byte that says whether a record begins and ends in it, and a text.
+/// fragment is a byte that says whether a record begins and ends in it and of which kind it is, and a text.
 struct RecentPages {
+    /// What a record holds.
+    enum Kind: UInt8 {
+        /// Entries of `AlertRecord`.
+        case alerts = 0
+        /// `RowChange`s.
+        case rows = 4
+    }
+
     /// Unit: bytes. SQLite keeps a row of up to 4,061 in one page.
     private static let size = 4050
     private static let capacity = 4000
@@ -30,15 +38,15 @@ struct RecentPages {
     var isEmpty: Bool { index == 0 && fragments.count == 0 }
 
     /// The most pages that a record adds.
-    static func pages(for record: [UInt8]) -> Int { record.count / (capacity - fragmentHeader) + 1 }
+    static func pages(forBytes count: Int) -> Int { count / (capacity - fragmentHeader) + 1 }
 
     /// Writes the records of a commit. One that does not fit into the current page begins on the next.
     mutating func append(
-        _ records: [[UInt8]], aliveAt: Timestamp?, _ put: Statement
+        _ records: [(kind: Kind, packed: [UInt8])], aliveAt: Timestamp?, _ put: Statement
     ) throws(SQLiteFailure) {
         sequence += 1
         var isChanged = false
-        for record in records {
+        for (kind, record) in records {
             var rest = record[...]
             while !rest.isEmpty {
                 if fragments.count > 0, fragments.count + Self.fragmentHeader + rest.count > Self.capacity {
@@ -48,7 +56,8 @@ struct RecentPages {
                 }
                 let piece = rest.prefix(Self.capacity - Self.fragmentHeader)
                 rest = rest.dropFirst(piece.count)
-                fragments.byte((piece.startIndex == 0 ? Self.begins : 0) | (rest.isEmpty ? Self.ends : 0))
+                let marks = (piece.startIndex == 0 ? Self.begins : 0) | (rest.isEmpty ? Self.ends : 0)
+                fragments.byte(marks | kind.rawValue)
                 piece.withUnsafeBytes { fragments.piece($0) }
                 isChanged = true
             }
@@ -101,7 +110,7 @@ struct RecentPages {
         /// Calls `each` with the packed records that end in a page; it returns whether they can be read.
         /// Returns: false if anything is damaged or missing.
         mutating func take(
-            _ bytes: UnsafeRawBufferPointer, key: Int64, _ each: (UnsafeRawBufferPointer) -> Bool
+            _ bytes: UnsafeRawBufferPointer, key: Int64, _ each: (Kind, UnsafeRawBufferPointer) -> Bool
         ) -> Bool {
             var page = RowReader(sealed: bytes, RowSum(UInt64(bitPattern: key)))
             let sequence = page.signed()
@@ -130,7 +139,8 @@ struct RecentPages {
                 record.withUnsafeBytes { packed in
                     var row = RowReader(packed)
                     pages.unpackedBytes += Int(UInt32(clamping: row.number()))
-                    if !each(packed) { isSound = false }
+                    let kind = Kind(rawValue: marks & ~(begins | ends))
+                    if kind.map({ each($0, packed) }) != true { isSound = false }
                 }
             }
             return isSound && fragments.isWhole

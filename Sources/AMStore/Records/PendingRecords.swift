@@ -1,0 +1,54 @@
+/// The changes of alerts, groups and log entries in the commit that is being written.
+struct PendingRecords {
+    private var alerts = AlertRecord()
+    private var rows = RowWriter()
+    /// The records that are complete.
+    private(set) var records: [(kind: RecentPages.Kind, packed: [UInt8])] = []
+    /// The most recent pages that they take.
+    private(set) var pages = 0
+    private(set) var unpackedBytes = 0
+    private(set) var drops = 0
+    /// Not nil: the commit passes the recent pages by, and its changes go here.
+    var filer: RecordFiler?
+    private var packer = RecordPacker()
+
+    /// The size at which a record of rows ends. Unit: bytes.
+    private static let rowBytes = 16 << 10
+    /// Limit: the room that a large change leaves behind for the next. Unit: bytes.
+    private static let keptBytes = 256 << 10
+
+    var hasFullRecord: Bool { alerts.isFull || rows.count >= Self.rowBytes }
+
+    mutating func add(_ entry: AlertEntry) {
+        if filer == nil { alerts.add(entry) } else { filer?.add(entry) }
+    }
+
+    mutating func add(_ change: RowChange) {
+        if filer == nil { change.write(to: &rows) } else { filer?.add(change) }
+    }
+
+    mutating func clear() {
+        alerts.clear()
+        rows.clear()
+        records.removeAll(keepingCapacity: true)
+        (pages, unpackedBytes, drops, filer) = (0, 0, 0, nil)
+    }
+
+    /// Packs the open records.
+    mutating func close() {
+        pack(alerts.row, .alerts)
+        pack(rows, .rows)
+        drops += alerts.tally.drops
+        if alerts.row.count > Self.keptBytes { alerts = AlertRecord() } else { alerts.clear() }
+        if rows.count > Self.keptBytes { rows = RowWriter() } else { rows.clear() }
+    }
+
+    private mutating func pack(_ record: RowWriter, _ kind: RecentPages.Kind) {
+        guard record.count > 0 else { return }
+        var packed = RowWriter(capacity: record.count / 4)
+        record.read { packer.pack($0, to: &packed) }
+        records.append((kind, packed.bytes))
+        pages += RecentPages.pages(forBytes: packed.count)
+        unpackedBytes += record.count
+    }
+}
