@@ -75,7 +75,7 @@ package struct HeartbeatWatch: Sendable {
         let start = agreeOnStart(node, tables, at: now.wall, limits)
         noteStandstill(node, at: now.wall, limits)
         if alertTimes(tables) != nil { notifiedAt = nil }
-        guard !isMissing(at: now.wall) else {
+        guard isMissing(at: now.wall) else {
             reviewAt = now.steady + min(deadline - now.wall, limits.longestReviewPause)
             if let notifiedAt, let lastSeen, lastSeen > notifiedAt {
                 // Without its end, the next alert would pass for a repetition.
