@@ -133,6 +133,8 @@ check_engine() {
     simulate "$first" storm 3
     say "simulation: $worlds seeds of heartbeats from $first"
     simulate "$first" heartbeats "$worlds"
+    say "simulation: the first $worlds seeds of overrides"
+    simulate 1 overrides "$worlds"
 
     # One on each line: SEED HOURS cause. The tests have run those of the other kind.
     say "simulation: seeds of on-call and teams that failed once"

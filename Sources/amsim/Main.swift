@@ -6,8 +6,9 @@ import Glibc
 /// Runs simulations and prints their errors, or measures the engine.
 enum Program {
     private static let usage = """
-        usage: amsim SEED HOURS|on-call|teams|paging|storm|heartbeats [COUNT [trace]] [nodes=N] [with=TROUBLE,...]
+        usage: amsim SEED HOURS|WORLD [COUNT [trace]] [nodes=N] [with=TROUBLE,...]
                amsim bench
+        worlds: on-call, teams, paging, overrides, storm, heartbeats
         troubles of teams: \(Trouble.allCases.map(\.rawValue).joined(separator: ", "))
         """
 

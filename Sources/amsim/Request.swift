@@ -9,6 +9,7 @@ struct Request {
         case storm
         case paging
         case heartbeats
+        case overrides
     }
 
     let seed: UInt64
@@ -23,7 +24,7 @@ struct Request {
     init?(_ arguments: ArraySlice<String>) {
         let named: [String: Kind] = [
             "on-call": .onCall, "teams": .teams, "storm": .storm, "paging": .paging,
-            "heartbeats": .heartbeats,
+            "heartbeats": .heartbeats, "overrides": .overrides,
         ]
         guard let seed = arguments.first.flatMap({ UInt64($0) }), let word = arguments.dropFirst().first,
             let kind = named[word] ?? Double(word).map(Kind.hours)
@@ -66,6 +67,10 @@ struct Request {
             return (run.run(), run.world.trace)
         case .heartbeats:
             var run = HeartbeatRun(seed: seed, nodes: nodes)
+            run.world.isTraced = isTraced
+            return (run.run(), run.world.trace)
+        case .overrides:
+            var run = OverrideRun(seed: seed, nodes: nodes)
             run.world.isTraced = isTraced
             return (run.run(), run.world.trace)
         case .teams:

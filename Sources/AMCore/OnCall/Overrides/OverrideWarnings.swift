@@ -69,24 +69,25 @@ extension Settings {
 
     /// Describes the first time at which a step reaches the stand-in of an override once more.
     private func spentStep(of route: Route, by posted: Override, in range: Range<Timestamp>) -> String? {
-        for part in Rotation.divide(range, by: route.addressees.compactMap(rotation)) {
-            let moment = part.lowerBound
+        let ordered = route.escalation.sorted { $0.after < $1.after }
+        for moment in Rotation.divide(range, by: route.addressees.compactMap(rotation)).map(\.lowerBound) {
             for condition in EscalationStep.Condition.allCases {
-                let steps = route.escalation.filter { $0.condition == condition }.sorted {
-                    $0.after < $1.after
+                // As if all of them were due at this moment.
+                let steps = ordered.filter { $0.condition == condition }.map {
+                    let step = EscalationStep(receiver: $0.receiver, after: .zero, condition: condition)
+                    return Escalation.RunningStep(step: step, since: moment, reason: .notAcknowledged)
                 }
-                .map { EscalationStep(receiver: $0.receiver, after: .zero, condition: condition) }
-                .map { Escalation.RunningStep(step: $0, since: moment, reason: .notAcknowledged) }
                 for (i, running) in steps.enumerated() {
-                    let name = running.step.receiver
-                    guard asRotation(name).member(at: moment).sameBytes(as: posted.standIn),
+                    guard asRotation(running.step.receiver).member(at: moment).sameBytes(as: posted.standIn),
                         isSpentByOverride(running, after: steps[..<i], of: route)
                     else { continue }
-                    let result =
-                        i + 1 < steps.count ? "The next step is then due at its time." : "No step follows it."
-                    return
-                        "From \(moment.rfc3339(fractionDigits: 0)), the step to \(Quote.quote(name)) reaches nobody new, "
-                        + "because \(Quote.quote(posted.standIn)) is notified before it. \(result)"
+                    let (start, name) = (
+                        moment.rfc3339(fractionDigits: 0), Quote.quote(running.step.receiver)
+                    )
+                    return "From \(start), the step to \(name) reaches nobody new, because "
+                        + "\(Quote.quote(posted.standIn)) is notified before it. "
+                        + (i + 1 < steps.count
+                            ? "The next step is then due at its time." : "No step follows it.")
                 }
             }
         }

@@ -1,0 +1,130 @@
+internal import AMCore
+internal import AMText
+
+/// Compares what the receivers of an `OverrideRun` got with who really had the turns. Unit of all times:
+/// seconds.
+struct OverrideChecks {
+    /// The time in which a change reaches all nodes that run.
+    static let lag = 2.0
+
+    private(set) var faults: [String] = []
+    private let plan: OverridePlan
+    private let truth: TurnTruth
+    private let raceWindow: Double
+
+    init(_ plan: OverridePlan, _ truth: TurnTruth, raceWindow: Double) {
+        (self.plan, self.truth, self.raceWindow) = (plan, truth, raceWindow)
+    }
+
+    /// A node computes the same turns, also those of the past, whatever it has missed.
+    mutating func check(_ rotations: [Rotation], of machine: Int) {
+        for rotation in rotations {
+            let wrong = stride(from: 0.5, to: OverridePlan.phases.end, by: 5).first {
+                rotation.member(at: World.moment($0)) != truth.member(of: rotation.name, at: $0)
+            }
+            if let wrong { faults.append("node \(machine) has another turn of \(rotation.name) at \(wrong)") }
+        }
+    }
+
+    mutating func check(_ alert: Workload.AlertTimeline, _ all: [ReceivedNotification]) {
+        let (span, name) = (alert.firing[0], alert.labels["alertname"] ?? "")
+        let messages = all.filter { $0.notification.groupLabels["alertname"] == name }
+        let pages = messages.filter { $0.notification.alerts.contains(where: \.isFree) }
+        guard let first = pages.first else { return faults.append("nobody was paged: \(name)") }
+        let found =
+            strayPages(pages) + missedHandovers(pages, in: first.second...span.upperBound)
+            + wrongSteps(pages, in: first.second...span.upperBound) + missedEnds(messages)
+        faults += found.map { "\($0): \(name)" }
+    }
+
+    /// The time for "at once": the turns of all members, and after a start the time to settle and for the
+    /// senders to post again.
+    private func slack(at second: Double) -> Double {
+        let usual = Double(plan.cluster.nodes - 1) * plan.cluster.peerTimeout + Self.lag + 1
+        let recovery =
+            plan.cluster.nodes == 1 ? 20 : 20 + 2 * OverridePlan.resend + plan.route.groupWait.inSeconds
+        return isNearRestart((second - recovery)...(second + usual)) ? 2 * usual + recovery : usual
+    }
+
+    private func isNearRestart(_ span: ClosedRange<Double>) -> Bool {
+        plan.downtimes.contains(where: span.overlaps)
+    }
+
+    /// Only who has a turn is paged, and once for each time that a turn comes to them.
+    private func strayPages(_ pages: [ReceivedNotification]) -> [String] {
+        pages.indices.compactMap { i in
+            let (sent, at) = (pages[i].notification, pages[i].second)
+            let flushedAt = (sent.flushedAt - World.start).inSeconds
+            let receivers = [OverridePlan.onCall, OverridePlan.backup]
+            let hasTurn = receivers.contains {
+                truth.members(of: $0, in: (flushedAt - Self.lag)...flushedAt).contains(sent.receiver)
+            }
+            guard hasTurn || sent.receiver == OverridePlan.everyone else {
+                return "\(sent.receiver) was paged without a turn at \(at)"
+            }
+            guard let before = pages[..<i].last(where: { $0.notification.receiver == sent.receiver }),
+                at - before.second > raceWindow || before.machine == pages[i].machine,
+                !isNearRestart((before.second - raceWindow)...(before.second + raceWindow))
+            else { return nil }
+            let since = (before.second - raceWindow)...at
+            let hasNewTurn = receivers.contains {
+                truth.members(of: $0, in: since).dropFirst().contains(sent.receiver)
+            }
+            return hasNewTurn ? nil : "\(sent.receiver) was paged twice at \(at)"
+        }
+    }
+
+    /// Whoever takes over at the start or the end of an override is paged at once.
+    private func missedHandovers(_ pages: [ReceivedNotification], in firing: ClosedRange<Double>) -> [String]
+    {
+        let backupIsDue = firing.lowerBound + plan.route.escalation[0].after.inSeconds + 1
+        return truth.edges.flatMap { edge in
+            [(OverridePlan.onCall, firing.lowerBound), (OverridePlan.backup, backupIsDue)].compactMap {
+                receiver, from -> String? in
+                let span = (edge - 1e-3)...(edge + slack(at: edge))
+                let members = truth.members(of: receiver, in: span)
+                guard from < edge, span.upperBound < firing.upperBound, members.count == 2,
+                    members[1] == truth.member(of: receiver, at: edge + 1e-6),
+                    // A receiver that is named twice is notified once.
+                    receiver == OverridePlan.onCall
+                        || !truth.members(of: OverridePlan.onCall, in: span).contains(members[1])
+                else { return nil }
+                let isPaged = pages.contains {
+                    span.contains($0.second) && $0.notification.receiver == members[1]
+                }
+                return isPaged ? nil : "\(members[1]) was not paged at the handover of \(edge)"
+            }
+        }
+    }
+
+    /// The last step keeps its time through all handovers, unless an override has spent the backup.
+    private func wrongSteps(_ pages: [ReceivedNotification], in firing: ClosedRange<Double>) -> [String] {
+        let delays = plan.route.escalation.map(\.after.inSeconds)
+        // The count begins with the attempt, a moment before its message arrives.
+        let earliest =
+            firing.lowerBound
+            - (isNearRestart((firing.lowerBound - 60)...firing.lowerBound) ? 60 : raceWindow)
+        let dueTimes = (stride(from: earliest, to: firing.lowerBound, by: 0.1) + [firing.lowerBound]).map {
+            since in
+            let span = since...(since + delays[0])
+            return since
+                + delays[truth.isBackupSpent(in: span) && !TurnTruth().isBackupSpent(in: span) ? 0 : 1]
+        }
+        guard let soonest = dueTimes.min(), let due = dueTimes.max() else { return [] }
+        let sentAt = pages.first { $0.notification.receiver == OverridePlan.everyone }?.second
+        if let sentAt, sentAt < soonest { return ["the last step came too early at \(sentAt)"] }
+        let latest = due + slack(at: due)
+        return latest < min(sentAt ?? .infinity, firing.upperBound)
+            ? ["the last step had not come at \(latest)"] : []
+    }
+
+    /// Whoever was paged gets the end, unless a crash has lost the log entry.
+    private func missedEnds(_ messages: [ReceivedNotification]) -> [String] {
+        var seen = Set<String>()
+        return messages.reversed().filter { last in
+            seen.insert(last.notification.receiver).inserted
+                && last.notification.alerts.contains(where: \.isFree)
+                && !isNearRestart((last.second - raceWindow)...(last.second + raceWindow))
+        }.map { "\($0.notification.receiver) never got the end after \($0.second)" }
+    }
+}

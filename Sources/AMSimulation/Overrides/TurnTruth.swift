@@ -1,0 +1,58 @@
+internal import AMCore
+internal import AMText
+
+/// Who really has a turn, from the plan and from what people have asked for, without the engine's rules.
+/// Unit of all times: seconds of the run.
+struct TurnTruth {
+    struct Entry {
+        var id: String
+        var standIn: String
+        var receiver: String?
+        var replaced: String?
+        var span: Range<Double>
+
+        var draft: SilenceDraft {
+            let matchers = [("amserver_on_call", receiver), ("amserver_member", replaced)].compactMap {
+                name, value in
+                value.map { SilenceDraft.DraftMatcher(name: name, value: $0, op: .equal) }
+            }
+            return SilenceDraft(
+                id: id, matchers: matchers, startsAt: World.moment(span.lowerBound),
+                endsAt: World.moment(span.upperBound),
+                createdBy: standIn, annotations: ["amserver_override": standIn])
+        }
+    }
+
+    var overrides: [Entry] = []
+
+    mutating func end(_ index: Int, at second: Double) {
+        overrides[index].span = min(overrides[index].span.lowerBound, second)..<second
+    }
+
+    func member(of receiver: String, at second: Double) -> String {
+        let turn = Int(second / OverridePlan.turn) + (receiver == OverridePlan.backup ? 1 : 0)
+        let named = OverridePlan.members[turn % OverridePlan.members.count]
+        let matching = overrides.filter {
+            $0.span.contains(second) && $0.receiver ?? receiver == receiver && $0.replaced ?? named == named
+        }
+        return matching.max { $0.span.lowerBound < $1.span.lowerBound }?.standIn ?? named
+    }
+
+    /// When overrides begin or end.
+    var edges: [Double] { overrides.flatMap { [$0.span.lowerBound, $0.span.upperBound] } }
+
+    /// Who has the turn at the start of a span, and after each handover in it.
+    func members(of receiver: String, in span: ClosedRange<Double>) -> [String] {
+        let changes = edges + stride(from: 0, to: OverridePlan.phases.end, by: OverridePlan.turn)
+        let all = ([span.lowerBound] + changes.filter(span.contains).sorted()).map {
+            member(of: receiver, at: $0 + 1e-6)
+        }
+        return all.indices.filter { $0 == 0 || all[$0] != all[$0 - 1] }.map { all[$0] }
+    }
+
+    /// Whether the backup of a step that is due at the end of a span has been on call in it.
+    func isBackupSpent(in span: ClosedRange<Double>) -> Bool {
+        members(of: OverridePlan.onCall, in: span).contains(
+            member(of: OverridePlan.backup, at: span.upperBound))
+    }
+}
