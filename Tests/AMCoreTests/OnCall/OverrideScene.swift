@@ -1,0 +1,56 @@
+import AMCore
+import AMText
+
+extension Settings {
+    /// The route pages `rota`. Whoever is not on call there is in `second`. Only another route reaches `team`,
+    /// and none reaches `backup`, unless a step does.
+    static func rotating(steps: [EscalationStep] = []) -> Settings {
+        var settings = onCall(steps: steps, route: { $0.receiver = "rota" })
+        var (other, shift) = (Route(receiver: "team"), settings.rotations[0].shifts[0])
+        other.matchers = [try? Matcher(name: "team", op: .equal, value: "other")].compactMap(\.self)
+        settings.route.children = [other]
+        shift.members.reverse()
+        settings.rotations.append(Rotation(name: "second", shifts: [shift]))
+        settings.receivers.append(Receiver(name: "second"))
+        return settings
+    }
+}
+
+extension SilenceDraft {
+    /// Unit: seconds of the scene.
+    static func override(
+        by standIn: String, of receiver: String? = "rota", for member: String? = nil,
+        _ span: ClosedRange<Int64>,
+        id: String = ""
+    ) -> SilenceDraft {
+        var draft = SilenceDraft("", span, ["amserver_override": standIn], id: id)
+        draft.matchers = [("amserver_on_call", receiver), ("amserver_member", member)].compactMap {
+            name, value in
+            value.map { DraftMatcher(name: name, value: $0, op: .equal) }
+        }
+        return draft
+    }
+}
+
+extension EngineScene {
+    /// Who is on call for a receiver at these seconds of the scene.
+    func members(of receiver: String = "rota", at seconds: Double...) -> [String?] {
+        seconds.map { value.view().settings.rotation(named: receiver)?.member(at: wall($0)) }
+    }
+
+    /// Takes a silence as an Alertmanager of the cluster has stored it, without any check.
+    mutating func merge(_ draft: SilenceDraft, at second: Double) {
+        advance(to: second)
+        let silence = Silence(
+            id: draft.id,
+            matcherSets: [draft.matchers.map { SilenceMatcher(name: $0.name, op: $0.op, value: $0.value) }],
+            startsAt: draft.startsAt, endsAt: draft.endsAt, updatedAt: now.wall,
+            annotations: draft.annotations,
+            expiresAt: draft.endsAt + .hours(1))
+        turn([
+            .mesh(
+                PeerState(decoding: ClusterSnapshot(silences: [silence], entries: []).encoded()),
+                isJoin: false)
+        ])
+    }
+}
