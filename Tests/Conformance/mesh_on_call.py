@@ -40,6 +40,7 @@ def on_call(run: "Run") -> None:
         ours = next(node for node in cluster.nodes if node.kind == AMSERVER)
         check_incident(run, cluster, ours, cluster.nodes[-1])
         check_series(run, cluster, ours, cluster.nodes[-1])
+        check_override(run, cluster, ours, cluster.nodes[-1])
 
 
 def check_incident(run: "Run", cluster: Cluster, ours: Node, other: Node) -> None:
@@ -80,3 +81,20 @@ def check_series(run: "Run", cluster: Cluster, ours: Node, other: Node) -> None:
     other.expire(pending(other)[0])
     run.check(until(lambda: same_silences(cluster, count + 2) and not pending(ours), SPREAD),
               "expired on %s (%s), the series ends" % (other.name, other.kind))
+
+
+def check_override(run: "Run", cluster: Cluster, ours: Node, other: Node) -> None:
+    def on_call() -> set[tuple[str, str | None]]:
+        answers = [node.request("GET", "/api/amserver/v1/oncall")[2] for node in cluster.nodes if node.kind == AMSERVER]
+        shifts = [json.loads(answer)[0]["shifts"][0] for answer in answers]
+        return {(shift["member"], shift["endsAt"]) for shift in shifts}
+
+    identity = ours.add_silence(equal("amserver_on_call", "on-call"), annotations={"amserver_override": "backup"})
+    run.check(until(lambda: same_silences(cluster), SPREAD), "all nodes list the same override")
+    edit = {key: value for key, value in other.silences()[identity].items() if key != "annotations"}
+    edit["endsAt"] = "2099-01-01T00:00:00.000Z"
+    other.json("POST", "/api/v2/silences", json.dumps(edit))
+    run.check(until(lambda: on_call() == {("backup", None)} and same_silences(cluster), SPREAD),
+              "extended without its annotation on %s (%s), the override holds" % (other.name, other.kind), str(on_call()))
+    other.expire(identity)
+    run.check(until(lambda: on_call() == {("member", None)}, SPREAD), "expired there, the turn is handed back")
