@@ -223,6 +223,15 @@ groups:
           description: >-
             The status page of {{ $labels.instance }} describes it.
 
+      - alert: AMServerButtonsBroken
+        expr: amserver_ack_channel_up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Buttons do not acknowledge
+          description: >-
+            Presses in {{ $labels.integration }} do not reach {{ $labels.instance }}. Its status page says why.
+
       - alert: AMServerInvalidAlerts
         expr: rate(alertmanager_alerts_invalid_total[5m]) > 0
         for: 15m

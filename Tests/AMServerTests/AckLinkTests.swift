@@ -45,6 +45,21 @@ import Testing
         #expect(throws: StartFailure.self) { try ExternalURL.baseOfLinks(given, external: "http://am") }
     }
 
+    @Test func `a button is refused without keys, at a reload too`() async throws {
+        let file = """
+            route: {receiver: r}
+            receivers:
+            - name: r
+              telegram_configs: [{api_url: 'http://127.0.0.1:1', bot_token: t, chat_id: 1, ack_button: true}]
+            """
+        #expect(throws: StartFailure.self) { try TestNode(file) }
+        let node = try TestNode("{route: {receiver: r}, receivers: [{name: r}]}")
+        defer { node.server.stop() }
+        node.folder.write("alertmanager.yml", file)
+        let answer = try await node.send("POST", "/-/reload")
+        #expect(answer.text.contains("r/telegram[0]: ack_button needs --web.ack-key-file"))
+    }
+
     @Test func `export-state counts the acknowledgements that would become silences`() async throws {
         let receiver = try TestReceiver()
         let node = try Self.node(receiver)

@@ -20,6 +20,11 @@ struct FuzzTarget: Sendable {
         FuzzTarget(
             name: "answer", summary: "HTTP responses of receivers and token endpoints",
             body: Replies.http),
+        FuzzTarget(
+            name: "websocket", summary: "answers of proxies and to an upgrade", body: Buttons.handshake),
+        FuzzTarget(
+            name: "slack", summary: "messages on Slack's socket, and its answers", body: Buttons.slack),
+        FuzzTarget(name: "telegram", summary: "Telegram's updates", body: Buttons.telegram),
         FuzzTarget(name: "smtp", summary: "replies of mail servers", body: Replies.mail),
         FuzzTarget(
             name: "target", summary: "URLs of receivers, redirects and NO_PROXY",

@@ -95,6 +95,7 @@ FAULTS = [
     (KAFKA_ERRORS, "0+1x30", 1, "AMServerEventOutputFailing"),
     ("amserver_mailbox_depth", "2000x30", 1, "AMServerOverloaded"),
     ("amserver_cluster_warnings", "1x30", 1, "AMServerClusterWarnings"),
+    ("amserver_ack_channel_up", "0x30", 1, "AMServerButtonsBroken"),
     ("amserver_log_lines_dropped_total", "0+1x30", 1, "AMServerLogLinesDropped"),
 ]
 
