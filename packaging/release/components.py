@@ -82,7 +82,9 @@ def swift_packages() -> Iterator[Component]:
         checkout = BUILD / "checkouts" / name
         if any(f"/{module.name}.build/" in objects for module in (checkout / "Sources").iterdir()):
             location = pin["location"].removeprefix("https://").removesuffix(".git")
-            texts = (*checkout.glob("LICENSE.txt"), *checkout.glob("NOTICE.txt"))
+            # NIOWebSocket brings FreeBSD's SHA-1, whose terms stand only in its own files.
+            patterns = ("LICENSE.txt", "NOTICE.txt", "Sources/CNIOSHA1/include/CNIOSHA1.h")
+            texts = tuple(path for pattern in patterns for path in checkout.glob(pattern))
             yield Component(name, version, f"pkg:swift/{location}@{version}", licence_of(name), texts)
 
 
