@@ -54,7 +54,8 @@ struct OverrideChecks {
     private func strayPages(_ pages: [ReceivedNotification]) -> [String] {
         pages.indices.compactMap { i in
             let (sent, at) = (pages[i].notification, pages[i].second)
-            let flushedAt = (sent.flushedAt - World.start).inSeconds
+            // A flush may begin at the very handover, whose time the engine has in whole nanoseconds.
+            let flushedAt = (sent.flushedAt - World.start).inSeconds + 1e-6
             let receivers = [OverridePlan.onCall, OverridePlan.backup]
             let hasTurn = receivers.contains {
                 truth.members(of: $0, in: (flushedAt - Self.lag)...flushedAt).contains(sent.receiver)
