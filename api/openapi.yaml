@@ -796,6 +796,33 @@ paths:
         "503": {description: The server cannot do this now., content: {text/html: {}, text/plain: {}}}
         default: {$ref: "#/components/responses/NotServed"}
 
+  /ack/{token}/call:
+    parameters:
+      - name: token
+        in: path
+        required: true
+        description: That of the call's link. The path exists only with `--web.ack-key-file`.
+        schema: {type: string}
+    post:
+      operationId: pressKeyInCall
+      summary: Take the key that was pressed in a call of Twilio
+      tags: [On-call]
+      x-right: silence
+      security: []
+      requestBody:
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              properties:
+                Digits: {type: string, description: "`1` acknowledges; after anything else the call asks again."}
+      responses:
+        "200":
+          description: TwiML that says the result, also if nothing was acknowledged.
+          content: {application/xml: {}}
+        "403": {description: The signature is wrong., content: {application/xml: {}}}
+        default: {$ref: "#/components/responses/NotServed"}
+
   /-/healthy:
     get:
       operationId: getHealth
