@@ -20,7 +20,7 @@ struct EndpointTableTests {
 
     private static func request(to endpoint: Endpoint, prefix: String = "") -> HTTPRequest {
         let parameter = endpoint.hasParameter ? "0fe17737-81ec-487d-92c0-77a077b71815" : ""
-        return HTTPRequest(endpoint.method, prefix + endpoint.stem + parameter)
+        return HTTPRequest(endpoint.method, prefix + endpoint.stem + parameter + endpoint.tail)
     }
 
     @Test func `the OpenAPI file has the rows of the table, with their access and features`() throws {
@@ -39,9 +39,11 @@ struct EndpointTableTests {
         }
         let declared = Set(
             Endpoint.all.map { endpoint in
-                let name = endpoint.path.dropFirst(endpoint.stem.count).filter(\.isLetter)
+                let name = endpoint.path.dropFirst(endpoint.stem.count).prefix { $0 != "/" }.filter(
+                    \.isLetter)
                 return [
-                    endpoint.method, endpoint.stem + (endpoint.hasParameter ? "{\(name)}" : ""),
+                    endpoint.method,
+                    endpoint.stem + (endpoint.hasParameter ? "{\(name)}" : "") + endpoint.tail,
                     endpoint.access.right.rawValue, endpoint.access.isSigned ? "signed" : "user",
                     endpoint.feature?.name ?? "",
                 ]

@@ -290,6 +290,8 @@ def acknowledge(node: Client, link: str) -> None:
     node.send("HEAD", link)
     node.send("POST", link, 400, "duration=25h", **form)
     node.send("POST", link, 200, "createdBy=on-call&duration=4h", **form)
+    node.send("POST", link[:-1] + "/call", 403, "Digits=1", **form)
+    node.send("POST", link + "/call", 200, "Digits=2", **form)
     node.post(V2 + "silences", silence("Slow", annotations={"amserver_ack": "true"}))
     for target in (V2 + "alerts", V2 + "silences", OWN + "explain", OWN + "groups"):
         node.get(target)

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Compares AMServer with Alertmanager, then runs the tests that only AMServer can pass.
-#   run.sh [api] [notify] [amtool] [import] [kill9] [disk] [openapi] [tracing] [signatures] [buttons] [calendar] [mesh]     default: all except import
+#   run.sh [api] [notify] [amtool] [import] [kill9] [disk] [openapi] [tracing] [signatures] [calls] [buttons] [calendar] [mesh]     default: all except import
 # AMSERVER, AMTOOL, ORIGINAL and ORIGINAL_AMTOOL are paths of alertmanager programs; the last two are for Alertmanager. Exit code 1:
 # a test failed, or there is a difference that differences.tsv does not list.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/setup.sh"
 here=$root/Tests/Conformance
-[ $# -gt 0 ] || set -- api notify amtool kill9 disk openapi tracing signatures buttons calendar mesh
+[ $# -gt 0 ] || set -- api notify amtool kill9 disk openapi tracing signatures calls buttons calendar mesh
 
 need_programs
 amserver=${AMSERVER:-}
@@ -65,6 +65,10 @@ for name in "$@"; do
         use_python_packages "$root/.build-conform" "$here/requirements.txt"
         part "signed webhooks" "$here/signatures.py" "$amserver"
         ;;
+    calls)
+        use_python_packages "$root/.build-conform" "$here/requirements.txt"
+        part "calls and receipts" "$here/calls.py" "$amserver"
+        ;;
     buttons)
         use_python_packages "$root/.build-conform" "$here/requirements.txt"
         part "buttons in Slack and Telegram" "$here/buttons.py" "$amserver"
@@ -75,7 +79,7 @@ for name in "$@"; do
         ;;
     mesh) part "clusters" "$here/mesh.py" "$amserver" "${alertmanager:--}" ;;
     *)
-        echo "there is no part $name; there are api, notify, amtool, import, kill9, disk, openapi, tracing, signatures, buttons, calendar and mesh" >&2
+        echo "there is no part $name; there are api, notify, amtool, import, kill9, disk, openapi, tracing, signatures, calls, buttons, calendar and mesh" >&2
         exit 2
         ;;
     esac

@@ -161,6 +161,21 @@ struct FuzzServer: Sendable {
         must(made.allSatisfy { $0.annotations[SilenceAnnotation.alerts] != nil }, "a link lists its alerts")
     }
 
+    func pressKey(_ form: [UInt8]) {
+        var value = value
+        let before = value.tableSizes.silences
+        let target = AckLink.callURL(base: "", token: Self.keys.token(for: link))
+        let action = app.route(HTTPRequest(method: "POST", target: target, body: form)).action.mapAnswer {
+            answer in
+            must(answer.status == 200, "Twilio gets an answer that it can say")
+            return answer
+        }
+        Self.perform(action, &value, now)
+        must(
+            value.tableSizes.silences == before || form.contains(UInt8(ascii: "1")),
+            "only the key 1 acknowledges")
+    }
+
     /// - Parameter input: One header a line.
     func headers(_ input: [UInt8]) {
         var headers = HTTPFields()

@@ -44,6 +44,12 @@ struct FuzzTarget: Sendable {
         FuzzTarget(name: "ack-form", summary: "the fields of a signed token, and the form behind its link") {
             FuzzServer.shared.press($0)
         },
+        FuzzTarget(name: "call-key", summary: "the form with the key that was pressed in a call") {
+            FuzzServer.shared.pressKey($0)
+        },
+        FuzzTarget(
+            name: "telephone", summary: "texts for Twilio, its statuses, and Pushover's receipts",
+            body: Telephones.answer),
         FuzzTarget(name: "preview", summary: "the preview of a silence, and the test of the routes") {
             FuzzServer.shared.post("/api/amserver/v1/silences/preview", $0)
             FuzzServer.shared.post("/api/amserver/v1/routes/test", $0)

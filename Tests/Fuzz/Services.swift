@@ -36,6 +36,10 @@ enum Services {
         ("matrix", "homeserver_url: 'http://far', room_id: '!r:far', access_token: t"),
         ("ntfy", "server_url: 'http://far', topic: t"),
         ("webhook", "url: 'http://far/x', success_pattern: 'code.:0'"),
+        (
+            "twilio",
+            "api_url: 'http://far', account_sid: AC1, auth_token: t, from: '+15550100', to: '+15550101'"
+        ),
     ]
 
     private static let integrations: [(reference: IntegrationRef, integration: any Integration)] =

@@ -156,6 +156,10 @@ import Testing
             ["PUT https://far/_matrix/client/v3/rooms/%21r%3Afar/send/", "Authorization: Bearer <secret>\n"]
         ),
         ("ntfy", "{server_url: 'https://far', topic: HUSH-topic}", 1, [#""topic":"<secret>""#]),
+        (
+            "twilio", "{account_sid: AC1, auth_token_file: /key, from: '+15550100', to: '+15550101'}", 1,
+            ["/AC1/Messages.json\n", "Authorization: Basic <secret>\n", "\n  To: +15550101\n"]
+        ),
     ]
 
     @Test func `every integration shows what it would send, and no secret`() async throws {

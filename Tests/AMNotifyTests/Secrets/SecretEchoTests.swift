@@ -54,6 +54,7 @@ import Testing
         ("googlechat", "webhook_url: 'http://far/messages?key=MARK-key&token=MARK-token'"),
         ("matrix", "homeserver_url: 'http://far', room_id: '!r:far', access_token: MARK-token"),
         ("ntfy", "server_url: 'http://far', topic: MARK-topic"),
+        ("twilio", "account_sid: AC1, auth_token: MARK-token, from: '+15550100', to: '+15550101'"),
         ("webhook", "url: 'http://far/x', signing_secret: whsec_MARKMARK"),
     ]
 

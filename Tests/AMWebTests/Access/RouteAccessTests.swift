@@ -44,7 +44,7 @@ struct RouteAccessTests {
     private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
 
     private static func target(of endpoint: Endpoint) -> String {
-        endpoint.stem + (endpoint.hasParameter ? "0fe17737-81ec-487d-92c0-77a077b71815" : "")
+        endpoint.stem + (endpoint.hasParameter ? "0fe17737-81ec-487d-92c0-77a077b71815" : "") + endpoint.tail
     }
 
     @Test(arguments: callers.keys.sorted())
@@ -85,7 +85,7 @@ struct RouteAccessTests {
             Set(Endpoint.all.filter(isChosen).map(\.path))
         }
         #expect(paths { $0.access == .open } == ["/-/healthy", "/-/ready"])
-        #expect(paths { $0.access.isSigned } == ["/ack/:token"])
+        #expect(paths { $0.access.isSigned } == ["/ack/:token", "/ack/:token/call"])
         #expect(
             paths { $0.access.right == .read && !["GET", "HEAD"].contains($0.method) } == [
                 "/api/amserver/v1/routes/test", "/api/amserver/v1/silences/preview",

@@ -1,0 +1,192 @@
+import AMCore
+import AMText
+import Testing
+
+/// An engine, the rounds of its first node, and a service whose receipts are `r1`, `r2`, … by attempt.
+private struct Sirens {
+    var scene: EngineScene
+    var rounds = ReceiptRounds()
+    var pressed: Set<String> = []
+    /// Replaces what the service answers.
+    var outcome: (ReceiptRounds.Request) -> ReceiptRounds.Outcome? = { _ in nil }
+    private(set) var requests: [String] = []
+
+    /// A fires from the beginning, and is notified at second 10.
+    init(repeatAfter: Int64 = 36_000, steps: [EscalationStep] = [], receiver: String = "team") {
+        let settings = Settings.onCall(repeatAfter: repeatAfter, steps: steps) {
+            ($0.kind, $0.ackDuration, $0.notifyAcknowledged) = ("pushover", .seconds(200), true)
+        } route: {
+            $0.receiver = receiver
+        }
+        scene = EngineScene(settings)
+        scene.answer = { sent in
+            guard sent.reason != .acknowledged else { return .delivered(keep: nil) }
+            return .delivered(keep: ButtonReceipt.values(keeping: "r\(sent.id.number)", of: sent, at: .zero))
+        }
+        scene.fire("A", at: 0)
+    }
+
+    /// Reviews at each even second. Returns: the requests since the last call.
+    @discardableResult
+    mutating func run(to end: Int) -> [String] {
+        requests = []
+        for second in stride(from: Int(scene.seconds) / 2 * 2 + 2, through: end, by: 2) {
+            scene.advance(to: Double(second))
+            rounds.review(scene.value.view(), at: scene.now) { _ in true }
+            while let (request, due) = rounds.next, due <= scene.now.steady {
+                requests.append(
+                    "\(second) \(request == .read(request.receipt) ? "read" : "cancel") \(request.receipt.id)"
+                )
+                let answer = outcome(request) ?? answer(request)
+                rounds.take(answer, of: request, at: scene.now.steady)
+            }
+        }
+        return requests
+    }
+
+    private mutating func answer(_ request: ReceiptRounds.Request) -> ReceiptRounds.Outcome {
+        guard case .read(let receipt) = request, pressed.contains(receipt.id) else { return .answered }
+        switch receipt.press(in: scene.value.view(), at: scene.now.wall) {
+        case .answer(let result): return result.kind == .unavailable ? .pressWaits : .over
+        case .submit(let draft):
+            scene.set(draft, at: scene.seconds)
+            return .over
+        }
+    }
+
+    /// The acknowledgements that presses have made: author, start, end, and the number of alerts.
+    var presses: [String] {
+        scene.disk.silences.values.filter { $0.annotations["amserver_ack_via"] == "pushover" }.map { made in
+            let span = [made.startsAt, made.endsAt].map { "\(Int(($0 - scene.wall(0)).inSeconds))" }
+            let count = made.annotations["amserver_ack_alerts"]?.split(separator: ",").count ?? 0
+            return "\(made.createdBy) \(span.joined(separator: " ")) \(count)"
+        }.sorted()
+    }
+}
+
+struct ReceiptTests {
+    @Test func `a receipt is read every 10 seconds, and its press acknowledges for the receiver`() {
+        var sirens = Sirens(steps: [.to("backup", after: 60)])
+        #expect(sirens.run(to: 34) == ["10 read r1", "20 read r1", "30 read r1"])
+        sirens.pressed = ["r1"]
+        #expect(sirens.run(to: 200) == ["40 read r1"])
+        #expect(sirens.presses == ["team 40 240 1"])
+        #expect(sirens.scene.pages(until: 200) == ["40 team ~A acknowledged"])
+    }
+
+    @Test(arguments: ["acknowledged", "silenced", "resolved"])
+    func `the siren stops when none of its alerts is free, and is read a last time`(how: String) {
+        var sirens = Sirens()
+        sirens.run(to: 24)
+        switch how {
+        case "acknowledged": sirens.scene.acknowledge("A", 25...900)
+        case "silenced": sirens.scene.set(SilenceDraft("A", 25...900), at: 25)
+        default: sirens.scene.resolve("A", at: 25)
+        }
+        #expect(sirens.run(to: 400) == ["26 cancel r1", "36 read r1"])
+    }
+
+    @Test func `a notice leaves the receipt, which counts for the alerts that are still free`() {
+        var sirens = Sirens()
+        sirens.scene.fire("B", at: 0)
+        sirens.run(to: 24)
+        sirens.scene.acknowledge("A", 25...900)
+        #expect(sirens.run(to: 44) == ["30 read r1", "40 read r1"])
+        sirens.pressed = ["r1"]
+        sirens.run(to: 60)
+        #expect(sirens.presses == ["team 50 250 1"])
+    }
+
+    @Test func `a repeat stops the siren before it, and a late press of that is not lost`() {
+        var sirens = Sirens(repeatAfter: 90)
+        sirens.run(to: 108)
+        #expect(sirens.run(to: 112) == ["110 cancel r1", "110 read r2"])
+        sirens.pressed = ["r1"]
+        #expect(sirens.run(to: 200) == ["120 read r1", "120 read r2", "122 cancel r2", "132 read r2"])
+        #expect(sirens.presses == ["team 120 320 1"])
+    }
+
+    @Test func `the old siren sounds while the new message is refused`() {
+        var sirens = Sirens(repeatAfter: 90)
+        sirens.run(to: 100)
+        sirens.scene.answer = { _ in .failed(text: "down", retry: true, reason: .serverError) }
+        #expect(sirens.run(to: 200).allSatisfy { $0.hasSuffix("read r1") })
+    }
+
+    @Test func `a new first node stops a siren that was replaced before it took over`() {
+        var sirens = Sirens(repeatAfter: 90)
+        sirens.scene.advance(to: 114)
+        sirens.scene.restart()
+        #expect(sirens.run(to: 116) == ["116 cancel r1", "116 read r2"])
+    }
+
+    @Test(arguments: [false, true])
+    func `a press does not renew an acknowledgement that ran out or was taken back`(isTakenBack: Bool) throws
+    {
+        var sirens = Sirens()
+        sirens.pressed = ["r1"]
+        sirens.run(to: 20)
+        // The page that follows fails, so that the log entry keeps the receipt.
+        sirens.scene.answer = { _ in .failed(text: "down", retry: false, reason: .serverError) }
+        if isTakenBack { sirens.scene.expire(try #require(sirens.scene.disk.silences.keys.first), at: 50) }
+        sirens.run(to: 220)
+        sirens.scene.restart()
+        sirens.rounds = ReceiptRounds()
+        #expect(sirens.run(to: 300) == ["222 read r1"])
+        #expect(sirens.presses == ["team 10 \(isTakenBack ? 50 : 210) 1"])
+    }
+
+    @Test func `a press holds no alert that came later or was silenced meanwhile`() {
+        var sirens = Sirens()
+        sirens.scene.fire("B", at: 0)
+        sirens.run(to: 12)
+        sirens.scene.set(SilenceDraft("B", 13...15), at: 13)
+        sirens.scene.fire("C", at: 16)
+        sirens.pressed = ["r1"]
+        sirens.run(to: 30)
+        #expect(sirens.presses == ["team 20 220 1"])
+    }
+
+    @Test func `the siren of a member stops at the handover, and that of a step goes on`() {
+        var sirens = Sirens(steps: [.to("backup", after: 60)], receiver: "rota")
+        #expect(sirens.run(to: 400).filter { $0.contains("cancel") } == ["300 cancel r1"])
+    }
+
+    @Test func `the siren of an entry that a reload removes stops`() {
+        var sirens = Sirens()
+        sirens.run(to: 12)
+        sirens.scene.turn([.reload(.onCall(), generation: 1)])
+        #expect(sirens.run(to: 60) == ["14 cancel r1", "24 read r1"])
+    }
+
+    @Test func `a node that lacks the alerts stops no siren, and keeps the press until they come`() {
+        var sirens = Sirens()
+        sirens.scene.advance(to: 12)
+        let entries = sirens.scene.disk.logEntries
+        sirens.scene.disk = JournalContents()
+        sirens.scene.disk.logEntries = entries
+        sirens.scene.restart()
+        sirens.pressed = ["r1"]
+        #expect(sirens.run(to: 26) == ["14 read r1", "24 read r1"])
+        sirens.scene.post(["alertname": "A"], from: 0, until: 9_000)
+        #expect(sirens.run(to: 60) == ["34 read r1"])
+        #expect(sirens.presses == ["team 34 234 1"])
+    }
+
+    @Test func `failed readings get pauses of up to a minute, and end with the receipt's life`() {
+        var sirens = Sirens()
+        sirens.outcome = { _ in .failed(retryAfter: .zero) }
+        #expect(sirens.run(to: 200) == [10, 20, 40, 80, 140, 200].map { "\($0) read r1" })
+        sirens.scene.advance(to: 20 + ButtonReceipt.lifetime.inSeconds)
+        #expect(sirens.run(to: Int(sirens.scene.seconds) + 100) == [])
+    }
+
+    @Test func `a cancellation that fails is tried five times, with readings in between`() {
+        var sirens = Sirens()
+        sirens.outcome = { $0 == .cancel($0.receipt) ? .failed(retryAfter: .zero) : nil }
+        sirens.run(to: 12)
+        sirens.scene.acknowledge("A", 13...900)
+        let expected = (0..<5).flatMap { ["\(14 + 10 * $0) cancel r1", "\(24 + 10 * $0) read r1"] }
+        #expect(sirens.run(to: 200) == expected)
+    }
+}

@@ -1,0 +1,223 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMText
+import Synchronization
+import Testing
+
+@testable import AMNotify
+
+/// One attempt of an entry, against a service that always gives the same answer.
+private struct Sent {
+    static let account = "account_sid: AC1, auth_token: HUSH-token, from: '+12125550100'"
+
+    let ending: DeliveryAttempt.Ending
+    let request: OutgoingRequest
+
+    init(
+        _ keys: String = "", answer: (Int, String) = (201, #"{"sid":"CA1"}"#),
+        summary: String = "Disk is full.",
+        change: (inout Notification) -> Void = { _ in }
+    ) async throws {
+        let configuration = try SecretEchoTests.load("twilio", "\(Self.account), to: '+12125550101', \(keys)")
+        let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
+        let ready = try configuration.receivers[0].build(IntegrationResources(files: files))[0]
+        let alert = TestAlert(
+            labels: [Label("alertname", "DiskFull")], annotations: [Label("summary", summary)],
+            isResolved: false,
+            source: "", at: Timestamp(seconds: 1_800_000_000))
+        var notification = alert.notification(
+            to: Receiver(name: "r"), ready.reference, number: 1, until: SteadyTime(nanoseconds: 1))
+        (notification.ackToken, notification.ackURL) = ("TOKEN", "http://am/ack/TOKEN")
+        change(&notification)
+        let requests = Mutex<[OutgoingRequest]>([])
+        var context = Self.context(answer)
+        context.http = { [http = context.http] request in
+            requests.withLock { $0.append(request) }
+            return await http(request)
+        }
+        ending = await DeliveryAttempt.make(notification, by: ready.integration, over: context)
+        request = try #require(requests.withLock { $0.first })
+    }
+
+    static func context(_ answer: (Int, String)) -> IntegrationContext {
+        var context = IntegrationContext(
+            http: { _ in .success(IncomingResponse(status: answer.0, body: Array(answer.1.utf8))) },
+            readFile: { _ in .success([]) }, externalURL: "http://am", userAgent: "AM/1",
+            millisecondsLeft: { _ in 9_000 })
+        context.ackBaseURL = "https://ack"
+        return context
+    }
+
+    subscript(field: String) -> String {
+        URLQuery.parse(String(decoding: request.body, as: UTF8.self)).parameters.first { $0.0 == field }?.1
+            ?? ""
+    }
+}
+
+struct TwilioTests {
+    private static let start = #"<?xml version="1.0" encoding="UTF-8"?><Response>"#
+
+    @Test func `a text message has status, name, count and summary, and the link last`() async throws {
+        let sent = try await Sent("api_url: 'http://far/', api_key_sid: SK1")
+        #expect(sent.request.url == "http://far/2010-04-01/Accounts/AC1/Messages.json")
+        #expect(
+            sent.request.options.authorization
+                == .basic(username: .inline("SK1"), password: .inline("HUSH-token")))
+        #expect(sent["Body"] == "[FIRING:1] DiskFull Disk is full. http://am/ack/TOKEN")
+        #expect(sent["ValidityPeriod"] == "600")
+        #expect(sent.ending.question?.request.url == "http://far/2010-04-01/Accounts/AC1/Messages/CA1.json")
+    }
+
+    @Test func `a call says the message three times, as text and without what XML forbids`() async throws {
+        let sent = try await Sent("call: true, language: en-GB", summary: "</Say><Dial>\u{7}\u{FFFF} & more")
+        #expect(sent.request.url == "https://api.twilio.com/2010-04-01/Accounts/AC1/Calls.json")
+        #expect(
+            sent["Twiml"] == Self.start + #"<Say language="en-GB" loop="3">Firing: DiskFull, 1 alert. "#
+                + "&lt;/Say&gt;&lt;Dial&gt; &amp; more</Say></Response>")
+    }
+
+    @Test func `a call with a button asks for the key while an alert is free`() async throws {
+        let keys = "call: true, ack_button: true, message: Wake up"
+        #expect(
+            try await Sent(keys)["Twiml"] == Self.start
+                + #"<Gather action="https://ack/ack/TOKEN/call" numDigits="1"><Say loop="3">"#
+                + "Wake up. Press 1 to acknowledge.</Say></Gather></Response>")
+        let held = try await Sent(keys) { $0.alerts[0].acknowledgedBy = "db" }
+        #expect(!held["Twiml"].contains("Gather"))
+    }
+
+    @Test(arguments: ["a", "&", "磁", "🔥", "e\u{301}", "a "])
+    func `a long text is cut to the limits, and keeps its link or its prompt`(piece: String) async throws {
+        let summary = String(repeating: piece, count: 5_000)
+        let message = "message: '{{ .CommonAnnotations.summary }} {{ .AckURL }}'"
+        let text = try await Sent(message, summary: summary)["Body"]
+        #expect((1_598...1_600).contains(text.utf16.count))
+        #expect(text.hasSuffix("... http://am/ack/TOKEN"))
+        let call = try await Sent("call: true, ack_button: true, \(message)", summary: summary)["Twiml"]
+        #expect((3_995...4_000).contains(call.utf16.count))
+        #expect(call.hasSuffix("... Press 1 to acknowledge.</Say></Gather></Response>"))
+    }
+
+    @Test func `a link that is too long by itself is cut like a text`() {
+        let text = TwilioText(message: "see https://" + String(repeating: "a", count: 2_000)).value
+        #expect(text.utf16.count == 1_600)
+    }
+
+    @Test(arguments: [
+        (
+            400, #"{"code":21211,"message":"bad number"}"#, "failed clientError",
+            "status 400, code 21211: bad number"
+        ),
+        (
+            401, #"{"code":20003,"title":"t","detail":"HUSH-token"}"#, "failed authError",
+            "code 20003: <secret>"
+        ),
+        (429, #"{"code":20429,"message":"slow"}"#, "retry rateLimited", "code 20429: slow"),
+        (503, "busy", "retry serverError", "unexpected status code 503: busy"),
+        (200, #"{"code":21608,"message":"trial"}"#, "failed clientError", "status 200, code 21608: trial"),
+        (200, "<html>", "retry other", "without the confirmation of Twilio: <html>"),
+        (201, #"{"sid":"../x"}"#, "retry other", #"without the confirmation of Twilio: {"sid":"../x"}"#),
+    ])
+    func `refusals name Twilio's code and words`(status: Int, body: String, verdict: String, end: String)
+        async throws
+    {
+        guard
+            case .failed(let text, let retry, let reason) = try await Sent(answer: (status, body)).ending
+                .result
+        else { return #expect(Bool(false), "it was delivered") }
+        #expect("\(retry ? "retry" : "failed") \(reason)" == verdict)
+        #expect(text.hasSuffix(end))
+    }
+
+    @Test func `each status is under way, over or a failure`() async throws {
+        let question = try #require(try await Sent().ending.question)
+        var table: [(Int, String, MessageStatus)] = [
+            (
+                200, #"{"status":"undelivered","error_code":30003,"error_message":"HUSH-token"}"#,
+                .failed("undelivered, code 30003: <secret>")
+            ),
+            (
+                404, #"{"code":20404,"message":"none","status":404}"#,
+                .unknown("Twilio refused the request with status 404, code 20404: none")
+            ),
+            (500, #"{"status":"failed"}"#, .unknown(#"unexpected status code 500: {"status":"failed"}"#)),
+            (200, "{}", .unknown("status code 200 without the confirmation of Twilio: {}")),
+        ]
+        func add(_ words: String, _ status: (String) -> MessageStatus) {
+            for word in words.split(separator: " ").map(String.init) {
+                table.append((200, #"{"status":"\#(word)","error_code":null}"#, status(word)))
+            }
+        }
+        add("accepted queued sending sent ringing in-progress partially_delivered", MessageStatus.pending)
+        add("completed delivered read", MessageStatus.ended)
+        add("failed undelivered busy no-answer canceled", MessageStatus.failed)
+        for (code, body, status) in table {
+            #expect(await question.ask(over: Sent.context((code, body))) == status)
+        }
+    }
+
+    /// Returns: the seconds at which it asks, and its result.
+    private static func inquire(taking seconds: Int64 = 0, _ answers: [MessageStatus]) -> (
+        [Int64], MessageStatus
+    ) {
+        var (inquiry, times) = (StatusInquiry(acceptedAt: SteadyTime(nanoseconds: 0)), [Int64]())
+        while let due = inquiry.nextAt {
+            inquiry.take(answers[min(times.count, answers.count - 1)], at: due + .seconds(seconds))
+            times.append(due.nanoseconds / 1_000_000_000)
+        }
+        return (times, inquiry.status)
+    }
+
+    @Test func `the status is asked for every 5 seconds, until it is final and for 2 minutes at most`() {
+        let (ringing, down) = (MessageStatus.pending("ringing"), MessageStatus.unknown("down"))
+        #expect(Self.inquire([ringing, down, .failed("busy")]) == ([5, 10, 15], .failed("busy")))
+        #expect(Self.inquire([.ended("completed")]) == ([5], .ended("completed")))
+        #expect(Self.inquire([ringing, down]) == ((1...24).map { $0 * 5 }, ringing))
+        #expect(Self.inquire(taking: 50, [down]) == ([5, 55, 105], down))
+    }
+
+    private static func load(_ entries: String, global: String = "") throws(ConfigError) -> Configuration<
+        any Integration
+    > {
+        let text =
+            "global: {\(global)}\nroute: {receiver: r}\nreceivers: [{name: r, twilio_configs: [\(entries)]}]"
+        let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
+        return try ConfigurationLoader(catalogue: .known, environment: environment).load(
+            Array(text.utf8), folder: "/")
+    }
+
+    @Test func `calls have a pause for each telephone and report no end, and global has the account`() throws
+    {
+        let loaded = try Self.load(
+            """
+            {to: +4930123, call: true}, {to: '+4930123', call: true, send_resolved: true, pause: 1m},
+            {to: '+4930124', call: true}, {to: '+4930123', pause: 1s}, {to: '+4930123'}
+            """, global: "twilio_account_sid: AC1, twilio_auth_token: HUSH, twilio_from: '+4930100'")
+        let all = loaded.settings.receivers[0].integrations
+        #expect(all.map(\.pause) == [.minutes(2), .minutes(1), .minutes(2), .seconds(1), .zero])
+        #expect(all.map(\.sendResolved) == [false, true, false, true, true])
+        #expect(all.map { $0.destination == all[0].destination } == [true, true, false, false, false])
+        #expect(!loaded.original.contains("HUSH"))
+    }
+
+    @Test(arguments: [
+        ("\(Sent.account)", "to must be configured"),
+        ("\(Sent.account), to: '030 123'", "to must be one number with its country code"),
+        ("\(Sent.account), to: '+4930123,+4930124'", "to must be one number with its country code"),
+        ("\(Sent.account), to: '+4930123', ack_button: true", "ack_button needs call: true"),
+        ("\(Sent.account), to: '+4930123', voice: man", "voice needs call: true"),
+        (
+            "\(Sent.account), to: '+4930123', auth_token_file: /t",
+            "at most one of auth_token & auth_token_file"
+        ),
+        ("to: '+4930123', from: '+4930100', auth_token: t", "account_sid must be configured"),
+        ("to: '+4930123', from: '+4930100', auth_token: t, account_sid: A/C", "only letters and digits"),
+        ("to: '+4930123', from: '+4930100', account_sid: AC1", "one of auth_token or auth_token_file"),
+        ("to: '+4930123', auth_token: t, account_sid: AC1", "from must be configured"),
+    ])
+    func `a wrong entry is refused with its cause`(entry: String, cause: String) {
+        let error = #expect(throws: ConfigError.self) { try Self.load("{\(entry)}") }
+        #expect(error?.text.contains(cause) == true)
+    }
+}
