@@ -24,6 +24,9 @@ static const unsigned char ui_css_frame_css[] = {
 static const unsigned char ui_css_history_css[] = {
 #embed "ui/css/history.css"
 };
+static const unsigned char ui_css_on_call_css[] = {
+#embed "ui/css/on-call.css"
+};
 static const unsigned char ui_css_panel_css[] = {
 #embed "ui/css/panel.css"
 };
@@ -65,6 +68,9 @@ static const unsigned char ui_js_actions_alerts_js[] = {
 };
 static const unsigned char ui_js_actions_clipboard_js[] = {
 #embed "ui/js/actions/clipboard.js"
+};
+static const unsigned char ui_js_actions_overrides_js[] = {
+#embed "ui/js/actions/overrides.js"
 };
 static const unsigned char ui_js_actions_silences_js[] = {
 #embed "ui/js/actions/silences.js"
@@ -216,6 +222,9 @@ static const unsigned char ui_js_model_alert_query_js[] = {
 static const unsigned char ui_js_model_alert_js[] = {
 #embed "ui/js/model/alert.js"
 };
+static const unsigned char ui_js_model_chains_js[] = {
+#embed "ui/js/model/chains.js"
+};
 static const unsigned char ui_js_model_collections_js[] = {
 #embed "ui/js/model/collections.js"
 };
@@ -282,6 +291,9 @@ static const unsigned char ui_js_model_silence_js[] = {
 static const unsigned char ui_js_model_story_js[] = {
 #embed "ui/js/model/story.js"
 };
+static const unsigned char ui_js_model_turns_js[] = {
+#embed "ui/js/model/turns.js"
+};
 static const unsigned char ui_js_other_pages_js[] = {
 #embed "ui/js/other-pages.js"
 };
@@ -333,8 +345,17 @@ static const unsigned char ui_js_pages_history_table_js[] = {
 static const unsigned char ui_js_pages_history_time_range_js[] = {
 #embed "ui/js/pages/history/time-range.js"
 };
-static const unsigned char ui_js_pages_on_call_js[] = {
-#embed "ui/js/pages/on-call.js"
+static const unsigned char ui_js_pages_on_call_chains_js[] = {
+#embed "ui/js/pages/on-call/chains.js"
+};
+static const unsigned char ui_js_pages_on_call_heartbeats_js[] = {
+#embed "ui/js/pages/on-call/heartbeats.js"
+};
+static const unsigned char ui_js_pages_on_call_page_js[] = {
+#embed "ui/js/pages/on-call/page.js"
+};
+static const unsigned char ui_js_pages_on_call_rotation_js[] = {
+#embed "ui/js/pages/on-call/rotation.js"
 };
 static const unsigned char ui_js_pages_receiver_group_js[] = {
 #embed "ui/js/pages/receiver/group.js"
@@ -421,6 +442,7 @@ static const am_webui_file files[] = {
     {"css/filter.css", "text/css; charset=utf-8", ui_css_filter_css, sizeof ui_css_filter_css},
     {"css/frame.css", "text/css; charset=utf-8", ui_css_frame_css, sizeof ui_css_frame_css},
     {"css/history.css", "text/css; charset=utf-8", ui_css_history_css, sizeof ui_css_history_css},
+    {"css/on-call.css", "text/css; charset=utf-8", ui_css_on_call_css, sizeof ui_css_on_call_css},
     {"css/panel.css", "text/css; charset=utf-8", ui_css_panel_css, sizeof ui_css_panel_css},
     {"css/receiver.css", "text/css; charset=utf-8", ui_css_receiver_css, sizeof ui_css_receiver_css},
     {"css/report.css", "text/css; charset=utf-8", ui_css_report_css, sizeof ui_css_report_css},
@@ -435,6 +457,7 @@ static const am_webui_file files[] = {
     {"index.html", "text/html; charset=utf-8", ui_index_html, sizeof ui_index_html},
     {"js/actions/alerts.js", "text/javascript; charset=utf-8", ui_js_actions_alerts_js, sizeof ui_js_actions_alerts_js},
     {"js/actions/clipboard.js", "text/javascript; charset=utf-8", ui_js_actions_clipboard_js, sizeof ui_js_actions_clipboard_js},
+    {"js/actions/overrides.js", "text/javascript; charset=utf-8", ui_js_actions_overrides_js, sizeof ui_js_actions_overrides_js},
     {"js/actions/silences.js", "text/javascript; charset=utf-8", ui_js_actions_silences_js, sizeof ui_js_actions_silences_js},
     {"js/actions/write.js", "text/javascript; charset=utf-8", ui_js_actions_write_js, sizeof ui_js_actions_write_js},
     {"js/components/alert-buttons.js", "text/javascript; charset=utf-8", ui_js_components_alert_buttons_js, sizeof ui_js_components_alert_buttons_js},
@@ -485,6 +508,7 @@ static const am_webui_file files[] = {
     {"js/model/address.js", "text/javascript; charset=utf-8", ui_js_model_address_js, sizeof ui_js_model_address_js},
     {"js/model/alert-query.js", "text/javascript; charset=utf-8", ui_js_model_alert_query_js, sizeof ui_js_model_alert_query_js},
     {"js/model/alert.js", "text/javascript; charset=utf-8", ui_js_model_alert_js, sizeof ui_js_model_alert_js},
+    {"js/model/chains.js", "text/javascript; charset=utf-8", ui_js_model_chains_js, sizeof ui_js_model_chains_js},
     {"js/model/collections.js", "text/javascript; charset=utf-8", ui_js_model_collections_js, sizeof ui_js_model_collections_js},
     {"js/model/episodes.js", "text/javascript; charset=utf-8", ui_js_model_episodes_js, sizeof ui_js_model_episodes_js},
     {"js/model/explain.js", "text/javascript; charset=utf-8", ui_js_model_explain_js, sizeof ui_js_model_explain_js},
@@ -507,6 +531,7 @@ static const am_webui_file files[] = {
     {"js/model/silence-scope.js", "text/javascript; charset=utf-8", ui_js_model_silence_scope_js, sizeof ui_js_model_silence_scope_js},
     {"js/model/silence.js", "text/javascript; charset=utf-8", ui_js_model_silence_js, sizeof ui_js_model_silence_js},
     {"js/model/story.js", "text/javascript; charset=utf-8", ui_js_model_story_js, sizeof ui_js_model_story_js},
+    {"js/model/turns.js", "text/javascript; charset=utf-8", ui_js_model_turns_js, sizeof ui_js_model_turns_js},
     {"js/other-pages.js", "text/javascript; charset=utf-8", ui_js_other_pages_js, sizeof ui_js_other_pages_js},
     {"js/pages/alerts/details.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_js, sizeof ui_js_pages_alerts_details_js},
     {"js/pages/alerts/headline.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_headline_js, sizeof ui_js_pages_alerts_headline_js},
@@ -524,7 +549,10 @@ static const am_webui_file files[] = {
     {"js/pages/history/report.js", "text/javascript; charset=utf-8", ui_js_pages_history_report_js, sizeof ui_js_pages_history_report_js},
     {"js/pages/history/table.js", "text/javascript; charset=utf-8", ui_js_pages_history_table_js, sizeof ui_js_pages_history_table_js},
     {"js/pages/history/time-range.js", "text/javascript; charset=utf-8", ui_js_pages_history_time_range_js, sizeof ui_js_pages_history_time_range_js},
-    {"js/pages/on-call.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_js, sizeof ui_js_pages_on_call_js},
+    {"js/pages/on-call/chains.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_chains_js, sizeof ui_js_pages_on_call_chains_js},
+    {"js/pages/on-call/heartbeats.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_heartbeats_js, sizeof ui_js_pages_on_call_heartbeats_js},
+    {"js/pages/on-call/page.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_page_js, sizeof ui_js_pages_on_call_page_js},
+    {"js/pages/on-call/rotation.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_rotation_js, sizeof ui_js_pages_on_call_rotation_js},
     {"js/pages/receiver/group.js", "text/javascript; charset=utf-8", ui_js_pages_receiver_group_js, sizeof ui_js_pages_receiver_group_js},
     {"js/pages/receiver/page.js", "text/javascript; charset=utf-8", ui_js_pages_receiver_page_js, sizeof ui_js_pages_receiver_page_js},
     {"js/pages/routes/inhibitions.js", "text/javascript; charset=utf-8", ui_js_pages_routes_inhibitions_js, sizeof ui_js_pages_routes_inhibitions_js},

@@ -69,6 +69,10 @@ class Deployment(contextlib.ExitStack):
         with ThreadPoolExecutor(32) as pool:
             list(pool.map(lambda silence: self.api("silences", silence), silences))
 
+    def beat(self, name: str) -> None:
+        path = f"{self.prefix}/api/amserver/v1/heartbeats/{name}"
+        assert self.server.json("POST", path, "", PATIENCE / 1000)[0] == 204
+
     def with_shop(self) -> Self:
         self.post_silences(shop_silences())
         self.post_alerts(shop_alerts())

@@ -12,7 +12,13 @@ from samples import alert, in_minutes, shop_alerts, shop_silences, silence
 from screens import visit_screens
 
 ON_A_PHONE = {("receiver", "light"), ("silence-form", "dark")}
-MANUAL = {("alerts", "light"), ("details", "dark"), ("silence-form", "light"), ("history", "dark")}
+MANUAL = {
+    ("alerts", "light"),
+    ("details", "dark"),
+    ("silence-form", "light"),
+    ("history", "dark"),
+    ("on-call", "light"),
+}
 
 
 def fill(shop: Deployment) -> None:
@@ -26,6 +32,13 @@ def fill(shop: Deployment) -> None:
             for end in (120, start + dice.randrange(15, 110)):
                 shop.post_alerts([alert(one["labels"], start, end, **one["annotations"])])
     shop.post_alerts(shop_alerts())
+    shop.beat("prometheus-eu")
+    for member, start, end in (("phone-1", 1740, 4620), ("phone-2", 11820, 14700)):
+        shop.api(
+            "silences",
+            silence("amserver_on_call=backup", start, end, member, "Swap")
+            | {"annotations": {"amserver_override": member}},
+        )
     for matchers, author in (("instance=pg-orders-3", "oncall-db"), ("effect=NoSchedule", "oncall-infra")):
         shop.await_record(f"kind=notification&receiver=pager&filter={matchers}")
         shop.api(

@@ -1,13 +1,15 @@
 """Members on call, escalation and acknowledgement, in the list, an alert's details and the history."""
 
 from contextlib import ExitStack
+from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 from playwright.sync_api import Page, expect
 
 from deployment import Deployment
 from samples import alert
-from steps import click, press, rows, shows, visit
+from steps import click, copied, press, rows, shows, visit
 
 
 @pytest.fixture
@@ -68,13 +70,63 @@ def test_the_history_shows_what_is_planned_and_what_a_member_got(page: Page, tea
     expect(page.locator("#lanes a")).to_have_accessible_name("none, resolved db-down")
 
 
-def test_the_shifts_of_a_week(page: Page, team: Deployment) -> None:
+def test_the_shifts_of_four_weeks_and_of_seven_days(page: Page, team: Deployment) -> None:
     visit(page, team.url, "on-call")
     shows(page, "h1", "eu-1 and eu-2 are on call")
     duty = page.locator(".rotation", has_text="duty")
-    expect(duty.locator(".shift-day")).to_have_text(["eu-1"] * 7)
-    visit(page, team.url, "on-call?start=2050-01-01T12:00Z")
+    expect(duty.locator(".shift-day")).to_have_text(["eu-1"] * 4)
+    visit(page, team.url, "on-call?view=days&start=2050-01-01T12:00Z")
     expect(duty.locator(".shift-day")).to_have_text(["eu-2"] * 7)
+
+
+def test_a_colleague_takes_over_and_hands_back(page: Page, team: Deployment) -> None:
+    visit(page, team.url, "on-call")
+    duty = page.locator(".rotation", has_text="duty")
+    click(duty, "Take over")
+    page.get_by_label("Until").fill("2020-01-01T00:00")
+    click(page, "Take over")
+    shows(page, "dialog[open] [role=alert]", "in the future")
+    page.get_by_label("Until").fill("2040-01-01T09:00")
+    page.get_by_label("Comment").fill("<b>dentist</b>")
+    click(page, "Take over")
+    shows(page, ".toast", "eu-2 takes over", "backup")
+    shows(page, "h1", "eu-2 is on call")
+    expect(duty.locator(".overrides li")).to_contain_text(["eu-2: <b>dentist</b>"])
+    expect(duty.locator(".override.current").last).to_have_text("eu-2 for eu-1")
+    expect(page.locator(".chain li b").first).to_have_text("eu-2")
+    visit(page, team.url, "silences")
+    shows(page, ".empty", "No active silences")
+    visit(page, team.url, f"silences/{team.silences()[0]['id']}")
+    click(page, "Show who is on call", "End", "End")
+    shows(page, "h1", "eu-1 and eu-2 are on call")
+    expect(duty.locator(".overrides li")).to_have_count(0)
+
+
+def test_chains_and_heartbeats_are_listed_and_found(page: Page, team: Deployment) -> None:
+    team.beat("prometheus")
+    visit(page, team.url, "on-call")
+    expect(page.locator(".chain", has_text="db").locator("li")).to_have_text(
+        ["at onceeu-1 (duty)webhook", "after 1 seu-2 (backup)webhook", "after 2 heveryonewebhook"]
+    )
+    expect(page.locator(".heartbeats li")).to_contain_text(["no beat yet", "last beat"])
+    missing = {"name": "backup", "lastSeen": None, "deadline": "2026-01-05T08:00:00Z", "missing": True}
+    page.route("**/v1/heartbeats", lambda route: route.fulfill(json=[missing]))
+    page.reload()
+    shows(page, ".page-head", "1 heartbeat is missing")
+    shows(page, ".heartbeats a", "missing since 2026-01-0")
+    visit(page, team.url, "on-call?find=broken")
+    expect(page.locator(".rotation, .chain, .heartbeats")).to_contain_text(["shop"])
+
+
+def test_the_link_of_a_calendar_is_copied(page: Page, cleanup: ExitStack, tmp_path: Path) -> None:
+    key = tmp_path / "key"
+    key.write_text("k" * 44)
+    server = cleanup.enter_context(Deployment(f"--web.ack-key-file={key}", file="on-call.yml"))
+    visit(page, server.url, "on-call")
+    click(page, "Calendar link", "Turns of eu-1")
+    feed = server.server.json("GET", urlsplit(copied(page)).path, None, 60)[1]
+    assert "eu-1" in str(feed)
+    assert "eu-2" not in str(feed)
 
 
 def test_routes_are_found_by_member_and_say_who_is_on_call(page: Page, team: Deployment) -> None:

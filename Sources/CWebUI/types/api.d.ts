@@ -188,7 +188,39 @@ interface ApiServerStatus {
 
 interface ApiOnCall {
   receiver: string;
-  shifts: { member: string; startsAt: string | null; endsAt: string | null }[];
+  members: string[];
+  shifts: {
+    member: string;
+    startsAt: string | null;
+    endsAt: string | null;
+    override?: { replaces: string };
+  }[];
+}
+
+interface ApiChain {
+  id: number;
+  matchers: ApiMatcher[];
+  receiver: string;
+  repeatInterval: number;
+  steps: { receiver: string; after: number; if: string }[];
+}
+
+interface ApiChainReceiver {
+  name: string;
+  members?: string[];
+  integrations: { name: string; after: number; ackButton?: boolean }[];
+}
+
+interface ApiChains {
+  routes: ApiChain[];
+  receivers: ApiChainReceiver[];
+}
+
+interface ApiHeartbeat {
+  name: string;
+  lastSeen: string | null;
+  deadline: string;
+  missing: boolean;
 }
 
 interface NotificationRecord {

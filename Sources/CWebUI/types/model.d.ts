@@ -121,3 +121,31 @@ interface SavedView {
 }
 
 type Settings = typeof import("../ui/js/model/settings.js").DEFAULT_SETTINGS;
+
+interface Turn extends Period {
+  member: string;
+  /** Whom the file names, if an override has changed that. */
+  replaces?: string;
+}
+
+/** What a calendar of turns shows at once. */
+interface CalendarSheet {
+  start: number;
+  rows: number;
+  daysInRow: number;
+}
+
+interface KnownShifts {
+  /** From now on. */
+  current: ApiOnCall[];
+  shown: ApiOnCall[];
+  sheet: CalendarSheet;
+}
+
+/** Those who are notified at one time. */
+interface ChainStage {
+  after: number;
+  ifFailed: boolean;
+  /** `via` is the on-call receiver of a member, and `ways` are kinds of integrations. */
+  recipients: { name: string; via: string; ways: string[] }[];
+}

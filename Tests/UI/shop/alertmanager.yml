@@ -22,9 +22,15 @@ receivers:
   - {name: chat-shop, webhook_configs: *working}
   - {name: chat-db, webhook_configs: *working}
   - {name: chat-payments, webhook_configs: [{url: 'RECEIVER/403'}]}
-  - {name: phone-1, webhook_configs: *working}
-  - {name: phone-2, webhook_configs: *working}
+  - {name: phone-1, webhook_configs: *working,
+     twilio_configs: &call [{api_url: 'RECEIVER/200', account_sid: AC1, auth_token: x, from: '+15005550006',  # own
+                             to: '+15005550001', call: true, after: 5m}],  # own
+    }
+  - {name: phone-2, webhook_configs: *working,
+     twilio_configs: *call,  # own
+    }
   - {name: backup, on_call: [{receivers: [phone-1, phone-2], start: '2026-01-05 09:00'}]}  # own
+heartbeats: [{name: prometheus-eu, timeout: 6h}, {name: backup-orders, timeout: 25h}]  # own
 inhibit_rules:
   - source_matchers: [alertname="KubeNodeUnreachable"]
     target_matchers: [alertname!="KubeNodeUnreachable"]

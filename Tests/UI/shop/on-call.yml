@@ -17,3 +17,4 @@ receivers:
   - {name: eu-2, webhook_configs: *working}
   - {name: everyone, webhook_configs: *working}
   - {name: broken, webhook_configs: [{url: 'RECEIVER/403'}]}
+heartbeats: [{name: backup, timeout: 25h}, {name: prometheus, timeout: 1h}]

@@ -2,7 +2,7 @@
 
 import { BoardPage } from "./pages/board.js";
 import { HistoryPage } from "./pages/history/page.js";
-import { OnCallPage } from "./pages/on-call.js";
+import { OnCallPage } from "./pages/on-call/page.js";
 import { RoutesPage } from "./pages/routes/page.js";
 import { SettingsPage } from "./pages/settings.js";
 import { SilenceFormPage } from "./pages/silence-form/page.js";

@@ -32,10 +32,12 @@ class Store extends EventTarget {
   /** @type {Map<string, Alert[]>} */
   alertsBySilence = new Map();
   /**
-   * Active and pending.
+   * Active and pending, without overrides.
    * @type {Silence[]}
    */
   silences = [];
+  /** @type {Silence[]} */
+  overrides = [];
   /** @type {Map<string, Silence>} */
   silencesById = new Map();
   /**
@@ -107,7 +109,9 @@ class Store extends EventTarget {
 
   /** @param {ApiSilence[]} silences */
   setSilences(silences) {
-    this.silences = silences.filter((raw) => raw.status.state !== "expired").map((raw) => new Silence(raw));
+    const all = silences.filter((raw) => raw.status.state !== "expired").map((raw) => new Silence(raw));
+    this.silences = all.filter(({ standIn }) => !standIn);
+    this.overrides = all.filter(({ standIn }) => standIn);
     this.silencesById = new Map(this.silences.map((silence) => [silence.id, silence]));
     this.classifyAll();
   }

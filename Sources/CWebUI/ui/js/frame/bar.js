@@ -26,7 +26,11 @@ const TABS = [
   { page: "status", label: "Status", key: "t" },
 ].map((tab) => ({ ...tab, link: `#/${tab.label.toLowerCase().replace(" ", "-")}` }));
 
-export const availableTabs = () => TABS.filter(({ page, isOptional }) => !isOptional || store.has(page));
+export const availableTabs = () =>
+  TABS.filter(({ page, isOptional }) => !isOptional || store.has(page) || (page === "oncall" && hasPaging()));
+
+/** Heartbeats and steps need no on-call receiver. */
+const hasPaging = () => store.has("heartbeats") || store.routes.some((route) => route.escalate);
 
 export function topBar() {
   /** @type {Record<string, number>} */

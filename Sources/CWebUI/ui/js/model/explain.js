@@ -251,7 +251,7 @@ function nextNotification(alert, group) {
 function escalations({ receiver, escalation }) {
   return (escalation?.next ?? []).map((step) => ({
     at: Date.parse(step.at),
-    title: `Escalates to ${step.receiver}`,
+    title: `Escalates to ${step.integration ? `${step.integration} of ` : ""}${step.receiver}`,
     note: joinPresent(
       [
         step.if === "failed" ? `if ${receiver} still fails` : "unless acknowledged",

@@ -51,7 +51,8 @@ export function describeRecord(record) {
       return { at: end, title: "Resolved", note: `after ${formatDuration(end - start)}` };
     }
     case "silence": {
-      const noun = record.annotations?.amserver_ack ? "Acknowledgement" : "Silence";
+      const { amserver_ack: isAcknowledgement, amserver_override: standIn } = record.annotations ?? {};
+      const noun = standIn ? `Override by ${standIn}` : isAcknowledgement ? "Acknowledgement" : "Silence";
       return { at, title: `${noun} ${record.action}`, note: silenceNote(record) };
     }
     case "config":

@@ -23,9 +23,12 @@ export class Silence {
     this.startsAt = Date.parse(raw.startsAt);
     this.endsAt = Date.parse(raw.endsAt);
     this.isAcknowledgement = Boolean(raw.annotations?.amserver_ack);
+    /** Who takes the turns that it matches, if it is an override. */
+    this.standIn = (this.matchers.every(matchesTurns) && raw.annotations?.amserver_override) || "";
   }
 
   get noun() {
+    if (this.standIn) return "override";
     return this.isAcknowledgement ? "acknowledgement" : "silence";
   }
 
@@ -111,6 +114,10 @@ export class Silence {
     return this.isAcknowledgement && listed?.includes(fingerprint) === false;
   }
 }
+
+/** @param {Matcher} matcher */
+const matchesTurns = ({ name, operator }) =>
+  operator === "=" && (name === "amserver_on_call" || name === "amserver_member");
 
 /** Reads "tue,thursday Europe/Berlin". */
 export function parseRepetition(text = "") {

@@ -195,7 +195,7 @@ export class SilencesPage {
  * @param {string} tab
  */
 function silencesInTab(silences, tab) {
-  return (silences ?? []).filter(({ state }) => state === tab).sort(TAB_ORDERS[tab]);
+  return (silences ?? []).filter(({ state, standIn }) => state === tab && !standIn).sort(TAB_ORDERS[tab]);
 }
 
 async function fetchExpired() {

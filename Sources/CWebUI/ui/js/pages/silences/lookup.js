@@ -24,6 +24,11 @@ export function withSilence(view) {
   const search = h("a", { href: "#/silences" }, "Search the silences");
   if (!UUID.test(id)) return pageHead("Not a silence ID", search);
   const silence = store.silencesById.get(id) ?? fetched.read(id);
+  if (silence?.standIn)
+    return pageHead(
+      `This override gives turns to ${silence.standIn}`,
+      h("a", { href: "#/on-call" }, "Show who is on call"),
+    );
   if (silence) return view(silence);
   return silence === null
     ? pageHead("This silence does not exist (any more)", search)

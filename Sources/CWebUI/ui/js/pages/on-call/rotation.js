@@ -1,0 +1,110 @@
+// One on-call receiver: who has its turn, its overrides, and its calendar.
+
+import { endOverride, takeOver } from "../../actions/overrides.js";
+import { linkedText, timeText } from "../../components/content.js";
+import { button } from "../../components/controls.js";
+import { percentOf, placeIn } from "../../components/lane.js";
+import { now } from "../../data/clock.js";
+import { calendar } from "../../data/preferences.js";
+import { store } from "../../data/store.js";
+import { h } from "../../dom/h.js";
+import { withQuery } from "../../model/address.js";
+import { joinTurns, overridesOf, turnsOf } from "../../model/turns.js";
+import { joinPresent } from "../../text/words.js";
+
+/**
+ * @param {ApiOnCall} rotation from now on
+ * @param {KnownShifts} known
+ */
+export function rotationView(rotation, { current, shown, sheet }) {
+  const { receiver } = rotation;
+  const [first, next] = joinTurns(turnsOf(rotation));
+  /** @param {Turn} turn */
+  const until = ({ to }) => Number.isFinite(to) && [" until ", timeText(to)];
+  const turns = turnsOf(shown.find((one) => one.receiver === receiver));
+  return h(
+    "section.rule.rotation",
+    { key: receiver },
+    h(
+      "div",
+      h("h2.faint", receiver),
+      h(
+        "p",
+        h("strong", first.member),
+        h("span.soft", first.replaces && ` for ${first.replaces}`, until(first)),
+      ),
+      next && h("p.soft", `then ${next.member}`, until(next)),
+      h(
+        "div.actions",
+        store.canWrite && button("Take over", () => takeOver(rotation, current)),
+        h("a.button.bare", { href: withQuery("#/routes", { find: receiver }) }, "Its routes"),
+      ),
+      h("ul.overrides", overridesOf(rotation, store.overrides).map(overrideLine)),
+    ),
+    h(
+      sheet.daysInRow > 1 ? "div.shift-weeks" : "div.shifts",
+      Array.from({ length: sheet.rows }, (_, row) =>
+        calendarRow(turns, calendar.dayAt(sheet.start, row * sheet.daysInRow), sheet.daysInRow),
+      ),
+    ),
+  );
+}
+
+/** @param {Silence} override */
+function overrideLine(override) {
+  const { id, state, startsAt, endsAt, labels, raw, standIn } = override;
+  const time =
+    state === "active" ? `until ${calendar.moment(endsAt)}` : calendar.span({ from: startsAt, to: endsAt });
+  return h(
+    "li",
+    { key: id },
+    h(
+      "div",
+      h("p", h("b", standIn), labels.amserver_member ? ` for ${labels.amserver_member}` : "", `, ${time}`),
+      h("p.small.faint.text", linkedText(joinPresent([raw.createdBy, raw.comment], ": "))),
+    ),
+    store.canWrite && button(state === "active" ? "End" : "Remove", () => endOverride(override)),
+  );
+}
+
+/**
+ * The names of some days, and their turns from left to right.
+ * @param {Turn[]} turns
+ * @param {number} start
+ * @param {number} dayCount
+ */
+function calendarRow(turns, start, dayCount) {
+  const row = { from: start, to: calendar.dayAt(start, dayCount) };
+  const days = Array.from({ length: dayCount }, (_, index) => {
+    const day = calendar.dayAt(start, index);
+    return h(day === calendar.dayAt(now(), 0) ? "b" : "span", calendar.day(day));
+  });
+  return [
+    h("div.day-names", days),
+    h(
+      "div.shift-day",
+      turns.filter(({ from, to }) => from < row.to && to > row.from).map((turn) => turnBar(turn, row)),
+      row.from <= now() && now() < row.to && h("u", { style: { left: percentOf(now(), row) } }),
+    ),
+  ];
+}
+
+/**
+ * @param {Turn} turn
+ * @param {Period} row
+ */
+function turnBar(turn, row) {
+  const { from, to, member, replaces } = turn;
+  const note = joinPresent([replaces && `for ${replaces}`, from > row.from && calendar.clock(from)]);
+  const time = Number.isFinite(from + to) && calendar.span(turn);
+  return h(
+    "span.cut-off",
+    {
+      class: [from <= now() && now() < to && "current", replaces && "override"],
+      style: placeIn(turn, row),
+      title: joinPresent([replaces ? `${member} for ${replaces}` : member, time]),
+    },
+    member,
+    note && h("span.soft", ` ${note}`),
+  );
+}
