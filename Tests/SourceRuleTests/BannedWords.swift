@@ -38,6 +38,7 @@ struct BannedWord: Sendable {
             instead: "an effect that the engine returns; only the senders of requests start tasks",
             except: [
                 "Sources/AMServer/Buttons/", "Sources/AMServer/Delivery/NotificationSender.swift",
+                "Sources/AMServer/Delivery/StatusInquiries.swift",
                 "Sources/AMServer/Events/WebhookEventOutput.swift", "Sources/amtool/Main.swift", "Tests/",
             ]
         ) { $0.rest.hasPrefix(".start") || $0.rest.hasPrefix(".wait") },

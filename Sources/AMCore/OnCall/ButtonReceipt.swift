@@ -58,9 +58,10 @@ package struct ButtonReceipt: Sendable, Hashable {
         package let isCurrent: Bool
     }
 
-    /// Those that are not too old. Shape: in a reproducible order.
+    /// Those that are not too old.
     package static func all(in view: AlertmanagerView, at now: Timestamp) -> [Logged] {
         var found: [Logged] = []
+        // any order, the rounds choose by time
         view.logEntries.forEach { _, entry in
             guard let entry, entry.key.integration == AckChannel.pushover.integration else { return }
             for key in [replacedKey, valueKey] {

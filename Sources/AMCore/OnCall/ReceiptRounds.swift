@@ -52,16 +52,18 @@ package struct ReceiptRounds: Sendable {
 
     package init() {}
 
-    /// Whether no request will follow unless there are new receipts.
-    package var isIdle: Bool { followed.isEmpty }
     /// The integrations of the receipts that are followed.
-    package var integrations: Set<IntegrationID> { Set(followed.keys.map(\.integration)) }
+    package var integrations: Set<IntegrationID> {
+        // any order, they end up in a set
+        Set(followed.keys.map(\.integration))
+    }
 
     /// Compares the receipts with the notification log and the alerts.
     /// - Parameter canAsk: Whether the node knows the address and the token of an integration.
     package mutating func review(_ view: AlertmanagerView, at now: Now, canAsk: (IntegrationID) -> Bool) {
         let logged = ButtonReceipt.all(in: view, at: now.wall)
         finished.formIntersection(logged.map(\.receipt))
+        // any order, it stays a dictionary
         followed = followed.filter { !$0.key.isTooOld(at: now.wall) }
         let new = logged.map(\.receipt).filter {
             followed[$0] == nil && !finished.contains($0) && canAsk($0.integration)

@@ -87,7 +87,7 @@ private struct Rounds {
         let answer = await receipts.send(request, over: engine.integrationContext)
         if case .failed(let cause, let retryAfter) = answer {
             // Each receipt has its own pauses, so that one that fails does not hold up the others.
-            if !Task.isCancelled { _ = monitor.failed(channel, cause) }
+            if !Task.isCancelled { monitor.failed(channel, cause) }
             return .failed(retryAfter: retryAfter)
         }
         monitor.succeeded(channel)

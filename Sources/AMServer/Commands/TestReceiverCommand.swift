@@ -251,16 +251,10 @@ extension TestReceiverCommand {
         -> [DeliveryID: MessageStatus]
     {
         let limit = min(end - environment.now().steady, Self.longestInquiry)
-        let statuses = ConditionLock<[DeliveryID: MessageStatus]>([:])
-        let tasks = runs.compactMap { run -> Task<Void, Never>? in
-            guard run.dryRun == nil, let question = run.question.withLock({ $0 }) else { return nil }
-            return Tasks.start { [id = run.notification.id] in
-                let inquiry = await StatusInquiries.inquire(question, over: context, for: limit)
-                statuses.change { $0[id] = inquiry.status }
-            }
+        let questions = runs.filter { $0.dryRun == nil }.compactMap { run in
+            run.question.withLock { $0 }.map { (run.notification.id, $0) }
         }
-        if !tasks.isEmpty { Tasks.wait { for task in tasks { await task.value } } }
-        return statuses.withLock { $0 }
+        return StatusInquiries.wait(for: questions, over: context, atMost: limit)
     }
 
     private func answer(

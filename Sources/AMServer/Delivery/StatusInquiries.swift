@@ -35,8 +35,23 @@ final class StatusInquiries: Sendable {
         for task in tasks.withLock({ $0.take() })?.values.flatMap(\.values) ?? [] { task.cancel() }
     }
 
+    /// Asks about several notifications at the same time, and blocks the calling thread meanwhile.
+    static func wait(
+        for questions: [(DeliveryID, StatusQuestion)], over context: IntegrationContext,
+        atMost limit: GoDuration
+    ) -> [DeliveryID: MessageStatus] {
+        let statuses = ConditionLock<[DeliveryID: MessageStatus]>([:])
+        for (id, question) in questions {
+            Tasks.start {
+                let inquiry = await inquire(question, over: context, for: limit)
+                statuses.change { $0[id] = inquiry.status }
+            }
+        }
+        return statuses.wait { $0.count == questions.count ? $0 : nil }
+    }
+
     /// Asks until the inquiry is over, or the task is cancelled.
-    static func inquire(
+    private static func inquire(
         _ question: StatusQuestion, over context: IntegrationContext,
         for limit: GoDuration = StatusInquiry.longest
     ) async -> StatusInquiry {
