@@ -139,7 +139,7 @@ extension JournalScan {
     private mutating func handOut(
         _ partition: inout Partition, _ recent: AlertRecord?, hasGaps: Bool, _ each: (Change) -> Void
     ) {
-        if hasGaps { partition.noteLoss() }
+        partition.hasGapsAhead = hasGaps
         var isSound = true
         if let recent { isSound = recent.row.read { AlertRecord.read($0) { partition.apply($0) } != nil } }
         let invalid = partition.forEach { slot, row in

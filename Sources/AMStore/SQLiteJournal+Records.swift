@@ -52,10 +52,12 @@ extension SQLiteJournal {
     private func passRecentPages() throws(SQLiteFailure) {
         var filer = RecordFiler(statements)
         if !state.recent.isEmpty {
-            let found = try readRecentPages(sequence: state.recent.sequence) { filer.add($0, packed: $1) }
-            // After a failed write, SQLite may have ended the transaction.
+            let found = Result { () throws(SQLiteFailure) in
+                try readRecentPages(sequence: state.recent.sequence) { filer.add($0, packed: $1) }
+            }
+            // A failed write may have ended the transaction, and with it the reading.
             if let failure = filer.failure { throw failure }
-            guard found.pages.sequence == state.recent.sequence else {
+            guard try found.get().pages.sequence == state.recent.sequence else {
                 throw SQLiteFailure(code: SQLITE_CORRUPT, text: "the last recent page cannot be read")
             }
             try state.recent.startAgain(statements.putRecent)

@@ -108,7 +108,8 @@ import Testing
         try journal.commit(sender.post(0..<40))
         var (largest, folds) = (0, 0)
         for round in 0..<50 as Range<UInt32> {
-            try journal.commit([sender.note(.dropAlert(slot: round % 40))] + sender.post(0..<40))
+            let drops = round % 8 == 0 ? [sender.note(.dropAlert(slot: round % 40))] : []
+            try journal.commit(drops + sender.post(0..<40))
             largest = max(largest, try size(journal, of: "record", "entries"))
             guard journal.isUpkeepOverdue else { continue }
             try journal.upkeep()

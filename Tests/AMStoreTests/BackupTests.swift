@@ -125,7 +125,7 @@ import Testing
 
     @Test func `the history starts no checkpoint during a hold, which ends by itself`() throws {
         let file = try HistoryFile(folder: storage.path, node: "", HistoryOptions())
-        let member = MemberEvent(hasJoined: true, name: String(repeating: "x", count: 600_000), address: "")
+        let member = MemberEvent(hasJoined: true, name: .noise(600_000, seed: 1), address: "")
         let now = SystemClock.wall()
         try file.append([EventBatch([.member(member)], at: now)], at: now)
         #expect(BackupHold(in: storage.path).renew() == nil)

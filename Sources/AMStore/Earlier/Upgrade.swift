@@ -19,7 +19,14 @@ enum Upgrade {
             """)
         var filer = RecordFiler(try Statements(database))
         var scan = JournalScan(database, options, version: version)
-        try scan.runEarlierAlerts { if case .alert(let slot, let row) = $0 { filer.add(row, slot: slot) } }
+        do throws(SQLiteFailure) {
+            try scan.runEarlierAlerts {
+                if case .alert(let slot, let row) = $0 { filer.add(row, slot: slot) }
+            }
+        } catch {
+            // A failed write may have ended the transaction, and with it the reading.
+            throw filer.failure ?? error
+        }
         _ = try filer.finish()
         if let damage = scan.damage {
             throw scan.failedRead ?? SQLiteFailure(code: SQLITE_CORRUPT, text: damage)

@@ -32,7 +32,9 @@ struct FoldLedger {
     mutating func note(_ record: RecordFiler.Filed) {
         let tally = record.tally
         var account = accounts[record.partition] ?? Account()
-        let share = record.size * tally.alertBytes / max(tally.bytes, 1)
+        // Whole alerts are packed far better than the other entries.
+        let others = tally.bytes - tally.alertBytes
+        let share = max(record.size - others, record.size * tally.alertBytes / max(tally.bytes, 1) / 4)
         account.alerts += tally.alerts
         account.kept += share
         account.spare += record.size - share

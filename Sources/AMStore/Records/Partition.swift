@@ -23,6 +23,8 @@ struct Partition {
     private var rows = [AlertRow?](repeating: nil, count: slots)
     /// Whether an entry about the slot may be lost, so that later ones may mean another alert.
     private var isInDoubt = [Bool](repeating: false, count: slots)
+    /// Whether entries may also be missing after any of those that are still to come.
+    var hasGapsAhead = false
     /// The key that the next record has unless one is lost.
     private var nextKey: Int64
     /// Neighbouring alerts often belong to the same groups, and then share the array.
@@ -47,7 +49,7 @@ struct Partition {
     }
 
     /// Call where entries may be missing.
-    mutating func noteLoss() { isInDoubt = Array(repeating: true, count: Self.slots) }
+    private mutating func noteLoss() { isInDoubt = Array(repeating: true, count: Self.slots) }
 
     /// Does what `JournalContents.apply` does. Returns: false if the entry is damaged.
     mutating func apply(_ entry: AlertEntry) -> Bool {
@@ -62,7 +64,8 @@ struct Partition {
             isInDoubt[index] = false
         case .times, .details:
             // The times of a successor in the slot would make an alert fire again that has ended.
-            if isInDoubt[index], rows[index]?.times.startsAt != entry.times.startsAt { break }
+            let mayBeAnother = isInDoubt[index] || hasGapsAhead
+            if mayBeAnother, rows[index]?.times.startsAt != entry.times.startsAt { break }
             rows[index]?.times = entry.times
             guard entry.kind == .details, let body = rows[index]?.body else { break }
             if let patched = DetailsPatch.apply(entry.bytes, to: body) { rows[index]?.body = patched }
@@ -86,7 +89,8 @@ struct Partition {
     /// Returns: the number of alerts that are left out because a patch has made their body invalid.
     func forEach(_ body: (UInt32, AlertRow) -> Void) -> Int {
         var invalid = 0
-        for case (let index, let row?) in rows.enumerated() {
+        for index in 0..<Self.slots {
+            guard let row = rows[index] else { continue }
             guard row.body.bytes.withUnsafeBytes(AlertEntry.detailsOffset) == row.body.detailsOffset else {
                 invalid += 1
                 continue

@@ -23,7 +23,7 @@ struct RecordPacker {
     mutating func pack(_ bytes: UnsafeRawBufferPointer, to row: inout RowWriter) {
         row.number(UInt64(bytes.count))
         var (written, at, distance) = (0, 1, 1)
-        positions.withUnsafeMutableBytes { _ = $0.initializeMemory(as: UInt8.self, repeating: 0) }
+        positions.withUnsafeMutableBytes { $0.fillWithZeros() }
         positions.withUnsafeMutableBufferPointer { positions in
             while at + 8 <= bytes.count {
                 let key = Self.key(bytes, at)

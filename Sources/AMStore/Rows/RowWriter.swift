@@ -1,5 +1,6 @@
 import AMCore
 import AMText
+import Glibc
 
 /// Encodes one row. It is reused, so that writing a row allocates nothing.
 /// Shape: numbers are LEB128 varints, signed ones in zigzag; a text is its length and its UTF-8.
@@ -74,7 +75,10 @@ struct RowWriter {
 
     /// Appends zeros up to a length.
     mutating func pad(to length: Int) {
-        append(atMost: length - count) { $0.initializeMemory(as: UInt8.self, repeating: 0).count }
+        append(atMost: length - count) { room in
+            room.fillWithZeros()
+            return room.count
+        }
     }
 
     /// Ends the row with its checksum, which begins with the row's key.
@@ -129,4 +133,9 @@ struct RowWriter {
             number(UInt64(UInt32(bitPattern: value)) << 1)
         }
     }
+}
+
+extension UnsafeMutableRawBufferPointer {
+    /// Unlike `initializeMemory`, this is quick in a build for tests too.
+    func fillWithZeros() { if let baseAddress { memset(baseAddress, 0, count) } }
 }
