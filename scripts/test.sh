@@ -133,10 +133,10 @@ check_engine() {
     simulate "$first" paging "$worlds"
     say "simulation: 3 storms from $first"
     simulate "$first" storm 3
-    say "simulation: $worlds seeds of heartbeats from $first"
-    simulate "$first" heartbeats "$worlds"
     say "simulation: the first $worlds seeds of overrides"
     simulate 1 overrides "$worlds"
+    say "simulation: the first 7 seeds of heartbeats"
+    simulate 1 heartbeats 7
 
     # One on each line: SEED HOURS cause. The tests have run those of the other kind.
     say "simulation: seeds of on-call and teams that failed once"

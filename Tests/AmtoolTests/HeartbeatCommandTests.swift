@@ -40,7 +40,10 @@ struct HeartbeatCommandTests {
     private static func play(_ test: String) async -> FakeMachine.Outcome {
         let suite = """
             config:
-              route: {receiver: a, group_by: [heartbeat], routes: [{matchers: [alertname=Watchdog], receiver: b}]}
+              route:
+                receiver: a
+                group_by: [heartbeat]
+                routes: [{matchers: [alertname=Watchdog], receiver: b}]
               receivers: [{name: a, webhook_configs: [{url: 'http://127.0.0.1:9/'}]}, {name: b}]
               heartbeats:
               - {name: prometheus, matchers: [alertname=Watchdog], timeout: 5m}
