@@ -42,7 +42,8 @@ extension JournalScan {
         return recent
     }
 
-    /// Returns the log entries: those of their table, unless the recent pages have newer ones, and then these.
+    /// Returns the log entries: those of their table, unless the recent pages have newer ones, and then
+    /// these.
     mutating func runLogEntries(_ recent: RecentEntries, _ each: (Change) -> Void) throws(SQLiteFailure) {
         func take(_ scan: inout JournalScan, _ name: UnsafeRawBufferPointer, _ row: UnsafeRawBufferPointer)
             -> Bool

@@ -140,8 +140,8 @@ extension SQLiteJournal {
         missed = found
     }
 
-    /// Decides what becomes of the old file, now that a new one can be written. If it is sound and its content
-    /// is in memory, it is deleted; otherwise it is set aside.
+    /// Decides what becomes of the old file, now that a new one can be written. If it is sound and its
+    /// content is in memory, it is deleted; otherwise it is set aside.
     func end(_ outage: Outage) throws(JournalFailure) {
         do throws(OpeningFailure) {
             try folder.take()

@@ -6,8 +6,8 @@ import CSQLite
 /// The journal on SQLite: one file in the storage folder, written in transactions that are on disk when
 /// `commit` returns. It is used by one thread at a time.
 ///
-/// Silences are rows that are replaced at once. Changes of alerts, groups and log entries are first appended as
-/// records (`SQLiteJournal+Records.swift`).
+/// Silences are rows that are replaced at once. Changes of alerts, groups and log entries are first appended
+/// as records (`SQLiteJournal+Records.swift`).
 package final class SQLiteJournal {
     package static let fileName = "amserver.db"
     /// The name of a new file that is complete and replaces the current one. It counts from the moment at

@@ -43,7 +43,8 @@ package struct StateSize: Sendable {
         if view.logEntryCount > 0 { lasting += view.logEntryCount * 384 + view.alertCount * 8 }
     }
 
-    /// The size of the alerts, from runs of neighbours at even distances, which are packed as the journal does.
+    /// The size of the alerts, from runs of neighbours at even distances, which are packed as the journal
+    /// does.
     /// `alerts` offers each slot with a way to get its row.
     static func ofRecords(count: Int, _ alerts: (_ take: (UInt32, () -> AlertRow) -> Void) -> Void) -> Int {
         let run = AlertRecord.mostAlerts

@@ -1,5 +1,5 @@
-/// A new row of a group or of a log entry, or its removal, in a record of the recent pages. Its bytes belong to
-/// the record, or to the change that is written.
+/// A new row of a group or of a log entry, or its removal, in a record of the recent pages. Its bytes belong
+/// to the record, or to the change that is written.
 ///
 /// Shape: a byte for the table; the key; the row as a text.
 struct RowChange {

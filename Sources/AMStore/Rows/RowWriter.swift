@@ -12,7 +12,14 @@ struct RowWriter {
     /// Unit: bytes.
     private static var longestVarint: Int { 10 }
 
-    init(capacity: Int = 0) { storage = Array(repeating: 0, count: capacity) }
+    init(capacity: Int = 0) { storage = capacity == 0 ? [] : Self.zeros(capacity) }
+
+    private static func zeros(_ count: Int) -> [UInt8] {
+        Array(unsafeUninitializedCapacity: count) { room, filled in
+            UnsafeMutableRawBufferPointer(room).fillWithZeros()
+            filled = count
+        }
+    }
 
     /// A copy of the row.
     var bytes: [UInt8] { Array(storage[..<count]) }
@@ -37,7 +44,7 @@ struct RowWriter {
 
     @inline(never)
     private mutating func grow(by least: Int) {
-        storage += repeatElement(0, count: max(least, storage.count, 128))
+        storage += Self.zeros(max(least, storage.count, 128))
     }
 
     private mutating func append<Value: FixedWidthInteger & BitwiseCopyable>(littleEndian value: Value) {
