@@ -10,6 +10,7 @@ from typing import Any
 from urllib.parse import urlencode, urlsplit
 
 from icalendar import Calendar
+
 from server_process import Server
 
 ON_CALL = "/api/amserver/v1/oncall"
@@ -54,7 +55,8 @@ def read(server: Server, target: str) -> list[Any]:
     check(
         (status, headers["content-type"]) == (200, "text/calendar; charset=utf-8")
         and all(len(line.encode()) <= 75 and not {"\n", "\ufffd"} & set(line) for line in lines)
-        and (calendar["VERSION"], bool(calendar["PRODID"]), bool(calendar.subcomponents)) == ("2.0", True, True)
+        and calendar["VERSION"] == "2.0"
+        and bool(calendar["PRODID"] and calendar.subcomponents)
         and not any(component.errors for component in calendar.walk()),
         f"{target[:60]} is a calendar",
     )
@@ -99,8 +101,12 @@ def signed(server: Server, **names: str) -> str:
 def override(server: Server, stand_in: str, matcher: str, name: str, days: tuple[int, int]) -> None:
     start, end = ((datetime.now(UTC) + timedelta(days=day)).isoformat() for day in days)
     silence = {
-        **{"matchers": [{"name": matcher, "value": name, "isRegex": False}], "startsAt": start, "endsAt": end},
-        **{"createdBy": "on-call", "comment": "", "annotations": {"amserver_override": stand_in}},
+        "matchers": [{"name": matcher, "value": name, "isRegex": False}],
+        "startsAt": start,
+        "endsAt": end,
+        "createdBy": "on-call",
+        "comment": "",
+        "annotations": {"amserver_override": stand_in},
     }
     check(server.json("POST", "/api/v2/silences", json.dumps(silence))[0] == 200, "an override is taken")
 
@@ -127,7 +133,11 @@ def play(server: Server) -> None:
 
 
 def main(program: str) -> int:
-    flags = ["--cluster.listen-address=", "--web.ack-key-file=ack.key", "--web.ack-url=https://links.example.org"]
+    flags = [
+        "--cluster.listen-address=",
+        "--web.ack-key-file=ack.key",
+        "--web.ack-url=https://links.example.org",
+    ]
     server = Server(program, CONFIGURATION, flags)
     try:
         server.write("ack.key", "k" * 32)

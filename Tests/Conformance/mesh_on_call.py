@@ -85,16 +85,17 @@ def check_series(run: "Run", cluster: Cluster, ours: Node, other: Node) -> None:
 
 def check_override(run: "Run", cluster: Cluster, ours: Node, other: Node) -> None:
     def on_call() -> set[tuple[str, str | None]]:
-        answers = [node.request("GET", "/api/amserver/v1/oncall")[2] for node in cluster.nodes if node.kind == AMSERVER]
-        shifts = [json.loads(answer)[0]["shifts"][0] for answer in answers]
+        nodes = [node for node in cluster.nodes if node.kind == AMSERVER]
+        shifts = [node.get("/api/amserver/v1/oncall")[0]["shifts"][0] for node in nodes]
         return {(shift["member"], shift["endsAt"]) for shift in shifts}
 
-    identity = ours.add_silence(equal("amserver_on_call", "on-call"), annotations={"amserver_override": "backup"})
+    turns = equal("amserver_on_call", "on-call")
+    identity = ours.add_silence(turns, annotations={"amserver_override": "backup"})
     run.check(until(lambda: same_silences(cluster), SPREAD), "all nodes list the same override")
     edit = {key: value for key, value in other.silences()[identity].items() if key != "annotations"}
     edit["endsAt"] = "2099-01-01T00:00:00.000Z"
     other.json("POST", "/api/v2/silences", json.dumps(edit))
     run.check(until(lambda: on_call() == {("backup", None)} and same_silences(cluster), SPREAD),
-              "extended without its annotation on %s (%s), the override holds" % (other.name, other.kind), str(on_call()))
+              f"extended without its annotation on {other.name} ({other.kind}), the override holds")
     other.expire(identity)
-    run.check(until(lambda: on_call() == {("member", None)}, SPREAD), "expired there, the turn is handed back")
+    run.check(until(lambda: on_call() == {("member", None)}, SPREAD), "expired there, it hands back")

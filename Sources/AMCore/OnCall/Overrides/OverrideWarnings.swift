@@ -8,13 +8,13 @@ extension AlertmanagerView {
             silences[number].flatMap { $0.hasMatchersOfOverride && now < $0.endsAt ? $0 : nil }
         }
         guard !meant.isEmpty else { return [] }
-        let possible = settings.possibleStandIns
+        let eligible = settings.possibleStandIns
         let warnings = meant.compactMap { silence -> String? in
             guard let stored = Override(silence) else {
                 return "The silence \(silence.id) has the matchers of an override, but hands over no turn: "
                     + "that needs the annotation \(SilenceAnnotation.override), and no other of the server."
             }
-            return settings.fault(of: stored, among: possible).map {
+            return settings.fault(of: stored, among: eligible).map {
                 "The override \(silence.id) is ignored, and the file decides who is on call: \($0)."
             }
         }

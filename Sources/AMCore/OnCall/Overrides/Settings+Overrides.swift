@@ -17,13 +17,13 @@ extension Settings {
 
     /// For each of `rotations`, its members who may take turns. Shape: in the order of the file.
     package var membersWhoMayStandIn: [[String]] {
-        let possible = possibleStandIns
-        return rotations.map { $0.members.filter { possible.contains(ByteKey($0)) } }
+        let eligible = possibleStandIns
+        return rotations.map { $0.members.filter { eligible.contains(ByteKey($0)) } }
     }
 
     /// What is wrong with the names of an override; nil: nothing.
-    /// - Parameter possible: `possibleStandIns`.
-    func fault(of candidate: Override, among possible: Set<ByteKey>) -> String? {
+    /// - Parameter eligible: `possibleStandIns`.
+    func fault(of candidate: Override, among eligible: Set<ByteKey>) -> String? {
         if let name = candidate.receiver, rotation(named: name) == nil {
             return "\(Quote.quote(name)) is not an on-call receiver"
         }
@@ -31,7 +31,7 @@ extension Settings {
             let place = candidate.receiver.map { Quote.quote($0) } ?? "any on-call receiver"
             return "\(Quote.quote(name)) is not a member of \(place)"
         }
-        if possible.contains(ByteKey(candidate.standIn)) { return nil }
+        if eligible.contains(ByteKey(candidate.standIn)) { return nil }
         let name = Quote.quote(candidate.standIn)
         guard let receiver = receivers.first(where: { $0.name.sameBytes(as: candidate.standIn) }) else {
             return "\(name) is not a receiver"
@@ -43,8 +43,8 @@ extension Settings {
 
     /// Gives each on-call receiver those of the overrides that concern it and that the file allows.
     mutating func apply(_ overrides: [Override]) {
-        let possible = overrides.isEmpty ? [] : possibleStandIns
-        let valid = overrides.filter { $0.startsAt < $0.endsAt && fault(of: $0, among: possible) == nil }
+        let eligible = overrides.isEmpty ? [] : possibleStandIns
+        let valid = overrides.filter { $0.startsAt < $0.endsAt && fault(of: $0, among: eligible) == nil }
             .sorted { $0.yields(to: $1) }
         for i in rotations.indices { rotations[i].overrides = valid.filter { $0.concerns(rotations[i]) } }
     }
