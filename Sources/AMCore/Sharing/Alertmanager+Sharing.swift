@@ -17,8 +17,10 @@ extension Alertmanager {
     private mutating func perform(_ action: SharingAction) {
         switch action {
         case .send(let message, let names):
-            let isCompact = cluster?.knowOffers(names) == true
-            let data = message.encoded(withDifferences: isCompact)
+            let withDifferences = cluster?.knowOffers(names) == true
+            let data = message.encoded(withDifferences: withDifferences)
+            // With few alerts a digest is mostly zeros, and compressing it pays.
+            let isCompact = withDifferences && 2 * message.digest.count { $0 == 0 } <= message.digest.count
             pass(.share(data, alerts: message.records.count, to: names, isCompact: isCompact))
         case .sendWhenWritten(let messages, let name): pending.add(.share(messages, to: name))
         case .merge(let record, let origins): merge(record, origins: origins)

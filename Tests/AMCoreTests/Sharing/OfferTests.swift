@@ -171,7 +171,7 @@ import Testing
         #expect(read.allSatisfy { $0.offers.isEmpty && $0.answeredNumber == 0 })
     }
 
-    @Test func `messages are compressed only for nodes without offers`() {
+    @Test func `only empty digests and messages for nodes without offers are compressed`() {
         var network = SharingNetwork()
         network.keepsMessages = true
         for name in ["alpha", "bravo", "charlie"] {
@@ -184,6 +184,7 @@ import Testing
         let first = network.messages.filter { $0.from == 0 }
         #expect(Set(first.filter { $0.to == 2 }.map(\.isCompressed)) == [true])
         #expect(first.contains { $0.to == 1 && !$0.isCompressed })
+        #expect(Set(network.messages.filter { $0.data.count > 8000 }.map(\.isCompressed)) == [true])
     }
 }
 
