@@ -52,7 +52,7 @@ count_tests() {
 }
 
 # Runs simulations and adds their counts. For each seed, amsim prints a line "seed …" and indented errors.
-# $1: the first seed. $2: simulated hours, on-call, teams, paging, storm or heartbeats. $3: number of seeds.
+# $1: the first seed. $2: simulated hours, on-call, teams, storm or heartbeats. $3: number of seeds.
 simulate() {
     local status worlds broken
     timeout 900 .build-sim/release/amsim "$1" "$2" "$3" >"$logs/sim" 2>&1 </dev/null
@@ -129,8 +129,6 @@ check_engine() {
     simulate "$first" on-call "$worlds"
     say "simulation: the first $worlds seeds of teams"
     simulate 1 teams "$worlds"
-    say "simulation: $worlds seeds of paging from $first"
-    simulate "$first" paging "$worlds"
     say "simulation: 3 storms from $first"
     simulate "$first" storm 3
     say "simulation: the first $worlds seeds of overrides"

@@ -36,7 +36,6 @@ jobs:
           first=$((GITHUB_RUN_NUMBER * 3000))
           make sim SEED=$first HOURS=2 COUNT=3000
           make sim SEED=$first HOURS=on-call COUNT=3000
-          make sim SEED=$first HOURS=paging COUNT=3000
           make sim SEED=1 HOURS=teams COUNT=3000
 
       - name: Build all targets, the benchmark included

@@ -6,6 +6,7 @@ internal import AMText
 struct CallChecks {
     /// After this time an attempt without an answer counts as failed.
     private static let patience = 20.0
+    private static let longestRetry = 90.0
 
     /// One member's part of a time in which an alert is free.
     private struct Duty {
@@ -102,22 +103,37 @@ struct CallChecks {
         }.filter { $0 <= moment }.min()
     }
 
+    /// The outage in which a push message from before a duty may still be under way when the duty begins. The
+    /// next one waits for it.
+    private func outage(carriedInto duty: Duty) -> Outage? {
+        let last = record.attempts.last {
+            $0.notification.receiver == duty.member && $0.notification.integration.index == 0
+                && $0.isPage(about: duty.group) && $0.second < duty.came.earliest
+        }
+        guard let last, let outage = record.outage(of: last), outage.kind != .refuses else { return nil }
+        let end = outage.kind == .hangs ? outage.span.upperBound : last.second + Self.longestRetry
+        return duty.came.earliest < end ? outage : nil
+    }
+
     private mutating func checkNotEarly(_ call: ReceivedNotification, in duty: Duty?) {
         let text = "\(call.notification.receiver) was called at \(call.second.shown) by node \(call.machine)"
         guard let duty else { return faults.append("\(text), but had no free alert") }
+        let carried = outage(carriedInto: duty)
         let decided = call.flushSecond + PagingRecord.travel
         let hasFailed =
             failure(
                 in: duty, at: decided,
                 ignoringDeliveriesFrom: call.flushSecond - record.race - PagingRecord.travel) != nil
-        if call.flushSecond + 0.001 < duty.came.earliest + plan.delays.call, !hasFailed {
+        if call.flushSecond + 0.001 < duty.came.earliest + plan.delays.call, !hasFailed,
+            carried?.kind != .hangs || !duty.isFirstLine
+        {
             faults.append("\(text), too early for a turn from \(duty.came.earliest.shown)")
         }
         let wasPushed = record.attempts.contains {
             $0.notification.integration.index == 0 && duty.contains($0)
                 && $0.second <= call.second + PagingRecord.travel
         }
-        if !wasPushed { faults.append("\(text), before any push message") }
+        if !wasPushed, carried == nil { faults.append("\(text), before any push message") }
     }
 
     /// Only who was called gets the end by a call.

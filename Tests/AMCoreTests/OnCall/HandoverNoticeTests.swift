@@ -3,6 +3,12 @@ import AMText
 import Testing
 
 extension EngineScene {
+    /// A server that has started, and has no alerts.
+    fileprivate init(idle settings: Settings) {
+        self.init(settings)
+        turn([.wake])
+    }
+
     /// Runs on. Returns: the attempts to send a notice, and broken invariants if there are any.
     fileprivate mutating func notices(until end: Double) -> [String] {
         advance(to: end)
@@ -62,7 +68,7 @@ struct HandoverNoticeTests {
     func `a restart neither repeats it nor loses it within an hour`(
         at: Double, downtime: Double, seconds: [Int]
     ) {
-        var scene = EngineScene(Self.settings())
+        var scene = EngineScene(idle: Self.settings())
         scene.advance(to: at)
         scene.restart(after: downtime)
         #expect(scene.notices(until: 9_000) == seconds.map { "\($0) two: one to two" })
@@ -72,7 +78,7 @@ struct HandoverNoticeTests {
     func `failures are retried for an hour, and then reported`(
         mayRetry: Bool, hangs: Bool, longestGap: Double
     ) {
-        var scene = EngineScene(Self.settings())
+        var scene = EngineScene(idle: Self.settings())
         scene.answer = { _ in hangs ? nil : .failed(text: "down", retry: mayRetry, reason: .serverError) }
         scene.advance(to: 9_000)
         let times = scene.notifications.map(\.at)
@@ -117,8 +123,7 @@ struct HandoverNoticeTests {
 
     @Test(arguments: [100.0, 400]) func `a reload that names another member is no handover`(at: Double) {
         var settings = Self.settings(announce: ["team"])
-        var scene = EngineScene(settings)
-        scene.turn([.wake])
+        var scene = EngineScene(idle: settings)
         scene.advance(to: at)
         let before = scene.notices(until: at)
         settings.rotations[0].shifts[0].members = ["backup"]
