@@ -19,7 +19,8 @@ enum TelephoneTemplates {
         {{ define "twilio.default.call" -}}
         {{ $reason := print .NotificationReason }}{{ $count := len (or .Alerts.Firing .Alerts.Resolved) -}}
         {{ if eq $reason "handover" }}Handover{{ else -}}
-        {{ if eq $reason "acknowledged" }}Acknowledged{{ else }}{{ .Status | title }}{{ end }}:
+        {{ if eq $reason "acknowledged" }}Acknowledged{{ template "__acknowledged_by" . }}
+        {{- else }}{{ .Status | title }}{{ end }}:
         {{- with .CommonLabels.alertname }} {{ . }},{{ end }}
         {{- range (.GroupLabels.Remove (stringSlice "alertname")).Values }} {{ . }},{{ end }}
         {{- printf " %d" $count }} {{ if eq $count 1 }}alert{{ else }}alerts{{ end }}

@@ -201,6 +201,10 @@ import Testing
         ("msteamsv2", "{webhook_url: 'https://far/HUSH'}", #""color":"Warning""#),
         ("discord", "{webhook_url: 'https://far/HUSH'}", #""color":14327864"#),
         ("email", "{to: 'to@far', from: 'from@here', smarthost: 'mail:25'}", "#8a6100"),
+        (
+            "twilio", "{account_sid: AC1, auth_token: HUSH, from: '+15550100', to: '+15550101', call: true}",
+            "Acknowledged by db:"
+        ),
     ])
     func `the notice has another colour and sound than the page`(kind: String, entry: String, seen: String)
         async throws
