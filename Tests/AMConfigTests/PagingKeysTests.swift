@@ -33,7 +33,7 @@ struct PagingKeysTests {
         let loaded = try Loading.load(Self.complete)
         #expect(loaded.usedReceivers == ["a", "b", "c"])
         #expect(
-            loaded.ownKeys.map(\.key) == [
+            loaded.ownKeys.map(\.name) == [
                 "on_call", "announce", "notify_handover", "after", "notify_handover",
             ])
     }
