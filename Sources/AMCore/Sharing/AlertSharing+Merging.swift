@@ -193,7 +193,7 @@ extension AlertSharing {
     private func mergeDetails(
         of record: PeerMessage.Record, newest: UInt64, into entry: inout SharedAlert
     ) -> Bool {
-        let span = makesOffers ? limits.sameEvaluation : nil
+        let span = makesOffers ? limits.twinLag : nil
         func has(_ details: UInt64, _ stamp: HybridStamp) -> Bool {
             span.map { entry.has(details, postedAt: stamp, within: $0) } ?? (details == entry.details)
         }

@@ -67,7 +67,7 @@ extension AlertSharing {
         let index = Int(slot)
         guard index < entries.count, entries[index] != nil else { return true }
         let stamp = HybridStamp(wall: offer.postedAt)
-        if entries[taken: index].has(offer.details, postedAt: stamp, within: limits.sameEvaluation) {
+        if entries[taken: index].has(offer.details, postedAt: stamp, within: limits.twinLag) {
             let heldNewest = entries[taken: index].holdsNewestDetails
             entries[taken: index].confirmDetails(at: min(stamp, presentStamp))
             if !heldNewest { entries[taken: index].settle(origins, makesOffers: makesOffers) }

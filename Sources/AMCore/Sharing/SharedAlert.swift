@@ -100,9 +100,8 @@ struct SharedAlert: Sendable {
     ///   - span: how far apart twins may be.
     mutating func noteDetails(_ other: UInt64?, postedAt stamp: HybridStamp, within span: GoDuration) {
         let isSoon = wasPosted && ownStamp.map { stamp.wall - $0.wall <= span.nanoseconds } == true
-        if !isSoon { twin = 0 }
+        twin = isSoon && other != nil ? UInt32(truncatingIfNeeded: details) : 0
         if let other {
-            if isSoon { twin = UInt32(truncatingIfNeeded: details) }
             details = other
             needsBody = true
         }

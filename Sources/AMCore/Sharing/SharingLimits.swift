@@ -22,8 +22,10 @@ package struct SharingLimits: Sendable {
     package var offerRound: GoDuration = .seconds(2)
     /// An offer that a peer has not answered is repeated after this time.
     package var offerRepeat: GoDuration = .seconds(10)
-    /// Two posts of an alert that reach a node within this time count as equally new.
+    /// A node remembers details that it got this shortly before its present ones.
     package var sameEvaluation: GoDuration = .seconds(10)
+    /// Such details are no news if another node got them at most this long after the last post to this one.
+    package var twinLag: GoDuration = .seconds(2)
     /// How often a node sends its status, and compares its alerts with one other node.
     package var heartbeat: GoDuration = .seconds(10)
     /// The largest number of alerts that one step of a comparison lists.

@@ -7,8 +7,8 @@ extension World {
     /// The time within which a new description reaches every node. Unit: seconds.
     /// Source: docs/clustering.md, "Where to send alerts".
     private static let spreading = 7.0
-    /// Two posts that reach a node within this time count as equally new. Unit: seconds.
-    private static let sameEvaluation = 10.0
+    /// Posts of two senders within this time may count as equally new. Unit: seconds.
+    private static let twinLag = 2.0
 
     /// An alert as a sender posts it now.
     func bodyWithValue(_ labels: LabelSet, sender: Int) -> AlertBody {
@@ -31,7 +31,7 @@ extension World {
         guard clusterNodes.allSatisfy({ machines[$0].lastPause.upperBound < newest - 2 * workload.resend })
         else { return }
         let mayBeTwins = workload.senders > 1
-        let oldest = mayBeTwins ? newest - Self.sameEvaluation - 0.1 : newest
+        let oldest = mayBeTwins ? newest - Self.twinLag - 0.1 : newest
         for alert in notification.alerts where !alert.isResolved {
             let word = alert.annotations["description"]?.split(separator: " ").last
             guard let value = word.flatMap({ Double($0) }), value < oldest else { continue }

@@ -77,6 +77,24 @@ import Testing
         #expect(network.values == ["a", "a", "a"])
     }
 
+    /// The values that the first node gets, one a second, and when the second node gets the first one again.
+    @Test(
+        arguments: [(["a", "b"], 9.0), (["a", "b"], 3.5), (["a", "b", "b", "b"], 4)] as [([String], Double)])
+    func `a value that returns at another node is not taken for that of a second sender`(
+        values: [String], returnsAt: Double
+    ) {
+        var network = AlertSharingTests.threeNodes()
+        network.post(value: "first", to: 0, until: 9000)
+        for (second, value) in values.enumerated() {
+            network.run(to: 40 + Double(second))
+            network.post(value: value, to: 0, until: 9000)
+        }
+        network.run(to: 40 + returnsAt)
+        network.post(value: "a", to: 1, until: 9000)
+        network.run(to: 47 + returnsAt)
+        #expect(network.values == ["a", "a", "a"])
+    }
+
     @Test func `an alert that ends takes its annotations along at once`() {
         var network = AlertSharingTests.threeNodes()
         network.post(value: "first", to: 2)
