@@ -22,8 +22,9 @@ extension Alertmanager {
             flush.message(of: i, about: flush.snapshot, dedup, after: previous, tables) == nil
         {
             // A change during the wait is no reason by itself, because the members before this one had no
-            // time to report it. The next flush reports it.
+            // time to report it. The next flush reports it, so the group must keep an alert that has ended.
             message = nil
+            flush.deliveries[i].seen = nil
         }
         tracer.deduplicated(flush, needsUpdate: message != nil, at: now.wall)
         guard let message else { return .drop }
