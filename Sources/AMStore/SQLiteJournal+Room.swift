@@ -56,7 +56,7 @@ extension SQLiteJournal {
         let isDeleted = outage == nil ? defect?.kind == .outdated : !isUnread && outage?.damage == nil
         let old = Database.endings.reduce(0) { $0 + (folder.size(of: Self.fileName + $1) ?? 0) }
         // The log and the reserve need room too. Without it the journal would fail again at once.
-        let working = whole + whole / 4 + min(whole, 8 << 20) + size.growth
+        let working = whole + whole / 4 + min(whole, 8 << 20) + size.growth(options)
         let least = max(lasting, working - (isDeleted ? old : 0))
         let most = folder.calls.freeBytes(folder.path).map { $0 + reserve.size } ?? .max
         // A read-only volume may report no free space either, and the remedy is another.

@@ -7,8 +7,8 @@ package struct StateSize: Sendable {
     var lasting = 96 << 10
     /// Alerts and their groups.
     var alerts = 0
-    /// What changes of the alerts add before they are folded.
-    var growth = 0
+    /// The number of partitions that the alerts may take.
+    var partitions = 0
 
     /// The most rows of a table that are measured.
     private static let samples = 1000
@@ -32,7 +32,7 @@ package struct StateSize: Sendable {
                 }
             }
         }
-        growth = 2 * alerts
+        partitions = min(view.alertCount, view.alerts.count / Partition.slots + 1)
         lasting += Self.size(of: view.silences) { silence in
             var row = RowWriter()
             SilenceRowCodec.write(silence, to: &row)
@@ -41,6 +41,14 @@ package struct StateSize: Sendable {
         // A view has neither the rows of groups nor the log, whose entries list the hashes of alerts.
         alerts += Self.size(of: view.groups) { _ in 192 }
         if view.logEntryCount > 0 { lasting += view.logEntryCount * 384 + view.alertCount * 8 }
+    }
+
+    /// What the changes of the alerts add to the files: the write-ahead log, which they fill however small
+    /// they are, the recent pages, and the records that wait for a fold.
+    func growth(_ options: JournalOptions) -> Int {
+        guard partitions > 0 else { return 0 }
+        let pages = options.longestLog + options.recentPages
+        return pages * 4096 + 4 * alerts + 2 * partitions * options.foldBytes
     }
 
     /// The size of the alerts, from runs of neighbours at even distances, which are packed as the journal

@@ -171,7 +171,18 @@ import Testing
             sender.post([7], start: 5),
         ]
         let found = try recovered(losingSecondOf: batches, inRecentPages: inRecentPages)
-        #expect(found.alerts == JournalContents(batches[0]).alerts)
+        #expect(found.alerts.isEmpty)
+    }
+
+    @Test(arguments: [false, true])
+    func `an alert that fires again after a gap does not come back as ended`(inRecentPages: Bool) throws {
+        var sender = Sender()
+        let batches = [
+            sender.post(0..<2), sender.post([1]),
+            [.membership(slot: 0, groups: [9])] + sender.post([0], start: 5),
+        ]
+        let found = try recovered(losingSecondOf: batches, inRecentPages: inRecentPages)
+        #expect(Array(found.alerts.keys) == [1])
     }
 
     @Test func `pages of an earlier round do not count when the first page is lost`() throws {

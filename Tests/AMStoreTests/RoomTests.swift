@@ -74,6 +74,18 @@ import Testing
         #expect(!folder.names.contains { $0.contains("damaged") })
     }
 
+    @Test(arguments: [(1024, false), (256, true)])
+    func `a small state of alerts is written only with room for the whole log`(pages: Int, fits: Bool) throws
+    {
+        let (layer, folder) = (FaultLayer("room-log-\(pages)"), TestFolder())
+        var options = Self.options(layer, folder)
+        options.longestLog = pages
+        let journal = try folder.start(options)
+        var size = StateSize()
+        (size.alerts, size.partitions) = (100_000, 1)
+        #expect(((try? journal.findRoom(for: size)) != nil) == fits)
+    }
+
     @Test func `the old file stays if others have taken the reserve`() throws {
         let (layer, folder) = (FaultLayer("room-taken"), TestFolder())
         let journal = try folder.start(Self.options(layer, folder))

@@ -1,6 +1,9 @@
 import AMCore
+import AMSystem
 import AMTesting
 import AMText
+import CSQLite
+import Glibc
 import Testing
 
 @testable import AMStore
@@ -61,6 +64,28 @@ struct UpgradeTests {
             failed += 1
         }
         #expect((3..<30).contains(failed))
+    }
+
+    @Test func `a read that fails once during an upgrade loses nothing`() throws {
+        let (source, whole) = try Self.earlier()
+        let layer = FaultLayer("upgrade-read")
+        for failing in 1... {
+            let (folder, reads) = (TestFolder(), ConditionLock(0))
+            source.copyAll(to: folder)
+            layer.intercept { call, path in
+                guard case .read = call, path.hasSuffix("/amserver.db") else { return nil }
+                let isFailing = reads.withLock { count in
+                    count += 1
+                    return count == failing
+                }
+                guard isFailing else { return nil }
+                errno = ETIMEDOUT
+                return SQLITE_IOERR | 1 << 8
+            }
+            try folder.start(layer.options).close()
+            #expect(try folder.recovered() == whole, "read \(failing)")
+            if reads.withLock({ $0 }) < failing { break }
+        }
     }
 
     @Test func `a damaged row of an earlier version costs only that row`() throws {

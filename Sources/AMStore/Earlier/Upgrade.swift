@@ -19,14 +19,18 @@ enum Upgrade {
             """)
         var filer = RecordFiler(try Statements(database))
         var scan = JournalScan(database, options, version: version)
-        do throws(SQLiteFailure) {
+        let reading = Result { () throws(SQLiteFailure) in
             try scan.runEarlierAlerts {
-                if case .alert(let slot, let row) = $0 { filer.add(row, slot: slot) }
+                if case .alert(let slot, let row) = $0, !database.isIdle { filer.add(row, slot: slot) }
             }
-        } catch {
-            // A failed write may have ended the transaction, and with it the reading.
-            throw filer.failure ?? error
         }
+        // A failed write or read may have ended the transaction, and the scan goes on after a read that fails
+        // once. Nothing may be written then.
+        guard !database.isIdle else {
+            throw filer.failure ?? database.failedRead
+                ?? SQLiteFailure(code: SQLiteFailure.readCode, text: "a failed read has ended the upgrade")
+        }
+        try reading.get()
         _ = try filer.finish()
         if let damage = scan.damage {
             throw scan.failedRead ?? SQLiteFailure(code: SQLITE_CORRUPT, text: damage)

@@ -63,9 +63,10 @@ struct Partition {
             rows[index] = AlertRow(body: body, times: entry.times, groups: groups)
             isInDoubt[index] = false
         case .times, .details:
-            // The times of a successor in the slot would make an alert fire again that has ended.
+            // With another start it fires again or has a successor. Either guess could cause a false
+            // notification, so it is left to its sender.
             let mayBeAnother = isInDoubt[index] || hasGapsAhead
-            if mayBeAnother, rows[index]?.times.startsAt != entry.times.startsAt { break }
+            if mayBeAnother, rows[index]?.times.startsAt != entry.times.startsAt { rows[index] = nil }
             rows[index]?.times = entry.times
             guard entry.kind == .details, let body = rows[index]?.body else { break }
             if let patched = DetailsPatch.apply(entry.bytes, to: body) { rows[index]?.body = patched }
