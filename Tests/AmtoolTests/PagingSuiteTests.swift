@@ -45,7 +45,7 @@ import Testing
                 fields: {title: '[ON CALL] two (duty)', priority: '0'}
                 contains: two takes over duty from one until Wed 7 Jan 09:00 UTC. No alert fires.
             """)
-        #expect(outcome.status == 0, "\(outcome)")
+        #expect(outcome.code == 0, "\(outcome)")
     }
 
     @Test func `an outage of an integration that does not exist is refused`() async {

@@ -19,9 +19,11 @@ struct CallChecks {
         /// Until when the member is on call and the alert is free, and until when a node may think so.
         var end: (sure: Double, possible: Double)
 
+        /// A flush may begin before the turn comes, since its node waits for the others before it sends.
         func contains(_ message: ReceivedNotification) -> Bool {
             message.notification.receiver == member && message.isPage(about: group)
-                && (came.earliest..<max(came.earliest, end.possible)).contains(message.flushSecond + 0.001)
+                && came.earliest <= message.second
+                && max(came.earliest, message.flushSecond + 0.001) < end.possible
         }
     }
 
