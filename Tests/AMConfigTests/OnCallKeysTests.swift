@@ -25,7 +25,13 @@ struct OnCallKeysTests {
     {
         let text = try VectorFile.text("../../examples/on-call.yml")
         let loaded = try Loading.load(text)
-        #expect(loaded.usedReceivers == loaded.receivers.map(\.name) && loaded.ownKeys.count == 5)
+        #expect(loaded.usedReceivers == loaded.receivers.map(\.name))
+        #expect(
+            Set(loaded.ownKeys.map(\.name)) == [
+                "ack_button", "after", "announce", "escalate", "heartbeats", "notify_acknowledged",
+                "notify_handover", "notify_when_unmuted", "on_call", "slack_socket_token_file",
+                "twilio_account_sid", "twilio_auth_token_file", "twilio_configs", "twilio_from",
+            ])
         #expect(try Self.findings(text) == [])
         #expect(try Loading.load(loaded.original).original == loaded.original)
     }

@@ -13,7 +13,7 @@ struct OnCallCommandTests {
 
     @Test func `the week of the example passes`() async throws {
         let outcome = try await Self.example().run("config", "test", "on-call_test.yml")
-        #expect(outcome.code == 0 && outcome.out.contains(": 6 tests, "), "\(outcome.out)\(outcome.errors)")
+        #expect(outcome.code == 0 && outcome.out.contains(": 8 tests, "), "\(outcome.out)\(outcome.errors)")
     }
 
     @Test(arguments: [
@@ -47,7 +47,7 @@ struct OnCallCommandTests {
         let arguments = ["oncall", "--config.file=on-call.yml", "--start=" + start]
         let table = try await Self.example().run(arguments)
         let json = try await Self.example().run(arguments + ["-o", "json"]).out
-        #expect(table.out.contains("on-call   eu-1     2026-01-05 08:00:00 UTC  2026-01-05 18:00:00 UTC"))
+        #expect(table.out.contains("on-call   engineer-1  2026-01-05 08:00:00 UTC  2026-01-12 08:00:00 UTC"))
         #expect(await FakeMachine { _, _, _ in (200, json) }.run("oncall") == table)
     }
 
