@@ -27,7 +27,10 @@ extension Alertmanager {
     /// The group of a route that the probed alert belongs in, if it exists.
     @inline(always)
     func probedGroup(of route: Int) -> UInt32? {
-        router.withGroupLabels(of: route, probe) { tables.groups.find(route: route, labels: $0) }
+        // A closure that captures `self` would copy the engine.
+        router.withGroupLabels(of: route, probe) { [groups = tables.groups] in
+            groups.find(route: route, labels: $0)
+        }
     }
 
     /// Adds an alert to a group.
