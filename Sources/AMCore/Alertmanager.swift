@@ -232,7 +232,8 @@ package struct Alertmanager: Sendable {
             case .line(let index): pacing.nextGroup(line: index)
             default: nil
             }
-        return Self.itemWeight + (group.flatMap { tables.groups.slots[Int($0)]?.alerts.count } ?? 0)
+        guard let group else { return Self.itemWeight }
+        return Self.itemWeight + (tables.groups.slots[Int(group)]?.alerts.count ?? 0)
     }
 
     private static let itemWeight = 4

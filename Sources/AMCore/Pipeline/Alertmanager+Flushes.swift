@@ -40,10 +40,13 @@ extension Alertmanager {
     private mutating func makeFlush(of at: UInt32, _ route: RouteTable.Entry) -> Flush {
         let group = tables.groups[at]
         let deadline = max(route.route.groupInterval, options.limits.shortestFlush) + turnWait
-        let snapshot = AlertOrder.sorted(group.alerts, tables).map { slot in
-            Flush.FlushAlert(
-                slot: slot, alert: tables.alerts[slot], isResolved: tables.isResolved(slot, at: now.wall),
-                hash: tables.hash(of: slot))
+        var snapshot: [Flush.FlushAlert] = []
+        snapshot.reserveCapacity(group.alerts.count)
+        for slot in AlertOrder.sorted(group.alerts, tables) {
+            snapshot.append(
+                Flush.FlushAlert(
+                    slot: slot, alert: tables.alerts[slot], isResolved: tables.isResolved(slot, at: now.wall),
+                    hash: tables.hash(of: slot)))
         }
         let groupLabels = tables.groupLabels(of: at)
         let number = nextFlush
