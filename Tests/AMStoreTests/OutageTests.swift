@@ -145,7 +145,7 @@ import Testing
             inUse == "\(folder.path) is in use by another process (pid \(getpid()))",
             second == "\(folder.path) is in use by another process",
             newer == "\(folder.path)/amserver.db was written by a newer version of AMServer "
-                + "(format 5, this one knows 4)",
+                + "(format 6, this one knows 5)",
             below == "mkdir \(folder.path)/amserver.db: not a directory",
         ]
         #expect(facts.allSatisfy { $0 }, "\(facts) \(second ?? "") \(newer ?? "") \(below ?? "")")
