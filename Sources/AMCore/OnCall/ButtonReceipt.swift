@@ -83,14 +83,14 @@ package struct ButtonReceipt: Sendable, Hashable {
 }
 
 extension ButtonReceipt {
-    /// Whether its message should go on sounding: one of its alerts is free, and its receiver has not dropped
-    /// out. A node that does not know the alerts, because it has come back empty, stops no siren.
+    /// Whether its message should go on sounding: one of its alerts is free or may be free again without a
+    /// new message, and its receiver has not dropped out. A node that does not know the alerts, because it has
+    /// come back empty, stops no siren.
     package func isWanted(in view: AlertmanagerView, at now: Timestamp) -> Bool {
-        switch LinkedAlerts(link, in: view, at: now, freeSince: now).absence {
-        case .unknown: true
-        case .resolved, .othersFire: false
-        case nil: view.pages(integration, about: key.groupKey, at: now)
-        }
+        let linked = LinkedAlerts(link, in: view, at: now, freeSince: now)
+        if linked.absence == .unknown { return true }
+        return (linked.absence == nil || linked.hasUnanswered)
+            && view.pages(integration, about: key.groupKey, at: now)
     }
 
     /// What a press does. It counts only for alerts that have been free ever since the message: the service

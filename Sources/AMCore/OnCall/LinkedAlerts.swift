@@ -30,6 +30,9 @@ package struct LinkedAlerts: Sendable {
     /// nil: it finds some.
     package var absence: Absence?
 
+    /// Whether nobody has acknowledged or silenced an open alert of the group. Such an alert may be inhibited,
+    /// or have ended since the last flush; if that is over soon, no new message follows.
+    private(set) var hasUnanswered = false
     /// Shape: one for each of `labelSets`.
     private(set) var alerts: [Alert] = []
     /// The running acknowledgements of links that hold some of these alerts and no others, by number.
@@ -49,6 +52,11 @@ package struct LinkedAlerts: Sendable {
             Candidate(
                 alert: view.alerts[taken: Int(slot)], hash: hash, status: reader.status(of: slot),
                 isOpen: logged.open.contains(hash))
+        }
+        hasUnanswered = known.contains { one in
+            let muting = view.silences.muting(of: one.alert, at: now)
+            return one.isOpen && !one.alert.groups.isEmpty && !muting.isSilenced
+                && muting.acknowledgedBy == nil
         }
         let firing = known.filter { !$0.alert.times.isResolved(at: now) }
         var chosen = Self.choose(firing.filter { !$0.isNewer(than: link) }, isLogged: logged.isCurrent)

@@ -74,7 +74,7 @@ extension OutputFormats {
     private static func people(
         _ record: APIHistoryRecord, _ action: String, _ silence: PostableSilence
     ) -> [String] {
-        let author = "\(silence.createdBy): \(silence.comment)"
+        let author = silence.createdBy + (silence.comment.isEmpty ? "" : ": " + silence.comment)
         let actor = record.isByServer ? "the server" : record.changedBy
         if action != "expired", actor.isEmpty || actor == silence.createdBy { return [author] }
         return [actor.isEmpty ? "" : "by " + actor, "author " + author]

@@ -74,8 +74,10 @@ struct ReceiptTests {
         #expect(sirens.scene.pages(until: 200) == ["40 team ~A acknowledged"])
     }
 
-    @Test(arguments: ["acknowledged", "silenced", "resolved"])
-    func `the siren stops when none of its alerts is free, and is read a last time`(how: String) {
+    @Test(arguments: [("acknowledged", 26), ("silenced", 26), ("resolved", 110)])
+    func `the siren stops when its alerts are answered or reported as over, and is read a last time`(
+        how: String, second: Int
+    ) {
         var sirens = Sirens()
         sirens.run(to: 24)
         switch how {
@@ -83,7 +85,28 @@ struct ReceiptTests {
         case "silenced": sirens.scene.set(SilenceDraft("A", 25...900), at: 25)
         default: sirens.scene.resolve("A", at: 25)
         }
-        #expect(sirens.run(to: 400) == ["26 cancel r1", "36 read r1"])
+        let requests = sirens.run(to: 400).drop { $0.hasSuffix("read r1") }
+        #expect(Array(requests) == ["\(second) cancel r1", "\(second + 10) read r1"])
+    }
+
+    /// No new message follows, so the siren is the only page.
+    @Test(arguments: ["resolved", "inhibited"]) func `a short break stops no siren`(how: String) throws {
+        var sirens = Sirens()
+        if how == "inhibited" {
+            var settings = sirens.scene.value.settings
+            let (source, target) = (
+                try Matcher(name: "alertname", op: .equal, value: "B"),
+                try Matcher(name: "alertname", op: .equal, value: "A")
+            )
+            settings.inhibitRules = [InhibitRule(name: "", source: [source], target: [target], equal: [])]
+            sirens.scene.turn([.reload(settings, generation: 1)])
+        }
+        sirens.run(to: 24)
+        if how == "resolved" { sirens.scene.resolve("A", at: 25) } else { sirens.scene.fire("B", at: 25) }
+        var requests = sirens.run(to: 34)
+        if how == "resolved" { sirens.scene.fire("A", at: 35) } else { sirens.scene.resolve("B", at: 35) }
+        requests += sirens.run(to: 100)
+        #expect(requests.allSatisfy { $0.hasSuffix("read r1") })
     }
 
     @Test func `a notice leaves the receipt, which counts for the alerts that are still free`() {

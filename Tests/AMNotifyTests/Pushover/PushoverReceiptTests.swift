@@ -51,6 +51,17 @@ struct PushoverReceiptTests {
         #expect(try await Self.kept("ack_button: true", receipt: "../x") == nil)
     }
 
+    @Test func `a message whose firing alerts are all acknowledged starts no siren`() async throws {
+        let (reference, pushover) = try Self.build("ack_button: true")
+        var notification = OneAttempt.notification(reference, isResolved: false)
+        notification.reason = .someAlertsResolved
+        for i in notification.alerts.indices { notification.alerts[i].acknowledgedBy = "on-call" }
+        let body = Mutex("")
+        let context = Self.context(200, #"{"status":1}"#) { request in body.withLock { $0 = request.text } }
+        _ = try await pushover.deliver(notification, over: context)
+        #expect(body.withLock { $0 }.contains("priority=0"))
+    }
+
     @Test func `receipts are read and cancelled below api_url`() async throws {
         let receipt = try await Self.receipt()
         let lines = Mutex<[String]>([])

@@ -82,8 +82,10 @@ struct ChatMessage {
 }
 
 extension Notification {
-    /// Whether it is about alerts that fire, and no notice.
-    var asksForAttention: Bool { isFiring && !isNotice }
+    /// Whether it is about alerts that fire and that nobody has acknowledged, and no notice.
+    var asksForAttention: Bool {
+        !isNotice && alerts.contains { !$0.isResolved && $0.acknowledgedBy.isEmpty }
+    }
 }
 
 extension String {

@@ -72,7 +72,7 @@ export function describeRecord(record) {
  * @param {SilenceRecord} record
  */
 function silenceNote({ action, changedBy, byServer, createdBy, comment }) {
-  const author = `${createdBy}: ${comment}`;
+  const author = joinPresent([createdBy, comment], ": ");
   const actor = byServer ? "the server" : changedBy;
   if (action !== "expired" && (!actor || actor === createdBy)) return author;
   return joinPresent([actor && `by ${actor}`, `author ${author}`]);
