@@ -57,7 +57,9 @@ struct PushoverReceiptTests {
         notification.reason = .someAlertsResolved
         for i in notification.alerts.indices { notification.alerts[i].acknowledgedBy = "on-call" }
         let body = Mutex("")
-        let context = Self.context(200, #"{"status":1}"#) { request in body.withLock { $0 = request.text } }
+        let context = Self.context(200, #"{"status":1}"#) { request in
+            body.withLock { $0 = request.url + request.text }
+        }
         _ = try await pushover.deliver(notification, over: context)
         #expect(body.withLock { $0 }.contains("priority=0"))
     }
