@@ -26,7 +26,14 @@ extension Tool {
     /// Posts a silence whose annotations only AMServer knows, and prints its id.
     func postForOnCall(_ silence: PostableSilence) async throws(ToolError) {
         let client = try await client()
-        try await requireOnCall(client)
+        let rotations = try await onCall(client, from: nil, to: nil)
+        // Version 0.1.0 lists no members, and would store an override as an ordinary silence.
+        if silence.annotations[SilenceAnnotation.override] != nil, rotations.allSatisfy(\.members.isEmpty) {
+            throw ToolError(
+                rotations.isEmpty
+                    ? "no receiver of the server has on_call"
+                    : "overrides need a server of version 0.2.0 or later")
+        }
         do throws(ClientError) {
             let (id, warning) = try await client.postWithWarning(silence)
             if let warning { warn("Warning: " + warning) }

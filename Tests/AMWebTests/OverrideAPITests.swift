@@ -91,6 +91,12 @@ struct OverrideAPITests {
         #expect(post("chat", "on_call=db", "member=db-2").headers["Warning"]?.contains("has no turn") == true)
     }
 
+    @Test mutating func `the author is warned if another override may keep the turn`() {
+        post("web-1", "on_call=db")
+        #expect(post("web-1", "member=db-1").headers["Warning"]?.contains("may win") != true)
+        #expect(post("chat", "on_call=db").headers["Warning"]?.contains("may win") == true)
+    }
+
     @Test mutating func `the status names an override whose stand-in is gone`() {
         post("web-1", "on_call=db")
         server.file = Self.file.replacing("web-1", with: "web-2")

@@ -9,8 +9,17 @@ struct OverrideCommandTests {
         "matchers":[{"name":"amserver_member","value":"a","isRegex":false}],"annotations":{"amserver_override":"b"}}]
         """
 
-    private static func server() -> FakeMachine {
-        FakeMachine { method, _, _ in (200, method == "POST" ? #"{"silenceID":"7"}"# : "[]") }
+    private static func server(onCall: String = #"[{"receiver":"r","shifts":[],"members":["a"]}]"#)
+        -> FakeMachine
+    {
+        FakeMachine { method, _, _ in (200, method == "POST" ? #"{"silenceID":"7"}"# : onCall) }
+    }
+
+    @Test(arguments: [("[]", "has on_call"), (#"[{"receiver":"r","shifts":[]}]"#, "0.2.0")])
+    func `a server that would ignore an override gets none`(onCall: String, error: String) async {
+        let machine = Self.server(onCall: onCall)
+        #expect(await machine.run("oncall", "override", "b", "--for=a", "-d", "1h").errors.contains(error))
+        #expect(machine.requests.count == 1)
     }
 
     @Test(arguments: [

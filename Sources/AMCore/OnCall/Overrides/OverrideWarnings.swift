@@ -29,9 +29,24 @@ extension Override {
     fileprivate static let mostWarnings = 20
 }
 
+extension Rotation {
+    /// Another override that takes a turn of the posted one for somebody else, and does not start earlier.
+    fileprivate func rival(of posted: Override, in range: Range<Timestamp>) -> Override? {
+        let moments = Self.divide(range, by: [self]).map(\.lowerBound)
+        return overrides.first { other in
+            other.id != posted.id && other.startsAt >= posted.startsAt
+                && !other.standIn.sameBytes(as: posted.standIn)
+                && moments.contains { moment in
+                    let member = memberInFile(at: moment)
+                    return posted.takes(from: member, at: moment) && other.takes(from: member, at: moment)
+                }
+        }
+    }
+}
+
 extension Settings {
-    /// What the author of a posted override should know: that it takes no turn, or that it lets a step reach
-    /// nobody new. Limit: its first 90 days are looked at.
+    /// What the author of a posted override should know: that it takes no turn, that another one may win, or
+    /// that it lets a step reach nobody new. Limit: its first 90 days are looked at.
     package func warning(aboutOverride draft: SilenceDraft, at now: Timestamp) -> String? {
         guard draft.annotations[SilenceAnnotation.override] != nil,
             let matchers = try? draft.checked(.fallback),
@@ -51,6 +66,11 @@ extension Settings {
         }
         if !takesTurn, let replaced = posted.replaced, range.upperBound == posted.endsAt {
             return "\(Quote.quote(replaced)) has no turn in this time, so the override changes nothing."
+        }
+        if let rival = concerned.lazy.compactMap({ $0.rival(of: posted, in: range) }).first {
+            return "The override \(rival.id) gives a part of this time to \(Quote.quote(rival.standIn)), and "
+                + (rival.startsAt == posted.startsAt ? "may win because it starts at the same time" : "wins")
+                + ". End it if that is not meant."
         }
         var changed = self
         for i in rotations.indices where posted.concerns(rotations[i]) {

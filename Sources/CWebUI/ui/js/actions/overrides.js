@@ -65,12 +65,21 @@ export function takeOver(rotation, all) {
       labelled("Comment (optional)", h("input.field", bindText(form, "comment"))),
     ],
     submit: () => {
-      const [from, to] = [Math.max(calendar.fromField(form.from), now()), calendar.fromField(form.until)];
+      const turn = turns[Number(form.turn)];
+      const [from, to] = [Math.max(exactTime(form.from, turn.from), now()), exactTime(form.until, turn.to)];
       if (!(to > from)) throw new Error("Enter an end that is after the start and in the future.");
       postOverride(rotation.receiver, form.member, { from, to }, form.comment.trim());
     },
   });
 }
+
+/**
+ * A field has no seconds, and the rest of a turn would be a turn of its own.
+ * @param {string} field
+ * @param {number} offered
+ */
+const exactTime = (field, offered) =>
+  field === calendar.toField(offered) ? offered : calendar.fromField(field);
 
 /**
  * @param {Turn} turn
