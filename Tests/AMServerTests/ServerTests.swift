@@ -122,8 +122,9 @@ import Testing
             $0.journalProbe = .milliseconds(20)
         }
         let first = try await node.post("Small")
-        // Its row is larger than the file may grow.
-        let large = String(repeating: "x", count: 2 << 20)
+        // It is larger than the file may grow, and does not repeat, so that the journal cannot shorten it.
+        var random = SeededRandom(seed: 1)
+        let large = (0..<160_000).map { _ in String(random.next(), radix: 36) }.joined()
         let second = try await node.post("Large", ",\"annotations\":{\"a\":\"\(large)\"}")
         let refused = try await node.silence("Refused")
         let shown = try await node.get("/api/v2/alerts?filter=alertname%3D%22Large%22").text.count
