@@ -71,7 +71,7 @@ struct OverrideTests {
         scene.set(draft, at: 0)
         scene.advance(to: 35)
         let coming = scene.value.view().explain(0, at: scene.wall(35)).first?.escalation?.coming
-        #expect(coming?.map(\.step.dueAt) == [60, 60, 260].map(scene.wall))
+        #expect(coming?.map(\.dueAt) == [60, 60, 260].map(scene.wall))
         #expect(
             scene.pages(until: 290, after: 30) == [
                 "60 all +A not acknowledged", "260 backup +A not acknowledged",
