@@ -33,6 +33,8 @@ struct Machine {
     var standstill: Pause?
     /// Its last pause; one that goes on has no end. Unit: seconds of the run.
     var lastPause = 0.0..<0.0
+    /// The last time without a process, in the same form.
+    var lastDowntime = 0.0..<0.0
     /// Its positions among the members, with the times of their changes. Shape: in the order of time.
     var positions: [(second: Double, position: Int)] = []
     /// Whether its process is shutting down.

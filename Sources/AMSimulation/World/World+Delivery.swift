@@ -123,15 +123,16 @@ extension World {
     /// when another one notifies. Unit: seconds.
     var raceWindow: Double { 0.5 + 4 * plan.cluster.gossipInterval }
 
-    /// Whether this node depends on the only one that gets posts, and that one was just paused until they
-    /// expired.
+    /// Whether this node depends on the only one that gets posts, and that one was just paused or down until
+    /// they expired.
     private func wereAllPostsUnread(by machine: Int) -> Bool {
         guard plan.cluster.senderRoute == .gapped, clusterNodes.count == 2, workload.senders == 1,
             machine == 0
         else { return false }
-        let pause = machines[1].lastPause
-        return min(second, pause.upperBound) - pause.lowerBound >= 3 * workload.resend
-            && second < pause.upperBound + longestFlush
+        return [machines[1].lastPause, machines[1].lastDowntime].contains { gap in
+            min(second, gap.upperBound) - gap.lowerBound >= 3 * workload.resend
+                && second < gap.upperBound + longestFlush
+        }
     }
 
     /// Correctness: no notification has a firing alert as resolved, or a long resolved one as firing.

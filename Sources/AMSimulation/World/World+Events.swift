@@ -123,6 +123,7 @@ extension World {
         let (life, name, endpoint) = (processCount, machines[machine].name, machines[machine].endpoint)
         trace("process \(life) starts on \(machine) as \(name) at \(endpoint)")
         if !isFirst {
+            machines[machine].lastDowntime = machines[machine].lastDowntime.lowerBound..<second
             checkers.restarted(
                 machine, value.view(), machines[machine].disk.contents, at: second, wall: now.wall)
         }

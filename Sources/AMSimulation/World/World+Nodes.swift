@@ -85,6 +85,7 @@ extension World {
         machines[machine].alarm = nil
         machines[machine].standstill = nil
         machines[machine].lastPause = 0..<0
+        machines[machine].lastDowntime = second..<Double.infinity
         // any order, what stays is a dictionary again
         requests = requests.filter { $0.value.process != process }
         cancelled[process] = nil
