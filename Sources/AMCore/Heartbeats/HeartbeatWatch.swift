@@ -77,7 +77,7 @@ package struct HeartbeatWatch: Sendable {
         if alertTimes(tables) != nil { notifiedAt = nil }
         guard isMissing(at: now.wall) else {
             reviewAt = now.steady + min(deadline - now.wall, limits.longestReviewPause)
-            if let notifiedAt, let lastSeen, lastSeen > notifiedAt {
+            if hasBeatSinceNotification {
                 // Without its end, the next alert would pass for a repetition.
                 return [post(from: now.wall, until: now.wall)]
             }
@@ -120,7 +120,7 @@ package struct HeartbeatWatch: Sendable {
     {
         let times = alertTimes(tables)
         let firing = times.flatMap { $0.isResolved(at: now.wall) ? nil : $0 }
-        if renewAt == nil, firing != nil || notifiedAt != nil {
+        if renewAt == nil, firing != nil || (notifiedAt != nil && !hasBeatSinceNotification) {
             // It was raised before a restart, or by a peer.
             renewAt = now.steady
         } else if renewAt != nil, firing == nil, let times, times.isEndedBySender, times.endsAt > deadline {
@@ -139,6 +139,12 @@ package struct HeartbeatWatch: Sendable {
         // This node has missed the end of an earlier alert, whose start would otherwise stay.
         guard let firing, let end = beat(after: firing) else { return [raised] }
         return [post(from: firing.startsAt, until: end), raised]
+    }
+
+    /// Whether the alert that is open at a receiver is over, even if the heartbeat is missing again.
+    private var hasBeatSinceNotification: Bool {
+        guard let notifiedAt, let lastSeen else { return false }
+        return lastSeen > notifiedAt
     }
 
     /// The last beat, if it came after an alert had begun.

@@ -152,6 +152,33 @@ struct HeartbeatTests {
         #expect(!scene.pages.contains { $0.hasSuffix("resolved") })
     }
 
+    @Test(arguments: [false, true])
+    func `senders get time after a start although the end of an earlier alert was muted`(hasBeat: Bool) throws
+    {
+        var scene = Self.scene(try Self.job())
+        scene.advance(to: 110)
+        let draft = SilenceDraft(
+            matchers: [.init(name: "heartbeat", value: "job", op: .equal)], startsAt: scene.wall(110),
+            endsAt: scene.wall(300), createdBy: "operator", comment: "under repair")
+        scene.turn([.setSilence(draft, scene.request())])
+        for second in stride(from: 150.0, through: 4_200, by: 90) { scene.beat(at: second) }
+        scene.restart(after: 500)
+        scene.advance(to: 4_774)
+        #expect(scene.missing == nil)
+        if hasBeat { scene.beat(at: 4_774) }
+        scene.advance(to: 4_790)
+        #expect(scene.missing?.startsAt == (hasBeat ? nil : scene.wall(4_300)))
+        #expect(scene.pages.filter { $0.hasSuffix("resolved") } == (hasBeat ? ["4775.0 resolved"] : []))
+    }
+
+    @Test func `an end that a crash held back is sent, so that the next alert pages anew`() throws {
+        var scene = Self.scene(try Self.job())
+        scene.beat(at: 112)
+        scene.restart(after: 388)
+        scene.advance(to: 700)
+        #expect(scene.pages == ["101.0 fires since 100.0", "500.0 resolved", "575.0 fires since 212.0"])
+    }
+
     @Test func `a beat is answered when it is on disk`() throws {
         var scene = Self.scene(try Self.job())
         let written = scene.value.counters.turns
