@@ -137,9 +137,9 @@ check_engine() {
     simulate 1 heartbeats 7
 
     # One on each line: SEED HOURS cause. The tests have run those of the other kind.
-    say "simulation: seeds of on-call and teams that failed once"
+    say "simulation: seeds of on-call, teams and heartbeats that failed once"
     while read -r seed hours _; do
-        if [[ $seed != "#"* && $hours =~ ^(on-call|teams)$ ]]; then simulate "$seed" "$hours" 1; fi
+        if [[ $seed != "#"* && $hours =~ ^(on-call|teams|heartbeats)$ ]]; then simulate "$seed" "$hours" 1; fi
     done <Tests/SimulationTests/seeds.txt
 }
 

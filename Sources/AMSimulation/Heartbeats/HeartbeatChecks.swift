@@ -60,16 +60,32 @@ struct HeartbeatChecks {
 
     /// Each message is true, and a firing alert starts at the deadline, whichever node sends it.
     private func untrue(_ messages: [Message], _ gaps: [Range<Double>]) -> [String] {
-        messages.compactMap { second, alert -> String? in
+        messages.indices.compactMap { i -> String? in
+            let (second, alert) = messages[i]
             if alert.isResolved {
                 let isMissing = gaps.contains {
                     $0.lowerBound + Self.gossip < second && second < $0.upperBound
                 }
-                return isMissing ? "resolved while it is missing at \(second)" : nil
+                let isOwed = i > 0 && isOwedEnd(messages[i], after: messages[i - 1], gaps)
+                return isMissing && !isOwed ? "resolved while it is missing at \(second)" : nil
             }
             guard let gap = gap(around: second, gaps) else { return "raised falsely at \(second)" }
             let start = (alert.startsAt - World.start).inSeconds
             return abs(start - gap.lowerBound) > Self.precision ? "starts at \(start) at \(second)" : nil
+        }
+    }
+
+    /// Whether a single server, as soon as it is back, tells the end of the alert that is open at the
+    /// receiver: a beat had ended it, and the server failed before the next flush.
+    private func isOwedEnd(_ end: Message, after open: Message, _ gaps: [Range<Double>]) -> Bool {
+        guard plan.cluster.nodes == 1, !open.alert.isResolved,
+            let beat = gap(around: open.second, gaps)?.upperBound,
+            abs((end.alert.endsAt - World.start).inSeconds - beat) <= Self.precision
+        else { return false }
+        return plan.failures.contains {
+            $0.kind != .brokenDisk
+                && (0...HeartbeatPlan.groupInterval + Self.precision).contains($0.span.lowerBound - beat)
+                && (0...HeartbeatPlan.groupInterval).contains(end.second - $0.span.upperBound)
         }
     }
 
