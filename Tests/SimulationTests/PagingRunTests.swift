@@ -13,6 +13,20 @@ struct PagingRunTests {
         }
     }
 
+    @Test(arguments: [
+        68,  // after a refused push message, the call waited for the slot of its node
+        100,  // the old name of a killed node still had its turn
+        111,  // a retry of an undelivered end carried the alert's new firing, and failed
+        126,  // the end of the last firing hung, which let the call come at once
+        156,  // an alert fired anew whose end had not been delivered, so the count began without a message
+        165,  // an acknowledgement ran out after the end of its alert, but before the post that told of it
+        185,  // a node was killed while it waited for its turn, and then waited for its old name too
+    ])
+    func `seeds that failed once pass`(seed: UInt64) {
+        var run = PagingRun(seed: seed)
+        #expect(run.run().faults == [])
+    }
+
     @Test func `equal seeds give equal runs`() {
         var (one, other) = (PagingRun(seed: 1, nodes: 2), PagingRun(seed: 1, nodes: 2))
         #expect(one.run() == other.run())

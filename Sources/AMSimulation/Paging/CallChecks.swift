@@ -14,6 +14,8 @@ struct CallChecks {
         var member: String
         /// Whether the member is on call for the route's receiver, and not for its step.
         var isFirstLine: Bool
+        /// Whether the member has yet to get the end of an earlier firing, so that this one is no news.
+        var isOpen: Bool
         /// When the member's turn came at the earliest, and at the latest; nil: a new node may count anew.
         var came: (earliest: Double, latest: Double?)
         /// Until when the member is on call and the alert is free, and until when a node may think so.
@@ -46,28 +48,47 @@ struct CallChecks {
 
     private func duties(in free: PagingPlan.FreeSpan) -> [Duty] {
         // An end reaches a node with the next post, and an acknowledgement at once.
-        let isHeld = plan.timelines.allSatisfy {
-            $0.firing.allSatisfy { $0.upperBound != free.span.upperBound }
-        }
-        var known = free.span.upperBound + (isHeld ? record.race : PagingPlan.resend) + 0.1
-        for restart in plan.restarts where restart.span.overlaps(free.span.upperBound..<known) {
+        let end = free.resolvedAt ?? free.span.upperBound
+        var known = end + (free.resolvedAt == nil ? record.race : PagingPlan.resend) + 0.1
+        for restart in plan.restarts where restart.span.overlaps(end..<known) {
             known = restart.span.upperBound + PagingPlan.resend + 0.1
         }
+        guard free.span.lowerBound < known else { return [] }
         let pages = record.attempts.filter {
             $0.isPage(about: free.group) && (free.span.lowerBound..<known).contains($0.flushSecond + 0.001)
         }
         guard let first = pages.first else { return [] }
-        let start = (earliest: earliestCount(first, in: free), latest: latestCount(first, in: free))
+        let open = memberWithOpenAlert(at: free)
+        let start = (
+            earliest: open == nil ? earliestCount(first, in: free) : free.span.lowerBound,
+            latest: latestCount(first, in: free)
+        )
         let offsets = plan.settings.route.escalation.isEmpty ? [0] : [0, plan.delays.step]
         return zip(plan.rosters, offsets).flatMap { roster, offset in
             roster.turns.map { turn in
                 let began = turn.span.lowerBound
                 return Duty(
                     group: free.group, member: turn.member, isFirstLine: offset == 0,
+                    isOpen: turn.member == open && turn.span.contains(free.span.lowerBound),
                     came: (max(began, start.earliest + offset), start.latest.map { max(began, $0 + offset) }),
                     end: (min(turn.span.upperBound, free.span.upperBound), min(turn.span.upperBound, known)))
             }
         }
+    }
+
+    /// The member on call, if the alert fires anew and no push message has told them of its last end. The
+    /// count then begins without a new one.
+    private func memberWithOpenAlert(at free: PagingPlan.FreeSpan) -> String? {
+        let start = free.span.lowerBound
+        guard plan.timelines.contains(where: { $0.firing.contains { $0.lowerBound == start } }) else {
+            return nil
+        }
+        let member = plan.rosters[0].member(at: start)
+        let last = record.accepted.last {
+            $0.notification.receiver == member && $0.notification.integration.index == 0
+                && $0.isAbout(free.group) && $0.second < start
+        }
+        return last?.notification.alerts[0].isResolved == false ? member : nil
     }
 
     /// The count begins with the first attempt. A node that was stopped may have begun it and sent nothing.
@@ -117,6 +138,17 @@ struct CallChecks {
         return duty.came.earliest < end ? outage : nil
     }
 
+    /// Whether the push message with the end of an earlier firing was failing when a call was decided. While
+    /// the count runs, that is a failure like any other.
+    private func hasEndFailed(in duty: Duty, before call: ReceivedNotification) -> Bool {
+        guard duty.isOpen else { return false }
+        let last = record.attempts.last {
+            $0.notification.receiver == duty.member && $0.notification.integration.index == 0
+                && $0.isAbout(duty.group) && $0.second < call.flushSecond
+        }
+        return last.map { $0.notification.alerts[0].isResolved && record.outage(of: $0) != nil } ?? false
+    }
+
     private mutating func checkNotEarly(_ call: ReceivedNotification, in duty: Duty?) {
         let text = "\(call.notification.receiver) was called at \(call.second.shown) by node \(call.machine)"
         guard let duty else { return faults.append("\(text), but had no free alert") }
@@ -127,6 +159,7 @@ struct CallChecks {
                 in: duty, at: decided,
                 ignoringDeliveriesFrom: call.flushSecond - record.race - PagingRecord.travel) != nil
         if call.flushSecond + 0.001 < duty.came.earliest + plan.delays.call, !hasFailed,
+            !hasEndFailed(in: duty, before: call),
             carried?.kind != .hangs || !duty.isFirstLine
         {
             faults.append("\(text), too early for a turn from \(duty.came.earliest.shown)")
@@ -135,7 +168,7 @@ struct CallChecks {
             $0.notification.integration.index == 0 && duty.contains($0)
                 && $0.second <= call.second + PagingRecord.travel
         }
-        if !wasPushed, carried == nil { faults.append("\(text), before any push message") }
+        if !wasPushed, !duty.isOpen, carried == nil { faults.append("\(text), before any push message") }
     }
 
     /// Only who was called gets the end by a call.
@@ -165,23 +198,34 @@ struct CallChecks {
             faults.append("\(text) has the reason \(first.notification.reason.rawValue)")
         }
         guard let came = duty.came.latest else { return }
-        var latest = record.deadline(came + plan.delays.call)
+        var latest = deadline(came + plan.delays.call, in: duty)
         // A node that takes over must first fail by itself.
         if let failed = failure(in: duty, at: latest, ignoringDeliveriesFrom: latest),
             !plan.restarts.contains(where: {
                 $0.span.overlaps(failed - Self.patience..<record.deadline(failed))
             })
         {
-            latest = min(latest, record.deadline(failed))
+            latest = min(latest, deadline(failed, in: duty))
         }
         if latest < duty.end.sure, calls.allSatisfy({ $0.second > latest }) {
             faults.append("\(text) was not sent by \(latest.shown)")
         }
     }
+
+    /// After a flush of the group that has failed, a node waits for its slot on top of its turn.
+    private func deadline(_ due: Double, in duty: Duty) -> Double {
+        let latest = record.deadline(due)
+        let lastFlush = due - plan.settings.route.groupInterval.inSeconds - record.turns
+        let hasFailed = record.attempts.contains {
+            $0.isAbout(duty.group) && $0.second < latest && lastFlush < $0.second
+                && record.outage(of: $0) != nil
+        }
+        return latest + (hasFailed ? record.slots(at: due) : 0)
+    }
 }
 
 extension ReceivedNotification {
-    fileprivate func isPage(about group: String) -> Bool {
-        notification.groupLabels["alertname"] == group && notification.alerts[0].isFree
-    }
+    fileprivate func isAbout(_ group: String) -> Bool { notification.groupLabels["alertname"] == group }
+
+    fileprivate func isPage(about group: String) -> Bool { isAbout(group) && notification.alerts[0].isFree }
 }

@@ -14,13 +14,17 @@ struct PagingPlan {
     /// A time in which the one alert of a group fires and nobody holds it.
     struct FreeSpan {
         var group: String
+        /// Shape: empty if the alert ends while it is held. A node may learn of that only after the hold.
         var span: Range<Double>
+        /// When the alert ends; nil: somebody acknowledges it before.
+        var resolvedAt: Double?
     }
 
     struct Restart {
         var machine: Int
         var span: Range<Double>
         var isEmpty: Bool
+        var isKilled: Bool
     }
 
     static let groups = ["A", "B", "C"]
@@ -139,7 +143,7 @@ struct PagingPlan {
                 freeSpans.append(FreeSpan(group: group, span: at..<begin))
                 freeSince = held.upperBound
             }
-            if freeSince < end { freeSpans.append(FreeSpan(group: group, span: freeSince..<end)) }
+            freeSpans.append(FreeSpan(group: group, span: freeSince..<max(freeSince, end), resolvedAt: end))
             at = end + draw(400..<700)
         }
         timelines.append(Workload.AlertTimeline(labels: ["alertname": group], firing: periods))
@@ -158,8 +162,9 @@ struct PagingPlan {
             // People post to a node that has had time to join, and that lives to pass the post on.
             guard !actions.contains(where: { (span.lowerBound - 5..<span.upperBound + 45).contains($0.at) })
             else { continue }
-            restarts.append(Restart(machine: machine, span: span, isEmpty: isEmpty))
-            actions.append((span.lowerBound, .stop(machine: machine, isKilled: !isEmpty || chance(0.3))))
+            let isKilled = !isEmpty || chance(0.3)
+            restarts.append(Restart(machine: machine, span: span, isEmpty: isEmpty, isKilled: isKilled))
+            actions.append((span.lowerBound, .stop(machine: machine, isKilled: isKilled)))
             actions.append((span.upperBound, .start(machine: machine, isEmpty: isEmpty)))
         }
     }

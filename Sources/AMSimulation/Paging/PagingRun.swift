@@ -89,9 +89,11 @@ package struct PagingRun {
                 + "steps \(route.escalation.map(\.after.inSeconds)), original \(plan.original ?? -1)"
         ]
         lines += plan.rosters.map { "\($0.name): \($0.turns.map { "\($0.member) \($0.span)" })" }
-        lines += plan.freeSpans.map { "\($0.group) is free in \($0.span)" }
+        lines += plan.freeSpans.map { "\($0.group) is free in \($0.span), ends: \($0.resolvedAt ?? -1)" }
         lines += plan.outages.map { "\($0.receivers) \($0.kind) in \($0.span)" }
-        lines += plan.restarts.map { "node \($0.machine) is away in \($0.span), empty: \($0.isEmpty)" }
+        lines += plan.restarts.map {
+            "node \($0.machine) is away in \($0.span), empty: \($0.isEmpty), killed: \($0.isKilled)"
+        }
         for line in lines { world.trace("truth: \(line)") }
     }
 }
