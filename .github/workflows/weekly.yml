@@ -30,13 +30,15 @@ jobs:
           persist-credentials: false
       - run: make setup
 
-      - name: Simulate 3,000 new seeds of each kind
+      - name: Simulate 3,000 seeds of most kinds
         if: matrix.check == 'simulation'
         run: |
           first=$((GITHUB_RUN_NUMBER * 3000))
           make sim SEED=$first HOURS=2 COUNT=3000
           make sim SEED=$first HOURS=on-call COUNT=3000
           make sim SEED=1 HOURS=teams COUNT=3000
+          make sim SEED=$first HOURS=overrides COUNT=3000
+          make sim SEED=$first HOURS=heartbeats COUNT=3000
 
       - name: Build all targets, the benchmark included
         if: matrix.check == 'simulation'
