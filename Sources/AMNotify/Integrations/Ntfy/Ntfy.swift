@@ -27,7 +27,7 @@ struct Ntfy: Integration {
         priority = resources.text(section.priority)
         tags = resources.text(section.tags)
         clickURL = resources.text(section.clickURL)
-        ackDuration = section.ackButton ? section.ackDuration : nil
+        ackDuration = section.ackButton ? section.buttonDuration : nil
     }
 
     /// Why ntfy refuses a topic; nil: it does not.

@@ -20,7 +20,7 @@ struct NtfySection: ChatSection {
     /// Whether the notification has a [button that acknowledges](chats.md#ntfy) its alerts.
     var ackButton = false
     /// How long the button acknowledges; at most `24h`.
-    var ackDuration = GoDuration.zero
+    var buttonDuration = GoDuration.zero
 
     static let kind = "ntfy"
 
@@ -29,7 +29,7 @@ struct NtfySection: ChatSection {
         section.chat.title = BuiltIn.call("ntfy.default.title")
         section.chat.message = BuiltIn.call("ntfy.default.message")
         section.clickURL = BuiltIn.call("__alertmanagerURL")
-        section.ackDuration = .hours(1)
+        section.buttonDuration = .hours(1)
         return section
     }
 
@@ -41,10 +41,10 @@ struct NtfySection: ChatSection {
         if entry.serverURL == nil { throw ConfigError("server_url must be configured") }
         try entry.topicKey.check(isRequired: true)
         if let fault = entry.topicKey.written.flatMap(Ntfy.fault) { throw ConfigError(fault) }
-        guard entry.ackDuration > .zero, entry.ackDuration <= AckLink.lifetime else {
+        guard entry.buttonDuration > .zero, entry.buttonDuration <= AckLink.lifetime else {
             throw ConfigError("ack_duration must be more than 0 and at most 24h")
         }
-        if !entry.ackButton, entry.ackDuration != standard.ackDuration {
+        if !entry.ackButton, entry.buttonDuration != standard.buttonDuration {
             throw ConfigError("ack_duration needs ack_button: true")
         }
     }
@@ -57,7 +57,7 @@ struct NtfySection: ChatSection {
         Field("tags", \.tags, .template),
         Field("click_url", \.clickURL, .template),
         Field("ack_button", \.ackButton, .bool),
-        Field("ack_duration", \.ackDuration, .duration),
+        Field("ack_duration", \.buttonDuration, .duration),
     ]
 
     var topicKey: SecretKey { SecretKey("topic", topic, file: topicFile) }
