@@ -44,11 +44,13 @@ struct OverrideAPITests {
 
     /// - Parameter turns: `on_call=NAME` or `member=NAME`.
     @discardableResult
-    private mutating func post(_ standIn: String, _ turns: String...) -> HTTPResponse {
+    private mutating func post(_ standIn: String, _ turns: String..., from start: String = "08:00")
+        -> HTTPResponse
+    {
         let matchers = turns.map { $0.split(separator: "=") }
             .map { #"{"name":"amserver_\#($0[0])","value":"\#($0[1])","isRegex":false}"# }
         let body = """
-            {"matchers":[\(matchers.joined(separator: ","))],"startsAt":"2026-11-21T08:00:00Z",\
+            {"matchers":[\(matchers.joined(separator: ","))],"startsAt":"2026-11-21T\(start):00Z",\
             "endsAt":"2026-11-22T08:00:00Z","createdBy":"me","comment":"ill",\
             "annotations":{"amserver_override":"\(standIn)"}}
             """
@@ -92,9 +94,10 @@ struct OverrideAPITests {
     }
 
     @Test mutating func `the author is warned if another override may keep the turn`() {
-        post("web-1", "on_call=db")
-        #expect(post("web-1", "member=db-1").headers["Warning"]?.contains("may win") != true)
-        #expect(post("chat", "on_call=db").headers["Warning"]?.contains("may win") == true)
+        post("web-1", "on_call=db", from: "12:00")
+        #expect(post("web-1", "member=db-1", from: "12:00").headers["Warning"]?.contains("win") != true)
+        #expect(post("chat", "on_call=db", from: "12:00").headers["Warning"]?.contains("may win") == true)
+        #expect(post("db-2", "on_call=db", from: "10:00").headers["Warning"]?.contains("and wins") == true)
     }
 
     @Test mutating func `the status names an override whose stand-in is gone`() {
