@@ -167,9 +167,11 @@ class Monitoring(Case):
         losses = {
             name.partition("{")[0] for name in (DROPPED_EVENTS, REFUSED_EVENTS, OUTPUT_DROPS, KAFKA_ERRORS)
         }
-        for name in sorted(losses):
+        # This one needs a button. Tests/Conformance/buttons.py reads it from a running server.
+        absent = losses | {"amserver_ack_channel_up"}
+        for name in sorted(absent):
             self.assertIn(f"`{name}`", (ROOT / "docs/metrics.md").read_text())
-        for expression in [*dashboard_queries(), *sorted(series - losses)]:
+        for expression in [*dashboard_queries(), *sorted(series - absent)]:
             eventually(f"{expression} has a result", partial(query, expression))
         # The speed of the disk depends on what else the machine does.
         firing = {name for name, expression in ALERTS.items() if query(expression)}
