@@ -65,7 +65,11 @@ receivers:
   on_call: [{receivers: [phone-1, phone-2], start: 2026-01-05 09:00, location: Europe/Berlin}]
 - {name: backup, on_call: [{receivers: [phone-2]}]}
 - {name: phone-1, webhook_configs: [{url: 'HOOK/page'}]}
-- {name: phone-2, webhook_configs: [{url: 'HOOK/page'}, {url: 'HOOK/page', after: 5m}]}
+- name: phone-2
+  webhook_configs: [{url: 'HOOK/page'}, {url: 'HOOK/page', after: 5m}]
+  twilio_configs:
+  - {api_url: 'HOOK', account_sid: AC1, auth_token: secret, from: '+15005550006', to: '+15005550001',
+     call: true, after: 10m, ack_button: true}
 - {name: chat, labels: {kind: chat}, webhook_configs: [{url: 'HOOK/chat'}]}
 - {name: tickets, webhook_configs: [{url: 'HOOK/refuse'}]}
 - {name: robot, webhook_configs: [{url: 'HOOK/chat', pause: 1h}]}
