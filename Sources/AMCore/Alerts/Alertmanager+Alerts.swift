@@ -157,7 +157,8 @@ extension Alertmanager {
     mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>, joins: Bool) {
         let patch = details.withUnsafeBytes { tables.alerts[slot].content.patch(to: $0) }
         if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
-        out.changes.append(.details(slot: slot, patch, tables.alerts[slot].times))
+        // Not by the table's subscript: unoptimised, Swift 6.3 would copy the times after freeing its frame.
+        out.changes.append(.details(slot: slot, patch, tables.alerts.slots[taken: Int(slot)].times))
         let content = content(tables.alerts[slot].labels.unretained, details)
         tables.alerts.setContent(content, of: slot)
     }
