@@ -24,6 +24,7 @@ from slack_sdk.socket_mode import SocketModeClient
 from slack_sdk.socket_mode.request import SocketModeRequest
 from slack_sdk.socket_mode.response import SocketModeResponse
 from slack_sdk.webhook import WebhookClient
+from websockets.exceptions import ConnectionClosed
 
 from button_mocks import Hanging, Json, Proxy, Slack, Telegram, eventually
 from server_process import Server, free_port
@@ -176,11 +177,14 @@ def slack_acknowledges_and_keeps_its_socket() -> None:
         assert slack.events == ["open 1"], "two entries share a socket, and a reload keeps it"
 
         slack.refusal = "invalid_auth"
-        slack.sockets[0].send("x" * (2**20 + 1))
+        # The server closes the socket as soon as it has read the length, so the rest may not get through.
+        with contextlib.suppress(ConnectionClosed):
+            slack.sockets[0].send("x" * (2**20 + 1))
+        eventually("the end of the socket", lambda: "close 1" in slack.events)
         eventually("the refusal in the log", lambda: "invalid_auth" in server.log_text())
         assert "a message is too long" in server.log_text() and channel_up(server, "slack") == "0"
         slack.refusal = ""
-        eventually("the recovery", lambda: channel_up(server, "slack") == "1")
+        eventually("the recovery", lambda: channel_up(server, "slack") == "1" and slack.sockets)
 
         slack.sockets[0].send(json.dumps({"type": "disconnect", "reason": "refresh_requested"}))
         eventually("the end of the old socket", lambda: "close 2" in slack.events)
