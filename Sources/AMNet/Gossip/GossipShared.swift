@@ -7,6 +7,12 @@ import Synchronization
 
 /// What all parts of a gossip transport share, on any thread.
 final class GossipShared: Sendable {
+    /// A function must not be the value of a lock. Swift 6.3 wraps it in two more functions at each access,
+    /// until a call overflows the stack.
+    private struct Receiver {
+        let deliver: GossipTransport.Deliver
+    }
+
     let settings: GossipTransportSettings
     let tally = GossipTally()
     /// Threads that compress and decompress, so that the threads with sockets do not have to.
@@ -14,7 +20,7 @@ final class GossipShared: Sendable {
     /// The bytes that streams hold.
     let memory: MemoryBudget
     private let backlog: Backlog
-    private let receiver = Mutex<GossipTransport.Deliver?>(nil)
+    private let receiver = Mutex<Receiver?>(nil)
     private let lastNotices = Mutex<[String: UInt64]>([:])
 
     /// The shortest time between two notices of the same kind. Unit: nanoseconds.
@@ -28,15 +34,14 @@ final class GossipShared: Sendable {
     }
 
     /// Passes events to `deliver` from now on.
-    func open(_ deliver: @escaping GossipTransport.Deliver) { receiver.withLock { $0 = deliver } }
+    func open(_ deliver: @escaping GossipTransport.Deliver) {
+        receiver.withLock { $0 = Receiver(deliver: deliver) }
+    }
 
     /// Discards events from now on.
     func close() { receiver.withLock { $0 = nil } }
 
-    func deliver(_ event: GossipEvent) {
-        let deliver = receiver.withLock { $0 }
-        deliver?(event)
-    }
+    func deliver(_ event: GossipEvent) { receiver.withLock { $0 }?.deliver(event) }
 
     /// Delivers a packet, unless too many wait.
     func deliver(_ packet: [UInt8], from endpoint: Endpoint) {
