@@ -34,38 +34,73 @@ package struct ProtobufReader: Sendable {
         case fixed32(UInt32)
     }
 
+    /// A value whose bytes are given by their indices. Unlike a slice, it counts no reference.
+    package enum Place: Sendable {
+        case varint(UInt64)
+        case fixed64(UInt64)
+        case bytes(Range<Int>)
+        case group(Range<Int>)
+        case fixed32(UInt32)
+    }
+
     /// Limit: of nested groups.
     package static let deepest = 64
 
     private let bytes: ArraySlice<UInt8>
     private var at: Int
+    private var end: Int
 
     package init(_ bytes: ArraySlice<UInt8>) {
         self.bytes = bytes
-        at = bytes.startIndex
+        (at, end) = (bytes.startIndex, bytes.endIndex)
     }
 
     package init(_ bytes: [UInt8]) { self.init(bytes[...]) }
 
-    package var isAtEnd: Bool { at >= bytes.endIndex }
+    package var isAtEnd: Bool { at >= end }
 
     /// The next field; nil at the end.
     /// Throws: `ProtobufError`.
     package mutating func next() throws(ProtobufError) -> Field? {
+        let start = at
+        guard let (number, place) = try nextPlace() else { return nil }
+        let value: Value =
+            switch place {
+            case .varint(let number): .varint(number)
+            case .fixed64(let number): .fixed64(number)
+            case .bytes(let range): .bytes(bytes[range])
+            case .group(let range): .group(bytes[range])
+            case .fixed32(let number): .fixed32(number)
+            }
+        return Field(number: number, value: value, raw: bytes[start..<at])
+    }
+
+    /// As `next`, for messages with many small fields.
+    package mutating func nextPlace() throws(ProtobufError) -> (number: Int, value: Place)? {
         if isAtEnd { return nil }
         let start = at
         let (number, wireType) = try tag()
-        let value: Value
         switch wireType {
-        case 0: value = .varint(try varint())
-        case 1: value = .fixed64(try fixed(8))
-        case 2: value = .bytes(try delimited())
-        case 3: value = .group(try group(number))
-        case 5: value = .fixed32(UInt32(truncatingIfNeeded: try fixed(4)))
+        case 0: return (number, .varint(try varint()))
+        case 1: return (number, .fixed64(try fixed(8)))
+        case 2: return (number, .bytes(try delimitedRange()))
+        case 3: return (number, .group(try group(number)))
+        case 5: return (number, .fixed32(UInt32(truncatingIfNeeded: try fixed(4))))
         default: throw ProtobufError(.badWireType, at: start)
         }
-        return Field(number: number, value: value, raw: bytes[start..<at])
     }
+
+    /// The bytes of a place.
+    package subscript(range: Range<Int>) -> ArraySlice<UInt8> { bytes[range] }
+
+    /// Goes on within the nested message that `nextPlace` has just returned. Returns: what `leave` needs.
+    package mutating func enter(_ range: Range<Int>) -> Range<Int> {
+        defer { (at, end) = (range.lowerBound, range.upperBound) }
+        return at..<end
+    }
+
+    /// Goes on after a nested message.
+    package mutating func leave(_ rest: Range<Int>) { (at, end) = (rest.lowerBound, rest.upperBound) }
 
     /// Reads a varint.
     /// Throws: `ProtobufError` if it is incomplete or has more than 64 bits.
@@ -73,12 +108,12 @@ package struct ProtobufReader: Sendable {
         let start = at
         var value: UInt64 = 0
         for shift: UInt64 in stride(from: 0, to: 70, by: 7) {
-            guard at < bytes.endIndex else { throw ProtobufError(.truncated, at: start) }
+            guard at < end else { throw ProtobufError(.truncated, at: start) }
             let byte = bytes[at]
             at += 1
             // The tenth byte holds only the last bit.
             if shift == 63 && byte > 1 { break }
-            value |= UInt64(byte & 0x7F) << shift
+            value |= UInt64(byte & 0x7F) &<< shift
             if byte < 0x80 { return value }
         }
         throw ProtobufError(.numberTooLong, at: start)
@@ -87,12 +122,16 @@ package struct ProtobufReader: Sendable {
     /// Reads a length and the bytes it counts, e.g. one record of a stream of messages.
     /// Throws: `ProtobufError` if there are fewer bytes.
     package mutating func delimited() throws(ProtobufError) -> ArraySlice<UInt8> {
+        bytes[try delimitedRange()]
+    }
+
+    private mutating func delimitedRange() throws(ProtobufError) -> Range<Int> {
         let start = at
         let length = try varint()
-        guard length <= UInt64(bytes.endIndex - at) else { throw ProtobufError(.truncated, at: start) }
+        guard length <= UInt64(end - at) else { throw ProtobufError(.truncated, at: start) }
         let first = at
         at += Int(length)
-        return bytes[first..<at]
+        return first..<at
     }
 
     /// The numbers of a packed list.
@@ -100,6 +139,7 @@ package struct ProtobufReader: Sendable {
     package static func packed(_ bytes: ArraySlice<UInt8>) throws(ProtobufError) -> [UInt64] {
         var reader = ProtobufReader(bytes)
         var numbers: [UInt64] = []
+        numbers.reserveCapacity(bytes.count { $0 < 0x80 })
         while !reader.isAtEnd { numbers.append(try reader.varint()) }
         return numbers
     }
@@ -114,7 +154,7 @@ package struct ProtobufReader: Sendable {
 
     /// Reads a little-endian number of `length` bytes.
     private mutating func fixed(_ length: Int) throws(ProtobufError) -> UInt64 {
-        guard bytes.endIndex - at >= length else { throw ProtobufError(.truncated, at: at) }
+        guard end - at >= length else { throw ProtobufError(.truncated, at: at) }
         var value: UInt64 = 0
         for i in 0..<length { value |= UInt64(bytes[at + i]) << UInt64(8 * i) }
         at += length
@@ -122,7 +162,7 @@ package struct ProtobufReader: Sendable {
     }
 
     /// Reads the fields up to the end tag of the group whose start tag was just read.
-    private mutating func group(_ number: Int) throws(ProtobufError) -> ArraySlice<UInt8> {
+    private mutating func group(_ number: Int) throws(ProtobufError) -> Range<Int> {
         let first = at
         var open = [number]
         while true {
@@ -131,13 +171,13 @@ package struct ProtobufReader: Sendable {
             switch wireType {
             case 0: _ = try varint()
             case 1: _ = try fixed(8)
-            case 2: _ = try delimited()
+            case 2: _ = try delimitedRange()
             case 3:
                 open.append(number)
                 if open.count > Self.deepest { throw ProtobufError(.tooDeep, at: start) }
             case 4:
                 guard open.removeLast() == number else { throw ProtobufError(.badWireType, at: start) }
-                if open.isEmpty { return bytes[first..<start] }
+                if open.isEmpty { return first..<start }
             case 5: _ = try fixed(4)
             default: throw ProtobufError(.badWireType, at: start)
             }

@@ -62,7 +62,7 @@ package struct ProtobufWriter: Sendable {
     }
 
     /// Writes a packed list of numbers.
-    package mutating func packed(_ field: Int, _ values: some Collection<UInt64>) {
+    package mutating func packed(_ field: Int, _ values: [UInt64]) {
         if values.isEmpty { return }
         tag(field, 2)
         varint(UInt64(values.reduce(0) { $0 + Self.varintLength($1) }))

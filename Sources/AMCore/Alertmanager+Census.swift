@@ -87,6 +87,9 @@ extension Alertmanager {
         {
             faults.append("line \(index) has places and no timer")
         }
+        for slot in tables.flushedSlots.slots where tables.alerts.slots[Int(slot)] == nil {
+            faults.append("a flush refers to the free slot \(slot)")
+        }
         faults += brokenClusterInvariants()
         return faults.sorted()
     }

@@ -103,8 +103,13 @@ extension Alertmanager {
         if let known = tables.alerts.find(fingerprint) {
             // Damage has cost the record that dropped one of the two. The later one counts.
             out.changes.append(.dropAlert(slot: slot))
-            guard times.updatedAt > tables.alerts[known].times.updatedAt else { return }
-            return setDetails(known, row.body.details, joins: setTimes(known, times))
+            let (old, details) = (tables.alerts[known].times, row.body.details)
+            guard times.updatedAt > old.updatedAt else { return }
+            let joins = setTimes(known, times)
+            guard let patch = patch(known, to: details) else {
+                return writeTimes(known, old: old, joins: joins)
+            }
+            return setDetails(known, details, patch, joins: joins)
         }
         let matched = store(fingerprint, row.body, times, at: slot).routes
         sharing?.restore(tables.alerts[slot], at: slot, written: row.times)

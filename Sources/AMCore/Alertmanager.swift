@@ -23,6 +23,7 @@ package struct Alertmanager: Sendable {
     var tables: Tables
     var onCall: OnCall
     var pacing: Pacing
+    var backpressure: Backpressure
     var heartbeats: Heartbeats
     var handovers: Handovers
     /// nil: no events are reported.
@@ -91,6 +92,7 @@ package struct Alertmanager: Sendable {
         tables = Tables(settings: settings, routes: routes, labels: labels, inhibition: inhibition)
         onCall = OnCall(options, at: now)
         pacing = Pacing(options.limits, at: now)
+        backpressure = Backpressure(options.limits)
         heartbeats = Heartbeats(settings.heartbeats, options.limits, at: now)
         handovers = Handovers(options.limits, at: now)
         events = EventReporter(options.events)
@@ -126,26 +128,38 @@ package struct Alertmanager: Sendable {
         if let due = cluster?.wakeAt, due <= now.steady { pass(.wake) }
         if !isStopping, let due = sharing?.wakeAt, due <= now.steady { share(.wake) }
         if let due = heartbeats.wakeAt, due <= now.steady { reviewHeartbeats() }
-        var work = 0
-        while !isStopping, work < options.limits.timerWork, let item = timers.next(due: now.steady) {
-            work += weight(item)
-            perform(item)
-        }
+        if !isStopping { runTimers() }
         // After the timers, so that a page at the handover leaves first.
         if !isStopping, let due = handovers.wakeAt, due <= now.steady { reviewHandovers() }
         removeOutdatedTimers()
         _ = tables.labels.recycle()
         endTurn(durableUpTo: durableUpTo)
-        let own =
-            isStopping
-            ? nil
-            : earliest(earliest(timers.first, heartbeats.wakeAt), earliest(handovers.wakeAt, sharing?.wakeAt))
-        out.wakeAt = earliest(own, cluster?.wakeAt)
+        out.wakeAt = earliest(isStopping ? nil : ownWakeAt, cluster?.wakeAt)
         out.spans = tracer.takeEnded()
         standstill.end(wakeAt: out.wakeAt)
         let turn = out
         out = Turn()
         return turn
+    }
+
+    /// Handles the timers that are due and the groups that have waited, as far as one turn may.
+    private mutating func runTimers() {
+        var work = 0
+        while work < options.limits.timerWork, let item = timers.next(due: now.steady) {
+            work += weight(item)
+            perform(item)
+        }
+        work = 0
+        while work < options.limits.timerWork, let group = backpressure.next(at: now.steady) {
+            work += weight(ofGroup: group.index)
+            groupIsDue(group, hasWaited: true)
+        }
+    }
+
+    /// When the next turn is due for anything but the cluster.
+    private var ownWakeAt: SteadyTime? {
+        let groups = earliest(timers.first, backpressure.wakeAt.map { max($0, now.steady) })
+        return earliest(earliest(groups, heartbeats.wakeAt), earliest(handovers.wakeAt, sharing?.wakeAt))
     }
 
     /// Returns the changes of the turn, unless the journal cannot write, and the effects that need not wait.
@@ -155,6 +169,7 @@ package struct Alertmanager: Sendable {
             if let happened = events?.takeLatest() {
                 pending.add(.events(EventBatch(happened, at: now.wall, position: position ?? 0)))
             }
+            out.waiters += pending.urgentCount
             pending.endTurn(out.number, hasChanges: !out.changes.isEmpty)
         } while release(durableUpTo: durableUpTo)
         // The time tells a start which alerts ended while the node ran. Silences do not need it.
@@ -233,14 +248,19 @@ package struct Alertmanager: Sendable {
             default: nil
             }
         guard let group else { return Self.itemWeight }
-        return Self.itemWeight + (tables.groups.slots[Int(group)]?.alerts.count ?? 0)
+        return weight(ofGroup: group)
+    }
+
+    private func weight(ofGroup index: UInt32) -> Int {
+        Self.itemWeight + (tables.groups.slots[Int(index)]?.alerts.count ?? 0)
     }
 
     private static let itemWeight = 4
 
     private mutating func perform(_ item: TimerQueue.Item) {
         switch item {
-        case .group(let index, let number, let timer): groupIsDue(index, number: number, timer: timer)
+        case .group(let index, let number, let timer):
+            groupIsDue(Backpressure.DueGroup(index: index, number: number, timer: timer), hasWaited: false)
         case .retry(let flush, let delivery, let attempt): retry(flush, delivery, attempt: attempt)
         case .deadline(let flush): deadlinePassed(flush)
         case .reviewGroup(let index): tellOnCall(.groupIsDue(index, isRegrouping: regrouping != nil))

@@ -11,11 +11,12 @@ package struct RequestID: Sendable, Hashable {
 /// Everything that the engine handles.
 package enum Input: Sendable {
     /// The alerts of one request.
-    case alerts(AlertBatch, RequestID)
+    indirect case alerts(AlertBatch, RequestID)
     /// Create or change a silence.
-    case setSilence(SilenceDraft, RequestID)
+    indirect case setSilence(SilenceDraft, RequestID)
     /// Expire a silence. The user of the request is for the history.
-    case expireSilence(id: String, RequestID, user: String? = nil, permission: SilencePermission = .standard)
+    indirect case expireSilence(
+        id: String, RequestID, user: String? = nil, permission: SilencePermission = .standard)
     /// A beat for the heartbeat of this name.
     case beat(String, RequestID)
     /// An attempt to send a notification ended.
@@ -23,7 +24,7 @@ package enum Input: Sendable {
     /// A service has said what became of a notification that it had accepted.
     indirect case finalStatus(FinalStatus)
     /// Use this configuration from now on. Notifications carry its generation.
-    case reload(Settings, generation: Int)
+    indirect case reload(Settings, generation: Int)
     /// The journal cannot write, and `failure` says why; nil: it works again, and gets the whole state anew.
     /// While it cannot write, silences other than acknowledgements are refused.
     case journal(failure: String?)
@@ -33,9 +34,9 @@ package enum Input: Sendable {
     /// Names of peers were resolved.
     case lookedUp(PeerAddresses)
     /// The decoded state of another node.
-    case mesh(PeerState, isJoin: Bool)
+    indirect case mesh(PeerState, isJoin: Bool)
     /// The two snapshot files of Alertmanager were read or written and look like this now.
-    case stateFiles(SnapshotFileStamps)
+    indirect case stateFiles(SnapshotFileStamps)
     /// Time passed: handle the timers that are due.
     case wake
     /// Stop in order: cancel running deliveries, write delayed refreshes and leave the cluster. Until
@@ -77,11 +78,11 @@ package enum Effect: Sendable {
     case lookUp(PeerLookup)
     /// Encode a whole state (`ClusterCodec.encodeFullState`). Answered once, by
     /// `Input.gossip(.localState(_))`.
-    case encodeState(ClusterSnapshot)
+    indirect case encodeState(ClusterSnapshot)
     /// Decode a whole state (`ClusterCodec.decodeFullState`). Answered once, by `Input.mesh`.
     case decodeState([UInt8], isJoin: Bool)
     /// Write the two snapshot files of Alertmanager, `silences` and `nflog`.
-    case export(ClusterSnapshot)
+    indirect case export(ClusterSnapshot)
     /// The last effect after `Input.stop`: the node has left the cluster, or waited long enough for that. A
     /// node that runs alone has left at once. Nothing is awaited after it.
     case hasLeft
@@ -94,6 +95,9 @@ package struct Turn: Sendable {
     /// Changes for the journal, to be written in order as one transaction. Empty while the journal cannot
     /// write.
     package var changes: [Change] = []
+    /// The number of its answers and notifications, which wait for all changes so far. Without any, these
+    /// are in no hurry.
+    package var waiters = 0
     /// What to do now, in order. What these effects confirm is on disk.
     package var effects: [Effect] = []
     /// What happened, in order, as far as it is on disk now. `EngineOptions.events` selects them.

@@ -10,6 +10,14 @@ enum PendingEffect: Sendable {
     case share([PeerMessage], to: NodeName?)
     /// Answer the request that brought a beat.
     case confirmBeat(RequestID)
+
+    /// Whether somebody would notice a few milliseconds. Gossip has longer pauses of its own.
+    var isUrgent: Bool {
+        switch self {
+        case .effect, .confirmBeat: true
+        case .events, .publish, .share: false
+        }
+    }
 }
 
 /// Effects that wait for the disk. They leave in the order in which they were added.
@@ -20,6 +28,9 @@ struct PendingEffects: Sendable {
     /// Effects of the current turn.
     private var latest: [PendingEffect] = []
     private var lastWithChanges: UInt64 = 0
+
+    /// The number of urgent effects in the current turn.
+    var urgentCount: Int { latest.count { $0.isUrgent } }
 
     mutating func add(_ effect: PendingEffect) { latest.append(effect) }
 
@@ -34,9 +45,10 @@ struct PendingEffects: Sendable {
 
     /// Removes and returns the effects that wait for no turn after this one.
     mutating func release(durableUpTo turn: UInt64) -> [PendingEffect] {
-        let count = waiting.prefix { $0.turn <= turn }.count
+        let count = waiting.firstIndex { $0.turn > turn } ?? waiting.count
+        guard count > 0 else { return [] }
         defer { waiting.removeFirst(count) }
-        return waiting.prefix(count).flatMap(\.effects)
+        return count == 1 ? waiting[0].effects : waiting.prefix(count).flatMap { $0.effects }
     }
 
     /// Removes and returns all effects, those of the current turn included.

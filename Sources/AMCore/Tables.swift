@@ -28,6 +28,18 @@ struct Tables: Sendable {
     /// The running flush of a group.
     func flush(of group: UInt32) -> Flush? { groups[group].flush.flatMap { flushes[$0] } }
 
+    /// The alerts that running flushes refer to. After a reload they may have left the groups of these.
+    var flushedSlots: SlotSet {
+        var slots = SlotSet()
+        // any order, it is a set
+        for flush in flushes.values {
+            for alerts in [flush.snapshot] + flush.deliveries.compactMap(\.seen) {
+                for alert in alerts { slots.insert(alert.slot) }
+            }
+        }
+        return slots
+    }
+
     /// The route of a group.
     func route(of group: UInt32) -> RouteTable.Entry { routes.entries[groups[group].route] }
 

@@ -68,6 +68,12 @@ package struct AlertBatch: Sendable {
         errorPositions.append(place)
     }
 
+    /// Whether new alerts take most of its bytes, if so many are not new. A piece has the bytes of all.
+    func isMostlyNew(knowing known: Int) -> Bool {
+        guard let first = alerts.first, let last = alerts.last else { return false }
+        return 2 * (last.bodyEnd - first.bodyStart) * (alerts.count - known) > bytes.count * alerts.count
+    }
+
     /// The body of one alert; shares the bytes.
     package func body(of alert: PostedAlert) -> AlertBody {
         AlertBody(bytes: bytes[alert.bodyStart..<alert.bodyEnd], detailsOffset: alert.detailsOffset)

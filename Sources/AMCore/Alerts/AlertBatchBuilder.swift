@@ -31,8 +31,9 @@ package struct AlertBatchBuilder: ~Copyable {
         /// Whether some value is empty.
         var hasEmpty = false
 
+        @inline(always)
         mutating func add(_ entry: Entry) {
-            if let last = all.last, compareBytes(last.name, entry.name) >= 0 { isSorted = false }
+            if !all.isEmpty, compareBytes(all[all.count &- 1].name, entry.name) >= 0 { isSorted = false }
             if entry.value.isEmpty { hasEmpty = true }
             all.append(entry)
         }
@@ -233,7 +234,8 @@ extension AlertBatchBuilder {
 
     /// The first invalid label name, quoted.
     private func invalidName(_ entries: [Entry]) -> String? {
-        for entry in entries where !isValid(entry.name) {
+        // In UTF-8 only the empty name is invalid, and it comes first.
+        for entry in entries.prefix(dialect == .classic ? .max : 1) where !isValid(entry.name) {
             return Quote.quote(String(decoding: entry.name, as: UTF8.self))
         }
         return nil

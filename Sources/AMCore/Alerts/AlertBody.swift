@@ -19,6 +19,11 @@ package struct AlertBody: Sendable, Hashable {
     /// Annotations and generator URL.
     package var details: ArraySlice<UInt8> { bytes.dropFirst(detailsOffset) }
 
+    /// The same body with bytes of its own. A slice keeps its whole request or message in memory.
+    var detached: AlertBody {
+        AlertBody(bytes: bytes.withUnsafeBufferPointer { Array($0) }[...], detailsOffset: detailsOffset)
+    }
+
     package var fingerprint: Fingerprint {
         bytes.withUnsafeBytes { raw in
             var cursor = BodyCursor(raw)
@@ -87,6 +92,10 @@ package struct BodyCursor {
         if _fastPath(position < end && start[position] < 0x80) {
             defer { position &+= 1 }
             return Int(start[position])
+        }
+        if position &+ 1 < end, start[position &+ 1] < 0x80 {
+            defer { position &+= 2 }
+            return Int(start[position] & 0x7F) | Int(start[position &+ 1]) &<< 7
         }
         return longVarint()
     }

@@ -30,35 +30,11 @@ struct AlertContent: Sendable {
         }
     }
 
-    /// How its details become others.
-    func patch(to new: UnsafeRawBufferPointer) -> DetailsPatch {
-        var count = 0
-        forEachPiece { count += $0.count }
-        return withUnsafeTemporaryAllocation(byteCount: count, alignment: 1) { old in
-            var filled = 0
-            forEachPiece { piece in
-                UnsafeMutableRawBufferPointer(rebasing: old[filled...]).copyMemory(from: piece)
-                filled += piece.count
-            }
-            return DetailsPatch(from: UnsafeRawBufferPointer(rebasing: old[..<count]), to: new)
-        }
-    }
-
     /// A hash that changes when the details do. Equal details with another base may have another hash.
     var storedDetailsHash: UInt64 {
         var hash: XXH64_hash_t = 0
         forEachPiece { hash = XXH3_64bits_withSeed($0.baseAddress, $0.count, hash) }
         return hash
-    }
-
-    func has(details: UnsafeRawBufferPointer) -> Bool {
-        var rest = details[...]
-        var isSame = true
-        forEachPiece { piece in
-            isSame = isSame && UnsafeRawBufferPointer(rebasing: rest).hasPrefix(piece)
-            rest = rest.dropFirst(piece.count)
-        }
-        return isSame && rest.isEmpty
     }
 
     /// Appends the alert in the format of `AlertBody`. Returns: where in `out` its details begin.
@@ -84,6 +60,13 @@ struct AlertContent: Sendable {
         fileprivate let base: UnsafeRawBufferPointer
 
         func prefetch() { labels.bytes.prefetch() }
+
+        /// How the details become others; nil: they are the same.
+        func patch(to new: UnsafeRawBufferPointer) -> DetailsPatch? {
+            var details = ByteBuilder()
+            forEachPiece { details.append($0) }
+            return details.read { $0.sameBytes(as: new) ? nil : DetailsPatch(from: $0, to: new) }
+        }
 
         /// Calls `body` with the consecutive pieces of the details.
         @inline(always)

@@ -13,7 +13,18 @@ package struct AlertTable: Sendable {
         index.find(hash: fingerprint.rawValue) { slots[taken: Int($0)].fingerprint == fingerprint }
     }
 
-    func prefetch(_ fingerprint: Fingerprint) { index.prefetch(hash: fingerprint.rawValue) }
+    /// Asks the processor for the alerts that are about to be found. Returns: their likely slots.
+    func prefetch(_ fingerprints: some Collection<Fingerprint>) -> [UInt32] {
+        for fingerprint in fingerprints { index.wanted(hash: fingerprint.rawValue).prefetch() }
+        var found: [UInt32] = []
+        found.reserveCapacity(fingerprints.count)
+        for fingerprint in fingerprints {
+            guard let slot = index.find(hash: fingerprint.rawValue, { _ in true }) else { continue }
+            slots.prefetch(Int(slot))
+            found.append(slot)
+        }
+        return found
+    }
 
     /// The alert in a slot. Fault: if the slot is free.
     package subscript(_ slot: UInt32) -> Alert {

@@ -5,14 +5,16 @@ extension Alertmanager {
     /// Receives the alerts of one request, or of a piece of it, in order.
     mutating func take(_ batch: AlertBatch, _ request: RequestID) {
         let firstNewGroup = tables.groups.nextNumber
-        for posted in batch.alerts { tables.alerts.prefetch(posted.fingerprint) }
-        if let correction = sharing?.time.correction, correction != .zero {
-            for var posted in batch.alerts {
-                posted.times.move(by: correction)
-                take(posted, batch)
-            }
-        } else {
-            for posted in batch.alerts { take(posted, batch) }
+        let known = tables.alerts.prefetch(batch.alerts.lazy.map { $0.fingerprint })
+        sharing?.prefetch(known)
+        for slot in known { tables.alerts.slots[taken: Int(slot)].content.unretained.prefetch() }
+        if out.changes.isEmpty { out.changes.reserveCapacity(batch.alerts.count + 1) }
+        // The event of a new alert waits for the history, and must not keep many other alerts in memory.
+        let sharesBytes = batch.isMostlyNew(knowing: known.count) && options.perAlertnameLimit == 0
+        let correction = sharing?.time.correction ?? .zero
+        for var posted in batch.alerts {
+            if correction != .zero { posted.times.move(by: correction) }
+            take(posted, batch, sharesBytes: sharesBytes)
         }
         if heartbeats.hasMatchers { takeBeats(in: batch) }
         if batch.trace != nil {
@@ -26,7 +28,8 @@ extension Alertmanager {
         pending.add(.effect(.reply(request, .alerts(refusals: batch.errors))))
     }
 
-    mutating func take(_ posted: PostedAlert, _ batch: AlertBatch) {
+    /// - Parameter sharesBytes: Whether what is kept of a new alert may refer to the bytes of the batch.
+    mutating func take(_ posted: PostedAlert, _ batch: AlertBatch, sharesBytes: Bool = true) {
         guard isAdmitted(posted, batch) else { return }
         counters.dispatched += 1
         counters.inhibitorFed += 1
@@ -34,7 +37,7 @@ extension Alertmanager {
             receiveAgain(posted, batch, slot)
             if options.events == .all { events?.alertGrouped(slot, tables) }
         } else {
-            receive(posted, batch.body(of: posted))
+            receive(posted, sharesBytes ? batch.body(of: posted) : batch.body(of: posted).detached)
         }
     }
 
@@ -103,16 +106,16 @@ extension Alertmanager {
         }
         var (times, keepsNewDetails) = AlertMerge.received(received, over: old, now: now.wall)
         let details = batch.bytes[(posted.bodyStart + posted.detailsOffset)..<posted.bodyEnd]
-        let hasOthers =
-            keepsNewDetails && !details.withUnsafeBytes { tables.alerts[slot].content.has(details: $0) }
+        let patch = keepsNewDetails ? patch(slot, to: details) : nil
+        let hasOthers = patch != nil
         if let held = sharing?.post(
             slot, times, receivedAt: posted.times.updatedAt, details: hasOthers ? details : nil)
         {
             times = held
         }
         let joins = setTimes(slot, times)
-        if hasOthers {
-            setDetails(slot, details, joins: joins)
+        if let patch {
+            setDetails(slot, details, patch, joins: joins)
         } else {
             writeTimes(slot, old: old, joins: joins)
         }
@@ -153,20 +156,26 @@ extension Alertmanager {
         }
     }
 
+    /// How the details of an alert become others; nil: they are the same.
+    func patch(_ slot: UInt32, to details: ArraySlice<UInt8>) -> DetailsPatch? {
+        let content = tables.alerts.slots[taken: Int(slot)].content.unretained
+        return details.withUnsafeBytes(content.patch)
+    }
+
     /// Replaces the annotations and the generator URL of an alert, and writes the difference with its times.
-    mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>, joins: Bool) {
-        let patch = details.withUnsafeBytes { tables.alerts[slot].content.patch(to: $0) }
+    mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>, _ patch: DetailsPatch, joins: Bool)
+    {
         if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
         // Not by the table's subscript: unoptimised, Swift 6.3 would copy the times after freeing its frame.
         out.changes.append(.details(slot: slot, patch, tables.alerts.slots[taken: Int(slot)].times))
-        let content = content(tables.alerts[slot].labels.unretained, details)
+        let content = content(tables.alerts.slots[taken: Int(slot)].content.unretained.labels, details)
         tables.alerts.setContent(content, of: slot)
     }
 
     private mutating func content(_ run: some Collection<UInt64>, _ details: ArraySlice<UInt8>)
         -> AlertContent
     {
-        let alertname = tables.labels.texts.label(named: "alertname", in: run) ?? 0
+        let alertname = detailsEncoder.alertname(in: run, tables.labels.texts)
         return details.withUnsafeBytes {
             detailsEncoder.content(labels: run, details: $0, alertname: alertname)
         }
@@ -216,7 +225,7 @@ extension Alertmanager {
         if !all.isEmpty { out.changes.append(.refresh(all)) }
     }
 
-    /// Removes resolved alerts that no group holds, a limited number in each turn.
+    /// Removes resolved alerts that no group or flush holds, a limited number in each turn.
     mutating func collectAlerts() {
         guard regrouping == nil else {
             timers.add(.collectAlerts, at: now.steady + options.limits.slicePause)
@@ -224,8 +233,10 @@ extension Alertmanager {
         }
         if collectFrom == 0 { nameLimit.sweep(now: now.wall) }
         var gone: [(slot: UInt32, alert: Alert)] = []
+        let flushed = tables.flushedSlots
         while collectFrom < tables.alerts.slots.count, gone.count < slice {
-            if let alert = resolvedAlone(UInt32(collectFrom)) { gone.append((UInt32(collectFrom), alert)) }
+            let slot = UInt32(collectFrom)
+            if !flushed.contains(slot), let alert = resolvedAlone(slot) { gone.append((slot, alert)) }
             collectFrom += 1
         }
         let isComplete = collectFrom >= tables.alerts.slots.count

@@ -2,9 +2,21 @@
 struct DetailsEncoder: Sendable {
     /// By the label `alertname`, modulo their number. Shape: the base that was used last comes first.
     private var recent = [[DetailsBase]](repeating: [], count: 1021)
+    /// The number of the name `alertname` when it was last found.
+    private var nameID = UInt32.max
 
     /// Limit: bases for one name. Several rules, or several Prometheus servers, may use it.
     private static let basesPerName = 4
+
+    /// The label by which the bases of an alert are chosen.
+    mutating func alertname(in run: some Collection<UInt64>, _ texts: borrowing LabelTexts) -> LabelID {
+        for element in run where UInt32(element >> 32) == nameID {
+            return LabelID(truncatingIfNeeded: element)
+        }
+        guard let label = texts.label(named: "alertname", in: run) else { return 0 }
+        nameID = texts.entries[Int(label)].nameID
+        return label
+    }
 
     /// The content of an alert. If no base is similar enough, its details become one.
     mutating func content(

@@ -15,18 +15,23 @@ package struct DetailsPatch: Sendable, Hashable {
 
     /// Compares text by text, so that a change costs the same wherever it is. Shape: details of `AlertBody`.
     package init(from old: UnsafeRawBufferPointer, to new: UnsafeRawBufferPointer) {
-        var editor = Editor(old: old, new: new, patch: self)
-        withUnsafeBytes(of: Self.checksum(new).littleEndian) { editor.patch.append($0) }
+        var editor = Editor(old: old, new: new)
+        editor.edits.append(bytesOf: Self.checksum(new).littleEndian)
         var (before, after) = (BodyCursor(old), BodyCursor(new))
         if let count = before.varint(), after.varint() == count {
             editor.compare(upTo: before.position, after.position)
-            while let oldText = before.text(), let newText = after.text() {
+            while !editor.isDone, let oldText = before.text(), let newText = after.text() {
                 editor.compare(upTo: before.position - oldText.count, after.position - newText.count)
                 editor.compare(upTo: before.position, after.position)
             }
         }
         editor.compare(upTo: old.count, new.count)
-        self = editor.patch
+        guard editor.edits.count <= short.scalarCount else {
+            long = editor.edits.array
+            return
+        }
+        shortCount = editor.edits.count
+        withUnsafeMutableBytes(of: &short) { room in editor.edits.read { room.copyMemory(from: $0) } }
     }
 
     /// Calls `body` with the bytes, which it must not keep.
@@ -65,45 +70,43 @@ package struct DetailsPatch: Sendable, Hashable {
         return result.details.withUnsafeBytes(checksum) == expected ? result : nil
     }
 
-    private mutating func append(_ bytes: UnsafeRawBufferPointer) {
-        if long.isEmpty, shortCount + bytes.count <= short.scalarCount {
-            for byte in bytes { (short[shortCount], shortCount) = (byte, shortCount + 1) }
-        } else {
-            if long.isEmpty { long = read { Array($0) } }
-            bytes.append(to: &long)
-        }
-    }
-
-    /// Appends a LEB128 number.
-    private mutating func append(varint value: Int) {
-        var rest = value
-        repeat {
-            withUnsafeBytes(of: UInt8(rest & 0x7F) | (rest > 0x7F ? 0x80 : 0)) { append($0) }
-            rest >>= 7
-        } while rest > 0
-    }
-
     private static func checksum(_ details: UnsafeRawBufferPointer) -> UInt32 {
         UInt32(truncatingIfNeeded: XXH64(details.baseAddress, details.count, 0))
     }
 
     /// Walks through the old and the new details side by side.
-    private struct Editor {
-        let old: UnsafeRawBufferPointer
-        let new: UnsafeRawBufferPointer
-        var patch: DetailsPatch
-        var oldStart = 0
-        var newStart = 0
+    private struct Editor: ~Copyable {
+        private let old: UnsafeRawBufferPointer
+        private let new: UnsafeRawBufferPointer
+        var edits = ByteBuilder(capacity: 128)
+        private var oldStart = 0
+        private var newStart = 0
         /// Where the last edit ends in the old details.
-        var edited = 0
+        private var edited = 0
+        /// Up to where the old details are known to be the same as the new ones.
+        private var same: Int
 
-        /// Writes one edit if the next stretches differ, without the bytes that they begin and end with.
+        init(old: UnsafeRawBufferPointer, new: UnsafeRawBufferPointer) {
+            self.old = old
+            self.new = new
+            same = commonPrefix(old, new)
+        }
+
+        /// Whether no difference is left.
+        var isDone: Bool { same == old.count && old.count - oldStart == new.count - newStart }
+
+        /// Writes one edit if the next stretches differ.
+        @inline(always)
         mutating func compare(upTo oldEnd: Int, _ newEnd: Int) {
-            defer { (oldStart, newStart) = (oldEnd, newEnd) }
+            if oldEnd > same || oldEnd - oldStart != newEnd - newStart { edit(upTo: oldEnd, newEnd) }
+            (oldStart, newStart) = (oldEnd, newEnd)
+        }
+
+        /// Writes an edit without the bytes that both stretches begin and end with.
+        private mutating func edit(upTo oldEnd: Int, _ newEnd: Int) {
             let before = UnsafeRawBufferPointer(rebasing: old[oldStart..<oldEnd])
             let after = UnsafeRawBufferPointer(rebasing: new[newStart..<newEnd])
             let head = commonPrefix(before, after)
-            if head == before.count, head == after.count { return }
             let most = min(before.count, after.count) - head
             var tail = 0
             while tail + 8 <= most,
@@ -111,11 +114,15 @@ package struct DetailsPatch: Sendable, Hashable {
                     == after.loadUnaligned(fromByteOffset: after.count - tail - 8, as: UInt64.self)
             { tail += 8 }
             while tail < most, before[before.count - 1 - tail] == after[after.count - 1 - tail] { tail += 1 }
-            patch.append(varint: oldStart + head - edited)
-            patch.append(varint: before.count - head - tail)
-            patch.append(varint: after.count - head - tail)
-            patch.append(UnsafeRawBufferPointer(rebasing: after[head..<after.count - tail]))
+            edits.append(varint: oldStart + head - edited)
+            edits.append(varint: before.count - head - tail)
+            edits.append(text: UnsafeRawBufferPointer(rebasing: after[head..<after.count - tail]))
             edited = oldEnd - tail
+            same =
+                oldEnd
+                + commonPrefix(
+                    UnsafeRawBufferPointer(rebasing: old[oldEnd...]),
+                    UnsafeRawBufferPointer(rebasing: new[newEnd...]))
         }
     }
 }

@@ -11,6 +11,32 @@ extension ProtobufReader {
         }
     }
 
+    /// The next field, without a reference to its bytes; nil at the end.
+    mutating func place() throws(ClusterCodecError) -> (number: Int, value: Place)? {
+        do throws(ProtobufError) {
+            return try nextPlace()
+        } catch {
+            throw .malformed(error)
+        }
+    }
+
+    /// The `Timestamp` at a place, limited to the years 1 … 9999.
+    mutating func timestamp(at range: Range<Int>) throws(ClusterCodecError) -> Timestamp {
+        let rest = enter(range)
+        defer { leave(rest) }
+        var seconds: Int64 = 0
+        var nanoseconds: Int64 = 0
+        while let field = try place() {
+            switch field {
+            case (1, .varint(let value)): seconds = Int64(bitPattern: value)
+            case (2, .varint(let value)): nanoseconds = Int64(Int32(truncatingIfNeeded: value))
+            default: break
+            }
+        }
+        let bounded = min(max(seconds, Timestamp.zero.seconds), 253_402_300_799)
+        return Timestamp(seconds: bounded) + GoDuration(nanoseconds: nanoseconds)
+    }
+
     /// The next record of a state.
     mutating func record() throws(ClusterCodecError) -> ArraySlice<UInt8> {
         do throws(ProtobufError) {
@@ -38,21 +64,11 @@ extension ProtobufReader.Field {
         return bytes.withUnsafeBufferPointer { GoUTF8.string($0) }
     }
 
-    /// The value as a `Timestamp`, limited to the years 1 … 9999; nil if it is not a message.
+    /// The value as a `Timestamp`; nil if it is not a message.
     func timestamp() throws(ClusterCodecError) -> Timestamp? {
         guard case .bytes(let bytes) = value else { return nil }
         var reader = ProtobufReader(bytes)
-        var seconds: Int64 = 0
-        var nanoseconds: Int64 = 0
-        while let field = try reader.field() {
-            switch (field.number, field.value) {
-            case (1, .varint(let value)): seconds = Int64(bitPattern: value)
-            case (2, .varint(let value)): nanoseconds = Int64(Int32(truncatingIfNeeded: value))
-            default: break
-            }
-        }
-        let bounded = min(max(seconds, Timestamp.zero.seconds), 253_402_300_799)
-        return Timestamp(seconds: bounded) + GoDuration(nanoseconds: nanoseconds)
+        return try reader.timestamp(at: bytes.indices)
     }
 }
 

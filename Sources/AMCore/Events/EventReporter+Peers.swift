@@ -39,13 +39,11 @@ extension EventReporter {
     private func notifiedAlerts(in at: UInt32, firing: Set<UInt64>, resolved: Set<UInt64>, _ tables: Tables)
         -> [NotifiedAlert]
     {
-        let alerts = tables.groups[at].alerts.compactMap { slot -> Flush.FlushAlert? in
-            let hash = tables.hash(of: slot)
-            guard firing.contains(hash) || resolved.contains(hash) else { return nil }
-            return Flush.FlushAlert(
-                slot: slot, alert: tables.alerts[slot], isResolved: resolved.contains(hash), hash: hash)
-        }
-        return NotifiedAlert.list(Array(alerts.indices), of: alerts, tables.labels.texts)
+        tables.prefetchLabels(of: tables.groups[at].alerts)
+        var alerts = [Flush.FlushAlert](tables.groups[at].alerts, tables, at: .zero)
+        for i in alerts.indices { alerts[i].isResolved = resolved.contains(alerts[i].hash) }
+        let listed = alerts.indices.filter { alerts[$0].isResolved || firing.contains(alerts[$0].hash) }
+        return NotifiedAlert.list(listed, of: alerts, tables)
     }
 
     /// Keeps the index of keys complete, or discards it when most of its groups are gone.

@@ -52,9 +52,11 @@ extension Alertmanager {
 
     /// Begins a flush when a group's timer fires. While another flush runs, it notes that the group is
     /// overdue, unless the new one is urgent or the running one is for a single integration.
-    mutating func groupIsDue(_ at: UInt32, number: UInt64, timer: UInt32) {
-        guard !isStopping, let group = tables.groups.slots[Int(at)], group.number == number,
-            group.timer == timer
+    /// - Parameter hasWaited: Whether it comes back from `Backpressure`.
+    mutating func groupIsDue(_ due: Backpressure.DueGroup, hasWaited: Bool) {
+        let at = due.index
+        guard !isStopping, let group = tables.groups.slots[Int(at)], group.number == due.number,
+            group.timer == due.timer
         else {
             return
         }
@@ -62,7 +64,11 @@ extension Alertmanager {
             tables.groups[at].isOverdue = true
         } else if group.flush != nil, cluster?.isHoldingNotifications == true {
             schedule(at, in: options.limits.reviewDelay)
-        } else {
+        } else if hasWaited {
+            beginFlush(at, late: now.steady - group.dueAt)
+        } else if onCall.isUrgent(group: at)
+            || !backpressure.holds(due, for: tables.routes.entries[group.route].receiver, at: now.steady)
+        {
             beginFlush(at)
         }
     }

@@ -45,11 +45,12 @@ extension UnsafeRawBufferPointer {
             loadUnaligned(fromByteOffset: at, as: word) == other.loadUnaligned(fromByteOffset: at, as: word)
         }
         guard count >= 8 else { return isSame(UInt32.self, at: 0) && isSame(UInt32.self, at: count &- 4) }
+        guard count > 16 else { return isSame(UInt64.self, at: 0) && isSame(UInt64.self, at: count &- 8) }
         var at = 0
-        while at < count &- 8 {
-            guard isSame(UInt64.self, at: at) else { return false }
-            at &+= 8
+        while at < count &- 16 {
+            guard isSame(UInt128.self, at: at) else { return false }
+            at &+= 16
         }
-        return isSame(UInt64.self, at: count &- 8)
+        return isSame(UInt128.self, at: count &- 16)
     }
 }

@@ -66,18 +66,26 @@ package struct CommonLabels {
 }
 
 extension CommonLabels {
-    /// The labels and the annotations that all alerts have.
-    package static func of(_ alerts: [NotifiedAlert]) -> (labels: LabelSet, annotations: LabelSet) {
-        var (labels, annotations) = (CommonLabels(), CommonLabels())
+    /// The labels that all alerts have.
+    package static func labels(of alerts: [NotifiedAlert]) -> LabelSet {
+        common(to: alerts) { $0.appendLabels(to: &$1) }
+    }
+
+    /// The annotations that all alerts have.
+    package static func annotations(of alerts: [NotifiedAlert]) -> LabelSet {
+        common(to: alerts) { $0.appendDetails(to: &$1) }
+    }
+
+    private static func common(
+        to alerts: [NotifiedAlert], append: (NotifiedAlert, inout ByteBuilder) -> Void
+    ) -> LabelSet {
+        var common = CommonLabels()
         var list = ByteBuilder()
-        for alert in alerts {
+        for alert in alerts where common.places?.isEmpty != true {
             list.removeAll()
-            alert.appendLabels(to: &list)
-            list.read { labels.add($0) }
-            list.removeAll()
-            alert.appendDetails(to: &list)
-            list.read { annotations.add($0) }
+            append(alert, &list)
+            list.read { common.add($0) }
         }
-        return (labels.set, annotations.set)
+        return common.set
     }
 }

@@ -115,7 +115,7 @@ package struct LabelTable: Sendable {
                 }
                 let id = internName(name, at: i & 63)
                 wanted.initializeElement(at: i, to: (id, value, Self.hash(id, value)))
-                index.prefetch(hash: wanted[i].hash)
+                index.wanted(hash: wanted[i].hash).prefetch()
             }
             return wanted.prefix(count).map { retain(name: $0.name, value: $0.value, hash: $0.hash) }
         }

@@ -19,7 +19,7 @@ package struct LabelEntry: Sendable, Packable {
     /// Adds a reference, which a slot is likely to follow. Returns: whether it is the only one.
     @inline(always)
     mutating func retain() -> Bool {
-        slots.prefetch()
+        slots.wanted.prefetch()
         users += 1
         return users == 1
     }

@@ -20,10 +20,10 @@ package struct TextIndex: Sendable {
         position(hash: hash, isSame).map { entries[$0].id }
     }
 
-    /// Asks the processor for the memory that `find` will read.
-    func prefetch(hash: UInt64) {
-        let offset = home(Self.tag(hash)) * MemoryLayout<Entry>.stride
-        entries.withUnsafeBufferPointer { prefetchBytes(of: $0.baseAddress, at: offset, count: 64) }
+    /// The memory that `find` will read.
+    @inline(always)
+    func wanted(hash: UInt64) -> WantedBytes {
+        WantedBytes(of: entries, at: home(Self.tag(hash)) * MemoryLayout<Entry>.stride, count: 64)
     }
 
     /// Adds a number that is not in the table.

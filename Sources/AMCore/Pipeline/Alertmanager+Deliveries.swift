@@ -17,9 +17,9 @@ extension Alertmanager {
                 }
             case .send(var notification):
                 notification.trace = tracer.attemptBegan(notification, flush, i, at: now.wall)
-                flush.deliveries[i].begin(
-                    notification.id, alerts: events == nil ? [] : notification.alerts, at: now.steady)
+                flush.deliveries[i].begin(notification.id, at: now.steady)
                 deliveries[notification.id] = (flush.number, i)
+                backpressure.attemptBegan(notification)
                 pending.add(.effect(.deliver(notification)))
             }
             return
@@ -42,6 +42,7 @@ extension Alertmanager {
 
     /// Handles the outcome of an attempt.
     mutating func take(_ outcome: DeliveryOutcome) {
+        backpressure.attemptEnded(outcome.id)
         guard let (number, i) = deliveries.removeValue(forKey: outcome.id),
             var flush = tables.flushes.removeValue(forKey: number)
         else { return takeNoticeOutcome(outcome) }
@@ -102,6 +103,7 @@ extension Alertmanager {
     mutating func cancelAttempt(_ flush: inout Flush, _ i: Int, _ reason: FailureReason) -> Bool {
         guard case .delivering(let id) = flush.deliveries[i].state else { return false }
         deliveries[id] = nil
+        backpressure.attemptEnded(id)
         // After the notification to be cancelled, which may still wait for the disk.
         pending.add(.effect(.cancel(id)))
         let outcome = flush.deliveries[i].cancellation(of: id, reason, at: now.steady)

@@ -4,13 +4,15 @@ internal import AMText
 extension Alertmanager {
     /// Starts a flush of a group whose timer fired. While a reload is still moving alerts between groups, the
     /// flush is postponed.
-    mutating func beginFlush(_ at: UInt32) {
+    /// - Parameter late: How long it has waited for a backlog. That does not move the next flush: other members
+    ///   have no such wait, and their timers must keep their distance.
+    mutating func beginFlush(_ at: UInt32, late: GoDuration = .zero) {
         guard regrouping == nil else { return schedule(at, in: options.limits.slicePause) }
         let route = tables.route(of: at)
         tables.groups[at].isOverdue = false
         if waitsForSenders(at) { return schedule(at, in: options.limits.senderCheckInterval) }
         tables.groups[at].wasFlushed = true
-        schedule(at, in: route.route.groupInterval)
+        schedule(at, in: max(.zero, route.route.groupInterval - late))
         runFlush(at, route, called: nil)
     }
 
@@ -40,14 +42,8 @@ extension Alertmanager {
     private mutating func makeFlush(of at: UInt32, _ route: RouteTable.Entry) -> Flush {
         let group = tables.groups[at]
         let deadline = max(route.route.groupInterval, options.limits.shortestFlush) + turnWait
-        var snapshot: [Flush.FlushAlert] = []
-        snapshot.reserveCapacity(group.alerts.count)
-        for slot in AlertOrder.sorted(group.alerts, tables) {
-            snapshot.append(
-                Flush.FlushAlert(
-                    slot: slot, alert: tables.alerts[slot], isResolved: tables.isResolved(slot, at: now.wall),
-                    hash: tables.hash(of: slot)))
-        }
+        tables.prefetchLabels(of: group.alerts)
+        let snapshot = [Flush.FlushAlert](AlertOrder.sorted(group.alerts, tables), tables, at: now.wall)
         let groupLabels = tables.groupLabels(of: at)
         let number = nextFlush
         nextFlush += 1
@@ -139,13 +135,11 @@ extension Alertmanager {
     private func reportedAsResolved(_ flush: Flush) -> Set<UInt32> {
         var gone = Set<UInt32>()
         for i in flush.snapshot.indices where flush.everyView({ $0[i].isResolved }) {
-            let one = flush.snapshot[i]
-            // A reload may have moved the alert to another group meanwhile, and its slot may hold another
-            // alert by now.
-            guard let held = tables.alerts.slots[Int(one.slot)], held.fingerprint == one.alert.fingerprint,
-                held.groups.contains(flush.group)
-            else { continue }
-            if flush.everyView({ $0[i].alert.times == held.times }) { gone.insert(one.slot) }
+            let slot = flush.snapshot[i].slot
+            // A reload may have moved the alert to another group meanwhile.
+            guard tables.alerts[slot].groups.contains(flush.group) else { continue }
+            let times = tables.alerts[slot].times
+            if flush.everyView({ $0[i].times == times }) { gone.insert(slot) }
         }
         return gone
     }

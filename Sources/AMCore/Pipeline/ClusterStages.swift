@@ -96,17 +96,14 @@ extension Alertmanager {
     /// The current state of a flush's alerts; nil: unchanged.
     private func currentAlerts(_ old: [Flush.FlushAlert]) -> [Flush.FlushAlert]? {
         var current: [Flush.FlushAlert]?
+        for one in old { tables.alerts.slots.prefetch(Int(one.slot)) }
         for (i, one) in old.enumerated() {
-            // A reload may have moved the alert to another group meanwhile, and its slot may hold another
-            // alert by now.
-            guard let alert = tables.alerts.slots[Int(one.slot)], alert.fingerprint == one.alert.fingerprint
-            else {
-                continue
-            }
-            let isResolved = tables.isResolved(one.slot, at: now.wall)
-            guard isResolved != one.isResolved || alert.times != one.alert.times else { continue }
+            let (times, isResolved) = (
+                tables.alerts[one.slot].times, tables.isResolved(one.slot, at: now.wall)
+            )
+            guard isResolved != one.isResolved || times != one.times else { continue }
             if current == nil { current = old }
-            current?[i].alert = alert
+            current?[i].times = times
             current?[i].isResolved = isResolved
         }
         return current

@@ -19,6 +19,13 @@ struct Delivery: Sendable {
         }
     }
 
+    /// The lists of a `Notification`, and the positions of its alerts in the flush.
+    struct SentAlerts: Sendable {
+        var positions: [Int]
+        var alerts: [NotifiedAlert]
+        var flushAlerts: [NotifiedAlert]
+    }
+
     enum State: Sendable, Hashable {
         /// A stage holds it, or it waits for the time of another attempt.
         case waiting
@@ -65,8 +72,8 @@ struct Delivery: Sendable {
     private(set) var receiverValues: [LogEntry.ReceiverPair] = []
     /// With a pause, the attempts of a notification belong to several flushes. This is when the first began.
     private(set) var firstFlushedAt: Timestamp?
-    /// The alerts of the latest attempt, for its event.
-    private var sentAlerts: [NotifiedAlert] = []
+    /// The alerts of the latest attempt, for its event and for the next attempt.
+    var sent: SentAlerts?
 
     init(receiver: Receiver, role: Role, integration: IntegrationRef, startedAt: SteadyTime) {
         self.receiver = receiver
@@ -104,16 +111,19 @@ struct Delivery: Sendable {
         (lastFailure, lastReason) = (earlier.lastFailure, earlier.lastReason)
     }
 
-    /// - Parameter alerts: Those of the notification, if an event will need them.
-    mutating func begin(_ id: DeliveryID, alerts: [NotifiedAlert], at now: SteadyTime) {
-        (state, startedAt, sentAlerts) = (.delivering(id), now, alerts)
+    /// The alerts of the attempt before, if they are the same. Unless the delivery has looked at its alerts
+    /// again, a retry so has the same texts.
+    func sentAlerts(at positions: [Int]) -> SentAlerts? {
+        seen == nil && sent?.positions == positions ? sent : nil
     }
+
+    mutating func begin(_ id: DeliveryID, at now: SteadyTime) { (state, startedAt) = (.delivering(id), now) }
 
     /// Counts the attempt under way. The caller decides what follows it.
     mutating func end(_ outcome: DeliveryOutcome) -> Attempt {
         attempts += 1
         return Attempt(
-            integration: id, number: attempts, reason: reason, alerts: sentAlerts, outcome: outcome)
+            integration: id, number: attempts, reason: reason, alerts: sent?.alerts ?? [], outcome: outcome)
     }
 
     /// The outcome of an attempt that the engine gives up.
@@ -148,7 +158,7 @@ struct Delivery: Sendable {
     }
 
     /// From now on it has the alerts of the flush.
-    mutating func forgetAlerts() { (seen, selected, isOutdated) = (nil, nil, false) }
+    mutating func forgetAlerts() { (seen, selected, sent, isOutdated) = (nil, nil, nil, false) }
 }
 
 /// An attempt to notify that has ended.
@@ -157,7 +167,6 @@ struct Attempt: Sendable {
     /// Counted from 1.
     var number: Int
     var reason: NotifyReason
-    /// Empty unless events are on.
     var alerts: [NotifiedAlert]
     var outcome: DeliveryOutcome
 }

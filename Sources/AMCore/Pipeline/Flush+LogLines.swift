@@ -36,7 +36,9 @@ extension Flush {
     }
 
     private func alertsField(_ tables: Tables) -> LogField {
-        let names = snapshot.map { tables.labels.texts.value(of: "alertname", in: $0.alert.labels) }
+        let names = snapshot.map {
+            tables.labels.texts.value(of: "alertname", in: tables.alerts[$0.slot].labels)
+        }
         return LogField("alerts", AlertText.counts(of: names))
     }
 

@@ -3,12 +3,13 @@ internal import AMText
 /// One round of notifications about a group, with everything that its stages need, from the time its timer
 /// fired.
 struct Flush: Sendable {
-    /// An alert as it was when a stage looked at it.
+    /// The state of an alert when a stage looked at it. Its texts are read when a notification is made, so
+    /// a flush that waits keeps no old ones. The alert keeps its slot as long as a flush refers to it.
     struct FlushAlert: Sendable {
-        var slot: UInt32
-        var alert: Alert
-        var isResolved: Bool
         var hash: UInt64
+        var times: AlertTimes
+        var slot: UInt32
+        var isResolved: Bool
     }
 
     /// Counted from 1.
@@ -49,20 +50,14 @@ struct Flush: Sendable {
     /// Positions of the alerts that are sent. The others are only logged.
     func sentPositions(of i: Int) -> [Int] {
         let (alerts, sendsResolved) = (alerts(of: i), deliveries[i].integration.sendResolved)
-        return positions(of: i).filter { sendsResolved || !alerts[$0].isResolved }
+        return sendsResolved ? positions(of: i) : positions(of: i).filter { !alerts[$0].isResolved }
     }
 
     func isFor(_ id: IntegrationID) -> Bool { called == nil || called == id }
 
     /// Hashes of the alerts that a delivery reports as firing, or as resolved.
     func hashes(_ i: Int, resolved: Bool) -> [UInt64] {
-        let alerts = alerts(of: i)
-        return positions(of: i).filter { alerts[$0].isResolved == resolved }.map { alerts[$0].hash }
-    }
-
-    /// Hashes of the remaining alerts that fire, or that are resolved, in one state of the snapshot.
-    func hashes(of alerts: [FlushAlert], resolved: Bool) -> [UInt64] {
-        remaining.filter { alerts[$0].isResolved == resolved }.map { alerts[$0].hash }
+        alerts(of: i).hashes(at: positions(of: i), resolved: resolved)
     }
 
     func logKey(of i: Int) -> LogKey { LogKey(groupKey, deliveries[i].id) }
@@ -135,5 +130,29 @@ struct Flush: Sendable {
             deliveries[known] = new
             return known
         }
+    }
+}
+
+extension [Flush.FlushAlert] {
+    /// The alerts in some slots as they are now.
+    init(_ slots: some Collection<UInt32>, _ tables: Tables, at now: Timestamp) {
+        self.init()
+        reserveCapacity(slots.count)
+        var scratch = ByteBuilder()
+        for slot in slots {
+            let hash = AlertHash.hash(of: tables.alerts[slot].labels, tables.labels.texts, scratch: &scratch)
+            append(
+                Flush.FlushAlert(
+                    hash: hash, times: tables.alerts[slot].times, slot: slot,
+                    isResolved: tables.isResolved(slot, at: now)))
+        }
+    }
+
+    /// Hashes of the alerts at some positions that fire, or that are resolved.
+    func hashes(at positions: [Int], resolved: Bool) -> [UInt64] {
+        var hashes: [UInt64] = []
+        hashes.reserveCapacity(positions.count { self[$0].isResolved == resolved })
+        for i in positions where self[i].isResolved == resolved { hashes.append(self[i].hash) }
+        return hashes
     }
 }

@@ -59,7 +59,8 @@ extension Flush {
         // The alerts of a flush that was taken over may all be muted by now.
         case .ordinary where remaining.isEmpty: return nil
         case .ordinary:
-            let (firing, resolved) = (hashes(of: alerts, resolved: false), hashes(of: alerts, resolved: true))
+            let firing = alerts.hashes(at: remaining, resolved: false)
+            let resolved = alerts.hashes(at: remaining, resolved: true)
             return dedup.reason(previous: previous, firing: firing, resolved: resolved, now: startedAt.wall)
                 .map { FlushPlan.Message(reason: $0) }
         case .onCall(_, let marks):

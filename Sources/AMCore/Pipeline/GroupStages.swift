@@ -4,6 +4,7 @@ internal import AMText
 extension Alertmanager {
     /// Removes alerts that a firing alert inhibits.
     mutating func dropInhibited(_ flush: inout Flush) -> StageResult {
+        guard !tables.settings.inhibitRules.isEmpty else { return .pass }
         let moment = flush.startedAt.wall
         let kept = flush.remaining.filter { tables.inhibitor(of: flush.snapshot[$0].slot, at: moment) == nil }
         return keep(kept, of: &flush, suppressing: .inhibition)
@@ -27,9 +28,10 @@ extension Alertmanager {
     /// Removes alerts that a silence mutes. Acknowledged ones stay in the message.
     mutating func dropSilenced(_ flush: inout Flush) -> StageResult {
         counters.silenceQueries += UInt64(flush.remaining.count)
-        for i in flush.remaining {
-            counters.silencesScanned += UInt64(tables.alerts[flush.snapshot[i].slot].silences.count)
-        }
+        var scanned = 0
+        for i in flush.remaining { scanned += tables.alerts[flush.snapshot[i].slot].silences.count }
+        counters.silencesScanned += UInt64(scanned)
+        guard scanned > 0 else { return .pass }
         let kept = flush.remaining.filter { !flush.muting(at: $0, tables).isSilenced }
         return keep(kept, of: &flush, suppressing: .silence)
     }

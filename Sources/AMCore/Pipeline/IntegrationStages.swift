@@ -39,7 +39,6 @@ extension Alertmanager {
             tellOnCall(.pageBegins(group: flush.group, hashes: flush.hashes(i, resolved: false)))
         }
         if delivery.attempts == 0, !delivery.wasLate { counters[delivery.id].notifications += 1 }
-        let alerts = flush.alerts(of: i)
         let sent = flush.sentPositions(of: i)
         guard !sent.isEmpty else {
             flush.deliveries[i].startedAt = now.steady
@@ -48,22 +47,31 @@ extension Alertmanager {
         }
         let id = DeliveryID(number: nextDelivery)
         nextDelivery += 1
+        let lists = delivery.sentAlerts(at: sent) ?? flush.currentAlerts(of: i, at: sent, tables)
+        flush.deliveries[i].sent = lists
         var notification = Notification(
             id: id, generation: generation, receiver: delivery.receiver.name,
             receiverLabels: delivery.receiver.labels, integration: delivery.integration,
             groupKey: flush.groupKey, groupLabels: flush.groupLabels, routeLabels: flush.routeLabels,
-            alerts: NotifiedAlert.list(sent, of: alerts, tables.labels.texts) {
-                flush.plan.acknowledgedBy($0)
-            },
+            alerts: lists.alerts,
             reason: delivery.reason, flushedAt: flush.startedAt.wall, deadline: flush.deadline,
             attempt: delivery.attempts + 1, repeatInterval: flush.repeatInterval,
             receiverValues: delivery.receiverValues)
         notification.firstFlushedAt = delivery.firstFlushedAt
         if !delivery.wasLate { notification.latestDeparture = latestDeparture }
-        if flush.routeLabels.labels.contains(where: { $0.value.utf8.contains(UInt8(ascii: "{")) }) {
-            notification.flushAlerts = NotifiedAlert.list(
-                Array(alerts.indices), of: alerts, tables.labels.texts)
-        }
+        notification.flushAlerts = lists.flushAlerts
         return .send(notification)
+    }
+}
+
+extension Flush {
+    /// The alerts of a delivery with their current texts.
+    fileprivate func currentAlerts(of i: Int, at positions: [Int], _ tables: Tables) -> Delivery.SentAlerts {
+        let all = alerts(of: i)
+        let hasTemplates = routeLabels.labels.contains { $0.value.utf8.contains(UInt8(ascii: "{")) }
+        return Delivery.SentAlerts(
+            positions: positions,
+            alerts: NotifiedAlert.list(positions, of: all, tables) { [plan] in plan.acknowledgedBy($0) },
+            flushAlerts: hasTemplates ? NotifiedAlert.list(Array(all.indices), of: all, tables) : [])
     }
 }

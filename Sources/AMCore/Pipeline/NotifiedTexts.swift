@@ -3,6 +3,8 @@
 /// The alerts of a group share most labels, so one that the alert before has at the same position is stored
 /// once. Details are those of the table, whose blocks never change.
 final class NotifiedTexts: Sendable {
+    private typealias Bytes = UnsafeRawBufferPointer
+
     private struct Entry {
         var content: AlertContent
         /// Where its labels begin in `places`.
@@ -19,7 +21,7 @@ final class NotifiedTexts: Sendable {
     init(count: Int, _ texts: borrowing LabelTexts, content: (Int) -> AlertContent) {
         var entries: [Entry] = []
         var places: [UInt32] = []
-        var bytes = ByteBuilder()
+        var bytes = ByteBuilder(capacity: 256 + 64 * count)
         var before = LabelRun()
         entries.reserveCapacity(count)
         for index in 0..<count {
@@ -48,7 +50,7 @@ final class NotifiedTexts: Sendable {
     func labels(at index: Int) -> LabelSet {
         var labels: [Label] = []
         labels.reserveCapacity(entries[index].content.labels.count)
-        forEachLabel(at: index) { name, value in
+        forEachLabel(at: index) { name, value, _ in
             labels.append(
                 Label(String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self)))
         }
@@ -58,15 +60,11 @@ final class NotifiedTexts: Sendable {
     /// Appends the labels of an alert as a list in the format of `AlertBody`.
     func appendLabels(at index: Int, to out: inout ByteBuilder) {
         out.append(varint: entries[index].content.labels.count)
-        forEachLabel(at: index) { name, value in
-            out.append(text: name)
-            out.append(text: value)
-        }
+        forEachLabel(at: index) { _, _, encoded in out.append(encoded) }
     }
 
     @inline(always)
-    private func forEachLabel(at index: Int, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Void)
-    {
+    private func forEachLabel(at index: Int, _ body: (_ name: Bytes, _ value: Bytes, _ both: Bytes) -> Void) {
         let first = entries[index].firstPlace
         bytes.withUnsafeBytes { raw in
             var cursor = BodyCursor(raw)
@@ -75,24 +73,28 @@ final class NotifiedTexts: Sendable {
                 guard let name = cursor.text(), let value = cursor.text() else {
                     preconditionFailure("a label of a notification ends too early")
                 }
-                body(name, value)
+                body(name, value, Bytes(rebasing: raw[Int(places[place])..<cursor.position]))
             }
         }
     }
 }
 
 extension NotifiedAlert {
-    /// Alerts of a flush, for a notification.
+    /// Alerts of a flush with their current texts, for a notification.
     /// - Parameter author: Who holds the alert at a position; nil: nobody.
     static func list(
-        _ positions: [Int], of alerts: [Flush.FlushAlert], _ texts: borrowing LabelTexts,
+        _ positions: [Int], of alerts: [Flush.FlushAlert], _ tables: Tables,
         author: (Int) -> String? = { _ in nil }
     ) -> [NotifiedAlert] {
-        let all = NotifiedTexts(count: positions.count, texts) { alerts[positions[$0]].alert.content }
-        return positions.enumerated().map { index, position in
+        let table = tables.alerts.slots
+        let all = NotifiedTexts(count: positions.count, tables.labels.texts) {
+            table[taken: Int(alerts[positions[$0]].slot)].content
+        }
+        return positions.indices.map { index in
+            let (position, alert) = (positions[index], alerts[positions[index]])
             var notified = NotifiedAlert(
-                alerts[position].alert.fingerprint, at: index, of: all, times: alerts[position].alert.times,
-                isResolved: alerts[position].isResolved)
+                table[taken: Int(alert.slot)].fingerprint, at: index, of: all, times: alert.times,
+                isResolved: alert.isResolved)
             if !notified.isResolved, let author = author(position) { notified.acknowledgedBy = author }
             return notified
         }

@@ -15,8 +15,7 @@ extension AlertSharing {
         guard message.from != own else { return }
         noteStatus(message, isLate: isLate)
         if !message.records.isEmpty {
-            let origins = numbers(of: message.names)
-            for record in message.records { actions.append(.merge(record, origins: origins)) }
+            actions.append(.merge(message.records, origins: numbers(of: message.names)))
         }
         if !message.offers.isEmpty { answerOffers(of: message, reader) }
         if message.answeredNumber != 0 { takeAnswer(message, reader) }
@@ -97,29 +96,26 @@ extension AlertSharing {
 
     // MARK: Records
 
-    /// The registers of a record. Received stamps move this node's clock.
-    private mutating func registers(
-        of record: PeerMessage.Record, origins: [UInt16?]
-    ) -> [AlertRegister] {
-        record.registers.compactMap { register in
-            guard let origin = origins[register.origin] else { return nil }
-            clock.receive(register.stamp, at: now.wall)
-            return AlertRegister(
-                origin: origin, stamp: register.stamp, details: register.details, times: register.times,
-                followsEnd: register.followsEnd)
-        }
+    /// A register of a record; nil: there is no room for its origin. Its stamp moves this node's clock.
+    private mutating func receive(_ register: PeerMessage.Register, origins: [UInt16?]) -> AlertRegister? {
+        guard let origin = origins[register.origin] else { return nil }
+        clock.receive(register.stamp, at: now.wall)
+        return AlertRegister(
+            origin: origin, stamp: register.stamp, details: register.details, times: register.times,
+            followsEnd: register.followsEnd)
     }
 
     /// The entry for an alert that only other nodes knew, and its times; nil: it is resolved.
     mutating func admit(
         _ record: PeerMessage.Record, _ body: AlertBody, origins numbers: [UInt16?]
     ) -> (entry: SharedAlert, times: AlertTimes)? {
-        let registers = registers(of: record, origins: numbers)
         let details = AlertRegister.hash(details: body.details)
         var entry = SharedAlert(record.fingerprint, details: details, at: now.steady)
         entry.postedAt = 0
         entry.needsBody = false
-        for register in registers { _ = entry.registers.put(register, origins) }
+        for given in record.registers {
+            if let register = receive(given, origins: numbers) { _ = entry.registers.put(register, origins) }
+        }
         entry.detailsAt = stamp(of: details, in: record, entry) ?? entry.detailsAt
         entry.settle(origins, makesOffers: makesOffers)
         guard let times = entry.registers.effective(pending: nil, origins)?.times,
@@ -132,13 +128,16 @@ extension AlertSharing {
     mutating func merge(
         _ record: PeerMessage.Record, origins numbers: [UInt16?], into slot: UInt32
     ) -> SharedAlertChange? {
-        let registers = registers(of: record, origins: numbers)
-        guard !registers.isEmpty, Int(slot) < entries.count, var entry = entries[Int(slot)].take() else {
-            return nil
-        }
+        guard record.registers.contains(where: { numbers[$0.origin] != nil }), Int(slot) < entries.count,
+            var entry = entries[Int(slot)].take()
+        else { return nil }
         let wasUnknown = entry.registers.isEmpty
         var isNew = false
-        for register in registers where entry.registers.put(register, origins) {
+        for given in record.registers {
+            guard let register = receive(given, origins: numbers), entry.registers.put(register, origins)
+            else {
+                continue
+            }
             isNew = true
             if register.origin != OriginTable.own {
                 entry.refreshes = entry.refreshes &+ (entry.refreshes == .max ? 0 : 1)

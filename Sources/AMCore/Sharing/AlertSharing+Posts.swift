@@ -81,7 +81,6 @@ extension AlertSharing {
         let left = shared - decisionTime
         // No wait if the alert ends earlier than the others know.
         let longest = end < shared ? .zero : left - limits.shortestLead
-        let rank = Int64(peers.firstIndex { own < $0 } ?? peers.count)
         let patience = min(left - (end - shared) + limits.turn * rank, longest)
         if patience > limits.sweepSpacing {
             if !entries[taken: Int(slot)].isDelayed { delay(slot, by: patience) }

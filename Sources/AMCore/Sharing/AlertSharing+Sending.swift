@@ -3,10 +3,11 @@ import AMText
 
 /// Sends alerts to the other AMServer nodes.
 extension AlertSharing {
-    /// Schedules the next batch. While the disk is behind, batches are further apart.
-    mutating func scheduleBatch() {
+    /// Schedules the next batch. While the disk is behind, batches that are not full are further apart.
+    mutating func scheduleBatch(afterFull: Bool = false) {
         guard sendAt == nil, !outbox.isEmpty else { return }
-        let pause = isBlocked ? limits.sweepSpacing : limits.batchInterval
+        let usual = isBlocked ? limits.sweepSpacing : limits.batchInterval
+        let pause = afterFull ? limits.fullBatchInterval : usual
         sendAt = max(now.steady, sentAt.map { $0 + pause } ?? now.steady)
     }
 
@@ -22,11 +23,8 @@ extension AlertSharing {
         var refreshes = RecordPacker(header: plainHeader, size: limits.messageBytes)
         let room = limits.batchMessages * limits.messageBytes
         let isBlocked = isBlocked
-        var remaining: ContiguousArray<UInt32> = []
-        var next = 0
-        while next < outbox.count, changes.bytes + refreshes.bytes < room {
-            let slot = outbox[next]
-            next += 1
+        var remaining: ArraySlice<UInt32> = []
+        while changes.bytes + refreshes.bytes < room, let slot = outbox.popFirst() {
             // It may have been dropped meanwhile.
             guard var entry = entries[Int(slot)].take() else { continue }
             let hasBody = entry.needsBody && (entry.isChanged || !makesOffers)
@@ -54,10 +52,11 @@ extension AlertSharing {
             }
             entries[Int(slot)] = entry
         }
-        outbox = remaining + outbox[next...]
+        let isFull = !outbox.isEmpty
+        if !isFull || !remaining.isEmpty { outbox = remaining + outbox }
         for message in refreshes.finish() { send(message, to: peers) }
         sendWhenWritten(changes.finish(), to: nil)
-        scheduleBatch()
+        scheduleBatch(afterFull: isFull)
     }
 
     /// Sends all details that peers may still ask for and all delayed refreshes before the node leaves,

@@ -26,13 +26,15 @@ struct AlertSharing: Sendable {
     /// Other live AMServer nodes that share alerts.
     /// Shape: sorted.
     private(set) var peers: [NodeName] = []
+    /// How many of them come before this node.
+    private(set) var rank: Int64 = 0
     /// Whether this node and all peers know offers. Otherwise new details are sent at once.
     private(set) var makesOffers = true
     /// These peers, and some that are gone.
     var known: [NodeName: PeerKnowledge] = [:]
 
     /// Slots of alerts to send with the next batch.
-    var outbox: ContiguousArray<UInt32> = []
+    var outbox: ArraySlice<UInt32> = []
     /// Slots of alerts whose refreshes can wait, by the second of the steady clock at which they are checked
     /// again.
     var delayed: [Int64: ContiguousArray<UInt32>] = [:]
@@ -142,6 +144,14 @@ struct AlertSharing: Sendable {
 
     func entry(_ slot: UInt32) -> SharedAlert? { Int(slot) < entries.count ? entries[Int(slot)] : nil }
 
+    /// Asks the processor for the entries of some alerts.
+    func prefetch(_ slots: [UInt32]) {
+        for slot in slots where Int(slot) < entries.count { entries.prefetch(Int(slot)) }
+        for slot in slots where Int(slot) < entries.count && entries[Int(slot)] != nil {
+            WantedBytes(of: entries[taken: Int(slot)].registers.all, at: -24, count: 128).prefetch()
+        }
+    }
+
     /// Whether a resolved alert must be kept. While the register of some node says that it fires, the newer
     /// end is needed in case that register comes back; but only for a limited time.
     func isNeeded(_ slot: UInt32) -> Bool {
@@ -175,6 +185,7 @@ struct AlertSharing: Sendable {
         let before = peers
         guard live != before else { return }
         peers = live
+        rank = Int64(live.count { $0 < own })
         for name in before where !live.contains(name) {
             // If it said goodbye, it was removed already.
             known[name]?.lostAt = now.steady

@@ -23,7 +23,12 @@ extension Alertmanager {
             let isCompact = withDifferences && 2 * message.digest.count { $0 == 0 } <= message.digest.count
             pass(.share(data, alerts: message.records.count, to: names, isCompact: isCompact))
         case .sendWhenWritten(let messages, let name): pending.add(.share(messages, to: name))
-        case .merge(let record, let origins): merge(record, origins: origins)
+        case .merge(let records, let origins):
+            for piece in records.prefetchedPieces {
+                let known = tables.alerts.prefetch(piece.lazy.map { $0.fingerprint })
+                sharing?.prefetch(known)
+                for record in piece { merge(record, origins: origins) }
+            }
         case .log(let line): log(line)
         }
     }
@@ -60,7 +65,7 @@ extension Alertmanager {
         } else if let body = record.body,
             let (entry, times) = sharing?.admit(record, body, origins: origins), isAdmissible(body, times)
         {
-            let slot = insert(record.fingerprint, body, times)
+            let slot = insert(record.fingerprint, body.detached, times)
             sharing?.add(entry, at: slot)
         }
     }
@@ -84,8 +89,8 @@ extension Alertmanager {
         let times = change.times
         let old = tables.alerts[slot].times
         let joins = setTimes(slot, times)
-        if let details = change.details {
-            setDetails(slot, details, joins: joins)
+        if let details = change.details, let patch = patch(slot, to: details) {
+            setDetails(slot, details, patch, joins: joins)
         } else if joins || times.startsAt != old.startsAt || times.endsAt != old.endsAt {
             // That another node got the same post a moment later is not worth a write.
             writeTimes(slot, old: old, joins: joins)

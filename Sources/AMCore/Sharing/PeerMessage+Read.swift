@@ -51,7 +51,10 @@ extension PeerMessage {
         else { throw .tooMuch }
         if digest.count != Self.buckets { digest = [] }
         // Origins are positions in `names`, which may come after the records.
-        for at in records.indices { records[at].registers.removeAll { $0.origin >= names.count } }
+        let known = names.count
+        for at in records.indices where records[at].registers.contains(where: { $0.origin >= known }) {
+            records[at].registers.removeAll { $0.origin >= known }
+        }
         records.removeAll { $0.registers.isEmpty }
         missingSenders.via.removeAll { $0 >= names.count }
         // Without such alerts the list of nodes means nothing.
@@ -124,20 +127,23 @@ extension PeerMessage {
         var difference: ArraySlice<UInt8>?
         var counter: UInt32 = 0
         var reader = ProtobufReader(bytes)
-        while let field = try reader.field() {
-            switch (field.number, field.value) {
+        while let field = try reader.place() {
+            switch field {
             case (1, .fixed64(let number)): record.fingerprint = Fingerprint(rawValue: number)
-            case (2, .bytes(let inner)):
+            case (2, .bytes(let range)):
+                let inner = reader[range]
                 hasBody = true
                 record.body = AlertBody(checking: inner)
                 if bodies.whole.count < mostRecords { bodies.whole.append(inner) }
-            case (3, .bytes(let inner)):
-                guard let register = try register(inner), record.registers.count < AlertRegisters.limit else {
+            case (3, .bytes(let range)):
+                guard let register = try register(at: range, &reader),
+                    record.registers.count < AlertRegisters.limit
+                else {
                     continue
                 }
                 record.registers.append(register)
             case (4, .varint(let number)): base = number
-            case (5, .bytes(let inner)): difference = inner
+            case (5, .bytes(let range)): difference = reader[range]
             case (6, .varint(let number)): record.detailsAt = HybridStamp(wall: wall(number))
             case (7, .varint(let number)): counter = UInt32(truncatingIfNeeded: number)
             default: break
@@ -152,19 +158,22 @@ extension PeerMessage {
         return hasBody == (record.body != nil) ? record : nil
     }
 
-    private static func register(_ bytes: ArraySlice<UInt8>) throws(ClusterCodecError) -> Register? {
+    private static func register(
+        at range: Range<Int>, _ reader: inout ProtobufReader
+    ) throws(ClusterCodecError) -> Register? {
+        let rest = reader.enter(range)
+        defer { reader.leave(rest) }
         let times = AlertTimes(startsAt: .zero, endsAt: .zero, updatedAt: .zero)
         var register = Register(origin: 0, stamp: HybridStamp(wall: 0), details: 0, times: times)
-        var reader = ProtobufReader(bytes)
-        while let field = try reader.field() {
-            switch (field.number, field.value) {
+        while let field = try reader.place() {
+            switch field {
             case (1, .varint(let number)): register.origin = Int(min(number, 1 << 16))
             case (2, .varint(let number)): register.stamp.wall = wall(number)
             case (3, .varint(let number)): register.stamp.counter = UInt32(truncatingIfNeeded: number)
             case (4, .fixed64(let number)): register.details = number
-            case (5, .bytes): register.times.startsAt = try field.timestamp() ?? .zero
-            case (6, .bytes): register.times.endsAt = try field.timestamp() ?? .zero
-            case (7, .bytes): register.times.updatedAt = try field.timestamp() ?? .zero
+            case (5, .bytes(let range)): register.times.startsAt = try reader.timestamp(at: range)
+            case (6, .bytes(let range)): register.times.endsAt = try reader.timestamp(at: range)
+            case (7, .bytes(let range)): register.times.updatedAt = try reader.timestamp(at: range)
             case (8, .varint(let number)): register.times.startOffset = Int16(truncatingIfNeeded: number)
             case (9, .varint(let number)): register.times.endOffset = Int16(truncatingIfNeeded: number)
             case (10, .varint(let number)): register.times.isTimeout = number != 0

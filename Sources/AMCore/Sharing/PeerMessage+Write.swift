@@ -29,7 +29,7 @@ extension PeerMessage {
         if !digest.isEmpty { out.bytes(8, Self.bytes(digest)) }
         out.packed(9, markedBuckets.map { UInt64($0) })
         if !marks.isEmpty { out.bytes(10, Self.bytes(marks.flatMap { [$0.fingerprint.rawValue, $0.mark] })) }
-        if !wanted.isEmpty { out.bytes(11, Self.bytes(wanted.map(\.rawValue))) }
+        if !wanted.isEmpty { out.bytes(11, Self.bytes(wanted.map { $0.rawValue })) }
         out.uint(12, UInt64(steps))
         out.bool(13, isLeaving)
         var numbers: [UInt64] = []
@@ -42,7 +42,7 @@ extension PeerMessage {
         out.bytes(14, Self.bytes(numbers))
         out.uint(15, offerNumber)
         out.uint(16, answeredNumber)
-        out.bytes(17, Self.bytes(accepted.map(\.rawValue)))
+        out.bytes(17, Self.bytes(accepted.map { $0.rawValue }))
         return out.bytes
     }
 
@@ -86,6 +86,6 @@ extension PeerMessage {
 
     /// Little-endian numbers of eight bytes each.
     private static func bytes(_ numbers: [UInt64]) -> [UInt8] {
-        numbers.map(\.littleEndian).withUnsafeBytes { Array($0) }
+        numbers.map { $0.littleEndian }.withUnsafeBytes { Array($0) }
     }
 }

@@ -24,9 +24,9 @@ enum SharingAction: Sendable {
     /// Send a batch as soon as all changes so far are on disk, and call `batchLeaves` then. nil: to all
     /// peers.
     case sendWhenWritten([PeerMessage], to: NodeName?)
-    /// Merge what another node knows of an alert: find the alert and call `merge`. A message may name an
-    /// alert twice. `origins` are the numbers of the message's names.
-    case merge(PeerMessage.Record, origins: [UInt16?])
+    /// Merge what another node knows of alerts: find each and call `merge`. A message may name an alert
+    /// twice. `origins` are the numbers of the message's names.
+    case merge([PeerMessage.Record], origins: [UInt16?])
     case log(LogLine)
 }
 

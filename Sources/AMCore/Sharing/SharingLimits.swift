@@ -7,11 +7,13 @@ package struct SharingLimits: Sendable {
     /// The approximate size of one message. The recipient handles it in one turn, so it is short.
     /// Unit: bytes.
     package var messageBytes = 128 << 10
-    /// The largest number of messages in a batch. The rest is sent with the next one.
-    package var batchMessages = 8
+    /// The largest number of messages in a batch, which is in memory several times over while it is encoded.
+    /// After a full batch the next one follows sooner.
+    package var batchMessages = 2
+    package var fullBatchInterval: GoDuration = .milliseconds(25)
     /// The largest number of batches that wait for the disk. Further changes wait until one of them is
     /// written.
-    package var waitingBatches: UInt64 = 64
+    package var waitingBatches: UInt64 = 256
     /// A refresh is sent at least this long before the end that the others know.
     package var shortestLead: GoDuration = .seconds(2)
     /// If all nodes have the same refresh, how long each waits for the one before it to send it.

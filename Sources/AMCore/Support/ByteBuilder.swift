@@ -43,13 +43,22 @@ package struct ByteBuilder: ~Copyable {
     @inlinable @inline(always)
     package mutating func append(_ bytes: UnsafeRawBufferPointer) {
         guard let source = bytes.baseAddress else { return }
-        let (target, count) = (reserve(bytes.count), bytes.count)
-        used &+= count
-        // Most names and values are so short that a call of memcpy would cost more than the copy.
-        switch count {
-        case 4..<8: Self.copyEnds(UInt32.self, of: source, count: count, to: target)
-        case 8...16: Self.copyEnds(UInt64.self, of: source, count: count, to: target)
-        default: target.copyMemory(from: source, byteCount: count)
+        let target = reserve(bytes.count)
+        used &+= bytes.count
+        Self.copy(source, count: bytes.count, to: target)
+    }
+
+    /// Most names and values are so short that a call of memcpy would cost more than the copy.
+    @inlinable @inline(always)
+    package static func copy(_ source: UnsafeRawPointer, count: Int, to target: UnsafeMutableRawPointer) {
+        if count > 32 || count < 4 {
+            target.copyMemory(from: source, byteCount: count)
+        } else if count > 16 {
+            copyEnds(SIMD16<UInt8>.self, of: source, count: count, to: target)
+        } else if count >= 8 {
+            copyEnds(UInt64.self, of: source, count: count, to: target)
+        } else {
+            copyEnds(UInt32.self, of: source, count: count, to: target)
         }
     }
 
@@ -86,8 +95,14 @@ package struct ByteBuilder: ~Copyable {
     /// Appends a text as `BodyCursor.text` reads it.
     @inline(always)
     mutating func append(text: UnsafeRawBufferPointer) {
-        append(varint: text.count)
-        append(text)
+        guard text.count < 0x80, let source = text.baseAddress else {
+            append(varint: text.count)
+            return append(text)
+        }
+        let target = reserve(text.count &+ 1)
+        used &+= text.count &+ 1
+        target.storeBytes(of: UInt8(truncatingIfNeeded: text.count), as: UInt8.self)
+        Self.copy(source, count: text.count, to: target + 1)
     }
 
     /// The place for the next `count` bytes. Every write goes through it.

@@ -21,3 +21,45 @@ extension UnsafeRawBufferPointer {
     @inline(always)
     func prefetch() { prefetchBytes(of: baseAddress, at: 0, count: count) }
 }
+
+/// Memory to ask for. A method that asked for an array's memory itself would count a reference to it
+/// meanwhile, and so wait for that very memory.
+struct WantedBytes {
+    private let base: UnsafeRawPointer?
+    private let offset: Int
+    private let count: Int
+
+    /// - Parameter offset: From the first element. The array's count stands 16 bytes before that.
+    @inline(always)
+    init<Element>(of array: ContiguousArray<Element>, at offset: Int, count: Int) {
+        base = array.withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress) }
+        self.offset = offset
+        self.count = count
+    }
+
+    @inline(always)
+    func prefetch() { prefetchBytes(of: base, at: offset, count: count) }
+}
+
+extension Array {
+    /// Pieces that can be asked for at a time. More alerts would push each other out of the cache.
+    var prefetchedPieces: some Sequence<ArraySlice<Element>> {
+        stride(from: 0, to: count, by: prefetchedAlerts).lazy.map { self[$0...].prefix(prefetchedAlerts) }
+    }
+}
+
+private let prefetchedAlerts = 128
+
+extension Tables {
+    /// Asks for some alerts and their labels: one step after the other for all of them.
+    func prefetchLabels(of slots: ContiguousArray<UInt32>) {
+        let first = slots.prefix(prefetchedAlerts)
+        for slot in first { alerts.slots.prefetch(Int(slot)) }
+        for slot in first { alerts.slots[taken: Int(slot)].content.unretained.prefetch() }
+        for slot in first {
+            for label in alerts.slots[taken: Int(slot)].content.unretained.labels {
+                am_prefetch(labels.texts.entries.address(of: Int(LabelID(truncatingIfNeeded: label))), 0)
+            }
+        }
+    }
+}

@@ -21,9 +21,10 @@ package struct SlotList: Sendable, Hashable, RandomAccessCollection, Expressible
         return index == 0 ? first : rest[index - 1]
     }
 
-    /// Asks the processor for the count, which an array keeps before its elements and `append` will need.
-    @inline(always)
-    func prefetch() { prefetchBytes(of: rest.withUnsafeBufferPointer { $0.baseAddress }, at: -24, count: 16) }
+    /// The count, which `append` will need.
+    var wanted: WantedBytes {
+        @inline(always) get { WantedBytes(of: rest, at: -24, count: 16) }
+    }
 
     package mutating func append(_ element: UInt32) {
         if isTaken {

@@ -1,3 +1,4 @@
+import AMConfig
 internal import AMCore
 package import AMTemplate
 import AMText
@@ -23,25 +24,32 @@ package final class TemplateData: TemplateObject {
         ])
 
     private static let alertsPlace = 2
+    private static let commonLabelsPlace = 5
+    private static let commonAnnotationsPlace = 6
     private static let routeLabelsPlace = 7
 
     /// Shape: in the order of the type's fields.
     private let fields: [TemplateValue]
+    /// By place: fields that are computed from all alerts, and only if a template uses them.
+    private let common: [Int: LazyValue<TemplateValue>]
 
     /// - Parameter fields: All but the last, in the order of the type's fields.
-    init(_ fields: [TemplateValue], routeLabelsAreRendered: Bool) {
+    init(
+        _ fields: [TemplateValue], routeLabelsAreRendered: Bool, common: [Int: LazyValue<TemplateValue>] = [:]
+    ) {
         self.fields = fields + [.bool(routeLabelsAreRendered)]
+        self.common = common
     }
 
     package var type: TemplateType { Self.type }
 
-    package func field(_ index: Int) -> TemplateValue { fields[index] }
+    package func field(_ index: Int) -> TemplateValue { common[index]?.value ?? fields[index] }
 
     /// The same data with other alerts in the list. The status and the common labels stay.
     func listing(_ alerts: [NotifiedAlert], localZone: Zone) -> TemplateData {
         var fields = Array(fields.dropLast())
         fields[Self.alertsPlace] = Self.list(alerts, GoLocation.local(localZone))
-        return TemplateData(fields, routeLabelsAreRendered: true)
+        return TemplateData(fields, routeLabelsAreRendered: true, common: common)
     }
 
     private static func list(_ alerts: [NotifiedAlert], _ local: GoLocation) -> TemplateValue {
@@ -74,15 +82,19 @@ extension TemplateData {
         let alerts = sources.alerts
         let isFiring = alerts.contains { !$0.isResolved }
         let local = GoLocation.local(sources.localZone)
-        let common = CommonLabels.of(alerts)
+        let common = [
+            Self.commonLabelsPlace: LazyValue { KeyValues.value(CommonLabels.labels(of: alerts)) },
+            Self.commonAnnotationsPlace: LazyValue { KeyValues.value(CommonLabels.annotations(of: alerts)) },
+        ]
+        let unset = KeyValues.value(LabelSet())
         self.init(
             [
                 .text(Regexp.quoteMeta(sources.receiver)), .text(isFiring ? "firing" : "resolved"),
                 Self.list(alerts, local),
                 .text(sources.reason.rawValue), KeyValues.value(sources.groupLabels),
-                KeyValues.value(common.labels), KeyValues.value(common.annotations),
+                unset, unset,
                 KeyValues.value(sources.routeLabels),
                 .text(sources.externalURL), .text(sources.ackURL),
-            ], routeLabelsAreRendered: routeLabelsAreRendered)
+            ], routeLabelsAreRendered: routeLabelsAreRendered, common: common)
     }
 }

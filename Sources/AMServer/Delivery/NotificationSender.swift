@@ -19,11 +19,6 @@ final class NotificationSender: Sendable {
     /// If this many attempts end in that time, they are not slow, and the notifications go on waiting.
     static let steadyProgress = 1024
 
-    /// A notification counts once for each 4 alerts, but leaves room for 7 others.
-    static func weight(of notification: Notification) -> Int {
-        min(max(1, notification.alerts.count / 4), mostAttempts / 8)
-    }
-
     /// The notifications of one integration.
     private struct Queue {
         /// Integrations take turns at the threads, so that slow templates delay only their own.
@@ -103,7 +98,7 @@ final class NotificationSender: Sendable {
         let limit = body(&queue)
         while queue.attempts < limit, let next = queue.waiting.popFirst() {
             guard let id = state.waiting.remove(next.wrappedValue.id) else { continue }
-            queue.attempts += Self.weight(of: next.wrappedValue)
+            queue.attempts += next.wrappedValue.weight
             state.tasks[id] = Tasks.start(in: queue.tasks) { await self.send(next.wrappedValue) }
         }
         if !queue.waiting.isEmpty, !queue.hasTimer {
@@ -140,7 +135,7 @@ final class NotificationSender: Sendable {
             outcome?.unreached = ending.unreached
             outcome?.hasReachedSome = ending.hasReachedSome
         }
-        let weight = Self.weight(of: notification)
+        let weight = notification.weight
         let isExpected = state.withLock { state in
             change(IntegrationID(notification), &state) { queue in
                 (queue.attempts, queue.ended) = (queue.attempts - weight, queue.ended + weight)

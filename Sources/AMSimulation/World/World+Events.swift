@@ -100,6 +100,8 @@ extension World {
         options.retention = plan.cluster.retention
         options.exportsFiles = isCluster
         options.cluster = clusterSettings(machine)
+        // No world has enough groups for the real backlog.
+        if plan.seed % 4 == 3 { options.limits.backlog = 1 }
         if injectedBug == .neverCatchesUp {
             options.limits.standstill = .hours(1_000)
             options.limits.catchUpRounds = 0

@@ -66,6 +66,9 @@ struct AlertsDecoder: ~Copyable {
     private var decoded = DecodedTexts()
     /// The last generator URL that was found valid. The alerts of one rule arrive together and share it.
     private var validURL: [UInt8] = []
+    /// They also share their end, and often their start.
+    private var lastStart = ReadTime()
+    private var lastEnd = ReadTime()
     /// The first value that could not be read, with the index of its alert.
     private(set) var valueFault: (index: Int, fault: BodyFault)?
     /// The first thing that the schema rejects.
@@ -81,6 +84,12 @@ struct AlertsDecoder: ~Copyable {
         var generatorURL = UnsafeRawBufferPointer(start: nil, count: 0)
         /// The first value that cannot be read.
         var fault: BodyFault?
+    }
+
+    /// A time and its place in the body.
+    private struct ReadTime {
+        var json = UnsafeRawBufferPointer(start: nil, count: 0)
+        var value: PostedTime?
     }
 
     private enum Field { case labels, annotations, startsAt, endsAt, generatorURL }
@@ -194,9 +203,19 @@ struct AlertsDecoder: ~Copyable {
             }
             if field == .labels { current.hasLabels = !isNull }
         case .startsAt:
-            if isNull { try skipValue() } else { current.startsAt = try time(&current) }
+            if isNull {
+                try skipValue()
+                return
+            }
+            lastStart = try time(&current, after: lastStart)
+            current.startsAt = lastStart.value
         case .endsAt:
-            if isNull { try skipValue() } else { current.endsAt = try time(&current) }
+            if isNull {
+                try skipValue()
+                return
+            }
+            lastEnd = try time(&current, after: lastEnd)
+            current.endsAt = lastEnd.value
         case .generatorURL:
             if isNull { try skipValue() } else { current.generatorURL = try text(&current) }
         }
@@ -211,15 +230,19 @@ struct AlertsDecoder: ~Copyable {
     }
 
     /// Reads a time of the API.
-    private mutating func time(_ current: inout Current) throws(BodyFault) -> PostedTime? {
+    private mutating func time(_ current: inout Current, after last: ReadTime) throws(BodyFault) -> ReadTime {
+        let start = at
         let text = try text(&current)
-        if current.fault != nil { return nil }
+        if current.fault != nil { return ReadTime() }
+        let json = UnsafeRawBufferPointer(start: base + start, count: at - start)
+        if json.sameBytes(as: last.json) { return last }
         do throws(TimeError) {
             let parsed = try Timestamp.parseAPI(text)
-            return PostedTime(parsed.moment, offset: Int16(clamping: parsed.offsetSeconds / 60))
+            let time = PostedTime(parsed.moment, offset: Int16(clamping: parsed.offsetSeconds / 60))
+            return ReadTime(json: json, value: time)
         } catch {
             current.fault = BodyFault(text: error.text)
-            return nil
+            return ReadTime()
         }
     }
 

@@ -111,7 +111,7 @@ struct AlertStorageTests {
             let content = details.withUnsafeBytes { encoder.content(labels: [7], details: $0, alertname: 7) }
             #expect(content.details == details && content.labels == [7])
             for other in [details, before, details + [0], details.dropLast()] {
-                let isSame = other.withUnsafeBytes { content.has(details: $0) }
+                let isSame = other.withUnsafeBytes { content.unretained.patch(to: $0) == nil }
                 #expect(isSame == (other == details))
             }
             if content.base != details { differences += 1 }

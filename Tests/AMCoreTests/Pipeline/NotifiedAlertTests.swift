@@ -31,7 +31,9 @@ struct NotifiedAlertTests {
         #expect(Dictionary(uniqueKeysWithValues: alerts.map { ($0.labels, $0.annotations) }) == posted)
         #expect(alerts.map(\.decoded) == alerts)
         for list in [alerts, alerts.map(\.decoded)] {
-            let common = CommonLabels.of(list)
+            let common = (
+                labels: CommonLabels.labels(of: list), annotations: CommonLabels.annotations(of: list)
+            )
             #expect(common.labels == LabelSet(commonTo: Array(posted.keys)))
             #expect(common.annotations == LabelSet(commonTo: Array(posted.values)))
         }

@@ -45,6 +45,35 @@ import Testing
             ])
     }
 
+    @Test(arguments: [0, 56, 63])
+    func `the events of new alerts keep at most twice their own bytes in memory`(known: Int) {
+        var scene = Self.scene()
+        func batch(_ count: Int) -> AlertBatch {
+            var batch = AlertBatch()
+            for number in 100..<100 + count {
+                let body = AlertBody(labels: ["alertname": "A\(number)"], annotations: [:], generatorURL: "")
+                let times = AlertTimes(
+                    startsAt: scene.wall(0), endsAt: scene.wall(99), updatedAt: scene.wall(0))
+                batch.alerts.append(
+                    PostedAlert(
+                        fingerprint: body.fingerprint, times: times, bodyStart: batch.bytes.count,
+                        bodyEnd: batch.bytes.count + body.bytes.count, detailsOffset: body.detailsOffset))
+                batch.bytes += body.bytes
+            }
+            return batch
+        }
+        let (first, second) = (batch(known), batch(64))
+        scene.turn([.alerts(first, scene.request())])
+        scene.events = []
+        scene.turn([.alerts(second, scene.request())])
+        let bodies = scene.events.compactMap {
+            if case .alertCreated(let new) = $0 { new.body.bytes } else { nil }
+        }
+        // A slice has the indices of the array that it keeps.
+        let kept = bodies.map(\.endIndex).max() ?? .max
+        #expect(bodies.count == 64 - known && kept <= 2 * bodies.joined().count)
+    }
+
     @Test func `a timeout is reported once although the receiver keeps failing`() {
         var scene = Self.scene()
         scene.post(["alertname": "A"], until: 3)

@@ -31,6 +31,19 @@ import Testing
         #expect(Self.numbers(pending.release(durableUpTo: 3)) == [5])
     }
 
+    @Test func `an answer and a notification wait for the disk, and the outcome of that is in no hurry`()
+        throws
+    {
+        var scene = EngineScene(.simple())
+        scene.post(["alertname": "A"], until: 100)
+        let later = Now(wall: scene.wall(1), steady: scene.now.steady + .seconds(1))
+        let flush = scene.value.turn([.alerts(AlertBatch(), scene.request())], at: later)
+        let ids = flush.effects.compactMap { if case .deliver(let sent) = $0 { sent.id } else { nil } }
+        let outcome = DeliveryOutcome(id: try #require(ids.first), result: .delivered(keep: nil), seconds: 0)
+        let end = scene.value.turn([.delivered(outcome)], at: later)
+        #expect(flush.waiters == 2 && end.waiters == 0 && !end.changes.isEmpty)
+    }
+
     private static func draft(_ scene: EngineScene, _ name: String) -> SilenceDraft {
         SilenceDraft(
             matchers: [.init(name: "alertname", value: name, op: .equal)], startsAt: scene.wall(0),

@@ -19,7 +19,7 @@ import Testing
         return other
     }
 
-    @Test func `an alert that a reload took from a running flush may be collected before the flush ends`() {
+    @Test func `an alert that a reload took from a running flush is collected only after the flush ends`() {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
         options.alertGCInterval = .seconds(20)
         var scene = EngineScene(.simple(interval: 60, groupBy: .names([])), options: options)
@@ -35,11 +35,12 @@ import Testing
         ])
         scene.answer = { _ in .delivered(keep: nil) }
         scene.advance(to: 85)
+        #expect(scene.value.tableSizes.alerts == 2 && scene.value.brokenInvariants() == [])
         scene.post(["alertname": "C"], until: 1000)
         let second = scene.notifications[1].notification.id
         scene.turn([.delivered(DeliveryOutcome(id: second, result: .delivered(keep: nil), seconds: 1))])
         scene.advance(to: 300)
-        #expect(scene.value.brokenInvariants() == [])
+        #expect(scene.value.tableSizes.alerts == 2 && scene.value.brokenInvariants() == [])
         #expect(scene.sent.last?.contains("C") == true)
     }
 

@@ -3,6 +3,22 @@ import AMText
 import Testing
 
 @Suite struct TurnTests {
+    @Test func `a retry has the texts of the first attempt, and the next flush has the new ones`() {
+        var scene = EngineScene(.simple(interval: 60, repeatAfter: 30) { $0.labels = ["a": "{{ . }}"] })
+        scene.answer = {
+            $0.attempt == 1 ? .failed(text: "down", retry: true, reason: .other) : .delivered(keep: nil)
+        }
+        scene.post(["alertname": "A"], until: 1000, annotations: ["value": "1"])
+        scene.advance(to: 1)
+        scene.post(["alertname": "A"], from: 0, until: 1000, annotations: ["value": "2"])
+        scene.advance(to: 70)
+        #expect(
+            scene.notifications.map { $0.notification.alerts[0].annotations["value"] } == [
+                "1", "1", "2", "2",
+            ])
+        #expect(scene.notifications.allSatisfy { $0.notification.flushAlerts == $0.notification.alerts })
+    }
+
     @Test func `a view counts the current groups`() {
         var scene = EngineScene(.simple())
         let before = scene.value.view().counters.groups
