@@ -22,6 +22,10 @@ package struct JournalOptions: Sendable {
     package var sparePages = 2048
     /// The number of changes and refreshes that may wait for the writer before `JournalWriter.submit` blocks.
     package var waitingChanges = 500_000
+    /// How long changes wait for others (`GroupCommit`): if nobody waits for them, and if one of two clients
+    /// does.
+    package var unawaitedMilliseconds = 5
+    package var secondWaiterMilliseconds = 1
     /// The largest size of the file; 0: no limit. Unit: pages.
     package var pageLimit = 0
     /// The name of SQLite's file layer (VFS); nil: the default one.

@@ -52,19 +52,27 @@ extension SQLiteJournal {
     private func passRecentPages() throws(SQLiteFailure) {
         var filer = RecordFiler(statements)
         if !state.recent.isEmpty {
+            var sorted = (state.recent.sorted ?? [])[...]
             let found = Result { () throws(SQLiteFailure) in
-                try readRecentPages(sequence: state.recent.sequence) { filer.add($0, packed: $1) }
+                try readRecentPages(sequence: state.recent.sequence) {
+                    filer.add($0, packed: $1, sorted: sorted.popFirst() ?? nil)
+                }
             }
             // A failed write may have ended the transaction, and with it the reading.
             if let failure = filer.failure { throw failure }
             guard try found.get().pages.sequence == state.recent.sequence else {
                 throw SQLiteFailure(code: SQLITE_CORRUPT, text: "the last recent page cannot be read")
             }
+            guard sorted.isEmpty else {
+                throw SQLiteFailure(code: SQLITE_CORRUPT, text: "a recent page has lost records")
+            }
             try state.recent.startAgain(statements.putRecent)
             state.isNodeStale = true
         }
-        for (kind, record) in pending.records {
-            let isRead = record.withUnsafeBytes { filer.add(kind, packed: $0) }
+        for record in pending.records {
+            let isRead = record.packed.withUnsafeBytes {
+                filer.add(record.kind, packed: $0, sorted: record.sorted)
+            }
             precondition(isRead, "a record is read as it was written")
         }
         if let failure = filer.failure { throw failure }

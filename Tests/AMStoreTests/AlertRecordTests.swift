@@ -77,6 +77,21 @@ import Testing
         #expect(try journal.load() == sender.contents)
     }
 
+    @Test func `records of new alerts keep their place among the changes of their partition`() throws {
+        var options = JournalOptions()
+        options.recentPages = 8
+        let journal = try folder.open(options)
+        var sender = Sender()
+        // The last ones lie in two partitions.
+        for start in stride(from: 24, to: 1100, by: 64) as StrideTo<UInt32> {
+            try journal.commit(sender.post([start]) + [sender.note(.dropAlert(slot: start))])
+            try journal.commit(sender.post(start..<start + 64))
+            try journal.commit(sender.post([start + 1]))
+        }
+        #expect(try size(journal, of: "record", "entries") > 0)
+        #expect(try journal.load() == sender.contents)
+    }
+
     @Test func `the end of a flush writes one page, and groups are returned by number`() throws {
         let journal = try folder.open()
         var random = RandomChanges(seed: 62)

@@ -72,6 +72,28 @@ import Testing
         #expect(waiting == 98)
     }
 
+    @Test func `changes that nobody waits for are written when somebody does, at a stop, or soon`() throws {
+        let folder = TestFolder()
+        let reported = Reported()
+        var options = JournalOptions()
+        options.unawaitedMilliseconds = 3_600_000
+        let writer = try JournalWriter(folder.open(options)) { reported.note($0, $1) }
+        for number in 1...3 as ClosedRange<UInt64> {
+            writer.submit([.alive(.epoch)], number: number, waiters: 0)
+        }
+        writer.addWaiters(1)
+        reported.settle(1)
+        writer.submit([.alive(.epoch)], number: 4, waiters: 0)
+        writer.submit([.alive(.epoch)], number: 5, waiters: 1)
+        reported.settle(2)
+        writer.submit([.alive(.epoch)], number: 6, waiters: 0)
+        writer.stop()
+        let usual = try JournalWriter(folder.open()) { reported.note($0, $1) }
+        usual.submit([.alive(.epoch)], number: 7, waiters: 0)
+        reported.settle(4)
+        #expect(reported.numbers == [3, 5, 6, 7] && reported.refused == [])
+    }
+
     @Test func `a caller waits only at the limit`() throws {
         let folder = TestFolder()
         let reported = Reported()

@@ -9,6 +9,8 @@ final class EngineLoop {
     private var value: Alertmanager
     /// The last turn whose changes, and those of all turns before it, are on disk.
     private var durableUpTo: UInt64 = 0
+    /// The last turn that had changes.
+    private var lastSubmitted: UInt64 = 0
     /// Turns that took a part of a large request, and whose changes are not on disk yet.
     private var unwrittenParts: [UInt64] = []
     private var hasLeft = false
@@ -32,12 +34,12 @@ final class EngineLoop {
         var end: SteadyTime?
         while !hasLeft, !SystemClock.isDue(end) {
             let inputs = engine.inbox.next(
-                until: [wakeAt, end].compactMap(\.self).min(),
+                until: end.map { min($0, wakeAt ?? $0) } ?? wakeAt,
                 withPart: unwrittenParts.count < Self.mostUnwrittenParts)
             let hasProgress = engine.inbox.durableUpTo > durableUpTo
             if !inputs.isEmpty || hasProgress || SystemClock.isDue(wakeAt) { wakeAt = turn(inputs) }
             if engine.views.hasReaders { engine.views.publish(value.view()) }
-            if inputs.contains(where: \.isStop) { end = SystemClock.now().steady + Self.longestGoodbye }
+            if inputs.contains(where: { $0.isStop }) { end = SystemClock.now().steady + Self.longestGoodbye }
         }
         finish()
     }
@@ -47,14 +49,19 @@ final class EngineLoop {
         durableUpTo = engine.inbox.durableUpTo
         let turn = value.turn(inputs, at: SystemClock.now(), durableUpTo: durableUpTo)
         engine.views.turnEnded(generation: value.generation) { value.bareView() }
-        if !turn.changes.isEmpty { engine.journal.submit(turn.changes, number: turn.number) }
+        let tookPart = inputs.contains { $0.isUnfinishedPost }
+        if !turn.changes.isEmpty {
+            engine.journal.submit(
+                turn.changes, number: turn.number, waiters: turn.waiters + (tookPart ? 1 : 0))
+            lastSubmitted = turn.number
+        } else if turn.waiters > 0, lastSubmitted > durableUpTo {
+            engine.journal.addWaiters(turn.waiters)
+        }
         if !turn.spans.isEmpty { engine.spans.export(turn.spans) }
         for batch in turn.events { engine.events.submit(batch) }
         for effect in turn.effects { perform(effect) }
         unwrittenParts.removeAll { $0 <= durableUpTo || value.journalFailure != nil }
-        if inputs.contains(where: \.isUnfinishedPost), !turn.changes.isEmpty {
-            unwrittenParts.append(turn.number)
-        }
+        if tookPart, !turn.changes.isEmpty { unwrittenParts.append(turn.number) }
         engine.inbox.finishTurn()
         let packets = inputs.count { $0.isPacket }
         if packets > 0 { engine.cluster?.tookPackets(packets) }

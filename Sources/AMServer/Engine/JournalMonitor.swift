@@ -61,8 +61,11 @@ final class JournalMonitor: Sendable {
     }
 
     /// Submits the changes of a turn.
-    func submit(_ changes: [Change], number: UInt64) {
-        guard case .startOver? = changes.first else { return writer.submit(changes, number: number) }
+    /// - Parameter waiters: The number of answers and notifications that wait for them.
+    func submit(_ changes: [Change], number: UInt64, waiters: Int = 1) {
+        guard case .startOver? = changes.first else {
+            return writer.submit(changes, number: number, waiters: waiters)
+        }
         state.withLock { $0.wholeState = number }
         writer.rewrite(number: number) { put in
             var rest = changes.dropFirst()
@@ -72,6 +75,9 @@ final class JournalMonitor: Sendable {
             }
         }
     }
+
+    /// Notes that more answers or notifications wait for the submitted changes.
+    func addWaiters(_ count: Int) { writer.addWaiters(count) }
 
     /// The number of changes of a whole state that are handed to the journal at a time.
     private static let rewriteBatch = 4096

@@ -15,17 +15,13 @@ final class HistoryBlock {
         self.kind = kind
         self.id = id
         var sealed = RowReader(sealed: bytes, RowSum(UInt64(bitPattern: id)))
-        let content: [UInt8]?
-        if bytes.starts(with: HistoryBlockWriter.packedMark) {
-            _ = sealed.number()
-            content = RecordPacker.unpack(&sealed)
-        } else {
-            content = Array(bytes.prefix(sealed.remaining))
-        }
-        guard let content else { return nil }
-        storage = .allocate(byteCount: content.count, alignment: 1)
-        content.withUnsafeBytes(storage.copyMemory)
-        var row = RowReader(UnsafeRawBufferPointer(storage))
+        let isPacked = bytes.starts(with: HistoryBlockWriter.packedMark)
+        if isPacked { _ = sealed.number() }
+        guard let length = isPacked ? RecordPacker.length(in: &sealed) : sealed.remaining else { return nil }
+        storage = .allocate(byteCount: length, alignment: 1)
+        if !isPacked { storage.copyMemory(from: UnsafeRawBufferPointer(rebasing: bytes[..<length])) }
+        let isSound = !isPacked || RecordPacker.unpack(&sealed, into: storage)
+        var row = RowReader(UnsafeRawBufferPointer(rebasing: storage[..<(isSound ? length : 0)]))
         node = row.text()
         texts = row.piece()
         records = row.piece()

@@ -67,7 +67,7 @@ final class HistoryBlockWriter {
         row.text(node)
         row.piece(encoder.texts.bytes)
         row.piece(records)
-        var (packer, packed) = (RecordPacker(), RowWriter(capacity: row.count / 2))
+        var (packer, packed) = (RecordPacker(), RowWriter())
         for byte in Self.packedMark { packed.byte(byte) }
         row.read { packer.pack($0, to: &packed) }
         packed.seal(RowSum(UInt64(bitPattern: lowest.sequence)))
@@ -104,14 +104,20 @@ private struct RecordEncoder {
     /// Those of the latest record.
     private(set) var fields = RowWriter()
     private var scratch = RowWriter()
+    /// The offsets of an alert's annotations.
+    private var kept: [UInt64] = []
 
     /// Limit: the alerts of a notification of which only the fingerprint is kept.
     private static let mostFingerprints = 10_000
     /// Limit: the text of a failure, that of who was not reached, and the name of a user. Unit: bytes.
     private static let longestText = 500
-    /// The annotations that say what an alert is about and what to do.
-    private static let keptAnnotations = ["description", "message", "runbook", "runbook_url", "summary"]
-        .map { Array($0.utf8) }
+    /// Whether an annotation says what an alert is about and what to do.
+    private static func isKept(_ name: UnsafeRawBufferPointer) -> Bool {
+        @inline(always) func has(_ text: StaticString) -> Bool {
+            name.sameBytes(as: UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
+        }
+        return has("description") || has("message") || has("runbook") || has("runbook_url") || has("summary")
+    }
     /// Limit: the text of one of them. Unit: bytes.
     private static let longestAnnotation = 1000
 
@@ -166,12 +172,11 @@ private struct RecordEncoder {
     /// They end the record, and are left out if there are none.
     private mutating func addAnnotations(ofDetails details: UnsafeRawBufferPointer) {
         var cursor = BodyCursor(details)
-        var kept: [UInt64] = []
-        kept.reserveCapacity(Self.keptAnnotations.count)
+        kept.removeAll(keepingCapacity: true)
         for _ in 0..<(cursor.varint() ?? 0) {
             let start = cursor.position
             guard let name = cursor.text(), let value = cursor.text(), !value.isEmpty,
-                Self.keptAnnotations.contains(where: { $0.withUnsafeBytes { $0.sameBytes(as: name) } })
+                Self.isKept(name)
             else { continue }
             if value.count <= Self.longestAnnotation {
                 kept.append(

@@ -1,4 +1,5 @@
 import AMCore
+import AMText
 
 /// Events that wait to be written. Each share has a room of its own, so that a burst of alerts or of failed
 /// attempts cannot displace the other records.
@@ -19,20 +20,31 @@ struct HistoryQueue: Sendable {
     mutating func add(_ batch: EventBatch) -> Int {
         var kept = batch
         let before = dropped
-        kept.events.removeAll { event in
-            guard let share = event.blockKind(at: batch.time)?.share else { return true }
-            let fits =
-                switch share {
-                case .alerts: Self.admit(event, to: &bytes.alerts)
-                case .failures: Self.admit(event, to: &bytes.failures)
-                case .others: Self.admit(event, to: &bytes.others)
-                }
-            if !fits { dropped += 1 }
-            return !fits
+        // The events are copied only if one is left out.
+        var others: [Event]?
+        for i in batch.events.indices {
+            if admits(batch.events[i], at: batch.time) {
+                others?.append(batch.events[i])
+            } else if others == nil {
+                others = Array(batch.events[..<i])
+            }
         }
+        kept.events = others ?? batch.events
         if !kept.events.isEmpty { batches.append(kept) }
         count += kept.events.count
         return dropped - before
+    }
+
+    private mutating func admits(_ event: Event, at time: Timestamp) -> Bool {
+        guard let share = event.blockKind(at: time)?.share else { return false }
+        let fits =
+            switch share {
+            case .alerts: Self.admit(event, to: &bytes.alerts)
+            case .failures: Self.admit(event, to: &bytes.failures)
+            case .others: Self.admit(event, to: &bytes.others)
+            }
+        if !fits { dropped += 1 }
+        return fits
     }
 
     private static func admit(_ event: Event, to bytes: inout Int) -> Bool {

@@ -3,7 +3,7 @@ import AMCore
 /// The texts and labels of a block that is being written.
 /// Shape: a text is its length and its bytes; a label is two texts.
 struct HistoryTexts {
-    private(set) var bytes: [UInt8] = []
+    private(set) var bytes = RowWriter()
     /// By hash: the offset of the latest entry. After a collision an entry is merely stored twice.
     private var offsets = [UInt32](repeating: .max, count: 1 << hashBits)
 
@@ -13,14 +13,14 @@ struct HistoryTexts {
     mutating func offset(of entry: UnsafeRawBufferPointer) -> UInt64 {
         let slot = Int(Self.hash(entry) >> (64 - Self.hashBits))
         let known = Int(offsets[slot])
-        let isKnown = bytes.withUnsafeBytes { all in
+        let isKnown = bytes.read { all in
             known + entry.count <= all.count
                 && UnsafeRawBufferPointer(rebasing: all[known..<known + entry.count]).sameBytes(as: entry)
         }
         if isKnown { return UInt64(known) }
         let offset = bytes.count
         offsets[slot] = UInt32(clamping: offset)
-        entry.append(to: &bytes)
+        bytes.raw(entry)
         return UInt64(offset)
     }
 

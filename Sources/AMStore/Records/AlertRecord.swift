@@ -22,10 +22,17 @@ struct AlertRecord {
         }
     }
 
+    /// A record that can be filed as it is, like most in a burst of new alerts.
+    struct Sorted {
+        var partition: UInt32
+        var tally: Tally
+    }
+
     private(set) var row = RowWriter()
     private(set) var tally = Tally()
     private var times = TimesRowCodec()
     private var lastSlot: UInt32 = 0
+    private var hasOnePartition = true
 
     /// Limit: the whole alerts in a record.
     static let mostAlerts = 64
@@ -36,13 +43,22 @@ struct AlertRecord {
     /// Whether the next entry belongs in another record. This is the most that damage of one record costs.
     var isFull: Bool { tally.alerts >= Self.mostAlerts || row.count >= 64 << 10 || tally.changes >= 1024 }
 
+    /// nil: it has few whole alerts, or entries of several partitions.
+    var sorted: Sorted? {
+        guard hasOnePartition, tally.alerts >= Self.mostAlerts * 3 / 4 else { return nil }
+        return Sorted(partition: Partition.number(of: lastSlot), tally: tally)
+    }
+
     mutating func clear() {
         row.clear()
-        (tally, times, lastSlot) = (Tally(), TimesRowCodec(), 0)
+        (tally, times, lastSlot, hasOnePartition) = (Tally(), TimesRowCodec(), 0, true)
     }
 
     mutating func add(_ entry: AlertEntry) {
         let start = row.count
+        if start > 0, Partition.number(of: entry.slot) != Partition.number(of: lastSlot) {
+            hasOnePartition = false
+        }
         row.signed((Int64(entry.slot) - Int64(lastSlot)) << Self.kindBits | Int64(entry.kind.rawValue))
         lastSlot = entry.slot
         if entry.kind.hasTimes { times.write(entry.times, to: &row) }

@@ -3,7 +3,7 @@ struct PendingRecords {
     private var alerts = AlertRecord()
     private var rows = RowWriter()
     /// The records that are complete.
-    private(set) var records: [(kind: RecentPages.Kind, packed: [UInt8])] = []
+    private(set) var records: [RecentPages.Record] = []
     /// The most recent pages that they take.
     private(set) var pages = 0
     private(set) var unpackedBytes = 0
@@ -11,6 +11,7 @@ struct PendingRecords {
     /// Not nil: the commit passes the recent pages by, and its changes go here.
     var filer: RecordFiler?
     private var packer = RecordPacker()
+    private var packed = RowWriter()
 
     /// The size at which a record of rows ends. Unit: bytes.
     private static let rowBytes = 16 << 10
@@ -36,18 +37,21 @@ struct PendingRecords {
 
     /// Packs the open records.
     mutating func close() {
-        pack(alerts.row, .alerts)
+        pack(alerts.row, .alerts, sorted: alerts.sorted)
         pack(rows, .rows)
         drops += alerts.tally.drops
+        if max(alerts.row.count, rows.count) > Self.keptBytes { packed = RowWriter() }
         if alerts.row.count > Self.keptBytes { alerts = AlertRecord() } else { alerts.clear() }
         if rows.count > Self.keptBytes { rows = RowWriter() } else { rows.clear() }
     }
 
-    private mutating func pack(_ record: RowWriter, _ kind: RecentPages.Kind) {
+    private mutating func pack(
+        _ record: RowWriter, _ kind: RecentPages.Kind, sorted: AlertRecord.Sorted? = nil
+    ) {
         guard record.count > 0 else { return }
-        var packed = RowWriter(capacity: record.count / 4)
+        packed.clear()
         record.read { packer.pack($0, to: &packed) }
-        records.append((kind, packed.bytes))
+        records.append(RecentPages.Record(kind: kind, packed: packed.bytes, sorted: sorted))
         pages += RecentPages.pages(forBytes: packed.count)
         unpackedBytes += record.count
     }

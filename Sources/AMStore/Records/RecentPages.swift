@@ -16,6 +16,12 @@ struct RecentPages {
         case rows = 4
     }
 
+    struct Record {
+        var kind: Kind
+        var packed: [UInt8]
+        var sorted: AlertRecord.Sorted?
+    }
+
     /// Unit: bytes. SQLite keeps a row of up to 4,061 in one page.
     private static let size = 4050
     private static let capacity = 4000
@@ -34,6 +40,8 @@ struct RecentPages {
     var unpackedBytes = 0
     /// The number of alerts that they drop, whose room is not free yet.
     var drops = 0
+    /// For each record of this round, in order; nil: an earlier process has begun the round.
+    private(set) var sorted: [AlertRecord.Sorted?]?
 
     var isEmpty: Bool { index == 0 && fragments.count == 0 }
 
@@ -42,12 +50,14 @@ struct RecentPages {
 
     /// Writes the records of a commit. One that does not fit into the current page begins on the next.
     mutating func append(
-        _ records: [(kind: Kind, packed: [UInt8])], aliveAt: Timestamp?, _ put: Statement
+        _ records: [Record], aliveAt: Timestamp?, _ put: Statement
     ) throws(SQLiteFailure) {
+        if isEmpty { sorted = [] }
+        sorted? += records.map { $0.sorted }
         sequence += 1
         var isChanged = false
-        for (kind, record) in records {
-            var rest = record[...]
+        for record in records {
+            var rest = record.packed[...]
             while !rest.isEmpty {
                 if fragments.count > 0, fragments.count + Self.fragmentHeader + rest.count > Self.capacity {
                     if isChanged { try write(aliveAt, put) }
@@ -57,7 +67,7 @@ struct RecentPages {
                 let piece = rest.prefix(Self.capacity - Self.fragmentHeader)
                 rest = rest.dropFirst(piece.count)
                 let marks = (piece.startIndex == 0 ? Self.begins : 0) | (rest.isEmpty ? Self.ends : 0)
-                fragments.byte(marks | kind.rawValue)
+                fragments.byte(marks | record.kind.rawValue)
                 piece.withUnsafeBytes { fragments.piece($0) }
                 isChanged = true
             }

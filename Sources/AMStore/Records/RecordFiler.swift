@@ -60,8 +60,17 @@ struct RecordFiler {
     }
 
     /// Adds all of a packed record. Returns: false if it is damaged.
-    mutating func add(_ kind: RecentPages.Kind, packed: UnsafeRawBufferPointer) -> Bool {
+    mutating func add(
+        _ kind: RecentPages.Kind, packed: UnsafeRawBufferPointer, sorted: AlertRecord.Sorted?
+    ) -> Bool {
         if kind == .rows { return RowChange.read(packed: packed) { add($0) } }
+        if let sorted {
+            write(sorted.partition)
+            row.clear()
+            row.raw(packed)
+            putRow(sorted.partition, sorted.tally)
+            return true
+        }
         let tally = AlertRecord.read(packed: RowReader(packed)) { entry in
             add(entry)
             return true
@@ -81,14 +90,20 @@ struct RecordFiler {
     private mutating func write(_ partition: UInt32) {
         guard let record = open.removeValue(forKey: partition), failure == nil else { return }
         openBytes -= record.row.count
+        row.clear()
+        record.row.read { packer.pack($0, to: &row) }
+        putRow(partition, record.tally)
+    }
+
+    /// Writes the packed record in `row`.
+    private mutating func putRow(_ partition: UInt32, _ tally: AlertRecord.Tally) {
+        guard failure == nil else { return }
         do throws(SQLiteFailure) {
             let key = try nextKey(partition)
-            row.clear()
-            record.row.read { packer.pack($0, to: &row) }
             row.seal(RowSum(UInt64(bitPattern: key)))
             statements.putRecord.bind(1, key)
             try statements.putRecord.run(borrowing: row, at: 2)
-            filed.append(Filed(partition: partition, tally: record.tally, size: row.count))
+            filed.append(Filed(partition: partition, tally: tally, size: row.count))
         } catch {
             failure = error
         }

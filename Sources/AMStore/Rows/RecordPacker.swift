@@ -22,67 +22,108 @@ struct RecordPacker {
 
     mutating func pack(_ bytes: UnsafeRawBufferPointer, to row: inout RowWriter) {
         row.number(UInt64(bytes.count))
-        var (written, at, distance) = (0, 1, 1)
         positions.withUnsafeMutableBytes { $0.fillWithZeros() }
         positions.withUnsafeMutableBufferPointer { positions in
-            while at + 8 <= bytes.count {
-                let key = Self.key(bytes, at)
-                let bucket = Int((key &* 0x9E37_79B9_7F4A_7C15) &>> (64 - Self.tableBits))
+            // A repetition of `shortest` bytes takes at most seven.
+            row.append(atMost: bytes.count + bytes.count / 4 + 2 * RowWriter.longestVarint) { room in
+                var (progress, at) = (Progress(), 0)
+                while let (text, count) = progress.next(in: bytes, positions) {
+                    at = room.write(
+                        number: UInt64(truncatingIfNeeded: count), at: room.write(piece: text, at: at))
+                    at = room.write(number: UInt64(truncatingIfNeeded: progress.distance), at: at)
+                }
+                return room.write(piece: UnsafeRawBufferPointer(rebasing: bytes[progress.written...]), at: at)
+            }
+        }
+    }
+
+    /// The search for repetitions.
+    private struct Progress {
+        /// Where the last repetition ends, and how far it reaches back.
+        private(set) var written = 0
+        private(set) var distance = 1
+
+        /// Finds the next repetition. Returns: the text before it, and its length.
+        @inline(always)
+        mutating func next(
+            in bytes: UnsafeRawBufferPointer, _ positions: UnsafeMutableBufferPointer<UInt32>
+        ) -> (text: UnsafeRawBufferPointer, count: Int)? {
+            var at = max(written, 1)
+            while true {
+                guard at &+ 8 <= bytes.count else { return nil }
+                let wanted = key(bytes, at)
+                let bucket = Int(truncatingIfNeeded: (wanted &* 0x9E37_79B9_7F4A_7C15) &>> (64 - tableBits))
                 let seen = Int(positions[bucket])
                 positions[bucket] = UInt32(truncatingIfNeeded: at)
                 // After a value of the same length, the earlier alert goes on at the same distance.
-                if Self.key(bytes, at - distance) != key {
-                    guard Self.key(bytes, seen) == key else {
-                        // Text that does not repeat is passed over ever faster.
-                        at += 1 + (at - written) >> 7
-                        continue
-                    }
-                    distance = at - seen
+                if key(bytes, at &- distance) == wanted { break }
+                if key(bytes, seen) == wanted {
+                    distance = at &- seen
+                    break
                 }
-                while at > written, at > distance, bytes[at - 1] == bytes[at - 1 - distance] { at -= 1 }
-                let count = commonPrefix(
-                    UnsafeRawBufferPointer(rebasing: bytes[(at - distance)...]),
-                    UnsafeRawBufferPointer(rebasing: bytes[at..<min(at + Self.longest, bytes.count)]))
-                row.piece(UnsafeRawBufferPointer(rebasing: bytes[written..<at]))
-                row.number(UInt64(count))
-                row.number(UInt64(distance))
-                at += count
-                written = at
+                // Text that does not repeat is passed over ever faster.
+                at &+= 1 &+ (at &- written) &>> 7
             }
+            while at > written, at > distance, bytes[at &- 1] == bytes[at &- 1 &- distance] { at &-= 1 }
+            let count = commonPrefix(
+                UnsafeRawBufferPointer(rebasing: bytes[(at &- distance)...]),
+                UnsafeRawBufferPointer(rebasing: bytes[at..<min(at &+ longest, bytes.count)]))
+            defer { written = at &+ count }
+            return (UnsafeRawBufferPointer(rebasing: bytes[written..<at]), count)
         }
-        row.piece(UnsafeRawBufferPointer(rebasing: bytes[written...]))
     }
 
     /// The bytes that the rest of a row stands for; nil: it is damaged.
     static func unpack(_ row: inout RowReader) -> [UInt8]? {
-        guard let length = Int(exactly: row.number()), length <= row.remaining * longest / 3 else {
-            return nil
-        }
+        guard let length = length(in: &row) else { return nil }
         let bytes = [UInt8](unsafeUninitializedCapacity: length) { room, filled in
-            filled = fill(UnsafeMutableRawBufferPointer(start: room.baseAddress, count: length), from: &row)
+            let raw = UnsafeMutableRawBufferPointer(start: room.baseAddress, count: length)
+            filled = unpack(&row, into: raw) ? length : 0
         }
-        return bytes.count == length && row.isWhole ? bytes : nil
+        return row.isWhole ? bytes : nil
     }
 
-    /// Returns: the number of bytes that it has written.
-    private static func fill(_ room: UnsafeMutableRawBufferPointer, from row: inout RowReader) -> Int {
-        var at = 0
-        func copy(_ piece: UnsafeRawBufferPointer) {
-            UnsafeMutableRawBufferPointer(rebasing: room[at...]).copyMemory(from: piece)
-            at += piece.count
-        }
-        while true {
-            let text = row.piece()
-            guard text.count <= room.count - at else { break }
-            copy(text)
-            guard row.hasMore else { return at }
-            let (count, distance) = (row.number(), row.number())
-            guard count <= min(longest, room.count - at), distance > 0, distance <= at else { break }
-            let (start, end) = (at - Int(distance), at + Int(count))
+    /// Reads how many bytes the rest of a row stands for; nil: it is damaged.
+    static func length(in row: inout RowReader) -> Int? {
+        Int(exactly: row.number()).flatMap { $0 <= row.remaining * longest / 3 ? $0 : nil }
+    }
+
+    /// Fills a room of that length. Returns: false if the row is damaged.
+    static func unpack(_ row: inout RowReader, into room: UnsafeMutableRawBufferPointer) -> Bool {
+        let packed = row.rest()
+        var (cursor, at) = (BodyCursor(packed), 0)
+        while let text = cursor.text(), text.count <= room.count &- at {
+            copy(text, readable: packed.count &- cursor.position &+ text.count, to: room, at: at)
+            at &+= text.count
+            if cursor.position == packed.count, at == room.count { return true }
+            guard let count = cursor.varint(), let distance = cursor.varint(),
+                count <= min(longest, room.count &- at), distance > 0, distance <= at
+            else { break }
+            let (start, end) = (at &- distance, at &+ count)
             // A repetition may reach into itself.
-            while at < end { copy(UnsafeRawBufferPointer(rebasing: room[start..<min(at, start + end - at)])) }
+            while at < end {
+                let count = min(at &- start, end &- at)
+                let piece = UnsafeRawBufferPointer(start: room.baseAddress?.advanced(by: start), count: count)
+                copy(piece, readable: at &- start, to: room, at: at)
+                at &+= count
+            }
         }
         row.reject()
-        return at
+        return false
+    }
+
+    /// Copies a short piece as one block, together with bytes that later pieces overwrite.
+    /// - Parameter readable: How many bytes can be read from the start of the piece.
+    @inline(always)
+    private static func copy(
+        _ piece: UnsafeRawBufferPointer, readable: Int, to room: UnsafeMutableRawBufferPointer, at: Int
+    ) {
+        typealias Block = SIMD32<UInt8>
+        guard let source = piece.baseAddress else { return }
+        if piece.count <= Block.scalarCount, min(readable, room.count &- at) >= Block.scalarCount {
+            room.storeBytes(of: source.loadUnaligned(as: Block.self), toByteOffset: at, as: Block.self)
+        } else {
+            room.baseAddress?.advanced(by: at).copyMemory(from: source, byteCount: piece.count)
+        }
     }
 }

@@ -50,6 +50,10 @@ struct RowReader {
 
     @inline(always)
     mutating func number() -> UInt64 {
+        if !isBroken, position < base.count, base[position] < 0x80 {
+            defer { position &+= 1 }
+            return UInt64(base[position])
+        }
         var value: UInt64 = 0
         var shift: UInt64 = 0
         while !isBroken, position < base.count, shift < 64 {
@@ -100,6 +104,12 @@ struct RowReader {
         let length = count(ofSize: 1)
         defer { position += length }
         return UnsafeRawBufferPointer(rebasing: base[position..<position + length])
+    }
+
+    /// All bytes that are left, not copied.
+    mutating func rest() -> UnsafeRawBufferPointer {
+        defer { position += remaining }
+        return UnsafeRawBufferPointer(rebasing: base[position..<position + remaining])
     }
 
     mutating func text() -> String { String(decoding: piece(), as: UTF8.self) }

@@ -10,7 +10,7 @@ struct RowWriter {
     private(set) var count = 0
 
     /// Unit: bytes.
-    private static var longestVarint: Int { 10 }
+    static var longestVarint: Int { 10 }
 
     init(capacity: Int = 0) { storage = capacity == 0 ? [] : Self.zeros(capacity) }
 
@@ -34,7 +34,7 @@ struct RowWriter {
 
     /// Lets `write` fill up to `most` bytes, and keeps as many of them as it returns.
     @inline(always)
-    private mutating func append(atMost most: Int, _ write: (UnsafeMutableRawBufferPointer) -> Int) {
+    mutating func append(atMost most: Int, _ write: (UnsafeMutableRawBufferPointer) -> Int) {
         let start = count
         if most > storage.count - start { grow(by: most) }
         count += storage.withUnsafeMutableBytes {
@@ -57,15 +57,7 @@ struct RowWriter {
     mutating func byte(_ value: UInt8) { append(littleEndian: value) }
 
     mutating func number(_ value: UInt64) {
-        append(atMost: Self.longestVarint) { room in
-            var (rest, at) = (value, 0)
-            while rest >= 0x80 {
-                room[at] = UInt8(truncatingIfNeeded: rest) | 0x80
-                (rest, at) = (rest >> 7, at &+ 1)
-            }
-            room[at] = UInt8(rest)
-            return at &+ 1
-        }
+        append(atMost: Self.longestVarint) { $0.write(number: value, at: 0) }
     }
 
     mutating func signed(_ value: Int64) {
@@ -77,7 +69,12 @@ struct RowWriter {
 
     mutating func hashes(_ values: [UInt64]) {
         number(UInt64(values.count))
-        for value in values { fixed(value) }
+        append(atMost: 8 * values.count) { room in
+            for (i, value) in values.enumerated() {
+                room.storeBytes(of: value.littleEndian, toByteOffset: 8 * i, as: UInt64.self)
+            }
+            return room.count
+        }
     }
 
     /// Appends zeros up to a length.
@@ -105,7 +102,11 @@ struct RowWriter {
     mutating func piece(_ row: RowWriter) { row.read { piece($0) } }
 
     mutating func piece(_ value: UnsafeRawBufferPointer) {
-        number(UInt64(value.count))
+        append(atMost: Self.longestVarint + value.count) { $0.write(piece: value, at: 0) }
+    }
+
+    /// Appends bytes without their length.
+    mutating func raw(_ value: UnsafeRawBufferPointer) {
         append(atMost: value.count) { room in
             room.copyMemory(from: value)
             return value.count
@@ -143,6 +144,28 @@ struct RowWriter {
 }
 
 extension UnsafeMutableRawBufferPointer {
+    /// Writes a number of a row. Returns: the position after it.
+    @inline(always)
+    func write(number: UInt64, at start: Int) -> Int {
+        var (rest, at) = (number, start)
+        while rest >= 0x80 {
+            self[at] = UInt8(truncatingIfNeeded: rest) | 0x80
+            (rest, at) = (rest >> 7, at &+ 1)
+        }
+        self[at] = UInt8(truncatingIfNeeded: rest)
+        return at &+ 1
+    }
+
+    /// Writes a text of a row. Returns: the position after it.
+    @inline(always)
+    func write(piece: UnsafeRawBufferPointer, at start: Int) -> Int {
+        let at = write(number: UInt64(truncatingIfNeeded: piece.count), at: start)
+        if let source = piece.baseAddress, let baseAddress {
+            ByteBuilder.copy(source, count: piece.count, to: baseAddress + at)
+        }
+        return at &+ piece.count
+    }
+
     /// Unlike `initializeMemory`, this is quick in a build for tests too.
     func fillWithZeros() { if let baseAddress { memset(baseAddress, 0, count) } }
 }

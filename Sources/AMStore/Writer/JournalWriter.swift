@@ -1,5 +1,6 @@
 package import AMCore
 import AMSystem
+import AMText
 
 /// Runs the journal on a thread of its own: takes batches of changes with rising numbers, commits all waiting
 /// ones as one transaction, and reports up to which number everything is on disk.
@@ -28,6 +29,7 @@ package final class JournalWriter: Sendable {
         var commands: [Command] = []
         /// The number of changes and refreshes in the waiting commands.
         var weight = 0
+        var groupCommit: GroupCommit
         var lastNumber: UInt64 = 0
         var isStopping = false
         var hasStopped = false
@@ -37,6 +39,12 @@ package final class JournalWriter: Sendable {
         var missed: [Change]?
         /// Whether the folder may hold state that is not in memory.
         var isUnread = false
+
+        /// Adds a command that does not wait for others.
+        mutating func add(_ command: Command) {
+            commands.append(command)
+            groupCommit.hurry()
+        }
     }
 
     private let shared: ConditionLock<State>
@@ -51,7 +59,7 @@ package final class JournalWriter: Sendable {
         done: @escaping Done
     ) {
         for line in journal.takeNotices() { log(line) }
-        var start = State()
+        var start = State(groupCommit: GroupCommit(journal.options))
         start.stats.damagedFiles = journal.damagedFiles
         start.stats.isHealthy = journal.failure == nil
         start.isUnread = journal.isUnread
@@ -60,7 +68,7 @@ package final class JournalWriter: Sendable {
         self.done = done
         limit = journal.options.waitingChanges
         let copier = Checkpointer(path: journal.path, journal.options) {
-            shared.change { $0.commands.append(.checkpointFailed) }
+            shared.change { $0.add(.checkpointFailed) }
         }
         self.checkpointer = copier
         let loop = WriterLoop(journal, shared, copier, done, log: log)
@@ -71,18 +79,26 @@ package final class JournalWriter: Sendable {
 
     /// Submits changes under a number that is higher than all before. Returns at once, unless
     /// `JournalOptions.waitingChanges` changes wait already: then it waits for the disk.
-    package func submit(_ changes: [Change], number: UInt64) {
+    /// - Parameter waiters: The number of answers and notifications that wait for them.
+    package func submit(_ changes: [Change], number: UInt64, waiters: Int = 1) {
         var weight = 1
         for change in changes {
             if case .refresh(let all) = change { weight += all.count } else { weight += 1 }
         }
-        place(.changes(number, changes), number: number, weight: weight)
+        place(.changes(number, changes), number: number, weight: weight, waiters: waiters)
+    }
+
+    /// Notes that more answers or notifications wait for the submitted changes.
+    package func addWaiters(_ count: Int) {
+        shared.change { state in
+            if !state.commands.isEmpty { _ = state.groupCommit.add(waiters: count, at: SystemClock.steady()) }
+        }
     }
 
     /// Submits the whole state after all lower numbers. This ends the failed state. It includes all earlier
     /// changes that are not on disk yet.
     package func rewrite(number: UInt64, _ snapshot: @escaping Snapshot) {
-        place(.rewrite(number, snapshot), number: number, weight: 1)
+        place(.rewrite(number, snapshot), number: number, weight: 1, waiters: nil)
     }
 
     /// Checks whether commits work or, after a failure, whether a state of this size can be written, and
@@ -93,7 +109,7 @@ package final class JournalWriter: Sendable {
     ) {
         let isTaken = shared.change { state in
             if state.isStopping { return false }
-            state.commands.append(.probe(size, answer))
+            state.add(.probe(size, answer))
             return true
         }
         if !isTaken { answer(.failure(Self.stopped)) }
@@ -101,8 +117,10 @@ package final class JournalWriter: Sendable {
 
     private static let stopped = JournalFailure(text: "the journal is closed")
 
-    private func place(_ command: Command, number: UInt64, weight: Int) {
+    /// - Parameter waiters: nil: the command does not wait for others.
+    private func place(_ command: Command, number: UInt64, weight: Int, waiters: Int?) {
         let limit = self.limit
+        var wakes = true
         let isTaken = shared.wait { state -> Bool? in
             precondition(number > state.lastNumber, "numbers of batches rise")
             if state.isStopping {
@@ -112,11 +130,17 @@ package final class JournalWriter: Sendable {
             // A command that exceeds the limit goes alone.
             guard state.commands.isEmpty || state.weight + weight <= limit else { return nil }
             state.lastNumber = number
-            state.commands.append(command)
+            if let waiters {
+                state.commands.append(command)
+                wakes = state.groupCommit.add(waiters: waiters, at: SystemClock.steady())
+            } else {
+                state.add(command)
+            }
             state.weight += weight
             return true
         }
-        if isTaken { shared.change { _ in } } else { done(number, .failure(Self.stopped)) }
+        guard isTaken else { return done(number, .failure(Self.stopped)) }
+        if wakes { shared.change { _ in } }
     }
 
     /// The current counters.

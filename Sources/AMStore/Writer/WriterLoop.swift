@@ -49,25 +49,27 @@ final class WriterLoop {
 
     /// Waits for commands; nil: the writer stops.
     private func next() -> [JournalWriter.Command]? {
+        var quietAt = journal.isUpkeepDue ? SystemClock.steady() + Self.quiet : nil
+        var dueAt: SteadyTime?
         while true {
-            let deadline = journal.isUpkeepDue ? SystemClock.steady() + Self.quiet : nil
-            let commands = shared.wait(until: deadline) { state -> [JournalWriter.Command]? in
-                if state.commands.isEmpty { return state.isStopping ? [] : nil }
-                defer {
-                    state.commands = []
-                    state.weight = 0
-                }
-                return state.commands
+            let known = dueAt
+            let isDue = shared.wait(until: dueAt ?? quietAt) { state -> Bool? in
+                dueAt = state.groupCommit.dueAt
+                if state.isStopping || SystemClock.isDue(dueAt) { return true }
+                return dueAt == known ? nil : false
             }
-            guard let commands else {
-                betweenCommits(upkeep)
-                continue
-            }
-            if commands.isEmpty { return nil }
-            // A caller may be waiting for space.
-            shared.change { _ in }
-            return commands
+            if isDue == true { break }
+            guard dueAt == nil else { continue }
+            betweenCommits(upkeep)
+            quietAt = journal.isUpkeepDue ? SystemClock.steady() + Self.quiet : nil
         }
+        // A caller may be waiting for space.
+        let commands = shared.change { state in
+            state.weight = 0
+            state.groupCommit.begin()
+            return exchange(&state.commands, with: [])
+        }
+        return commands.isEmpty ? nil : commands
     }
 
     private func perform(_ commands: [JournalWriter.Command]) {
@@ -98,9 +100,11 @@ final class WriterLoop {
         let result = attempt { () throws(JournalFailure) in
             try self.noteFreshPages { () throws(JournalFailure) in try self.journal.commit(batches: batches) }
         }
-        let seconds = Double((SystemClock.steady() - start).nanoseconds) / 1e9
+        let end = SystemClock.steady()
+        let seconds = Double((end - start).nanoseconds) / 1e9
         let frames = journal.logFrames
         shared.withLock { state in
+            state.groupCommit.end(at: end)
             state.stats.logFrames = frames
             guard case .success = result else { return }
             state.stats.commits += 1
