@@ -1,5 +1,6 @@
 import AMCore
 import AMText
+import Glibc
 
 /// A block that `HistoryBlockWriter` wrote, in memory of its own.
 final class HistoryBlock {
@@ -39,6 +40,18 @@ final class HistoryBlock {
             position.sequence &+= row.signed()
             visit(position, RowReader(row.piece()))
         }
+    }
+
+    /// Whether the bytes of a fingerprint stand anywhere in the records.
+    func mayName(_ fingerprint: Fingerprint) -> Bool {
+        let wanted = fingerprint.rawValue
+        guard var at = records.baseAddress, records.count >= 8 else { return false }
+        let end = at + records.count - 7
+        while let found = memchr(at, CInt(wanted & 0xFF), end - at) {
+            if UInt64(littleEndian: found.loadUnaligned(as: UInt64.self)) == wanted { return true }
+            at = UnsafeRawPointer(found) + 1
+        }
+        return false
     }
 
     /// The alerts of a `HistoryAlertList`.
