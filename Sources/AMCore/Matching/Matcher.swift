@@ -65,7 +65,8 @@ package struct Matcher: Sendable {
         return texts.withValue(label) { matches(bytes: $0) }
     }
 
-    func matches(bytes: UnsafeRawBufferPointer) -> Bool {
+    /// The same for the UTF-8 of a value.
+    package func matches(bytes: UnsafeRawBufferPointer) -> Bool {
         let isMatch = regexp?.matchesWhole(bytes) ?? value.withBytes { $0.sameBytes(as: bytes) }
         return isMatch == (op == .equal || op == .regexp)
     }

@@ -6,25 +6,9 @@ struct HistoryFilter {
     /// The matchers for one label name.
     private struct Condition {
         var name: [UInt8]
-        var tests: [ValueTest]
+        var matchers: [Matcher]
         /// Whether an alert without the label fails.
         var isRequired: Bool
-    }
-
-    /// A matcher for the bytes of a value. A search tries it on every value of a week.
-    private struct ValueTest {
-        private let regexp: Regexp?
-        private let value: [UInt8]
-        private let isPositive: Bool
-
-        init(_ matcher: Matcher) {
-            (regexp, value) = (matcher.regexp, Array(matcher.value.utf8))
-            isPositive = matcher.op == .equal || matcher.op == .regexp
-        }
-
-        func accepts(_ bytes: UnsafeRawBufferPointer) -> Bool {
-            isPositive == regexp?.matchesWhole(bytes) ?? value.withUnsafeBytes { $0.sameBytes(as: bytes) }
-        }
     }
 
     private enum Verdict: UInt8 { case unknown, fails, passes, passesRequired }
@@ -41,9 +25,7 @@ struct HistoryFilter {
         self.query = query
         groupKey = query.groupKey.map { Array($0.utf8) }
         conditions = Dictionary(grouping: query.matchers) { Array($0.name.utf8) }.map { name, matchers in
-            Condition(
-                name: name, tests: matchers.map(ValueTest.init),
-                isRequired: !matchers.allSatisfy { $0.matches("") })
+            Condition(name: name, matchers: matchers, isRequired: !matchers.allSatisfy { $0.matches("") })
         }
         requiredCount = conditions.count { $0.isRequired }
     }
@@ -138,7 +120,7 @@ struct HistoryFilter {
                     guard text.count == name.count, text.sameBytes(as: name) else { continue }
                     var rest = reader
                     let value = rest.piece()
-                    let passes = condition.tests.allSatisfy { $0.accepts(value) }
+                    let passes = condition.matchers.allSatisfy { $0.matches(bytes: value) }
                     labels[offset] = !passes ? .fails : condition.isRequired ? .passesRequired : .passes
                     canPass = canPass || passes
                 }
