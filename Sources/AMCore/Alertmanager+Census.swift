@@ -8,6 +8,7 @@ package struct TableSizes: Sendable, Equatable {
     package var deliveries: Int
     package var timers: Int
     package var silences: Int
+    package var expiredSilenceIDs: Int
     package var logEntries: Int
     package var labels: Int
 }
@@ -35,7 +36,8 @@ extension Alertmanager {
         TableSizes(
             alerts: tables.alerts.count, groups: tables.groups.count, flushes: tables.flushes.count,
             deliveries: deliveries.count,
-            timers: timers.count, silences: tables.silences.count, logEntries: tables.notificationLog.count,
+            timers: timers.count, silences: tables.silences.count,
+            expiredSilenceIDs: tables.silences.expiredIDs.count, logEntries: tables.notificationLog.count,
             labels: tables.labels.live)
     }
 

@@ -4,6 +4,7 @@ internal import AMText
 extension Alertmanager {
     /// Restores everything that the journal held.
     mutating func restore(_ contents: JournalContents) {
+        if let aliveAt = contents.aliveAt { restore(aliveAt: aliveAt) }
         restore(silences: Array(contents.silences.values))
         for entry in contents.logEntries.values.sorted(by: { $0.timestamp }, thenBy: { $0.key.text }) {
             _ = tables.notificationLog.put(entry)
@@ -13,9 +14,14 @@ extension Alertmanager {
         for row in contents.groups.values.sorted(by: { $0.number < $1.number }) { restore(row, positions) }
         for slot in contents.alerts.keys.sorted() {
             guard let row = contents.alerts[slot] else { continue }
-            restore(row, slot: slot, aliveAt: contents.aliveAt)
+            restore(row, slot: slot)
         }
-        endRestoring(aliveAt: contents.aliveAt)
+        endRestoring()
+    }
+
+    /// Notes when the node last ran. Call before alerts are restored.
+    mutating func restore(aliveAt: Timestamp) {
+        tables.absence = Absence(from: aliveAt, to: now, options.limits)
     }
 
     /// Restores all silences, given in any order.
@@ -27,23 +33,26 @@ extension Alertmanager {
                 _ = tables.silences.replace(silence, &tables.labels)
                 continue
             }
-            guard !SilenceTable.isPastRetention(silence, now: now.wall, retention: options.retention) else {
-                tables.silences.insertHidden(silence)
+            let isPast = SilenceTable.isPastRetention(silence, now: now.wall, retention: options.retention)
+            guard !isPast, !silence.isIDOnly else {
+                retire(silence)
                 continue
             }
             if silence.isBroken { counters.silenceCompileErrors += 1 }
             _ = tables.silences.insert(silence, &tables.labels)
             tellOnCall(.silenceChanged(silence))
         }
+        collectExpiredSilenceIDs()
         tables.silences.noteEnds(before: now.wall)
         followOverrides()
     }
 
     /// Call after all alerts are restored: drops the groups that hold none.
-    mutating func endRestoring(aliveAt: Timestamp?) {
+    mutating func endRestoring() {
         tellOnCall(.regrouped)
         tellPacing(.configured)
-        if let aliveAt, now.wall - aliveAt > options.limits.senderGrace { downtime = (aliveAt, now.steady) }
+        // With the first sign of life, or the next start would take these alerts for ones that timed out.
+        writeRefreshes()
         for at in 0..<tables.groups.slots.count where tables.groups.slots[at]?.alerts.isEmpty == true {
             dropGroup(UInt32(at))
         }
@@ -85,20 +94,11 @@ extension Alertmanager {
 
     /// Restores an alert.
     /// Shape: call with ascending slots.
-    mutating func restore(_ row: AlertRow, slot: UInt32, aliveAt: Timestamp?) {
-        var times = row.times
-        // The journal may lack the last refresh. So an end shortly before the node died counts as an end
-        // after it, unless the sender itself resolved the alert, or the end was already reported.
-        let slack = row.groups.isEmpty ? .zero : options.limits.refreshLag
-        let expiredMeanwhile = aliveAt.map { times.endsAt + slack > $0 } ?? false
-        let wasResolvedBySender = times.endsAt <= times.updatedAt
-        let getsGrace = expiredMeanwhile && !wasResolvedBySender && times.isResolved(at: now.wall)
-        if getsGrace {
-            // The alert expired only because this node was down and missed its refreshes. Give the sender
-            // time to post again.
-            times.endsAt = now.wall + tables.settings.resolveTimeout
-            times.isTimeout = true
-        }
+    mutating func restore(_ row: AlertRow, slot: UInt32) {
+        let times =
+            tables.absence?.restored(
+                row.times, isInGroup: !row.groups.isEmpty, resolveTimeout: tables.settings.resolveTimeout,
+                options.limits) ?? row.times
         let fingerprint = row.body.fingerprint
         if let known = tables.alerts.find(fingerprint) {
             // Damage has cost the record that dropped one of the two. The later one counts.
@@ -112,7 +112,7 @@ extension Alertmanager {
             return setDetails(known, details, patch, joins: joins)
         }
         let matched = store(fingerprint, row.body, times, at: slot).routes
-        sharing?.restore(tables.alerts[slot], at: slot, written: row.times)
+        sharing?.restore(tables.alerts[slot], at: slot)
         if options.perAlertnameLimit > 0 {
             let name = tables.labels.texts.value(of: "alertname", in: probe.run)
             _ = nameLimit.admits(
@@ -130,7 +130,7 @@ extension Alertmanager {
         if groupNumbers(slot) != row.groups {
             out.changes.append(.membership(slot: slot, groups: groupNumbers(slot)))
         }
-        if getsGrace { writeLater(slot) }
+        if times != row.times { writeLater(slot) }
     }
 }
 

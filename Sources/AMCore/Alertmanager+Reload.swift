@@ -14,6 +14,7 @@ extension Alertmanager {
         if !new.rotations.isEmpty { tables.settings.apply(tables.silences.overrides) }
         sharing?.configuration = new.contentHash
         tables.routes = RouteTable(tables.settings)
+        counters.forgetReceivers(except: tables.routes.receiverNames)
         tellOnCall(.reloaded)
         handovers.reviewSoon(at: now)
         defer { tellPacing(.configured) }

@@ -14,6 +14,7 @@ extension Alertmanager {
         counters.silenceMaintenance += 1
         counters.logMaintenance += 1
         collectSilences()
+        counters.forgetReceivers(except: tables.routes.receiverNames)
         for key in tables.notificationLog.collect(now: now.wall, except: keysInUse()) {
             out.changes.append(.dropLogEntry(key: key))
         }
@@ -82,7 +83,7 @@ extension Alertmanager {
                 body: tables.body(of: UInt32(slot)), times: alert.times, groups: groupNumbers(UInt32(slot)))
             all.append(.alert(slot: UInt32(slot), row))
         }
-        for silence in tables.silences.kept { all.append(.silence(silence)) }
+        for silence in tables.silences.all + tables.silences.expiredIDs.rows { all.append(.silence(silence)) }
         for entry in tables.notificationLog.all { all.append(.logEntry(entry)) }
         all.append(.stateFiles(stateFiles))
         return all

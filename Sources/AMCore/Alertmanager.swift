@@ -50,8 +50,7 @@ package struct Alertmanager: Sendable {
     /// Alerts shared with other AMServer nodes; nil: none are shared.
     var sharing: AlertSharing?
     var standstill = StandstillWatch()
-    /// When the node last ran and when it started again, if it missed posts in between.
-    var downtime: (begin: Timestamp, end: SteadyTime)?
+    var owedEnds = OwedEnds()
     /// The notifications that this node sent most recently, if it is in a cluster.
     var recentNotifications = RecentNotifications()
     /// Attempts to notify that became due while the node was catching up with the cluster.
@@ -278,6 +277,7 @@ package struct Alertmanager: Sendable {
     package func view() -> AlertmanagerView {
         var counters = counters
         counters.groups = tables.groups.count
+        counters.expiredSilenceIDs = tables.silences.expiredIDs.count
         return AlertmanagerView(
             labels: tables.labels.texts, alerts: tables.alerts.slots, alertCount: tables.alerts.count,
             groups: tables.groups.slots,

@@ -78,10 +78,16 @@ package struct Limits: Sendable {
     package var catchUpFailedPeers = 32
     /// The shortest time between two such rounds of a node that others declared dead.
     package var catchUpSpacing: GoDuration = .seconds(30)
-    /// After a standstill, how long the senders of alerts that expired meanwhile have to post again, and how
-    /// often the node checks whether they did. Prometheus repeats firing alerts every minute.
-    package var senderGrace: GoDuration = .seconds(75)
+    /// The time in which every sender repeats an alert. Prometheus does so at its first evaluation after more
+    /// than a minute, which by default is after two.
+    package var senderGrace: GoDuration = .seconds(135)
+    /// How often a silence that ends itself is reviewed while it waits for senders.
     package var senderCheckInterval: GoDuration = .seconds(5)
+    /// After a longer absence of the node, all its alerts are unconfirmed, and none of them is notified.
+    package var shortAbsence: GoDuration = .hours(1)
+    /// How many ids of expired silences a node of a cluster keeps after their retention, and for how long.
+    package var expiredSilenceIDs = 10_000
+    package var expiredSilenceIDLife: GoDuration = .hours(30 * 24)
     /// If a notification could not be sent within this time after the decision, the decision is made again,
     /// because other members may have sent it meanwhile.
     package var latestDeparture: GoDuration = .seconds(5)

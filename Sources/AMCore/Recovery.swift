@@ -6,7 +6,6 @@ package struct Recovery: Sendable {
     private let routePositions: [ByteKey: Int]
     /// They wait for the last one, because they are restored in the order of their changes.
     private var silences: [Silence] = []
-    private var aliveAt: Timestamp?
 
     package init(options: EngineOptions, settings: Settings, randomSource: SeededRandom, now: Now) {
         engine = Alertmanager(blank: options, settings: settings, randomSource: randomSource, now: now)
@@ -18,12 +17,12 @@ package struct Recovery: Sendable {
     package mutating func take(_ change: Change) {
         if !change.isSilence { restoreSilences() }
         switch change {
-        case .alive(let moment): aliveAt = moment
+        case .alive(let moment): engine.restore(aliveAt: moment)
         case .stateFiles(let files): engine.stateFiles = files
         case .silence(let silence): silences.append(silence)
         case .logEntry(let entry): _ = engine.tables.notificationLog.put(entry)
         case .group(let row): engine.restore(row, routePositions)
-        case .alert(let slot, let row): engine.restore(row, slot: slot, aliveAt: aliveAt)
+        case .alert(let slot, let row): engine.restore(row, slot: slot)
         case .details, .refresh, .membership, .dropAlert, .dropGroup, .dropSilence, .dropLogEntry, .startOver:
             preconditionFailure("a journal returns whole rows only")
         }
@@ -32,7 +31,7 @@ package struct Recovery: Sendable {
     /// Returns the engine after everything was restored.
     package mutating func finish() -> Alertmanager {
         restoreSilences()
-        engine.endRestoring(aliveAt: aliveAt)
+        engine.endRestoring()
         return engine
     }
 

@@ -18,11 +18,27 @@ struct Tables: Sendable {
     var flushes: [UInt64: Flush] = [:]
     /// Set by alert sharing.
     var endRule = EndRule()
+    /// nil: the node began empty and has never stood still.
+    var absence: Absence?
     private let passing = PassedByAddress()
 
     /// Whether notifications treat an alert as resolved.
     func isResolved(_ slot: UInt32, at moment: Timestamp) -> Bool {
-        endRule.isResolved(alerts[slot].times, at: moment)
+        let times = alerts[slot].times
+        return endRule.isResolved(times, at: moment) && absence?.explainsTimeout(times, at: moment) != true
+    }
+
+    /// Whether an alert that notifications treat as firing may be over, because this node has missed posts.
+    func isUnconfirmed(_ times: AlertTimes, at moment: Timestamp) -> Bool {
+        times.isUnconfirmed
+            || times.isResolved(at: moment) && absence?.explainsTimeout(times, at: moment) == true
+    }
+
+    /// The entries of the notification log that the integrations of a route have for a group.
+    func logEntries(of groupKey: String, _ route: RouteTable.Entry) -> [LogEntry] {
+        route.recipients.flatMap { receiver in
+            receiver.integrations.compactMap { notificationLog[LogKey(groupKey, receiver, $0)] }
+        }
     }
 
     /// The running flush of a group.

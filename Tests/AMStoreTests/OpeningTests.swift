@@ -84,12 +84,12 @@ import Testing
 
     @Test func `a file of a newer version is refused and left alone`() throws {
         let (folder, _) = try Self.filled()
-        Self.sql(folder, "PRAGMA user_version = 6")
+        Self.sql(folder, "PRAGMA user_version = 7")
         let before = folder.read("amserver.db")
         let text = Self.refusal(of: folder.path)
         #expect(
             text == "\(folder.path)/amserver.db was written by a newer version of AMServer "
-                + "(format 6, this one knows 5)")
+                + "(format 7, this one knows 6)")
         #expect(folder.read("amserver.db") == before && folder.names == ["amserver.db", "amserver.lock"])
     }
 

@@ -41,7 +41,7 @@ UNSEEN = {
     "getCalendar 404",
     # A mail server that refuses one of several recipients.
     "NotificationRecord.unreached",
-    # A day, 75 seconds or 15 seconds must pass.
+    # A day, 135 seconds or 15 seconds must pass.
     *("openLink 410", "checkLink 410", "acknowledgeByLink 410", "SilenceRecord.byServer"),
     "StreamEvent.data.now",
 }

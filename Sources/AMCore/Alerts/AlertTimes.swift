@@ -11,6 +11,8 @@ package struct AlertTimes: Sendable, Hashable {
     package var endOffset: Int16
     /// Whether the end was set by `resolve_timeout` and not by the sender.
     package var isTimeout: Bool
+    /// Whether this node only remembers that it fires: no sender has repeated it since an absence of the node.
+    package var isUnconfirmed = false
     /// When it was last received.
     package var updatedAt: Timestamp
 
@@ -30,4 +32,9 @@ package struct AlertTimes: Sendable, Hashable {
     /// Whether the alert has ended; without an end it never does.
     @inlinable
     package func isResolved(at moment: Timestamp) -> Bool { !endsAt.isZero && endsAt <= moment }
+
+    /// Whether the alert has ended, begun again or been confirmed between other times and these.
+    func isOtherState(than old: AlertTimes, at moment: Timestamp) -> Bool {
+        isResolved(at: moment) != old.isResolved(at: moment) || isUnconfirmed != old.isUnconfirmed
+    }
 }

@@ -104,7 +104,10 @@ extension Alertmanager {
         {
             received.settleStart(after: old, now: now.wall)
         }
-        var (times, keepsNewDetails) = AlertMerge.received(received, over: old, now: now.wall)
+        // What was last heard long ago says nothing about when this incident began.
+        let isForgotten = old.isUnconfirmed && now.wall - old.updatedAt > options.limits.shortAbsence
+        var (times, keepsNewDetails) =
+            isForgotten ? (received, true) : AlertMerge.received(received, over: old, now: now.wall)
         let details = batch.bytes[(posted.bodyStart + posted.detailsOffset)..<posted.bodyEnd]
         let patch = keepsNewDetails ? patch(slot, to: details) : nil
         let hasOthers = patch != nil
@@ -120,28 +123,27 @@ extension Alertmanager {
             writeTimes(slot, old: old, joins: joins)
         }
         if sharing != nil {
-            let hasChangedState = old.isResolved(at: now.wall) != times.isResolved(at: now.wall)
+            let hasChangedState = times.isOtherState(than: old, at: now.wall)
             // By the start, the others decide whether an acknowledgement holds the alert.
             let isNews = joins || hasChangedState || times.startsAt < old.startsAt
             sharing?.sendSoon(slot, until: times.endsAt, isNews: isNews, hasNewDetails: hasOthers)
         }
     }
 
-    /// Sets new times. An alert that fires again returns to the groups that released it. Returns: whether
-    /// there were such groups.
+    /// Sets new times. An alert returns to the groups that released it if it fires again, or if they still owe
+    /// its resolved notification. Returns: whether there were such groups.
     mutating func setTimes(_ slot: UInt32, _ times: AlertTimes) -> Bool {
-        let wasResolved = tables.alerts[slot].times.isResolved(at: now.wall)
-        if wasResolved || times.isResolved(at: now.wall) {
-            events?.alertWillChange(slot, to: times, tables, at: now.wall)
-        }
+        let old = tables.alerts[slot].times
+        let (wasResolved, isResolved) = (old.isResolved(at: now.wall), times.isResolved(at: now.wall))
+        if wasResolved || isResolved { events?.alertWillChange(slot, to: times, tables, at: now.wall) }
         tables.alerts[slot].times = times
-        if wasResolved != times.isResolved(at: now.wall) { tellOnCall(.alertChanged(slot)) }
+        if times.isOtherState(than: old, at: now.wall) { tellOnCall(.alertChanged(slot)) }
+        if wasResolved || old.isUnconfirmed { flushGroups(awaiting: slot) }
+        if isResolved, !wasResolved { sharing?.noteEnd(of: slot, insteadOf: old.endsAt) }
         if !tables.alerts[slot].inhibits.isEmpty { tables.inhibition.refresh(tables.alerts[slot]) }
         let routeCount = tables.routeSets.lists[Int(tables.alerts[slot].routeSet)].count
-        // A group that released the alert does not take it back when its end is only repeated.
         return tables.alerts[slot].groups.count < routeCount
-            && !(wasResolved && times.isResolved(at: now.wall))
-            && rejoin(slot)
+            && rejoin(slot, isRepeatedEnd: wasResolved && isResolved)
     }
 
     /// Writes the new times of an alert whose details did not change: in this turn, or later if it neither
@@ -149,7 +151,7 @@ extension Alertmanager {
     mutating func writeTimes(_ slot: UInt32, old: AlertTimes, joins: Bool) {
         let times = tables.alerts[slot].times
         if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
-        if joins || old.isResolved(at: now.wall) != times.isResolved(at: now.wall) {
+        if joins || times.isOtherState(than: old, at: now.wall) {
             out.changes.append(.refresh([Change.Refresh(slot: slot, times: times)]))
         } else {
             writeLater(slot)
@@ -182,11 +184,12 @@ extension Alertmanager {
     }
 
     /// Adds an alert to those groups of its routes that do not hold it. Returns: whether there were any.
-    private mutating func rejoin(_ slot: UInt32) -> Bool {
+    private mutating func rejoin(_ slot: UInt32, isRepeatedEnd: Bool) -> Bool {
         probe.load(tables.alerts[slot].labels)
         var joined = false
         for route in tables.routeSets.lists[Int(tables.alerts[slot].routeSet)] {
             if let known = probedGroup(of: route), tables.alerts[slot].groups.contains(known) { continue }
+            if isRepeatedEnd, !owesEnd(of: slot, on: route) { continue }
             join(slot, route)
             joined = true
         }
@@ -231,7 +234,11 @@ extension Alertmanager {
             timers.add(.collectAlerts, at: now.steady + options.limits.slicePause)
             return
         }
-        if collectFrom == 0 { nameLimit.sweep(now: now.wall) }
+        if collectFrom == 0 {
+            nameLimit.sweep(now: now.wall)
+            counters.forgetLimitedNames(except: nameLimit.has)
+            if cluster?.failed.count ?? 0 > 0 { sharing?.notePeerMissing() }
+        }
         var gone: [(slot: UInt32, alert: Alert)] = []
         let flushed = tables.flushedSlots
         while collectFrom < tables.alerts.slots.count, gone.count < slice {
@@ -245,6 +252,7 @@ extension Alertmanager {
             .collectAlerts,
             at: now.steady + (isComplete ? options.alertGCInterval : options.limits.slicePause)
         )
+        owedEnds.forget(gone.lazy.map(\.slot))
         guard !gone.isEmpty else { return }
         // It would otherwise keep the details of rules that no longer fire.
         detailsEncoder = DetailsEncoder()
@@ -261,7 +269,8 @@ extension Alertmanager {
     /// The alert in a slot, if it is resolved and neither a group nor alert sharing needs it.
     private func resolvedAlone(_ slot: UInt32) -> Alert? {
         guard tables.alerts.slots[Int(slot)] != nil, tables.alerts[slot].groups.isEmpty,
-            tables.alerts[slot].times.isResolved(at: now.wall), sharing?.isNeeded(slot) != true
+            tables.alerts[slot].times.isResolved(at: now.wall),
+            sharing?.isNeeded(slot, tables.alerts[slot].times, retention: options.retention) != true
         else { return nil }
         return tables.alerts[slot]
     }

@@ -44,6 +44,8 @@ struct AlertnameLimit: Sendable {
         return true
     }
 
+    func has(_ name: String) -> Bool { names[Array(name.utf8)] != nil }
+
     /// Removes names whose entries have all ended.
     mutating func sweep(now: Timestamp) {
         names = names.filter { $0.value.ends.values.contains { $0 >= now } }

@@ -5,7 +5,7 @@ internal import AMText
 extension Alertmanager {
     /// The silences and the notification log as they are now.
     func snapshot() -> ClusterSnapshot {
-        ClusterSnapshot(silences: tables.silences.kept, entries: onCall.entriesForPeers(tables, at: now.wall))
+        ClusterSnapshot(silences: tables.silences.all, entries: onCall.entriesForPeers(tables, at: now.wall))
     }
 
     /// Merges a message of another node. Its key says what it contains.
@@ -57,7 +57,11 @@ extension Alertmanager {
             let changedAt = tables.silences.lastChange(record.id)
             let before = tables.silences[record.id]
             switch SilenceMerge.decide(record, knownSince: changedAt, now: now.wall) {
+            case .known where before == nil:
+                if let changedAt { answer(outdated: record, expiredAt: changedAt) }
+                continue
             case .expired, .known: continue
+            case .added where record.endsAt + options.retention <= now.wall: continue
             case .newer where before != nil: replace(record.silence())
             case .added, .newer: add(record.silence())
             }
@@ -78,6 +82,17 @@ extension Alertmanager {
         if isChanged {
             pass(.forward(data, kind: .silences, subject: records.count == 1 ? records[0].id : nil))
         }
+    }
+
+    /// Tells the cluster that a silence has expired which a peer takes for active. Only its id is known here.
+    private mutating func answer(outdated record: SilenceRecord, expiredAt: Timestamp) {
+        guard record.updatedAt < expiredAt, record.endsAt > now.wall else { return }
+        var silence = record.silence()
+        silence.startsAt = min(silence.startsAt, expiredAt)
+        (silence.endsAt, silence.updatedAt) = (expiredAt, expiredAt)
+        // No node takes a record that is past its expiry.
+        silence.expiresAt = now.wall + options.limits.owedEntryLife
+        publishWhenWritten(.silence(silence))
     }
 
     /// Merges the log entries that are new or newer, and forwards the received bytes if there were any.

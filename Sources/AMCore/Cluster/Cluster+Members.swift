@@ -28,6 +28,8 @@ extension Cluster {
             let claim = claimed?.description ?? "an unknown address"
             warn("another node at \(claim) has the name \(known.name) of the one at \(known.endpoint)")
         case .declaredDead: wasDeclaredDead()
+        case .ownStateTooLong: warnOfState(of: "this node")
+        case .peerStateTooLong: warnOfState(of: "a peer")
         case .pinged(let name, let time): note(ping: name, time)
         case .joinEnded(let endpoint, let failure): joinEnded(endpoint, failure)
         case .sendEnded(let tag, let attempts, let failures):
@@ -41,6 +43,7 @@ extension Cluster {
     private mutating func gone(_ member: Member) {
         membersChanged()
         guard member.name != membership.settings.name else { return }
+        counters.pings[member.name] = nil
         // Otherwise a member with the same address and another name has taken its place.
         if !peers.contains(where: { $0.endpoint == member.endpoint }) {
             failed.add(member.endpoint, at: now.steady, most: limits.failedPeers)
@@ -53,7 +56,7 @@ extension Cluster {
     }
 
     private mutating func note(ping name: NodeName, _ time: Nanoseconds) {
-        guard counters.pings[name] != nil || counters.pings.count < 4096 else { return }
+        guard membership.member(name)?.state.isGone == false else { return }
         let empty = Histogram(bounds: ClusterCounters.pingBounds, isNative: true)
         counters.pings[name, default: empty].observe(Double(time.count) / 1e9)
     }
@@ -64,6 +67,12 @@ extension Cluster {
     mutating func checkClock(_ moment: Timestamp) {
         guard moment - now.wall > limits.clockSkew else { return }
         warn("a timestamp of another member is in the future: its clock is or was ahead of this node's")
+    }
+
+    private mutating func warnOfState(of owner: String) {
+        warn(
+            "the silences and the notification log of \(owner) take more than \(GossipLimits.userState >> 20) MiB"
+                + " and cannot be exchanged, so nodes that were away or are new lack them")
     }
 
     /// Records a warning for operators, and logs it if it is new.

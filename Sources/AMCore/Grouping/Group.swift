@@ -31,6 +31,8 @@ package struct Group: Sendable {
     package var mutedBy: [String]
     /// Whether its last flush failed.
     package var hasFailed = false
+    /// Whether its last flush held back alerts that no sender had repeated since this node's absence.
+    package var awaitsSenders = false
     /// Whether a notification of it waits for the pause of an integration.
     package var isInLine = false
     /// Distinguishes the current timer from those that it replaced in the queue.

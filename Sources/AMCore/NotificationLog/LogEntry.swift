@@ -71,8 +71,9 @@ package struct LogEntry: Sendable, Hashable {
     package var expiresAt: Timestamp
     /// Fields from a peer or a file that this version does not know.
     package var unknownFields = UnknownFields()
-    /// Hashes of alerts that earlier notifications reported as firing and that none has named since, because
-    /// they were muted. Each node derives them for its watched groups; they are not sent to peers.
+    /// Hashes of alerts that were reported as firing and not as resolved, and that must be notified anew if they
+    /// fire: they have ended since, or in a watched group a later notification left them out because they were
+    /// muted. Each node derives them.
     package var stillOpen: [UInt64] = []
 
     /// Hashes of the alerts that were reported as firing and not yet as resolved.

@@ -25,7 +25,7 @@ extension OnCall {
             }
         }
         carryOpenAlerts(into: &entry, tables)
-        if case .onCall = flush.plan { entry.publishedOpen = entry.stillOpen }
+        entry.publishedOpen = entry.stillOpen
         if route.sharedReceivers.contains(ByteKey(entry.key.receiver)) {
             entry.stepSentAt = replaced?.stepSentAt
         }

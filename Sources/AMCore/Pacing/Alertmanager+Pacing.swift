@@ -10,12 +10,7 @@ extension Alertmanager {
         switch action {
         case .wake(let line, let due): timers.add(.line(index: line), at: due)
         case .call(let id, let ticket):
-            if waitsForSenders(ticket.group) {
-                // The others in the line do not wait with it.
-                schedule(ticket.group, in: options.limits.senderCheckInterval)
-            } else {
-                beginFlush(ticket.group, for: id)
-            }
+            beginFlush(ticket.group, for: id)
             tellPacing(.called(ticket))
         case .flush(let at): schedule(at, in: .zero)
         case .placesChanged(let at):

@@ -10,7 +10,6 @@ extension Alertmanager {
         guard regrouping == nil else { return schedule(at, in: options.limits.slicePause) }
         let route = tables.route(of: at)
         tables.groups[at].isOverdue = false
-        if waitsForSenders(at) { return schedule(at, in: options.limits.senderCheckInterval) }
         tables.groups[at].wasFlushed = true
         schedule(at, in: max(.zero, route.route.groupInterval - late))
         runFlush(at, route, called: nil)
@@ -73,6 +72,7 @@ extension Alertmanager {
                     return
                 }
                 if stage.decidesStates { active = flush.remaining }
+                if case .drop = result, stage.suppresses == nil { break }
             }
             flush.stage += 1
         }
@@ -108,21 +108,24 @@ extension Alertmanager {
     }
 
     /// Ends a flush. After a success the group releases the alerts whose end was reported; after a failure it
-    /// keeps them for the next flush.
+    /// keeps them for the next flush, but no longer than the retention.
     private mutating func endFlush(_ flush: Flush) {
         let at = flush.group
         tables.groups[at].flush = nil
         tables.groups[at].hasFailed = flush.failure != nil
         tracer.flushEnded(of: at, hasFailed: tables.groups[at].hasFailed, at: now.wall)
         for id in pacing.idleIntegrations(after: flush, tables) { tellPacing(.nothingToSend(id, group: at)) }
+        let ended = reportedAsResolved(flush).subtracting(flush.deferredEnds)
+        var gone = ended
         if let failure = flush.failure {
             log(flush.failing(failure))
+            gone = []
         } else {
-            var gone = reportedAsResolved(flush)
             onCall.keepOpenAlerts(of: &gone, after: flush, tables)
             pacing.keepUnreported(of: &gone, after: flush, tables)
-            releaseAlerts(gone, from: at)
         }
+        noteEnds(ended, of: flush)
+        releaseAlerts(gone.union(abandonedEnds(among: ended.subtracting(gone), of: flush)), from: at)
         if tables.groups[at].alerts.isEmpty {
             dropGroup(at)
             return

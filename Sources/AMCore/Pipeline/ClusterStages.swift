@@ -69,11 +69,6 @@ extension Alertmanager {
         let held = tables.flushes.values.filter(\.isHeld).map(\.number).sorted()
         for number in held {
             guard var flush = tables.flushes.removeValue(forKey: number) else { continue }
-            if waitsForSenders(flush.group) {
-                tables.groups[flush.group].flush = nil
-                beginFlush(flush.group)
-                continue
-            }
             flush.isHeld = false
             // Nothing was decided yet, so the current state counts, including silences that were created
             // meanwhile.

@@ -10,7 +10,8 @@ package import AMText
 /// | without firing ones | some firing that is not in it | first notification |
 /// | with firing ones | some firing that is not in it | new alerts added |
 /// | with firing ones | none firing | all alerts resolved, even without `send_resolved` |
-/// | without firing ones | none firing | – |
+/// | without firing ones | none firing, and some resolved that is still open in it | all alerts resolved |
+/// | without firing ones | none firing otherwise | – |
 /// | any | some resolved that is not in it, with `send_resolved` | some alerts resolved |
 /// | older than the repeat interval | anything else | repeat interval elapsed |
 /// | younger | anything else | – |
@@ -64,7 +65,12 @@ package struct Dedup: Sendable {
             return previous.firing.isEmpty ? .firstNotification : .newAlertsAdded
         }
         if firing.isEmpty {
-            return !previous.firing.isEmpty || (makesUp && !Self.contains(previous.resolved, all: resolved))
+            let hasNewEnds = !Self.contains(previous.resolved, all: resolved)
+            // A peer has reported these ends since the flush began, and alerts that have begun meanwhile.
+            if previous.timestamp > now, !resolved.isEmpty, !hasNewEnds { return nil }
+            let endsOpenAlert =
+                !previous.stillOpen.isEmpty && !Set(previous.stillOpen).isDisjoint(with: resolved)
+            return !previous.firing.isEmpty || endsOpenAlert || makesUp && hasNewEnds
                 ? .allAlertsResolved : nil
         }
         if sendResolved, !Self.contains(previous.resolved, all: resolved) { return .someAlertsResolved }

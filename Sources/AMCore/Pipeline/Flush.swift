@@ -29,6 +29,8 @@ struct Flush: Sendable {
     var snapshot: [FlushAlert]
     /// Positions in the snapshot of the alerts that no stage removed.
     var remaining: [Int]
+    /// Slots of resolved alerts that it leaves to a later flush.
+    var deferredEnds: Set<UInt32> = []
     var plan = FlushPlan.ordinary
     /// The integration whose place in a line has come; nil: the flush is for all of them.
     var called: IntegrationID?

@@ -43,6 +43,8 @@ enum Pipeline {
         },
         GroupStage(name: "outsideMuteTime", suppresses: .muteTimeInterval) { $0.dropInMuteTime(&$1) },
         GroupStage(name: "unsilenced", suppresses: .silence) { $0.dropSilenced(&$1) },
+        GroupStage(name: "confirmed") { $0.dropRemembered(&$1) },
+        GroupStage(name: "newIncidents") { $0.noteNewIncidents(&$1) },
         GroupStage(name: "acknowledged") { $0.planOnCall(&$1) },
         GroupStage(name: "addressed") { $0.beginDeliveries(&$1) },
     ]

@@ -6,24 +6,24 @@ import AMText
 /// last post. So such an alert gets its entry only when another node appears.
 extension AlertSharing {
     /// Adds an alert that was restored from the journal. Its register keeps the time at which the alert was
-    /// last received, so all changes made while this node was down are newer. If its sender gets extra time
-    /// after the restart, only this node knows that.
-    mutating func restore(_ alert: Alert, at slot: UInt32, written: AlertTimes) {
-        clock.receive(HybridStamp(min(written.updatedAt, now.wall)), at: now.wall)
-        guard alert.times != written else {
+    /// last received, so all changes made while this node was down are newer. An unconfirmed alert gets none.
+    mutating func restore(_ alert: Alert, at slot: UInt32) {
+        let lastPost = HybridStamp(min(alert.times.updatedAt, now.wall))
+        clock.receive(lastPost, at: now.wall)
+        guard alert.times.isUnconfirmed else {
             lacksEntries = true
             return restored.insert(slot)
         }
-        var entry = makeEntry(alert, written, isRestored: true)
-        entry.pending = entry.registers[OriginTable.own]
-        entry.pending?.times = alert.times
-        entry.isGrace = true
+        var entry = SharedAlert(
+            alert.fingerprint, details: AlertRegister.hash(details: alert.details), at: now.steady)
+        entry.awaitConfirmation(
+            lastPost: lastPost, askingUntil: min(alert.times.endsAt, now.wall + limits.asksFor))
         add(entry, at: slot)
     }
 
     /// Notes a post to a node without peers. Returns: whether the alert needs no entry.
     mutating func staysWithoutEntry(_ slot: UInt32) -> Bool {
-        guard Int(slot) >= entries.count || entries[Int(slot)]?.isGrace != false else { return false }
+        guard Int(slot) >= entries.count || entries[Int(slot)]?.isUnconfirmed != false else { return false }
         forget(slot)
         lacksEntries = true
         return true
@@ -34,14 +34,15 @@ extension AlertSharing {
         guard lacksEntries else { return }
         reader.alerts.slots.forEach { slot, alert in
             guard let alert, slot >= entries.count || entries[slot] == nil else { return }
-            let entry = makeEntry(alert, alert.times, isRestored: restored.contains(UInt32(slot)))
+            let entry = makeEntry(alert, isRestored: restored.contains(UInt32(slot)))
             add(entry, at: UInt32(slot))
         }
         lacksEntries = false
         restored = SlotSet()
     }
 
-    private mutating func makeEntry(_ alert: Alert, _ times: AlertTimes, isRestored: Bool) -> SharedAlert {
+    private mutating func makeEntry(_ alert: Alert, isRestored: Bool) -> SharedAlert {
+        let times = alert.times
         let hash = AlertRegister.hash(details: alert.details)
         let stamp = HybridStamp(min(times.updatedAt, now.wall) + (isRestored ? .zero : clock.shift))
         var entry = SharedAlert(alert.fingerprint, details: hash, at: now.steady)

@@ -131,6 +131,16 @@ extension AlertSharing {
         guard record.registers.contains(where: { numbers[$0.origin] != nil }), Int(slot) < entries.count,
             var entry = entries[Int(slot)].take()
         else { return nil }
+        if entry.isUnconfirmed {
+            // The end of an earlier incident says nothing about this one.
+            let lastPost = entry.detailsAt
+            guard record.registers.contains(where: { $0.times.endsAt > now.wall || $0.stamp >= lastPost })
+            else {
+                entries[Int(slot)] = entry
+                return nil
+            }
+            entry.confirm()
+        }
         let wasUnknown = entry.registers.isEmpty
         var isNew = false
         for given in record.registers {
@@ -142,12 +152,6 @@ extension AlertSharing {
             if register.origin != OriginTable.own {
                 entry.refreshes = entry.refreshes &+ (entry.refreshes == .max ? 0 : 1)
             }
-        }
-        if entry.isGrace {
-            // A node that was up all the time knows the alert's real state.
-            entry.pending = nil
-            entry.isGrace = false
-            isNew = true
         }
         // A register that this node sent before a crash, and lost, counts if it is newer.
         if let own = entry.registers[OriginTable.own], let pending = entry.pending, pending.stamp <= own.stamp
@@ -163,20 +167,15 @@ extension AlertSharing {
         entries[Int(slot)] = entry
         if isAnnounced, let held {
             sendSoon(slot, until: held.times.endsAt, isNews: false, hasNewDetails: true)
-        } else if isNew, wasJustOvertaken(record, by: entry) {
-            correctPeers(slot)
+        } else if isNew, let held, entry.pending != nil {
+            // The last post to this node may have been no news until this record came.
+            let isNews = (held.times.endsAt > now.wall) != (entry.sharedEnd > now.wall)
+            if isNews || !entry.isDelayed && !entry.isQueued {
+                sendRefresh(slot, until: held.times.endsAt, isNews: isNews)
+            }
         }
         guard let held, isNew || isAdopted else { return nil }
         return SharedAlertChange(times: held.times, details: isAdopted ? record.body?.details : nil)
-    }
-
-    /// Whether a record has recent details, and a post to this node that no peer knows of has replaced them.
-    private func wasJustOvertaken(_ record: PeerMessage.Record, by entry: borrowing SharedAlert) -> Bool {
-        let span = limits.sameEvaluation
-        guard let body = record.body, let stamp = record.detailsAt, let own = entry.pending?.stamp,
-            stamp < own, presentStamp.wall - stamp.wall <= span.nanoseconds
-        else { return false }
-        return !entry.has(AlertRegister.hash(details: body.details), postedAt: stamp, within: span)
     }
 
     /// Whether the others know that an alert fires, and since when, without the last post to this node.
@@ -192,17 +191,13 @@ extension AlertSharing {
     private func mergeDetails(
         of record: PeerMessage.Record, newest: UInt64, into entry: inout SharedAlert
     ) -> Bool {
-        let span = makesOffers ? limits.twinLag : nil
-        func has(_ details: UInt64, _ stamp: HybridStamp) -> Bool {
-            span.map { entry.has(details, postedAt: stamp, within: $0) } ?? (details == entry.details)
-        }
-        if let last = entry.registers.all.last, has(last.details, last.stamp) {
+        if let last = entry.registers.all.last, last.details == entry.details {
             entry.confirmDetails(at: last.stamp)
         }
         guard let body = record.body else { return false }
         let details = AlertRegister.hash(details: body.details)
         guard let stamp = stamp(of: details, in: record, entry) else { return false }
-        if has(details, stamp) {
+        if details == entry.details {
             entry.confirmDetails(at: stamp)
             return false
         }

@@ -5,8 +5,8 @@ import AMText
 ///
 /// Most alerts have a value in their description, so nearly every post changes them, and usually the sender
 /// posts to every node. So a node tells its peers only the hash and the time of the details, a little later.
-/// A peer that the sender has reached by then needs nothing. No node has to know how senders are set up, and
-/// that may change with any post.
+/// A peer that the sender has reached by then needs nothing, and otherwise the newest post wins. No node has to
+/// know how senders are set up, and that may change with any post.
 extension AlertSharing {
     /// Offers the details of an alert with one of the next rounds.
     mutating func offerSoon(_ slot: UInt32) {
@@ -68,25 +68,15 @@ extension AlertSharing {
 
     private mutating func lacks(_ offer: PeerMessage.Offer, _ slot: UInt32) -> Bool {
         let index = Int(slot)
-        guard index < entries.count, entries[index] != nil else { return true }
+        guard index < entries.count, entries[index]?.isUnconfirmed == false else { return true }
         let stamp = HybridStamp(wall: offer.postedAt)
-        if entries[taken: index].has(offer.details, postedAt: stamp, within: limits.twinLag) {
+        if entries[taken: index].details == offer.details {
             let heldNewest = entries[taken: index].holdsNewestDetails
             entries[taken: index].confirmDetails(at: min(stamp, presentStamp))
             if !heldNewest { entries[taken: index].settle(origins, makesOffers: makesOffers) }
             return false
         }
-        guard entries[taken: index].detailsAt.wall > stamp.wall else { return true }
-        correctPeers(slot)
-        return false
-    }
-
-    /// Sends this node's details, because a peer has spread older ones. A post that repeats what its node
-    /// holds causes no offer, although another node may have got other details in between.
-    mutating func correctPeers(_ slot: UInt32) {
-        guard makesOffers, entries[taken: Int(slot)].wasPosted, !offers.contains(slot) else { return }
-        entries[taken: Int(slot)].needsBody = true
-        queueDetails(of: [slot])
+        return entries[taken: index].detailsAt.wall <= stamp.wall
     }
 
     /// Sends the details that a peer asks for. All peers get them, so that their registers stay the same.

@@ -8,8 +8,7 @@ extension AlertSharing {
         let hash = AlertRegister.hash(details: alert.details)
         add(SharedAlert(alert.fingerprint, details: hash, at: now.steady), at: slot)
         _ = post(slot, alert.times, receivedAt: alert.times.updatedAt, details: nil)
-        // A resolved alert that no node knew needs no update.
-        guard !alert.times.isResolved(at: decisionTime) else { return }
+        // A resolved one too: it may be firing at a peer from which this node has not heard.
         sendSoon(slot, until: alert.times.endsAt, isNews: true)
     }
 
@@ -27,8 +26,10 @@ extension AlertSharing {
         guard var entry = entries[Int(slot)].take() else { return merged }
         let stamp = clock.stamp(at: now.wall, after: entry.newest)
         let heldNewest = entry.holdsNewestDetails
-        entry.noteDetails(
-            details.map { AlertRegister.hash(details: $0) }, postedAt: stamp, within: limits.sameEvaluation)
+        if entry.isUnconfirmed { entry.confirm() }
+        entry.noteDetails(details.map { AlertRegister.hash(details: $0) }, postedAt: stamp)
+        // A peer may have got other details in between, so those of a firing alert are offered even if they repeat.
+        if makesOffers, !merged.isResolved(at: now.wall) { entry.needsBody = true }
         if makesOffers, !heldNewest { entry.settle(origins, makesOffers: true) }
         // Without an end in between, merging would have given the post the start of such a register.
         let followsEnd = entry.registers.all.contains {
@@ -37,7 +38,6 @@ extension AlertSharing {
         entry.pending = AlertRegister(
             origin: OriginTable.own, stamp: stamp, details: entry.details, times: times,
             followsEnd: followsEnd)
-        entry.isGrace = false
         entry.isRestored = false
         entry.postedAt = SharedAlert.second(of: now.steady)
         entry.refreshes = 0
@@ -51,13 +51,17 @@ extension AlertSharing {
     /// details or the refresh.
     mutating func sendSoon(_ slot: UInt32, until end: Timestamp, isNews: Bool, hasNewDetails: Bool = false) {
         guard !peers.isEmpty else { return }
-        if isNews || hasNewDetails && !makesOffers {
-            queue(slot, asNews: true)
-            scheduleBatch()
-        } else {
-            if hasNewDetails { offerSoon(slot) }
-            refresh(slot, until: end, hasWaited: false)
-        }
+        if makesOffers, !isNews, hasNewDetails || end > now.wall { offerSoon(slot) }
+        sendRefresh(slot, until: end, isNews: isNews || hasNewDetails && !makesOffers)
+    }
+
+    /// Sends this node's register: at once if it is news, otherwise when the others need it.
+    mutating func sendRefresh(_ slot: UInt32, until end: Timestamp, isNews: Bool) {
+        guard isNews else { return refresh(slot, until: end, hasWaited: false) }
+        // A peer may have dropped an alert that fires again.
+        if end > now.wall { entries[Int(slot)]?.needsBody = true }
+        queue(slot, asNews: true)
+        scheduleBatch()
     }
 
     /// Adds an alert to the next batch.
@@ -88,7 +92,7 @@ extension AlertSharing {
         }
         // If the post itself makes the refresh due, it does so on all nodes. With new details even the first
         // one waits: a peer that the sender has not reached yet would fetch them with its next comparison.
-        let waitsForSender = makesOffers && entries[taken: Int(slot)].hasDetailsToOffer
+        let waitsForSender = makesOffers && entries[taken: Int(slot)].hasUnsharedDetails
         let turns = min(limits.turn * (waitsForSender ? rank + 1 : rank), longest)
         if !hasWaited, turns > limits.sweepSpacing { return delay(slot, by: turns) }
         queue(slot, asNews: false)
@@ -134,7 +138,7 @@ extension AlertSharing {
             for slot in delayed.removeValue(forKey: due) ?? [] where entries[Int(slot)]?.isDelayed == true {
                 entries[taken: Int(slot)].isDelayed = false
                 let entry = entries[taken: Int(slot)]
-                if entry.pending != nil, !entry.isGrace, !entry.isQueued { slots.append(slot) }
+                if entry.pending != nil, !entry.isQueued { slots.append(slot) }
             }
         }
         firstDelayed = delayed.keys.min()

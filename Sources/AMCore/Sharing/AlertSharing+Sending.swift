@@ -30,7 +30,7 @@ extension AlertSharing {
             let hasBody = entry.needsBody && (entry.isChanged || !makesOffers)
             let isBehindDisk = entry.isChanged || hasBody || entry.batch > lastSentBatch
             // A refresh may have taken the register along, without the details.
-            let isWanted = entry.isQueued && (entry.pending != nil || hasBody) && !entry.isGrace
+            let isWanted = entry.isQueued && (entry.pending != nil || hasBody)
             if isWanted, isBehindDisk, isBlocked {
                 remaining.append(slot)
             } else {
@@ -51,6 +51,14 @@ extension AlertSharing {
                 entry.isOwnSent = true
             }
             entries[Int(slot)] = entry
+        }
+        for fingerprint in changes.tooLong + refreshes.tooLong {
+            let message =
+                "an alert is too large to be shared, so it reaches only the nodes that it is posted to"
+            actions.append(
+                .log(
+                    LogLine(.warn, message, component: "cluster", [LogField("fingerprint", "\(fingerprint)")])
+                ))
         }
         let isFull = !outbox.isEmpty
         if !isFull || !remaining.isEmpty { outbox = remaining + outbox }

@@ -30,6 +30,10 @@ struct AlertSharing: Sendable {
     private(set) var rank: Int64 = 0
     /// Whether this node and all peers know offers. Otherwise new details are sent at once.
     private(set) var makesOffers = true
+    /// When a peer was last missing; nil: never.
+    var peerMissingAt: SteadyTime?
+    /// The alerts that were resolved long before the end that their sender had given.
+    var endedEarly = SlotSet()
     /// These peers, and some that are gone.
     var known: [NodeName: PeerKnowledge] = [:]
 
@@ -135,6 +139,7 @@ struct AlertSharing: Sendable {
     mutating func forget(_ slot: UInt32) {
         if Int(slot) < entries.count, entries[Int(slot)] != nil { entries[Int(slot)] = nil }
         restored.remove(slot)
+        endedEarly.remove(slot)
     }
 
     mutating func add(_ entry: SharedAlert, at slot: UInt32) {
@@ -150,15 +155,6 @@ struct AlertSharing: Sendable {
         for slot in slots where Int(slot) < entries.count && entries[Int(slot)] != nil {
             WantedBytes(of: entries[taken: Int(slot)].registers.all, at: -24, count: 128).prefetch()
         }
-    }
-
-    /// Whether a resolved alert must be kept. While the register of some node says that it fires, the newer
-    /// end is needed in case that register comes back; but only for a limited time.
-    func isNeeded(_ slot: UInt32) -> Bool {
-        guard let entry = entry(slot), let newest = entry.registers.newest,
-            newest > HybridStamp(now.wall - limits.keepsEnded)
-        else { return false }
-        return entry.registers.all.contains { $0.times.endsAt > now.wall }
     }
 
     /// When an alert counts as resolved in a notification. It changes with `begin` and `handle`.
@@ -187,6 +183,7 @@ struct AlertSharing: Sendable {
         peers = live
         rank = Int64(live.count { $0 < own })
         for name in before where !live.contains(name) {
+            notePeerMissing()
             // If it said goodbye, it was removed already.
             known[name]?.lostAt = now.steady
             known[name]?.steps = nil

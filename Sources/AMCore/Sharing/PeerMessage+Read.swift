@@ -23,10 +23,10 @@ extension PeerMessage {
     static let mostRecords = 65_536
     /// The largest size of a message.
     /// Unit: bytes.
-    static let longest = 4 << 20
+    static let longest = 18 << 20
     /// The largest size of the labels and details of one alert.
     /// Unit: bytes.
-    static let longestBody = 1 << 20
+    static let longestBody = 16 << 20
 
     /// Decodes a message. Unknown fields are skipped. An invalid record is left out, so that one odd alert
     /// does not affect the others.

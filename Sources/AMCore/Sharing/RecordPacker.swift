@@ -11,6 +11,8 @@ struct RecordPacker {
     /// The approximate size of all records.
     /// Unit: bytes.
     private(set) var bytes = 0
+    /// The alerts whose records have only times, because no node would read their labels and details.
+    private(set) var tooLong: [Fingerprint] = []
 
     /// Creates a packer. Every message begins with `header` and is about `size` bytes long.
     init(header: PeerMessage, size: Int) {
@@ -24,7 +26,14 @@ struct RecordPacker {
         _ origins: borrowing OriginTable
     ) {
         var record = PeerMessage.Record(fingerprint: entry.fingerprint, body: body, registers: [])
-        if body != nil { record.detailsAt = entry.detailsAt }
+        let bodyLength = body?.bytes.count ?? 0
+        if bodyLength > PeerMessage.longestBody {
+            record.body = nil
+            tooLong.append(entry.fingerprint)
+        }
+        // Older nodes refuse very long messages, which must not cost other alerts.
+        if bodyLength > size, !current.records.isEmpty { close() }
+        if record.body != nil { record.detailsAt = entry.detailsAt }
         for register in registers {
             record.registers.append(
                 PeerMessage.Register(

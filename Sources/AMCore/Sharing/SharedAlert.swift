@@ -15,20 +15,16 @@ struct SharedAlert: Sendable {
     var batch: UInt64 = 0
     /// The current register of this node, if the others do not know it yet.
     var pending: AlertRegister?
-    /// Half of the hash of other details that were posted to this node just before those that it holds; 0:
-    /// there were none.
-    private var twin: UInt32 = 0
-    /// The last known post, to any node, of the details that this node holds or of their twin.
+    /// The last known post, to any node, of the details that this node holds.
     var detailsAt = HybridStamp(wall: 0)
     /// When it became known, and when a sender last posted it to this node.
     /// Unit: seconds of the steady clock.
     var knownSince: Int32
-    /// The end that results from `registers`.
+    /// The end that results from `registers`. Of an unconfirmed alert: until when peers are asked for theirs.
     var sharedEnd = Timestamp.zero
     var postedAt: Int32
-    /// Whether `pending` only contains the extra time that the alert's sender gets after a restart. It is
-    /// never sent, and ends when a node that was up sends anything about the alert.
-    var isGrace = false
+    /// Whether this node only remembers the alert. Then it has no registers, so peers learn nothing of it.
+    private(set) var isUnconfirmed = false
     /// Whether this node's register was restored from the journal, so that its stamp is as old as possible.
     var isRestored = false
     /// Whether other nodes may not have its labels and details.
@@ -60,12 +56,23 @@ struct SharedAlert: Sendable {
     }
 
     /// Whether it is part of a digest at this time. Resolved alerts are not compared.
-    func isCompared(at moment: Timestamp) -> Bool { mark != 0 && (isGrace || sharedEnd > moment) }
+    func isCompared(at moment: Timestamp) -> Bool { mark != 0 && sharedEnd > moment }
+
+    /// Makes a new entry that of an unconfirmed alert. Nodes that all only remember it have the same mark.
+    mutating func awaitConfirmation(lastPost: HybridStamp, askingUntil end: Timestamp) {
+        (isUnconfirmed, isRestored) = (true, true)
+        (detailsAt, sharedEnd) = (lastPost, end)
+        mark = max(AlertRegisters.mix(fingerprint.rawValue), 1)
+    }
+
+    /// Call before an unconfirmed alert gets its first register.
+    mutating func confirm() { (isUnconfirmed, mark, sharedEnd) = (false, 0, .zero) }
 
     /// Updates `mark` and `sharedEnd` after `registers` changed.
     /// - Parameter makesOffers: whether details spread by offers. Then nodes hold different ones most of the
     ///   time, and the mark shows only those that are older than the newest register.
     mutating func settle(_ origins: borrowing OriginTable, makesOffers: Bool) {
+        guard !isUnconfirmed else { return }
         let shared = registers.effective(pending: nil, origins)
         let shown = makesOffers && holdsNewestDetails ? shared?.details : nil
         mark = registers.mark(fingerprint, details: shown ?? details, origins)
@@ -74,7 +81,7 @@ struct SharedAlert: Sendable {
 
     /// Moves this node's register to those that all nodes know, because it is being sent.
     mutating func sendPending(_ origins: borrowing OriginTable, makesOffers: Bool) {
-        guard let own = pending, !isGrace else { return }
+        guard let own = pending else { return }
         pending = nil
         _ = registers.put(own, origins)
         settle(origins, makesOffers: makesOffers)
@@ -87,34 +94,22 @@ struct SharedAlert: Sendable {
 
     var hasDetailsToOffer: Bool { wasPosted && needsBody }
 
+    /// Whether a sender has posted other details than those of the newest register that peers know.
+    var hasUnsharedDetails: Bool { hasDetailsToOffer && registers.all.last?.details != details }
+
     var offer: PeerMessage.Offer {
         PeerMessage.Offer(fingerprint: fingerprint, details: details, postedAt: detailsAt.wall)
     }
 
-    /// The stamp of the last post to this node.
-    private var ownStamp: HybridStamp? { (pending ?? registers[OriginTable.own])?.stamp }
-
     /// Notes a post to this node, before its register is stored.
-    /// - Parameters:
-    ///   - other: the hash of its details, if they differ.
-    ///   - span: how far apart twins may be.
-    mutating func noteDetails(_ other: UInt64?, postedAt stamp: HybridStamp, within span: GoDuration) {
-        let isSoon = wasPosted && ownStamp.map { stamp.wall - $0.wall <= span.nanoseconds } == true
-        twin = isSoon && other != nil ? UInt32(truncatingIfNeeded: details) : 0
+    /// - Parameter other: the hash of its details, if they differ.
+    mutating func noteDetails(_ other: UInt64?, postedAt stamp: HybridStamp) {
         if let other {
             details = other
             needsBody = true
         }
         detailsAt = stamp
         wasPosted = true
-    }
-
-    /// Whether this node holds details that were posted to another node, or had them as well and at about the
-    /// same time. The posts of two senders reach the nodes in either order, and neither is the better one.
-    func has(_ other: UInt64, postedAt stamp: HybridStamp, within span: GoDuration) -> Bool {
-        if other == details { return true }
-        guard twin != 0, twin == UInt32(truncatingIfNeeded: other), let ownStamp else { return false }
-        return stamp.wall - ownStamp.wall <= span.nanoseconds
     }
 
     /// Notes that its details were still the newest ones at a time.
@@ -124,7 +119,6 @@ struct SharedAlert: Sendable {
     mutating func adopt(_ other: UInt64, postedAt stamp: HybridStamp) {
         details = other
         detailsAt = stamp
-        twin = 0
         wasPosted = false
     }
 }

@@ -24,10 +24,8 @@ package struct SharingLimits: Sendable {
     package var offerRound: GoDuration = .seconds(2)
     /// An offer that a peer has not answered is repeated after this time.
     package var offerRepeat: GoDuration = .seconds(10)
-    /// A node remembers details that it got this shortly before its present ones.
-    package var sameEvaluation: GoDuration = .seconds(10)
-    /// Such details are no news if another node got them at most this long after the last post to this one.
-    package var twinLag: GoDuration = .seconds(2)
+    /// For how long after a start a node asks its peers for an alert that it only remembers.
+    package var asksFor: GoDuration = .minutes(10)
     /// How often a node sends its status, and compares its alerts with one other node.
     package var heartbeat: GoDuration = .seconds(10)
     /// The largest number of alerts that one step of a comparison lists.
@@ -46,8 +44,10 @@ package struct SharingLimits: Sendable {
     package var lostFor: GoDuration = .minutes(2)
     /// While there is such a peer, an expired alert counts as firing for this long.
     package var lapseGrace: GoDuration = .seconds(30)
-    /// How long a resolved alert is kept after its last update, if an older register says that it fires.
-    package var keepsEnded: GoDuration = .hours(24)
+    /// How long a resolved alert is kept for a peer that is missing, and how long if that peer's copy would still
+    /// fire then. The first must be at least `Limits.shortAbsence`: a peer that was down longer doubts its copy.
+    package var keepsEnded: GoDuration = .hours(1)
+    package var keepsEndedEarly: GoDuration = .hours(24)
     /// Operators are warned if clocks differ by more than this.
     package var clockTolerance: GoDuration = .seconds(5)
     /// How long configurations may differ before operators are warned, because reloads reach one node after

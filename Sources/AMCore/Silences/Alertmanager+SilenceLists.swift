@@ -52,7 +52,8 @@ extension Alertmanager {
     mutating func collectSilences() {
         let (deleted, numbers) = tables.silences.collect(
             now: now.wall, retention: options.retention, &tables.labels)
-        for id in deleted { out.changes.append(.dropSilence(id: id)) }
+        for silence in deleted { retire(silence) }
+        collectExpiredSilenceIDs()
         guard let numbers else { return }
         for slot in 0..<UInt32(tables.alerts.slots.count)
         where tables.alerts.slots[Int(slot)]?.silences.isEmpty == false {
@@ -61,6 +62,23 @@ extension Alertmanager {
         }
         tellOnCall(.silencesRenumbered(numbers))
         followOverrides()
+    }
+
+    /// Takes a silence that is not in the table out of the journal. In a cluster its id may stay.
+    mutating func retire(_ silence: Silence) {
+        guard cluster != nil, let row = tables.silences.expiredIDs.add(silence) else {
+            return out.changes.append(.dropSilence(id: silence.id))
+        }
+        if row != silence { out.changes.append(.silence(row)) }
+    }
+
+    mutating func collectExpiredSilenceIDs() {
+        let oldest = now.wall - options.retention - options.limits.expiredSilenceIDLife
+        for id in tables.silences.expiredIDs.collect(
+            endedUpTo: oldest, most: options.limits.expiredSilenceIDs)
+        {
+            out.changes.append(.dropSilence(id: id))
+        }
     }
 }
 

@@ -117,7 +117,7 @@ extension Alertmanager {
     private var silenceRules: SilenceRules {
         SilenceRules(
             dialect: options.dialect, maxCount: options.maxSilences, maxSize: options.maxSilenceSize,
-            retention: options.retention, outlastsPeers: cluster != nil)
+            retention: options.retention)
     }
 
     /// Expires a silence.

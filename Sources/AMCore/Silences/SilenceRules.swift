@@ -11,15 +11,9 @@ package struct SilenceRules: Sendable {
     /// How long a silence is kept after its end.
     package var retention: GoDuration
 
-    /// Whether a silence that is expired early is kept until its original expiry. In a cluster, a member that
-    /// was away for longer than the retention would otherwise bring it back.
-    package var outlastsPeers: Bool
-
     package init(
-        dialect: MatcherDialect = .fallback, maxCount: Int = 0, maxSize: Int = 0, retention: GoDuration,
-        outlastsPeers: Bool = false
+        dialect: MatcherDialect = .fallback, maxCount: Int = 0, maxSize: Int = 0, retention: GoDuration
     ) {
-        self.outlastsPeers = outlastsPeers
         self.dialect = dialect
         self.maxCount = maxCount
         self.maxSize = maxSize

@@ -6,9 +6,7 @@ package struct SilenceTable: Sendable {
     package private(set) var slots: Chunked<Silence?> = Chunked()
     private var numbers: [String: UInt32] = [:]
     private var index = SilenceIndex()
-    /// Silences that were expired early and whose retention is over. The API no longer shows them, but they
-    /// are kept until every older copy of them has expired.
-    private var hidden: [String: Silence] = [:]
+    var expiredIDs = ExpiredSilenceIDs()
 
     /// Silences that end no later than this count as ended in the lists of alerts.
     private(set) var endedUpTo = Timestamp.zero
@@ -32,21 +30,13 @@ package struct SilenceTable: Sendable {
         numbers.values.sorted().compactMap { slots[Int($0)] }
     }
 
-    /// Every silence, hidden ones included. Shape: in the order of creation, then the hidden ones by id.
-    package var kept: [Silence] {
-        // any order, it is sorted right here
-        all + hidden.values.sorted { $0.id.precedesByBytes($1.id) }
-    }
-    /// When a silence was last changed, hidden or not; nil: the id is not known.
-    package func lastChange(_ id: String) -> Timestamp? { self[id]?.updatedAt ?? hidden[id]?.updatedAt }
+    /// When a silence was last changed, even if only its id is kept; nil: the id is not known.
+    package func lastChange(_ id: String) -> Timestamp? { self[id]?.updatedAt ?? expiredIDs.lastChange(id) }
 
     /// Whether a silence is expired and its retention is over, so that the API must not show it.
     package static func isPastRetention(_ silence: Silence, now: Timestamp, retention: GoDuration) -> Bool {
         silence.endsAt + retention <= now && silence.state(at: now) == .expired
     }
-
-    /// Adds a hidden silence with a new id.
-    package mutating func insertHidden(_ silence: Silence) { hidden[silence.id] = silence }
 
     package subscript(_ id: String) -> Silence? { numbers[id].flatMap { slots[Int($0)] } }
     package func number(_ id: String) -> UInt32? { numbers[id] }
@@ -54,7 +44,7 @@ package struct SilenceTable: Sendable {
     /// Adds a silence with a new id. Returns: its number.
     package mutating func insert(_ silence: Silence, _ labels: inout LabelTable) -> UInt32 {
         precondition(numbers[silence.id] == nil, "a silence was added twice")
-        hidden[silence.id] = nil
+        expiredIDs.remove(silence.id)
         let number = UInt32(slots.count)
         slots.append(silence)
         numbers[silence.id] = number
@@ -84,24 +74,21 @@ package struct SilenceTable: Sendable {
         return staysListed ? nil : (number, known)
     }
 
-    /// Deletes silences past their expiry, and hides those whose retention is over. Silences that have only
-    /// ended stay in the index, because they become active again if the clock steps back.
-    /// Returns: the ids of the deleted ones and, if any slot was freed, the new number for each old one.
+    /// Deletes silences that are past their expiry or their retention. Silences that have only ended stay in
+    /// the index, because they become active again if the clock steps back.
+    /// Returns: the deleted ones and, if there are any, the new number for each old one.
     package mutating func collect(
         now: Timestamp, retention: GoDuration, _ labels: inout LabelTable
-    ) -> (deleted: [String], numbers: [UInt32?]?) {
-        var deleted: [String] = []
+    ) -> (deleted: [Silence], numbers: [UInt32?]?) {
         var removed: [(number: UInt32, silence: Silence)] = []
-        for silence in kept {
-            let isOver = silence.expiresAt <= now
-            guard isOver || Self.isPastRetention(silence, now: now, retention: retention) else { continue }
-            if let number = numbers.removeValue(forKey: silence.id) {
-                removed.append((number, silence))
-                slots[Int(number)] = nil
-            }
-            hidden[silence.id] = isOver ? nil : silence
-            if isOver { deleted.append(silence.id) }
+        for silence in all {
+            guard silence.expiresAt <= now || Self.isPastRetention(silence, now: now, retention: retention),
+                let number = numbers.removeValue(forKey: silence.id)
+            else { continue }
+            removed.append((number, silence))
+            slots[Int(number)] = nil
         }
+        let deleted = removed.map(\.silence)
         guard !removed.isEmpty else { return (deleted, nil) }
         guard 2 * count >= slots.count else { return (deleted, renumber(&labels)) }
         for (number, silence) in removed { index.remove(silence, number: number, &labels) }

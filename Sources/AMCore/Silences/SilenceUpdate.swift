@@ -48,7 +48,6 @@ package enum SilenceUpdate {
         if let old = known.existing, canUpdate(old, to: silence, now: now) {
             // The start is stored as posted, even if it equals the old one only in its seconds.
             silence.id = old.id
-            if rules.outlastsPeers { silence.expiresAt = max(silence.expiresAt, old.expiresAt) }
             try checkSize(silence, rules)
             return .update(silence)
         }
@@ -87,7 +86,6 @@ package enum SilenceUpdate {
         }
         ended.updatedAt = now
         ended.expiresAt = ended.endsAt + rules.retention
-        if rules.outlastsPeers { ended.expiresAt = max(ended.expiresAt, silence.expiresAt) }
         return ended
     }
 

@@ -32,6 +32,15 @@ package struct Counters: Sendable {
         package var lastSuccess = Timestamp.zero
 
         package init() {}
+
+        package mutating func add(_ other: NotificationCounts) {
+            notifications += other.notifications
+            failed.merge(other.failed, uniquingKeysWith: +)
+            requests += other.requests
+            requestsFailed += other.requestsFailed
+            latency.add(other.latency)
+            lastSuccess = max(lastSuccess, other.lastSuccess)
+        }
     }
 
     /// Why alerts were removed from a flush.
@@ -48,11 +57,16 @@ package struct Counters: Sendable {
     package var invalid: UInt64 = 0
     /// Alerts refused because of the limit per `alertname`, by that name.
     package var limited: [String: UInt64] = [:]
+    /// The same for names that have no alerts any more, together.
+    package var limitedEarlier: UInt64 = 0
     /// Alerts passed on, as Alertmanager's dispatcher and inhibitor would have counted them.
     package var dispatched: UInt64 = 0
     package var inhibitorFed: UInt64 = 0
     /// The number of groups; set when a view is taken.
     package var groups = 0
+    /// The number of expired silences of which only the id is kept; set when a view is taken.
+    package var expiredSilenceIDs = 0
+    /// Receivers that are no longer configured count together, under the empty name.
     package var notifications: [Target: NotificationCounts] = [:]
     package var suppressed: [Suppression: UInt64] = [:]
     /// Delivered notifications whose reason is an escalation step.
@@ -77,6 +91,25 @@ package struct Counters: Sendable {
             yield &notifications[
                 Target(integration: id.kind, receiver: id.receiver), default: NotificationCounts()]
         }
+    }
+
+    mutating func forgetReceivers(except names: Set<ByteKey>) {
+        let removed = notifications.keys.filter {
+            !$0.receiver.isEmpty && !names.contains(ByteKey($0.receiver))
+        }
+        for target in removed.sorted() {
+            guard let counts = notifications.removeValue(forKey: target) else { continue }
+            notifications[
+                Target(integration: target.integration, receiver: ""), default: NotificationCounts()
+            ]
+            .add(counts)
+        }
+    }
+
+    mutating func forgetLimitedNames(except isKept: (String) -> Bool) {
+        // any order, it is a sum
+        limitedEarlier += limited.reduce(0) { $0 + (isKept($1.key) ? 0 : $1.value) }
+        limited = limited.filter { isKept($0.key) }
     }
 
     mutating func count(_ attempt: Attempt, at now: Timestamp) {

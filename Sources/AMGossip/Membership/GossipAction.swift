@@ -77,6 +77,8 @@ package enum GossipNotice: Sendable, Equatable {
     case conflict(known: Member, claimed: Endpoint?)
     /// Other members have declared this node dead.
     case declaredDead
+    /// This node's state, or what another node sent on a stream, is longer than a node reads.
+    case ownStateTooLong, peerStateTooLong
     /// A member answered a direct ping after this time.
     case pinged(NodeName, Nanoseconds)
     /// A join ended. `failure` is nil if it was successful.

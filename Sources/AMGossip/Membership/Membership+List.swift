@@ -47,6 +47,7 @@ extension Membership {
         members.shuffle(using: &step.randomSource)
         indexes.removeAll(keepingCapacity: true)
         for (index, member) in members.enumerated() { indexes[member.name] = index }
+        counts.aliveMessages = counts.aliveMessages.filter { [indexes] in indexes[$0.key] != nil }
     }
 
     /// Random members that satisfy a condition, each once.

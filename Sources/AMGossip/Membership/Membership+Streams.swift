@@ -87,7 +87,11 @@ extension Membership {
             case .unreadable(let error): error.description
             }
         switch exchange {
-        case .pushPull(let endpoint, let isJoin, _): self.end(endpoint, isJoin, reason, &step)
+        case .pushPull(let endpoint, let isJoin, _):
+            if case .unreadable(let error) = end, error.isTooLong {
+                step.actions.append(.notice(.peerStateTooLong))
+            }
+            self.end(endpoint, isJoin, reason, &step)
         case .probe, .nameCheck: step.log(.debug, "a ping on a stream failed: \(reason)")
         case .reliableSend(let tag):
             if end != .written { step.log(.debug, "a message on a stream failed: \(reason)") }
@@ -123,6 +127,7 @@ extension Membership {
         case .failed(let text): step.log(.debug, "a stream failed: \(text)")
         case .unreadable(let error):
             step.log(.error, "a stream could not be read: \(error)")
+            if error.isTooLong { step.actions.append(.notice(.peerStateTooLong)) }
             switch error {
             case .otherLabel, .badLabel, .unknownType: step.actions.append(.close(id))
             default: answer(.error(error.description), id, &step)
@@ -168,6 +173,7 @@ extension Membership {
     mutating func takeLocalState(_ state: [UInt8], _ step: inout Step) {
         let waiting = stateRequests
         stateRequests = []
+        if state.count > GossipLimits.userState { step.actions.append(.notice(.ownStateTooLong)) }
         for purpose in waiting {
             switch purpose {
             case .dial(let id):

@@ -27,6 +27,15 @@ package enum WireError: Error, Sendable, Equatable, CustomStringConvertible {
     /// Too many levels of nested messages.
     case tooDeep
 
+    /// Whether the message may be valid, but is longer than a limit.
+    var isTooLong: Bool {
+        switch self {
+        case .tooLong, .packed(.tooLong): true
+        case .malformed(let error): error.reason == .tooLong
+        default: false
+        }
+    }
+
     /// The text for the log and for the peer.
     package var description: String {
         switch self {

@@ -46,7 +46,7 @@ struct ExportStateCommand {
             defer { journal.close() }
             try journal.load { change in
                 switch change {
-                case .silence(let silence): silences.append(silence)
+                case .silence(let silence) where !silence.isIDOnly: silences.append(silence)
                 case .logEntry(let entry): entries.append(entry)
                 case .stateFiles(let files): stamps = files
                 default: break

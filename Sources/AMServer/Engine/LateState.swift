@@ -22,7 +22,9 @@ struct LateState {
         switch change {
         case .silence(let silence): silences.append(silence)
         case .logEntry(let entry): mesh.entries.append(entry)
-        case .alert(_, let row) where !row.times.isResolved(at: now) && !known.contains(row.body.fingerprint):
+        case .alert(_, let row)
+        where !row.times.isResolved(at: now) && !row.times.isUnconfirmed
+            && !known.contains(row.body.fingerprint):
             let start = intake.bytes.count
             intake.bytes += row.body.bytes
             intake.alerts.append(

@@ -11,7 +11,8 @@ struct TimesRowCodec {
     private static let sameLength: UInt8 = 8
     private static let sameStart: UInt8 = 16
     private static let endless: UInt8 = 32
-    private static let known: UInt8 = 63
+    private static let unconfirmed: UInt8 = 64
+    private static let known: UInt8 = 127
 
     private var start = Timestamp.epoch
     private var update = Timestamp.epoch
@@ -33,6 +34,7 @@ struct TimesRowCodec {
             nanoseconds: times.endsAt.nanoseconds &- times.updatedAt.nanoseconds)
         let isEndless = times.endsAt.isZero
         var flags: UInt8 = times.isTimeout ? Self.timeout : 0
+        if times.isUnconfirmed { flags |= Self.unconfirmed }
         if times.startOffset != 0 || times.endOffset != 0 { flags |= Self.offsets }
         if times.updatedAt == update { flags |= Self.sameUpdate }
         if isEndless { flags |= Self.endless } else if length == self.length { flags |= Self.sameLength }
@@ -79,6 +81,7 @@ struct TimesRowCodec {
         var times = AlertTimes(
             startsAt: start, endsAt: flags & Self.endless != 0 ? .zero : end, updatedAt: update,
             isTimeout: flags & Self.timeout != 0)
+        times.isUnconfirmed = flags & Self.unconfirmed != 0
         if flags & Self.offsets != 0 {
             times.startOffset = Int16(truncatingIfNeeded: row.signed())
             times.endOffset = Int16(truncatingIfNeeded: row.signed())

@@ -2,7 +2,7 @@
 enum Schema {
     /// Marks the file as a journal, in its header: "AMsv".
     static let applicationID: Int64 = 0x414D_7376
-    static let version: Int64 = 5
+    static let version: Int64 = 6
 
     /// Settings of the file itself; they must come before the first table.
     static let ofNewFile = "PRAGMA page_size = 4096; PRAGMA auto_vacuum = INCREMENTAL;"

@@ -49,6 +49,8 @@ enum MetricCatalogue {
     // Silences.
     static let silences = gauge("alertmanager_silences", "Silences by state.")
     static let silencesState = gauge("alertmanager_silences_state_size", "Silences that are kept.")
+    static let expiredSilenceIDs = gauge(
+        "amserver_expired_silence_ids", "Silences past their retention of which the id is still kept.")
     static let silencesMatchers = gauge(
         "alertmanager_silences_matcher_index_size", "Silences with compiled matchers.")
     static let silencesVersions = gauge(

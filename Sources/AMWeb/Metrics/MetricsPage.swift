@@ -51,8 +51,8 @@ struct MetricsPage {
             for (name, count) in counters.limited.sorted(by: { $0.key < $1.key }) {
                 page.add(MetricCatalogue.limited, count, ("alertname", name))
             }
-        } else if !counters.limited.isEmpty {
-            page.add(MetricCatalogue.limited, counters.limited.values.reduce(0, +))
+        } else if !counters.limited.isEmpty || counters.limitedEarlier > 0 {
+            page.add(MetricCatalogue.limited, counters.limited.values.reduce(counters.limitedEarlier, +))
         }
         page.add(MetricCatalogue.alertLimit, Double(options.perAlertnameLimit))
         if counters.dispatched > 0 {
@@ -179,6 +179,7 @@ struct MetricsPage {
         page.add(MetricCatalogue.silences, Double(counts.expired), ("state", "expired"))
         page.add(MetricCatalogue.silences, Double(counts.pending), ("state", "pending"))
         page.add(MetricCatalogue.silencesState, all)
+        page.add(MetricCatalogue.expiredSilenceIDs, Double(counters.expiredSilenceIDs))
         page.add(MetricCatalogue.silencesMatchers, all)
         page.add(MetricCatalogue.silencesVersions, all)
         page.add(MetricCatalogue.silenceQueries, counters.silenceQueries)

@@ -47,6 +47,7 @@ import Testing
     @Test func `an expired silence stays expired when a node returns after the retention`() {
         var scene = ClusterScene(.simple(wait: 5), count: 2) { _, options in
             options.retention = .seconds(60)
+            options.limits.expiredSilenceIDLife = .seconds(600)
             options.maintenanceInterval = .seconds(30)
         }
         let id = scene.silence("A", until: 1000, comment: "long", at: 0)

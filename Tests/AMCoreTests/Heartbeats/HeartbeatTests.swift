@@ -120,7 +120,7 @@ struct HeartbeatTests {
         #expect(seen == [10, 10, 10, 11].map(scene.wall))
     }
 
-    @Test(arguments: [(100, false, 75.0), (20, false, 20), (100, true, 75), (20, true, 20)])
+    @Test(arguments: [(180, false, 135.0), (20, false, 20), (180, true, 135), (20, true, 20)])
     func `senders get time after a start and after a standstill`(
         timeout: Int64, isStandstill: Bool, grace: Double
     ) throws {
@@ -163,12 +163,12 @@ struct HeartbeatTests {
         scene.turn([.setSilence(draft, scene.request())])
         for second in stride(from: 150.0, through: 4_200, by: 90) { scene.beat(at: second) }
         scene.restart(after: 500)
-        scene.advance(to: 4_774)
+        scene.advance(to: 4_799)
         #expect(scene.missing == nil)
-        if hasBeat { scene.beat(at: 4_774) }
-        scene.advance(to: 4_790)
+        if hasBeat { scene.beat(at: 4_799) }
+        scene.advance(to: 4_815)
         #expect(scene.missing?.startsAt == (hasBeat ? nil : scene.wall(4_300)))
-        #expect(scene.pages.filter { $0.hasSuffix("resolved") } == (hasBeat ? ["4775.0 resolved"] : []))
+        #expect(scene.pages.filter { $0.hasSuffix("resolved") } == (hasBeat ? ["4800.0 resolved"] : []))
     }
 
     @Test func `an end that a crash held back is sent, so that the next alert pages anew`() throws {
@@ -176,7 +176,7 @@ struct HeartbeatTests {
         scene.beat(at: 112)
         scene.restart(after: 388)
         scene.advance(to: 700)
-        #expect(scene.pages == ["101.0 fires since 100.0", "500.0 resolved", "575.0 fires since 212.0"])
+        #expect(scene.pages == ["101.0 fires since 100.0", "500.0 resolved", "600.0 fires since 212.0"])
     }
 
     @Test func `a beat is answered when it is on disk`() throws {

@@ -9,13 +9,16 @@ import Testing
     /// So long that the counters of bytes show whether it was sent.
     private static let padding = String(repeating: "x", count: 100_000)
 
-    @Test func `nodes that both senders reach, in either order, exchange no annotations`() {
+    @Test(arguments: [["a", "a", "a"], ["a", "b", "a"]])
+    func `nodes that two senders reach agree on the last post, and exchange annotations only if they differ`(
+        first: [String]
+    ) {
         var network = AlertSharingTests.threeNodes()
         var before: UInt64 = 0
         var held: Set<[String]> = []
         for round in 0..<8 {
             let at = 20 + 60 * Double(round)
-            for (step, senders) in [["a", "b", "a"], ["b", "a", "b"]].enumerated() {
+            for (step, senders) in [first, first.map { $0 == "a" ? "b" : "a" }].enumerated() {
                 for node in 0..<3 {
                     network.run(to: at + Double(step) + 0.3 * Double(node))
                     network.post(value: "\(senders[node])\(round)", to: node, padding: Self.padding)
@@ -23,12 +26,26 @@ import Testing
             }
             network.run(to: at + 59)
             if round == 0 { before = network.sharedBytes }
-            if round > 0 { held.insert(network.values.map { String($0.prefix(1)) }) }
+            held.insert(network.values.map { String($0.prefix(1)) })
         }
-        // Nothing replaced what each node was posted last, so no node wrote it twice.
-        #expect(held == [["b", "a", "b"]])
-        #expect(network.sharedBytes - before < network.digestBytes(seconds: 7 * 60) + 50_000)
+        // Annotations that one peer asks for go to both; two nodes have them to offer.
+        let annotations = first.contains("b") ? 7 * 2 * 2 * UInt64(Self.padding.count) : 0
+        #expect(held == [["b", "b", "b"]])
+        #expect(network.sharedBytes - before < network.digestBytes(seconds: 7 * 60) + 50_000 + annotations)
         #expect(network.summaries == ["+1 -0"])
+    }
+
+    @Test func `a post that repeats what its node holds is offered`() {
+        var network = AlertSharingTests.threeNodes()
+        network.post(value: "first", to: 0, until: 9000)
+        for (second, values) in [["a", "b"], ["b", "a"]].enumerated() {
+            network.run(to: 40 + Double(second))
+            for node in 0..<2 { network.post(value: values[node], to: node, until: 9000) }
+        }
+        network.run(to: 60)
+        network.post(value: "b", to: 0, until: 9000)
+        network.run(to: 67)
+        #expect(network.values == ["b", "b", "b"])
     }
 
     @Test(arguments: [1, 2, 3] as [UInt64])

@@ -1,0 +1,50 @@
+internal import AMText
+
+/// The last time in which this node received no posts, because it was down or stood still.
+struct Absence: Sendable {
+    let begin: Timestamp
+    let end: Now
+    /// The longest time that a sender needs to repeat an alert.
+    let senderGrace: GoDuration
+    /// Whether that time has passed since the end, by the steady clock.
+    private(set) var hadSendersTime = false
+
+    init(from begin: Timestamp, to end: Now, _ limits: Limits) {
+        (self.begin, self.end, senderGrace) = (begin, end, limits.senderGrace)
+    }
+
+    var length: GoDuration { end.wall - begin }
+
+    mutating func advance(to now: SteadyTime) { hadSendersTime = now - end.steady >= senderGrace }
+
+    /// How long the sender of an alert may need to repeat it. Senders post again before the end that they gave.
+    func repeatTime(of times: AlertTimes) -> GoDuration { min(times.endsAt - times.updatedAt, senderGrace) }
+
+    /// Whether an alert that has timed out may have done so only because this node missed a post.
+    func explainsTimeout(_ times: AlertTimes, at moment: Timestamp) -> Bool {
+        !hadSendersTime && !times.isEndedBySender && times.endsAt >= begin && times.updatedAt <= end.wall
+            && moment < end.wall + repeatTime(of: times)
+    }
+
+    /// The times with which an alert comes back from the journal.
+    ///
+    /// One that timed out during the absence stays, unconfirmed, until its sender has had time to repeat it.
+    /// After a long absence every firing alert is unconfirmed, because its end may have been posted meanwhile.
+    /// - Parameter isInGroup: Whether a group holds it. If none does, its end has been reported.
+    func restored(_ stored: AlertTimes, isInGroup: Bool, resolveTimeout: GoDuration, _ limits: Limits)
+        -> AlertTimes
+    {
+        var times = stored
+        guard stored.isResolved(at: end.wall) else {
+            if length > limits.shortAbsence { times.isUnconfirmed = true }
+            return times
+        }
+        // The journal may lack the last refresh, so a timeout just before the absence counts as one in it.
+        let lag = isInGroup ? limits.refreshLag : .zero
+        guard !stored.isEndedBySender, stored.endsAt + lag > begin else { return times }
+        times.endsAt =
+            end.wall + (stored.isTimeout ? resolveTimeout : max(resolveTimeout, repeatTime(of: stored)))
+        (times.isTimeout, times.isUnconfirmed) = (true, true)
+        return times
+    }
+}

@@ -1,0 +1,77 @@
+internal import AMText
+
+/// What the engine does when incidents begin and end, and about alerts that it only remembers.
+extension Alertmanager {
+    /// The stage that keeps alerts which no sender has confirmed from causing a notification.
+    mutating func dropRemembered(_ flush: inout Flush) -> StageResult {
+        let hasPeers = cluster?.peers.count ?? 0 > 1
+        let found = RememberedAlerts(of: flush, hasPeers: hasPeers, tables, at: now.wall, options.limits)
+        tables.groups[flush.group].awaitsSenders = found.map { $0.remaining != flush.remaining } ?? false
+        guard let found else { return .pass }
+        for slot in found.contradicted {
+            var times = tables.alerts[slot].times
+            times.isUnconfirmed = true
+            _ = setTimes(slot, times)
+            out.changes.append(.refresh([Change.Refresh(slot: slot, times: times)]))
+        }
+        flush.deferredEnds = found.deferredEnds
+        flush.remaining = found.remaining ?? []
+        return found.remaining == nil ? .drop : .pass
+    }
+
+    /// Flushes the groups that have waited for news of an alert. The other alerts of the post arrive meanwhile.
+    mutating func flushGroups(awaiting slot: UInt32) {
+        let delay = options.limits.reviewDelay
+        for at in tables.alerts[slot].groups where tables.groups[at].awaitsSenders {
+            tables.groups[at].awaitsSenders = false
+            if tables.groups[at].dueAt > now.steady + delay { schedule(at, in: delay) }
+        }
+    }
+
+    /// The stage that makes alerts which have begun anew under a silence count as new.
+    mutating func noteNewIncidents(_ flush: inout Flush) -> StageResult {
+        amend(flush.entriesBeforeNewStarts(tables))
+        return .pass
+    }
+
+    /// Notes which incidents a flush has seen end.
+    /// - Parameter ended: Slots of the alerts that were resolved throughout the flush.
+    mutating func noteEnds(_ ended: Set<UInt32>, of flush: Flush) {
+        guard !ended.isEmpty else { return }
+        let positions = flush.snapshot.indices.filter { ended.contains(flush.snapshot[$0].slot) }
+        amend(flush.entries(afterEndOf: positions, tables))
+        let unmuted = Set(flush.remaining)
+        for i in positions {
+            owedEnds.noteRelease(of: flush.snapshot[i].slot, wasMuted: !unmuted.contains(i))
+        }
+    }
+
+    /// Those of the resolved alerts that have waited for their notification for the whole retention.
+    mutating func abandonedEnds(among ended: Set<UInt32>, of flush: Flush) -> Set<UInt32> {
+        let oldest = now.wall - options.retention
+        let overdue = ended.filter {
+            max(tables.alerts[$0].times.endsAt, tables.alerts[$0].times.updatedAt) <= oldest
+        }
+        if !overdue.isEmpty, let failure = flush.failure {
+            let fields = [
+                LogField("aggrGroup", flush.groupKey), LogField("num_alerts", .int(overdue.count)),
+                LogField("err", failure),
+            ]
+            let message = "Resolved notification is given up after the retention"
+            log(LogLine(.warn, message, component: "dispatcher", fields))
+        }
+        return overdue
+    }
+
+    /// Whether the probed alert, which is resolved, must return to its group of a route.
+    mutating func owesEnd(of slot: UInt32, on route: Int) -> Bool {
+        let entry = tables.routes.entries[route]
+        let labels = tables.labels.texts.set(router.withGroupLabels(of: route, probe) { LabelRun($0) })
+        let key = GroupKey.text(routeKey: entry.key, labels: labels)
+        return owedEnds.isOwed(slot, on: entry, groupKey: key, tables)
+    }
+
+    private mutating func amend(_ entries: [LogEntry]) {
+        for entry in entries where tables.notificationLog.put(entry) { out.changes.append(.logEntry(entry)) }
+    }
+}

@@ -1,0 +1,49 @@
+internal import AMText
+
+/// Finds incidents that have ended without a resolved notification: the alert was muted, the notification failed,
+/// or the integration sends none. Their log entries still list the alert as firing, so the next incident would
+/// pass for a repetition.
+extension Flush {
+    /// The entries that must change because the flush has seen the end of alerts.
+    /// - Parameter ended: Positions in the snapshot.
+    func entries(afterEndOf ended: [Int], _ tables: Tables) -> [LogEntry] {
+        guard !ended.isEmpty else { return [] }
+        let hashes = Set(ended.map { snapshot[$0].hash })
+        // A later entry may be about the next incident.
+        return tables.logEntries(of: groupKey, tables.route(of: group))
+            .filter { $0.timestamp <= startedAt.wall }
+            .compactMap { $0.withoutFiring(hashes.contains) }
+    }
+
+    /// The entries that must change because alerts have ended and begun anew between two flushes, under a silence
+    /// that is over now. Without a silence, such a short pause continues the incident, as in Alertmanager.
+    func entriesBeforeNewStarts(_ tables: Tables) -> [LogEntry] {
+        var newSince: [UInt64: Timestamp] = [:]
+        for position in remaining where !tables.alerts[snapshot[position].slot].silences.isEmpty {
+            let alert = snapshot[position]
+            guard !alert.isResolved, alert.times.startsAt <= startedAt.wall else { continue }
+            let mutedUntil = tables.alerts[alert.slot].silences.lazy
+                .map { tables.silences.slots[taken: Int($0)] }
+                .filter { $0.purpose == .mute && $0.startsAt < $0.endsAt && $0.endsAt <= startedAt.wall }
+                .map(\.endsAt).max()
+            newSince[alert.hash] = mutedUntil.map { min($0, alert.times.startsAt) }
+        }
+        guard !newSince.isEmpty else { return [] }
+        return tables.logEntries(of: groupKey, tables.route(of: group)).compactMap { entry in
+            entry.withoutFiring { newSince[$0] ?? .zero > entry.timestamp }
+        }
+    }
+}
+
+extension LogEntry {
+    /// The entry with some alerts no longer firing but still open; nil: it lists none of them. It keeps its
+    /// timestamp, because nothing was sent, and every node makes the change for itself.
+    fileprivate func withoutFiring(_ hasEnded: (UInt64) -> Bool) -> LogEntry? {
+        guard firing.contains(where: hasEnded) else { return nil }
+        var entry = self
+        entry.stillOpen = (stillOpen + firing.filter(hasEnded)).sorted()
+        entry.publishedOpen = entry.stillOpen
+        entry.firing.removeAll(where: hasEnded)
+        return entry
+    }
+}

@@ -1,0 +1,85 @@
+internal import AMText
+
+/// Decides what a flush does with alerts that no sender has repeated since this node's absence.
+///
+/// | the alert | the flush |
+/// | --- | --- |
+/// | unconfirmed, and a receiver knows that it fires | lists it, but does not notify because of it |
+/// | unconfirmed, and nobody was told of it before a short absence | notifies |
+/// | unconfirmed otherwise | leaves it out |
+/// | fires here, but a peer has reported it as resolved during the absence | leaves it out; it becomes unconfirmed |
+/// | ended before the absence, and may be firing again at a peer | leaves it for a later flush |
+struct RememberedAlerts {
+    /// Positions in the snapshot of the alerts that go on; nil: the flush has nothing to say.
+    private(set) var remaining: [Int]?
+    /// Slots of resolved alerts that a later flush must report.
+    private(set) var deferredEnds: Set<UInt32> = []
+    /// Slots of alerts that become unconfirmed.
+    private(set) var contradicted: [UInt32] = []
+
+    /// nil: the flush has no such alerts.
+    init?(of flush: Flush, hasPeers: Bool, _ tables: Tables, at now: Timestamp, _ limits: Limits) {
+        guard let absence = tables.absence else { return nil }
+        let doubtsEnds = hasPeers && !absence.hadSendersTime && absence.length > absence.senderGrace
+        func isRemembered(_ position: Int) -> Bool {
+            let alert = flush.snapshot[position]
+            let isFromBefore = alert.times.updatedAt <= absence.begin
+            if alert.isResolved { return doubtsEnds && isFromBefore && alert.times.endsAt <= absence.begin }
+            return hasPeers && isFromBefore || tables.isUnconfirmed(alert.times, at: now)
+        }
+        guard flush.remaining.contains(where: isRemembered) else { return nil }
+
+        let entries = tables.logEntries(of: flush.groupKey, tables.route(of: flush.group))
+        let newer = entries.filter { $0.timestamp > absence.begin }
+        let (known, endedMeanwhile) = (Set(entries.flatMap(\.firing)), Set(newer.flatMap(\.resolved)))
+        var (kept, listed) = ([Int](), [AlertTimes]())
+        var hasNews = false
+        for position in flush.remaining {
+            let alert = flush.snapshot[position]
+            let isDoubted = isRemembered(position)
+            if isDoubted, alert.isResolved {
+                deferredEnds.insert(alert.slot)
+                continue
+            }
+            if isDoubted, tables.isUnconfirmed(alert.times, at: now) {
+                if known.contains(alert.hash) {
+                    listed.append(alert.times)
+                    kept.append(position)
+                    continue
+                }
+                guard newer.isEmpty, flush.owesNotification(of: position, absence, tables, at: now, limits)
+                else { continue }
+            } else if isDoubted, endedMeanwhile.contains(alert.hash), !known.contains(alert.hash) {
+                contradicted.append(alert.slot)
+                continue
+            }
+            kept.append(position)
+            if !alert.isResolved, flush.muting(at: position, tables).acknowledgedBy == nil { hasNews = true }
+        }
+        remaining = kept
+        guard !hasNews, !listed.isEmpty || !deferredEnds.isEmpty else { return }
+        // A message about resolved alerts would list the unconfirmed ones as firing, and so page for them.
+        let ends = kept.map { flush.snapshot[$0] }.filter(\.isResolved).map(\.slot)
+        let isDecidedSoon = !absence.hadSendersTime || listed.contains(where: \.isTimeout)
+        guard isDecidedSoon || ends.isEmpty else { return }
+        remaining = nil
+        deferredEnds.formUnion(ends)
+    }
+}
+
+extension Flush {
+    /// Whether an alert of which nobody knows was on its way to the receiver when a short absence began.
+    fileprivate func owesNotification(
+        of position: Int, _ absence: Absence, _ tables: Tables, at now: Timestamp, _ limits: Limits
+    ) -> Bool {
+        let alert = tables.alerts[snapshot[position].slot]
+        // The age of the post tells of a long absence before the last one.
+        return absence.length <= limits.shortAbsence && now - alert.times.updatedAt <= limits.shortAbsence * 2
+            && tables.silences.slots.muting(of: alert, at: absence.begin).isFree
+            && tables.settings.intervals(muting: tables.route(of: group).route, at: absence.begin).isEmpty
+    }
+}
+
+extension Muting {
+    fileprivate var isFree: Bool { !isSilenced && acknowledgedBy == nil }
+}

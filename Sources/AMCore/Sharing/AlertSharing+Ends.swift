@@ -1,0 +1,20 @@
+import AMText
+
+/// Keeps resolved alerts for as long as a peer may bring back a copy that still fires.
+extension AlertSharing {
+    mutating func notePeerMissing() { peerMissingAt = now.steady }
+
+    /// Notes that an alert is resolved whose sender had given another end before.
+    mutating func noteEnd(of slot: UInt32, insteadOf former: Timestamp) {
+        if former > now.wall + limits.keepsEnded { endedEarly.insert(slot) } else { endedEarly.remove(slot) }
+    }
+
+    /// Whether a resolved alert must be kept. None is kept for longer than the retention.
+    func isNeeded(_ slot: UInt32, _ times: AlertTimes, retention: GoDuration) -> Bool {
+        let firesAtPeer = entry(slot)?.registers.all.contains { $0.times.endsAt > now.wall } == true
+        let span = min(
+            firesAtPeer || endedEarly.contains(slot) ? limits.keepsEndedEarly : limits.keepsEnded, retention)
+        guard now.wall - max(times.endsAt, times.updatedAt) < span else { return false }
+        return firesAtPeer || peerMissingAt.map { now.steady - $0 < span } == true
+    }
+}

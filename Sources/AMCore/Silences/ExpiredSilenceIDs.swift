@@ -1,0 +1,51 @@
+internal import AMText
+
+/// What a node of a cluster keeps of silences that were changed after their start, once their retention is over:
+/// the id and the time of the change. A peer that was away all that time may hold a version that is still active.
+struct ExpiredSilenceIDs: Sendable {
+    private var times: [String: (endsAt: Timestamp, updatedAt: Timestamp)] = [:]
+
+    var count: Int { times.count }
+
+    /// As the journal stores them. Shape: sorted by id.
+    var rows: [Silence] {
+        // any order, it is sorted right here
+        times.map { Silence(idOnly: $0.key, endsAt: $0.value.endsAt, updatedAt: $0.value.updatedAt) }
+            .sorted { $0.id.precedesByBytes($1.id) }
+    }
+
+    func lastChange(_ id: String) -> Timestamp? { times[id]?.updatedAt }
+
+    /// Takes a silence whose retention is over. Returns: its row; nil: no version of it can be active.
+    mutating func add(_ silence: Silence) -> Silence? {
+        guard silence.updatedAt >= silence.endsAt || silence.updatedAt > silence.startsAt || silence.isIDOnly
+        else { return nil }
+        times[silence.id] = (silence.endsAt, silence.updatedAt)
+        return Silence(idOnly: silence.id, endsAt: silence.endsAt, updatedAt: silence.updatedAt)
+    }
+
+    mutating func remove(_ id: String) { times[id] = nil }
+
+    /// Forgets those that ended up to a time, and the oldest ones beyond a number. Returns: their ids.
+    mutating func collect(endedUpTo oldest: Timestamp, most: Int) -> [String] {
+        // any order, it is sorted right here
+        let all = times.sorted { a, b in
+            a.value.endsAt == b.value.endsAt ? a.key.precedesByBytes(b.key) : a.value.endsAt < b.value.endsAt
+        }
+        let outdated = all.prefix { $0.value.endsAt <= oldest }.count
+        let gone = all.prefix(max(outdated, all.count - most)).map(\.key)
+        for id in gone { times[id] = nil }
+        return gone
+    }
+}
+
+extension Silence {
+    fileprivate init(idOnly id: String, endsAt: Timestamp, updatedAt: Timestamp) {
+        self.init(
+            id: id, matcherSets: [], startsAt: endsAt, endsAt: endsAt, updatedAt: updatedAt, expiresAt: endsAt
+        )
+    }
+
+    /// Whether it is the journal's row of a silence of which only the id is kept.
+    package var isIDOnly: Bool { matcherSets.isEmpty && expiresAt == endsAt }
+}

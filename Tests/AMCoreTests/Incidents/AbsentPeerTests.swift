@@ -1,0 +1,115 @@
+import AMCore
+import AMText
+import Testing
+
+/// Nodes that were away, or missed posts, agree with the others and send nothing false.
+@Suite struct AbsentPeerTests {
+    /// Resolved alerts are collected at once.
+    private static func nodes(_ count: Int = 3, shares: Bool = true) -> SharingNetwork {
+        var network = SharingNetwork(settings: .simple(wait: 5, interval: 20, repeatAfter: 36_000))
+        for name in ["alpha", "bravo", "charlie"].prefix(count) {
+            network.add(
+                name, change: { $0.sharesAlerts = shares }, options: { $0.alertGCInterval = .seconds(10) })
+        }
+        network.run(to: 20)
+        return network
+    }
+
+    /// Away for less than the alert's life, for longer, and for more than an hour.
+    @Test(arguments: [100.0, 900, 4000], [260.0, 1_000_000])
+    func `a node that returns pages for no alert that ended meanwhile`(away: Double, end: Double) {
+        var network = Self.nodes(2)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: end) }
+        network.run(to: 50)
+        network.kill(0)
+        network.post("A", to: 1, from: 20, until: 50)
+        network.run(to: 50 + away)
+        network.start(0)
+        network.run(to: 500 + away)
+        #expect(network.summaries == ["+1 -0", "+0 -1"])
+        #expect(network.listed(1) == [])
+    }
+
+    @Test func `without shared alerts, the log tells a node that returns of the end`() {
+        var network = Self.nodes(2, shares: false)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 1_000_000) }
+        network.run(to: 50)
+        network.kill(0)
+        network.post("A", to: 1, from: 20, until: 50)
+        network.run(to: 200)
+        network.start(0)
+        network.run(to: 600)
+        #expect(network.summaries == ["+1 -0", "+0 -1"])
+    }
+
+    /// The first node may be back before the alert has run out, and the others after.
+    @Test(arguments: [250.0, 600, 5000])
+    func `an outage of all nodes neither resolves an alert nor pages for it again`(back: Double) {
+        var network = Self.nodes()
+        for node in 0..<3 { network.post("A", to: node, from: 20, until: 260) }
+        network.run(to: 50)
+        for node in 0..<3 { network.kill(node) }
+        for node in 0..<3 {
+            network.run(to: back + 8 * Double(node))
+            network.start(node)
+        }
+        network.run(to: back + 119)
+        network.post("A", to: 2, from: 20, until: back + 500)
+        network.run(to: back + 490)
+        #expect(network.summaries == ["+1 -0"])
+        #expect(network.disagreement([0, 1, 2]) == nil)
+    }
+
+    @Test func `an end that is posted to a node without the alert reaches all`() {
+        var network = Self.nodes()
+        network.brokenStreams = 1000
+        network.post("A", to: 0, from: 20, until: 1_000_000)
+        network.run(to: 22)
+        network.brokenStreams = 0
+        network.post("A", to: 1, from: 20, until: 22)
+        network.run(to: 23)
+        #expect((0..<3).map { network.listed($0) } == [[], [], []])
+    }
+
+    @Test(arguments: [5.0, 300])
+    func `what was posted on either side of a partition last counts on all nodes`(length: Double) {
+        var network = Self.nodes()
+        network.post("Again", to: 0, from: 20, until: 1_000_000)
+        network.run(to: 30)
+        network.nodes[2].group = 1
+        network.post("Over", to: 0, from: 30, until: 1_000_000)
+        network.post("Again", to: 0, from: 20, until: 30)
+        network.run(to: 32)
+        network.post("Over", to: 2, from: 30, until: 32)
+        network.post("Again", to: 2, from: 32, until: 1_000_000)
+        network.run(to: 32 + length)
+        network.nodes[2].group = 0
+        network.run(to: 130 + length)
+        #expect((0..<3).map { network.names($0) } == Array(repeating: ["Again {}"], count: 3))
+    }
+
+    @Test func `an alert that fires again reaches a node that has dropped it at once`() {
+        var network = SharingNetwork(settings: .simple(wait: 5, interval: 20))
+        network.add("alpha")
+        network.add("bravo", options: { $0.alertGCInterval = .seconds(10) })
+        network.run(to: 20)
+        network.post("A", to: 0, from: 20, until: 1000)
+        network.run(to: 30)
+        network.post("A", to: 0, from: 20, until: 30)
+        network.run(to: 101)
+        network.post("A", to: 0, from: 101, until: 1000)
+        network.run(to: 101.5)
+        #expect(network.names(1) == ["A {}"])
+    }
+
+    @Test func `an alert of several megabytes and its end reach all`() {
+        var network = Self.nodes(2)
+        let annotations: LabelSet = ["text": String(repeating: "x", count: 5 << 20)]
+        network.post("A", to: 0, from: 20, until: 1000, annotations: annotations)
+        network.run(to: 21)
+        #expect(network.nodes[1].value.tableSizes.alerts == 1)
+        network.post("A", to: 0, from: 20, until: 21, annotations: annotations)
+        network.run(to: 22)
+        #expect(network.listed(1).isEmpty)
+    }
+}

@@ -1,0 +1,151 @@
+import AMCore
+import AMText
+import Testing
+
+/// An alert that fires anew pages, however its last incident ended.
+@Suite struct NewIncidentTests {
+    enum Mute: CaseIterable { case silence, inhibition }
+
+    /// `A` has paged, is muted from 50 to 500, and ends at 150.
+    private static func endedUnderMute(_ mute: Mute, steps: [EscalationStep] = []) throws -> EngineScene {
+        var settings = Settings.onCall(steps: steps) { _ in
+        } route: {
+            $0.groupBy = .names(["alertname"])
+        }
+        let (source, target) = (
+            try Matcher(name: "alertname", op: .equal, value: "Source"),
+            try Matcher(name: "alertname", op: .equal, value: "A")
+        )
+        settings.inhibitRules = [InhibitRule(name: "", source: [source], target: [target], equal: [])]
+        var scene = EngineScene(settings, firing: "A")
+        scene.advance(to: 50)
+        switch mute {
+        case .silence: scene.set(SilenceDraft("A", 50...500), at: 50)
+        case .inhibition: scene.post(["alertname": "Source"], until: 500)
+        }
+        scene.repeatEnd(of: "A", 0...150, at: 150)
+        return scene
+    }
+
+    @Test(arguments: Mute.allCases, [false, true])
+    func `an end that is repeated after the mute is notified once, and the next incident pages`(
+        mute: Mute, restarts: Bool
+    ) throws {
+        var scene = try Self.endedUnderMute(mute)
+        for second in stride(from: 270.0, through: 990, by: 120) {
+            scene.repeatEnd(of: "A", 0...150, at: second)
+            if restarts { scene.restart() }
+        }
+        scene.fire("A", at: 1100)
+        #expect(
+            scene.targetPages(until: 1300) == [
+                "510 team -A all alerts resolved", "1110 team +A first notification",
+            ])
+    }
+
+    @Test(arguments: Mute.allCases, [false, true])
+    func `the next incident pages although the mute outlasted the repeats`(mute: Mute, restarts: Bool) throws
+    {
+        var scene = try Self.endedUnderMute(mute)
+        scene.advance(to: 4000)
+        if restarts { scene.restart() }
+        scene.fire("A", at: 4100)
+        #expect(scene.targetPages(until: 4500) == ["4110 team +A first notification"])
+    }
+
+    @Test(arguments: Mute.allCases)
+    func `an incident that began under the mute pages after it`(mute: Mute) throws {
+        var scene = try Self.endedUnderMute(mute)
+        scene.fire("A", at: 300)
+        #expect(scene.targetPages(until: 900) == ["510 team +A first notification"])
+    }
+
+    @Test func `the next incident reaches the first receiver before the step`() throws {
+        var scene = try Self.endedUnderMute(.silence, steps: [.to("backup", after: 200)])
+        scene.fire("A", at: 1000)
+        #expect(
+            scene.targetPages(until: 1500) == [
+                "1010 team +A first notification", "1210 backup +A not acknowledged",
+            ])
+    }
+
+    @Test func `an incident that begins between two flushes pages if a silence has ended meanwhile`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.set(SilenceDraft("A", 50...130), at: 50)
+        scene.resolve("A", at: 120)
+        scene.fire("A", at: 140)
+        #expect(scene.pages(until: 600) == ["210 team +A first notification"])
+    }
+
+    @Test func `a muted end is notified although a later notification left the alert out`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.set(SilenceDraft("A", 50...300), at: 50)
+        scene.fire("B", at: 60)
+        for second in stride(from: 150.0, through: 990, by: 120) {
+            scene.repeatEnd(of: "A", 0...150, at: second)
+        }
+        #expect(
+            scene.pages(until: 1200) == [
+                "110 team +B new alerts added", "410 team -A+B some alerts resolved",
+            ])
+    }
+
+    @Test func `an end that was notified is not notified again when it is repeated`() {
+        var scene = EngineScene(.onCall(), firing: "A", "B")
+        scene.repeatEnd(of: "A", 0...50, at: 50)
+        scene.fire("C", at: 150)
+        scene.repeatEnd(of: "A", 0...50, at: 290)
+        #expect(
+            scene.pages(until: 600) == [
+                "110 team -A+B some alerts resolved", "210 team +B+C new alerts added",
+            ])
+    }
+
+    @Test func `the next incident pages although the resolved notification was refused`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.answer = { $0.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
+        scene.resolve("A", at: 50)
+        scene.fire("A", at: 150)
+        #expect(
+            scene.pages(until: 600) == ["110 team -A all alerts resolved", "210 team +A first notification"])
+    }
+
+    @Test func `the next incident pages an integration without resolved notifications while others fire`() {
+        var scene = EngineScene(.onCall(integration: { $0.sendResolved = false }), firing: "A", "B")
+        scene.resolve("A", at: 50)
+        scene.fire("A", at: 150)
+        #expect(scene.pages(until: 600) == ["210 team +A+B new alerts added"])
+    }
+
+    @Test func `a later start without an end is no new incident`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.set(SilenceDraft("A", 50...130), at: 50)
+        scene.fire("A", at: 140)
+        #expect(scene.pages(until: 600) == [])
+    }
+
+    @Test func `a node that waited for its position does not resolve a group in which a peer has seen news`()
+    {
+        let key = LogKey(groupKey: "{}:{}", receiver: "team", integration: "webhook", index: 0)
+        let (flushedAt, later) = (Timestamp(seconds: 100), Timestamp(seconds: 110))
+        let entry = LogEntry(key: key, timestamp: later, firing: [2], resolved: [1], expiresAt: later)
+        let dedup = Dedup(repeatInterval: .hours(1), sendResolved: true)
+        #expect(dedup.reason(previous: entry, firing: [], resolved: [1], now: flushedAt) == nil)
+    }
+}
+
+extension DeliveryOutcome.Result {
+    static let refused = Self.failed(text: "400", retry: false, reason: .clientError)
+}
+
+extension EngineScene {
+    /// Posts the end of an incident. Unit: seconds of the scene.
+    mutating func repeatEnd(of name: String, _ span: ClosedRange<Double>, at second: Double) {
+        advance(to: second)
+        post(["alertname": name], from: span.lowerBound, until: span.upperBound)
+    }
+
+    fileprivate mutating func targetPages(until end: Double) -> [String] {
+        pages(until: end).filter { !$0.contains("Source") }
+    }
+}

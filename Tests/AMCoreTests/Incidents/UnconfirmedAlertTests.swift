@@ -1,0 +1,114 @@
+import AMCore
+import AMText
+import Testing
+
+/// What a single server does with alerts that it only remembers.
+@Suite struct UnconfirmedAlertTests {
+    /// The alerts are posted as Prometheus does, have paged at 10, and the server stops at 60.
+    private static func paged(_ names: String..., end: Double = 240) -> EngineScene {
+        var scene = EngineScene(.onCall(repeatAfter: 500, steps: [.to("backup", after: 400)]))
+        for name in names { scene.post(["alertname": name], until: end) }
+        scene.advance(to: 60)
+        return scene
+    }
+
+    @Test(arguments: [1000.0, 300_000], [0, 1, 3])
+    func `an alert that no sender repeats is listed, pages nobody and is resolved`(
+        away: Double, restarts: Int
+    ) {
+        var scene = Self.paged("A")
+        scene.restart(after: away)
+        for _ in 0..<restarts { scene.restart(after: 1) }
+        scene.advance(to: away + 300)
+        #expect(scene.value.view().alerts[0]?.times.isResolved(at: scene.now.wall) == false)
+        #expect(scene.pages(until: away + 2000).map(\.withoutTime) == ["team -A all alerts resolved"])
+    }
+
+    @Test func `what was due is sent as soon as a sender confirms the alert`() {
+        var scene = Self.paged("A")
+        scene.restart(after: 1000)
+        scene.advance(to: 1100)
+        scene.post(["alertname": "A"], from: 0, until: 1340)
+        #expect(
+            scene.pages(until: 1102).map(\.withoutTime).sorted() == [
+                "backup +A not acknowledged", "team +A repeat interval elapsed",
+            ])
+    }
+
+    @Test func `an end that lies far ahead does not make a backup page`() {
+        var scene = Self.paged("A", end: 10_000_000)
+        scene.restart(after: 300_000)
+        scene.advance(to: 301_000)
+        scene.restart(after: 5)
+        #expect(scene.pages(until: 303_000) == [])
+    }
+
+    @Test func `a resolved alert of the same group does not page for the remembered one`() {
+        var scene = Self.paged("A", "B")
+        scene.resolve("B", at: 60)
+        scene.restart(after: 1000)
+        #expect(scene.pages(until: 3000).map(\.withoutTime) == ["team -A-B all alerts resolved"])
+    }
+
+    @Test func `a new alert of the same group pages, and its escalation counts from then`() {
+        var scene = Self.paged("A")
+        scene.restart(after: 1000)
+        scene.fire("B", at: 1070)
+        let pages = scene.pages(until: 1600)
+        #expect(pages.first == "1160 team +A+B new alerts added")
+        #expect(pages.filter { $0.contains("backup") } == ["1560 backup +B not acknowledged"])
+    }
+
+    @Test(arguments: [(600.0, true), (3590, true), (3700, false), (300_000, false)])
+    func `an alert of which nobody was told is notified after a stop of up to an hour`(
+        away: Double, isTold: Bool
+    ) {
+        var scene = EngineScene(.onCall())
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 5)
+        scene.restart(after: away)
+        let expected = ["team +A first notification", "team -A all alerts resolved"]
+        #expect(scene.pages(until: away + 1000).map(\.withoutTime) == (isTold ? expected : []))
+    }
+
+    @Test func `an alert that was silenced at the stop is not notified when the silence is over`() {
+        var scene = EngineScene(.onCall())
+        scene.set(SilenceDraft("A", 0...500), at: 0)
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 60)
+        scene.restart(after: 1000)
+        #expect(scene.pages(until: 2000) == [])
+    }
+
+    @Test(arguments: [false, true])
+    func `an alert that runs out just after an absence waits for its sender`(isStandstill: Bool) {
+        var scene = EngineScene(.simple())
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 60)
+        if isStandstill { scene.standStill(for: 175) } else { scene.restart(after: 175) }
+        scene.advance(to: 354)
+        scene.post(["alertname": "A"], from: 0, until: 594)
+        #expect(scene.pages(until: 590) == [])
+    }
+
+    @Test func `a new alert does not wait for the senders of others after a standstill`() {
+        var scene = EngineScene(.simple(groupBy: .names([])))
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 60)
+        scene.standStill(for: 500)
+        scene.fire("B", at: 561)
+        #expect(scene.pages(until: 600) == ["565 team +A+B new alerts added"])
+    }
+
+    @Test func `an incident that begins after a long absence has its own start`() {
+        var scene = Self.paged("A")
+        scene.restart(after: 300_000)
+        scene.fire("A", at: 300_100)
+        #expect(scene.value.view().alerts[0]?.times.startsAt == scene.wall(300_100))
+        #expect(!scene.pages(until: 300_400).contains { $0.contains("backup") })
+    }
+}
+
+extension String {
+    fileprivate var withoutTime: String { String(drop { $0 != " " }.dropFirst()) }
+}
