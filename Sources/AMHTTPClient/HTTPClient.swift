@@ -36,15 +36,14 @@ package final class HTTPClient: Sendable {
             curl_global_init(Int(CURL_GLOBAL_ALL))
             let loop = TransferLoop(
                 inbox: queue, limits: limits, environment: environment, dials: dials, files: files)
-            precondition(loop != nil, "libcurl must provide a multi handle.")
-            loop?.run()
+            guard let loop else { SystemError.exit("cannot start libcurl", errno) }
+            loop.run()
         }
     }
 
     deinit {
         if !isStopped.exchange(true, ordering: .relaxed) {
             _ = queue.post(.stop(by: 0))
-            thread.detach()
         }
     }
 

@@ -23,6 +23,8 @@ final class QueuedRequest {
     var files = FileContents()
     /// What it needs before it can be sent.
     var awaited: TransferLoop.Reading?
+    /// For the current hop, if libcurl could not look them up. Shape: `HOST:PORT:ADDRESS,ADDRESS`.
+    var addresses: String?
     /// The transfer that sends it; nil while it waits.
     var transfer: Transfer?
 

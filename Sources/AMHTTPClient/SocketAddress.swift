@@ -32,7 +32,7 @@ enum SocketAddress {
                 return ""
             }
             let host = String(
-                decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+                decoding: buffer.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
             return family == AF_INET ? "\(host):\(port)" : "[\(host)]:\(port)"
         }
     }

@@ -1,3 +1,4 @@
+import AMSystem
 import CCurl
 import Glibc
 
@@ -30,7 +31,7 @@ final class SocketTable {
 
     init(wakeEvent: Int32) {
         epoll = epoll_create1(Int32(EPOLL_CLOEXEC))
-        precondition(epoll >= 0, "An HTTP client needs an epoll set.")
+        if epoll < 0 { SystemError.exit("cannot create an epoll set", errno) }
         control(EPOLL_CTL_ADD, wakeEvent, EPOLLIN.rawValue)
     }
 

@@ -18,6 +18,7 @@ extension Transfer {
         setProxy(route, to: hop.url)
         try setLines(for: hop, hasBody: mayHaveBody)
         setURL(of: job.place)
+        setAddresses(job.addresses)
         setSharing(isSecure: hop.url.scheme == "https")
         setForm(mayHaveBody ? .withBody(hop.method) : .withoutBody(hop.method))
         if mayHaveBody { setBody(job.request.body) }

@@ -25,6 +25,7 @@ final class Transfer {
     var proxyLines: UnsafeMutablePointer<curl_slist>?
     var connectTo: UnsafeMutablePointer<curl_slist>?
     var connectToText = ""
+    var addresses: UnsafeMutablePointer<curl_slist>?
     var linesKey: LinesKey?
 
     /// The request body. libcurl keeps a pointer to its bytes, which stay in place while it is not changed.
@@ -68,6 +69,7 @@ final class Transfer {
         curl_slist_free_all(lines)
         curl_slist_free_all(proxyLines)
         curl_slist_free_all(connectTo)
+        curl_slist_free_all(addresses)
         errorText.deallocate()
     }
 

@@ -8,6 +8,8 @@ extension TransferLoop {
         case file(String)
         /// The certificate authorities of the system.
         case authorities
+        /// The addresses of `HOST:PORT`, with commas between them.
+        case name(String)
     }
 
     func wait(_ job: QueuedRequest, for reading: Reading) {
@@ -23,9 +25,10 @@ extension TransferLoop {
         case .file(let path):
             files.observe(path) { [inbox] in _ = inbox.post(.read(reading, $0)) }
         case .authorities:
-            SystemThread.detached { [inbox, system = roots.system] in
+            SystemThread.detached(name: "SystemRoots", isBrief: true) { [inbox, system = roots.system] in
                 _ = inbox.post(.read(reading, .success(PEMCertificates.text(system.certificates()))))
             }
+        case .name(let name): lookUp(name)
         }
     }
 
@@ -38,6 +41,13 @@ extension TransferLoop {
             if case .file(let path) = reading { job.files.add(content, of: path) }
             job.awaited = nil
             setDeadline(of: job, to: job.end)
+            if case .name(let name) = reading, case .success(let addresses) = content {
+                if addresses.isEmpty {
+                    finish(job, .failure(Self.lookupFailure(of: job, name, "no such host")))
+                    continue
+                }
+                job.addresses = "\(name):\(String(decoding: addresses, as: UTF8.self))"
+            }
             launch(job)
         }
     }
@@ -48,6 +58,7 @@ extension TransferLoop {
         case nil: nil
         case .file(let path): job.failure(.setup, SecretFiles.Unreadable.late(path).text)
         case .authorities: job.failure(.setup, roots.system.lateText)
+        case .name(let name): Self.lookupFailure(of: job, name, "i/o timeout")
         }
     }
 

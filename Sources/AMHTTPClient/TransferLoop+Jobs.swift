@@ -90,7 +90,7 @@ extension TransferLoop {
         job.transfer = transfer
         host.transfers.append(transfer)
         let code = curl_multi_add_handle(multi, transfer.easy)
-        precondition(code == CURLM_OK, "libcurl must accept an idle handle.")
+        if code != CURLM_OK { finish(job, .failure(job.failure(.connection, "cannot allocate memory"))) }
     }
 
     private static func refusal(of proxyRoute: ProxyChoice.Route) -> String? {
@@ -146,6 +146,10 @@ extension TransferLoop {
     private func detach(_ job: QueuedRequest) {
         if let ticket = job.ticket.take() { turns.remove(ticket) }
         if let reading = job.awaited.take() { readings[reading]?.remove(job.id) }
+        endTransfer(of: job)
+    }
+
+    private func endTransfer(of job: QueuedRequest) {
         guard let transfer = job.transfer, let host = hosts[job.place.origin] else { return }
         detachTransfer(transfer, from: host)
         if host.transfers.isEmpty { hosts[job.place.origin] = nil }
@@ -167,6 +171,10 @@ extension TransferLoop {
         guard let job = transfer.job else { return }
         transfer.result = code
         guard transfer.status != 0 else {
+            if let name = nameWithoutThread(of: transfer, job) {
+                endTransfer(of: job)
+                return wait(job, for: .name(name))
+            }
             finish(job, .failure(failure(of: transfer, code, job)))
             return
         }
@@ -195,6 +203,7 @@ extension TransferLoop {
         case .follow(let next):
             detach(job)
             job.hop = next
+            job.addresses = nil
             route(job)
         }
         return true

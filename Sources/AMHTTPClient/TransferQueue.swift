@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 import CCurl
 import Glibc
 import Synchronization
@@ -41,7 +42,7 @@ final class TransferQueue: Sendable {
 
     init() {
         wakeEvent = eventfd(0, Int32(EFD_NONBLOCK | EFD_CLOEXEC))
-        precondition(wakeEvent >= 0, "The HTTP client needs an eventfd.")
+        if wakeEvent < 0 { SystemError.exit("cannot create an eventfd", errno) }
     }
 
     deinit { close(wakeEvent) }

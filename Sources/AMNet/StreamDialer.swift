@@ -97,7 +97,7 @@ final class StreamDialer: Sendable {
             if let read = state.rootsRead { return read }
             let read = Promise<Void>()
             state.rootsRead = read
-            SystemThread.detached { [roots] in
+            SystemThread.detached(name: "SystemRoots", isBrief: true) { [roots] in
                 _ = roots.authorities
                 read.fulfil(())
             }

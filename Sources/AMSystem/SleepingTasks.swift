@@ -1,18 +1,25 @@
 import AMText
 
-/// Resumes tasks at their times. Its thread ends when it finds none that sleeps.
+/// Resumes tasks at their times.
 final class SleepingTasks: Sendable {
     private struct State {
         var sleepers: [Int: (end: SteadyTime, task: CheckedContinuation<Void, Never>)] = [:]
         var lastNumber = 0
-        /// When the thread looks at the sleepers next; nil: there is no thread.
+        /// When the thread looks at the sleepers next; nil: no task sleeps.
         var checkAt: SteadyTime?
+        var hasThread = false
     }
 
     /// The least time between two looks, each of which visits all sleepers.
     private static let resolution = GoDuration.milliseconds(10)
 
     private let state = ConditionLock(State())
+
+    /// Starts the thread, unless it runs.
+    func prepare() {
+        if state.withLock({ exchange(&$0.hasThread, with: true) }) { return }
+        SystemThread.detached { self.run() }
+    }
 
     /// A number that no other sleeper has.
     func newNumber() -> Int {
@@ -28,11 +35,11 @@ final class SleepingTasks: Sendable {
     /// The same, but `resume` ends the sleep too.
     /// - Parameter isOver: Whether `resume` may have been called before the sleep began.
     func sleep(as number: Int, until end: SteadyTime, isOver: () -> Bool) async {
+        prepare()
         await withTaskCancellationHandler {
             await withCheckedContinuation { task in
                 state.change { state in
                     state.sleepers[number] = (end, task)
-                    if state.checkAt == nil { SystemThread.detached { self.run() } }
                     state.checkAt = min(state.checkAt ?? end, end)
                 }
                 if Task.isCancelled || isOver() { resume(number) }
@@ -47,22 +54,20 @@ final class SleepingTasks: Sendable {
     }
 
     private func run() {
-        var checkAt = state.withLock { $0.checkAt }
-        while let time = checkAt {
+        while true {
+            let time = state.wait { $0.checkAt }
             let earlier = state.wait(until: time) { $0.checkAt == time ? nil : $0.checkAt }
-            checkAt = earlier ?? resumeDue()
+            if earlier == nil { resumeDue() }
         }
     }
 
-    /// Returns: when to look again; nil: no task sleeps.
-    private func resumeDue() -> SteadyTime? {
+    private func resumeDue() {
         let now = SystemClock.steady()
-        let (due, checkAt) = state.withLock { state in
+        let due = state.withLock { state in
             let next = state.sleepers.values.lazy.map(\.end).filter { $0 > now }.min()
             state.checkAt = next.map { max($0, now + Self.resolution) }
-            return (state.sleepers.filter { $0.value.end <= now }.keys.sorted(), state.checkAt)
+            return state.sleepers.filter { $0.value.end <= now }.keys.sorted()
         }
         for number in due { resume(number) }
-        return checkAt
     }
 }

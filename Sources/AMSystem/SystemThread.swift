@@ -1,37 +1,38 @@
 import Glibc
 
-/// A thread that runs one closure. End it with `join` or `detach`, once.
+/// A thread that runs one closure. It is named after the file that starts it, unless it is given a name. If the
+/// system refuses a new thread, the closure goes to `SpareThreads`.
 ///
 /// Do not pass a closure written in `main`: the compiler isolates it to the main actor, and it would stop the
 /// program on another thread.
 package struct SystemThread: Sendable {
-    private let thread: pthread_t
+    private let work: ThreadWork
 
-    /// Carries the closure to the new thread.
-    private final class Box {
-        let body: () -> Void
-        init(_ body: @escaping () -> Void) { self.body = body }
-    }
-
-    package init(_ body: sending @escaping () -> Void) {
-        var thread = pthread_t()
-        let code = pthread_create(
-            &thread, nil,
-            { pointer in
-                if let pointer { Unmanaged<Box>.fromOpaque(pointer).takeRetainedValue().body() }
-                return nil
-            }, Unmanaged.passRetained(Box(body)).toOpaque())
-        precondition(code == 0, "no thread could be started: \(SystemError.text(code))")
-        self.thread = thread
+    /// - Parameter isBrief: Whether the closure ends as soon as its work is done, and waits for no further work.
+    package init(name: String = #fileID, isBrief: Bool = false, _ body: sending @escaping () -> Void) {
+        work = ThreadWork(name: name, isBrief: isBrief, body)
+        let code = work.start()
+        if code != 0 { SpareThreads.take(work, after: code) }
     }
 
     /// Starts a thread whose end nobody waits for.
-    package static func detached(_ body: sending @escaping () -> Void) { SystemThread(body).detach() }
+    package static func detached(
+        name: String = #fileID, isBrief: Bool = false, _ body: sending @escaping () -> Void
+    ) {
+        _ = SystemThread(name: name, isBrief: isBrief, body)
+    }
 
-    /// Keeps all signals from the calling thread: they are for the main thread.
+    /// Whether the system allows another thread at the moment.
+    package static var canStart: Bool { ThreadWork(name: #fileID, isBrief: true) {}.start() == 0 }
+
+    /// Keeps signals from the calling thread: they are for the main thread. Those that lead to the report of a
+    /// crash stay open, because it has the frames of the thread that takes them.
     package static func blockSignals() {
         var all = sigset_t()
         sigfillset(&all)
+        for signal in [SIGILL, SIGTRAP, SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGSYS, SIGQUIT] {
+            sigdelset(&all, signal)
+        }
         pthread_sigmask(SIG_BLOCK, &all, nil)
     }
 
@@ -59,10 +60,8 @@ package struct SystemThread: Sendable {
         pthread_sigmask(SIG_UNBLOCK, &signals, nil)
     }
 
-    package var isCurrent: Bool { pthread_equal(pthread_self(), thread) != 0 }
+    package var isCurrent: Bool { work.isOnThisThread }
 
-    /// Waits for the end of the thread.
-    package func join() { pthread_join(thread, nil) }
-
-    package func detach() { pthread_detach(thread) }
+    /// Waits for the end of the closure.
+    package func join() { work.ended.wait() }
 }

@@ -12,6 +12,12 @@ package enum Tasks {
     static let threads = ThreadPool(count: threadCount)
     static let sleepers = SleepingTasks()
 
+    /// Starts the threads without which no task runs. Later the system may refuse them.
+    static func prepare() {
+        threads.run {}
+        sleepers.prepare()
+    }
+
     @discardableResult
     package static func start(_ body: @escaping @Sendable () async -> Void) -> Task<Void, Never> {
         Task.detached(executorPreference: threads, operation: body)

@@ -1,7 +1,7 @@
 package import AMText
 
 /// A few threads for work that neither the engine nor the event loop should wait for. A thread is started
-/// when there is work and no thread is idle.
+/// when there is work and no thread is idle. If the system refuses it, a spare thread helps until no job waits.
 package final class ThreadPool: Sendable {
     package typealias Job = @Sendable () -> Void
 
@@ -14,13 +14,16 @@ package final class ThreadPool: Sendable {
     }
 
     private let state = ConditionLock(State())
+    private let name: String
     private let count: Int
     private let isBackground: Bool
     private let idleLimit: GoDuration?
 
     /// `count` is the most threads. Background threads run with a lower priority. A thread ends after
     /// `idleLimit` without a job; nil: it stays.
-    package init(count: Int, isBackground: Bool = false, idleLimit: GoDuration? = nil) {
+    package init(name: String = #fileID, count: Int, isBackground: Bool = false, idleLimit: GoDuration? = nil)
+    {
+        self.name = name
         self.idleLimit = idleLimit
         self.count = count
         self.isBackground = isBackground
@@ -35,7 +38,11 @@ package final class ThreadPool: Sendable {
             state.idle += 1
             return true
         }
-        if needsThread { SystemThread.detached { [self] in work() } }
+        guard needsThread else { return }
+        let code = ThreadWork(name: name, isBrief: false) { [self] in work() }.start()
+        guard code != 0 else { return }
+        let help = ThreadWork(name: name, isBrief: true) { [self] in runJobs(idleLimit: .zero) }
+        SpareThreads.take(help, after: code)
     }
 
     /// Ends the threads when all jobs are done. Does not wait for it.
@@ -44,14 +51,18 @@ package final class ThreadPool: Sendable {
     private func work() {
         SystemThread.unblockBrokenPipe()
         if isBackground { SystemThread.lowerPriority() }
-        while let job = next() {
+        runJobs(idleLimit: idleLimit)
+    }
+
+    private func runJobs(idleLimit: GoDuration?) {
+        while let job = next(idleLimit: idleLimit) {
             job()
             state.withLock { $0.idle += 1 }
         }
     }
 
     /// Waits for a job; nil: the thread ends.
-    private func next() -> Job? {
+    private func next(idleLimit: GoDuration?) -> Job? {
         let end = idleLimit.map { SystemClock.steady() + $0 }
         while true {
             let found = state.wait(until: end) { state -> Job?? in

@@ -63,13 +63,15 @@ struct BannedWord: Sendable {
             $0.rest.hasPrefix("!")
         },
         BannedWord(name: "as", instead: "`as?`, and code for the other case") { $0.rest.hasPrefix("!") },
-        BannedWord(name: "fatalError", instead: "`precondition` with a text") { $0.isFollowed(by: "(") },
+        BannedWord(
+            name: "fatalError", instead: "`precondition` with a text", except: ["Sources/Precondition.swift"]
+        ) { $0.isFollowed(by: "(") },
         BannedWord(
             name: "unchecked", instead: "a value type, or a `Mutex`",
             except: [
                 "Sources/AMServer/HTTP/RequestHandler.swift",
                 "Sources/AMServer/HTTP/WebAccessControl.swift",
-                "Sources/AMSystem/ConditionLock.swift",
+                "Sources/AMSystem/ConditionLock.swift", "Sources/AMSystem/ThreadWork.swift",
             ]
         ) { $0.before == 0x40 },
         BannedWord(

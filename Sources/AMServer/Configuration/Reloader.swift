@@ -26,7 +26,7 @@ final class Reloader: Sendable {
             defer { state.isRunning = true }
             return !state.isRunning
         }
-        if isFirst { SystemThread.detached { [self] in run() } }
+        if isFirst { SystemThread.detached(isBrief: true) { [self] in run() } }
     }
 
     private func run() {

@@ -24,9 +24,9 @@ final class RequestHandler: @unchecked Sendable {
     private let queue: RequestQueue
     private let downloads = Downloads()
     private let publisher: LivePublisher
-    private let readers = ThreadPool(count: 2, isBackground: true)
-    private let decoders = ThreadPool(count: 2)
-    private let passwords = ThreadPool(count: 1)
+    private let readers = ThreadPool(name: "Readers", count: 2, isBackground: true)
+    private let decoders = ThreadPool(name: "Decoders", count: 2)
+    private let passwords = ThreadPool(name: "Passwords", count: 1)
 
     /// The largest body that is decoded on the thread where it arrives: passing a small one to another thread
     /// would cost more. Unit: bytes.

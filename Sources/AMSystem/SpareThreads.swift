@@ -1,0 +1,67 @@
+import AMText
+
+/// Threads that are started in advance, and do the work of those that cannot be started later: when the user or
+/// the container has reached its limit on processes.
+///
+/// Work that finds no spare thread waits for one, and tries each second to get a thread of its own.
+package enum SpareThreads {
+    private struct State {
+        var waiting: [ThreadWork] = []
+        /// The number of spare threads whose work is not brief.
+        var lasting = 0
+        /// Nil: there are no spare threads.
+        var report: Report?
+        var reportedAt: SteadyTime?
+    }
+
+    private struct Report {
+        let send: @Sendable (_ thread: String, _ cause: String) -> Void
+    }
+
+    private static let count = 4
+    /// The others stay free for brief work, of which notifications and requests consist.
+    private static let mostLasting = 2
+    private static let state = ConditionLock(State())
+
+    /// Starts them, and the threads of `Tasks`. Without this call, a thread that cannot be started ends the program.
+    /// - Parameter report: Called once a minute at most, with the name of a thread that could not be started.
+    package static func start(report: @escaping @Sendable (_ thread: String, _ cause: String) -> Void) {
+        Tasks.prepare()
+        for _ in 0..<count { SystemThread.detached { serve() } }
+        state.withLock { $0.report = Report(send: report) }
+    }
+
+    /// Takes work whose thread could not be started for this error number.
+    static func take(_ work: ThreadWork, after error: Int32) {
+        let now = SystemClock.steady()
+        let (report, isDue) = state.change { state in
+            state.waiting.append(work)
+            let isDue = state.reportedAt.map { now - $0 >= .seconds(60) } ?? true
+            if isDue { state.reportedAt = now }
+            return (state.report, isDue)
+        }
+        guard let report else { SystemError.exit("cannot start a thread", error) }
+        if isDue { report.send(work.name, SystemError.text(error)) }
+    }
+
+    private static func serve() {
+        while true {
+            state.wait { $0.waiting.isEmpty ? nil : () }
+            guard let work = state.wait(until: SystemClock.steady() + .seconds(1), takeNext) else {
+                state.withLock { $0.waiting.removeAll { $0.start() == 0 } }
+                continue
+            }
+            work.run()
+            ThreadWork.nameThisThread("SpareThreads")
+            if !work.isBrief { state.change { $0.lasting -= 1 } }
+        }
+    }
+
+    private static func takeNext(_ state: inout State) -> ThreadWork? {
+        let takesAny = state.lasting < mostLasting
+        guard let index = state.waiting.firstIndex(where: { takesAny || $0.isBrief }) else { return nil }
+        let work = state.waiting.remove(at: index)
+        if !work.isBrief { state.lasting += 1 }
+        return work
+    }
+}
