@@ -12,7 +12,7 @@ enum SourceTree {
         return parts.joined(separator: "/")
     }()
 
-    /// All files in a folder and its subfolders, without hidden ones.
+    /// All files in a folder and its subfolders, without hidden ones and links.
     /// Shape: sorted, relative to the package.
     static func files(below folder: String) throws -> [String] {
         guard let stream = opendir(root + "/" + folder) else {
@@ -24,7 +24,7 @@ enum SourceTree {
             let name = withUnsafeBytes(of: &entry.pointee.d_name) { raw in
                 String(decoding: raw.prefix { $0 != 0 }, as: UTF8.self)
             }
-            if name.hasPrefix(".") { continue }
+            if name.hasPrefix(".") || Int32(entry.pointee.d_type) == Int32(DT_LNK) { continue }
             let path = folder + "/" + name
             if Int32(entry.pointee.d_type) == Int32(DT_DIR) {
                 found += try files(below: path)
