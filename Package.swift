@@ -53,6 +53,9 @@ let systemLibraries: [Target] = [
     .target(name: "CArguments", cSettings: [.treatAllWarnings(as: .error)]),
     .target(name: "CFileStatus", cSettings: [.treatAllWarnings(as: .error)]),
     .target(name: "CMemory", cSettings: [.treatAllWarnings(as: .error)]),
+    .target(
+        name: "CCrash", dependencies: ["CVersion"], cSettings: [.treatAllWarnings(as: .error)],
+        linkerSettings: [.unsafeFlags(["-Xlinker", "--wrap=pthread_create"])]),
     .systemLibrary(name: "CCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
     .systemLibrary(name: "CCrypt", pkgConfig: "libcrypt", providers: [.apt(["libcrypt-dev"])]),
     .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
@@ -103,7 +106,7 @@ let networkModules: [Target] = [
         name: "AMServer",
         dependencies: [
             "AMWeb", "AMNotify", "AMConfig", "AMStore", "AMNet", "AMCore", "AMGossip", "AMTemplate",
-            "AMHTTPClient", "AMSystem", "AMText", "AMBytes", "CMemory",
+            "AMHTTPClient", "AMSystem", "AMText", "AMBytes", "CCrash", "CMemory",
         ],
         swiftSettings: strict),
     module("AMClient", ["AMHTTPClient", "AMText", "AMBytes"]),

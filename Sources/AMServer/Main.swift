@@ -5,6 +5,7 @@ import AMNet
 import AMSystem
 import AMText
 import AMWeb
+import CCrash
 import Glibc
 
 /// The program. It is not in `main()`: the compiler isolates that function to the main actor, and a closure
@@ -23,6 +24,7 @@ enum Program {
         default: break
         }
         Signals.block()
+        am_require_threads(true)
         let flags = ServerOptions.flagSet(program: name, version: Version.text)
         do throws(FlagError) {
             switch try flags.parse(Array(arguments.dropFirst()), readFile: argumentFile) {
@@ -154,10 +156,16 @@ enum Program {
         sink.write(LogLine(.info, "Build context", [LogField("build_context", build)]))
         do throws(StartFailure) {
             try options.checkDescriptors()
+            SpareThreads.start { thread, cause in
+                let words =
+                    "A thread cannot be started, so spare ones do its work. Raise the limit on processes"
+                sink.write(LogLine(.warn, words, [LogField("thread", thread), LogField("err", cause)]))
+            }
             // Loading libcurl takes as long as reading the configuration.
             SystemThread.detached { _ = HTTPClient.libraryFailure }
             let server = try Server(options, features: features, sink: sink, zones: zones)
             MemoryRelease.start()
+            am_require_threads(false)
             ServiceManager.report(.ready, logging: sink)
             while true {
                 switch Signals.wait() {
@@ -186,6 +194,7 @@ enum Program {
 @main struct Main {
     static func main() {
         StandardStreams.open()
+        am_report_crashes()
         DescriptorLimit.raise()
         SystemThread.silenceDispatch()
         let code = Program.run(ProgramArguments.all)
