@@ -15,10 +15,19 @@ printf '%s\n' --no-export-dynamic --as-needed -O2
 # All symbols are bound at the start, so that their table can be read-only.
 echo -znow
 
-# Packed relocations leave less for each start to read. glibc knows them since 2.36.
-if printf '%s\n' "glibc 2.36" "$(getconf GNU_LIBC_VERSION)" | sort --check=quiet --version-sort; then
-    echo -zpack-relative-relocs
-fi
+# packaging/release gives it a value that does not depend on the paths of the build.
+echo --build-id=sha1
+
+# Compiles a file of packaging/ and prints the object, whose name makes swift build link again after a change.
+add_object() {
+    local object
+    object=$PWD/.build-release/objects/$1-$(cksum <"packaging/$1.c" | cut -d' ' -f1).o
+    mkdir -p "$(dirname "$object")"
+    clang -c -fPIC -O2 -Wall -Werror -fvisibility=hidden -o "$object" "packaging/$1.c"
+    echo "$object"
+}
+add_object glibc
+if [ -f "$(clang -print-file-name=libcrypto.a)" ]; then add_object libcrypto; fi
 
 # The commit is in an object of its own, see Sources/CVersion. Its name makes swift build link again.
 if [ -e .git ] && commit=$(git rev-parse HEAD); then

@@ -14,7 +14,11 @@ concurrency:
 
 jobs:
   checks:
-    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 120
     container:
       image: swift:6.3-bookworm
@@ -39,12 +43,12 @@ jobs:
             .build
             .build-release
             .build-sim
-          key: build-${{ hashFiles('Package.swift', 'scripts/swift.sh') }}-${{ github.sha }}
-          restore-keys: build-${{ hashFiles('Package.swift', 'scripts/swift.sh') }}-
+          key: build-${{ runner.arch }}-${{ hashFiles('Package.swift', 'scripts/swift.sh') }}-${{ github.sha }}
+          restore-keys: build-${{ runner.arch }}-${{ hashFiles('Package.swift', 'scripts/swift.sh') }}-
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
+          name: logs-${{ runner.arch }}
           path: .build/logs
           include-hidden-files: true

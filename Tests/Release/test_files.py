@@ -68,6 +68,13 @@ class Files(Case):
         self.assertIn("GNU_RELRO", headers)
         self.assertIn("BIND_NOW", headers)
 
+    def test_the_programs_need_no_glibc_newer_than_that_of_rhel_9(self) -> None:
+        headers = run("objdump", "--private-headers", artifact("*/amserver"))
+        versions = re.findall(r"GLIBC_(\S+)", headers)
+        self.assertIn("2.34", versions)
+        newer = [name for name in versions if not name.startswith("2.") or int(name.split(".")[1]) > 34]
+        self.assertEqual(newer, [])
+
     def test_the_links_of_the_install_page_lead_into_the_archive(self) -> None:
         page = artifact("*/INSTALL.md")
         links = re.findall(r"\]\((?!https:)([^)#]+)", page.read_text())

@@ -1,4 +1,4 @@
-"""Packs the release build into dist/: archive, Debian package, images, bill of materials and checksums."""
+"""Packs the release build into dist/: archive, Debian package, images, symbols, bill of materials and checksums."""
 
 import platform
 import re
@@ -39,6 +39,7 @@ def main() -> None:
         f"{debian_package.NAME}_{version}_{architecture}.deb": debian_package.package(contents),
         f"{name}.image.tar": image(contents, version, stack),
         f"{name}.distroless.tar": image(contents, f"{version}-distroless", stack[:-1]),
+        f"{name}.debug": contents.symbols,
         f"{name}.cdx.json": contents.bill_of_materials(contents.linked),
     }
     sums = "".join(f"{sha256(file.content).hexdigest()}  {path}\n" for path, file in artifacts.items())

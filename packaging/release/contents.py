@@ -2,28 +2,16 @@
 
 import re
 from datetime import UTC, datetime
-from pathlib import Path
-from tempfile import TemporaryDirectory
 
 from components import BUILD, Component, bill_of_materials, licence_texts, linked
 from files import File, Link, Tree, below, output, read, template, tracked
+from symbols import split
 
 PROGRAMS = ("amserver", "amtool")
 
 
 def printed_by(program: str, flag: str) -> File:
     return File(output(BUILD / "release" / program, flag).encode())
-
-
-def stripped(program: str) -> File:
-    with TemporaryDirectory() as folder:
-        result = Path(folder, program)
-        # These sections are hashes over the paths of the build, among other things.
-        hashes = ["--remove-section=.swift_modhash", "--remove-section=.note.gnu.build-id"]
-        # GNU's strip drops the segment that makes lld's relocations read-only.
-        objcopy = output("clang", "-print-prog-name=llvm-objcopy").strip()
-        output(objcopy, "--strip-all", *hashes, BUILD / "release" / program, result)
-        return read(result, 0o755)
 
 
 def required_glibc() -> str:
@@ -53,7 +41,8 @@ class Contents:
         self.time = int(output("git", "log", "-1", "--format=%ct"))
         self.timestamp = datetime.fromtimestamp(self.time, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
         self.glibc = required_glibc()
-        self.programs: Tree = {"amserver": stripped("amserver"), "amtool": Link("amserver", is_hard=True)}
+        program, self.symbols = split(BUILD / "release/amserver")
+        self.programs: Tree = {"amserver": program, "amtool": Link("amserver", is_hard=True)}
         self.man_pages = {f"{name}.1": printed_by(name, "--help-man") for name in PROGRAMS}
         self.completions = {
             shell: printed_by("amtool", f"--completion-script-{shell}") for shell in ("bash", "fish", "zsh")
