@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        check: [simulation, fuzzers, sanitizer]
+        check: [simulation, fuzzers, sanitizer, wear]
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends make zstd
       - uses: actions/checkout@v5
@@ -43,6 +43,10 @@ jobs:
       - name: Build all targets, the benchmark included
         if: matrix.check == 'simulation'
         run: make build
+
+      - name: Run the accelerated life of a cluster
+        if: matrix.check == 'wear'
+        run: make soak
 
       - name: Restore the inputs that earlier runs found useful
         if: matrix.check == 'fuzzers'
