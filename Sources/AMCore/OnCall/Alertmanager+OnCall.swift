@@ -69,7 +69,16 @@ extension Alertmanager {
 
     /// Holds a step until it is this node's turn to send it. The delivery may have had its turn for a flush
     /// from before the step was due, and then the members ahead have not had their time.
+    ///
+    /// If another escalation has begun during the wait, the step is dropped: it would come early, and pass for
+    /// the step of the new one.
     func waitForTurnOfStep(_ flush: Flush, _ i: Int) -> StageResult {
+        if case .step(_, let since, _, _) = flush.deliveries[i].role,
+            let running = onCall.watches[flush.group]?.escalation.unacknowledgedSince, since < running,
+            !flush.hashes(i, resolved: false).isEmpty
+        {
+            return .drop
+        }
         guard case .step(_, _, let dueAt, _) = flush.deliveries[i].role, dueAt <= now.wall,
             flush.deliveries[i].reason.escalation != nil, flush.deliveries[i].attempts == 0,
             let turn = turn(after: dueAt, in: flush)

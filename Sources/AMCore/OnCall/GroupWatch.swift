@@ -33,6 +33,7 @@ package struct WatchTable: Sendable {
     var reviewTimes: [UInt32: SteadyTime] = [:]
     /// Groups whose next flush does not wait for the running one.
     var urgentGroups: Set<UInt32> = []
+    var suspended: [UInt32: SuspendedEscalation] = [:]
     /// When the configuration was loaded. Older notifications begin no escalation.
     var configuredAt = Timestamp.zero
     /// Empty but during a reload or a start.
@@ -61,5 +62,6 @@ package struct WatchTable: Sendable {
         if byKeyHash[keyHash]?.isEmpty == true { byKeyHash[keyHash] = nil }
         reviewTimes[at] = nil
         urgentGroups.remove(at)
+        suspended[at] = nil
     }
 }

@@ -90,7 +90,9 @@ package struct LinkedAlerts: Sendable {
         // Muted alerts were not in the notification, unless all of its alerts were muted since.
         let unmuted = possible.filter { $0.status.isActive || $0.status.isAcknowledged }
         let counted = unmuted.isEmpty ? possible : unmuted
-        return counted.contains(where: \.isOpen) ? counted.filter(\.isOpen) : counted
+        // If the log lacks the notification, that also had the alerts that are newer than all open ones.
+        guard let newest = counted.filter(\.isOpen).map(\.alert.times.beganAt).max() else { return counted }
+        return counted.filter { $0.isOpen || $0.alert.times.beganAt > newest }
     }
 
     private mutating func findAcknowledgements(in view: AlertmanagerView, at now: Timestamp) {

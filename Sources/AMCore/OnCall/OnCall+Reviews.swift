@@ -65,7 +65,7 @@ extension OnCall {
             watch.escalation = Escalation()
         } else {
             let review = escalationReview(at, watch, survey, flush, tables)
-            review.update(&watch.escalation)
+            update(&watch.escalation, of: at, by: review, tables)
             followFinalStatuses(&watch.escalation, of: at, tables)
             if entry.followsFailures, let next = review.nextFailure { nextFailure = [next] }
         }

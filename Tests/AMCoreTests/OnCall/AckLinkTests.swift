@@ -64,6 +64,16 @@ struct AckLinkTests {
         return scene
     }
 
+    @Test func `it holds the new alerts of a message whose delivery was not confirmed`() throws {
+        var scene = EngineScene(.onCall())
+        scene.fire(on: "one")
+        scene.advance(to: 50)
+        scene.fire(on: "two", from: 50)
+        scene.answer = { _ in nil }
+        try scene.press(1, 115...900)
+        #expect(scene.held == ["A one", "A two"])
+    }
+
     @Test func `a link leaves out another team's alert of the same name, also after a restart`() throws {
         let settings = try Self.settings(apart: "db", steps: [.to("backup", after: 100)])
         var scene = Self.scene("web1", "web2", "db", settings: settings)

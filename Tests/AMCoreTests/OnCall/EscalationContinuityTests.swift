@@ -234,6 +234,43 @@ struct EscalationContinuityTests {
         #expect(scene.pages(until: 600) == ["260 backup +A not acknowledged", "530 all +A not acknowledged"])
     }
 
+    @Test func `nor do they after the alert has fired anew between two flushes`() {
+        var scene = EngineScene(Self.settings("team"), firing: "A")
+        scene.fire("B", at: 5)
+        scene.resolve("B", at: 270)
+        scene.fire("B", at: 280)
+        scene.resolve("A", at: 290)
+        scene.resolve("B", at: 400)
+        scene.advance(to: 405)
+        scene.post(["alertname": "B"], from: 280, until: 1_000_000)
+        let steps = scene.pages(until: 900).filter { $0.hasSuffix("not acknowledged") }
+        #expect(steps == ["260 backup +A+B not acknowledged", "530 all +B not acknowledged"])
+    }
+
+    @Test func `a step that came due while a late sender repeated the last end is sent at once`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 20)]))
+        scene.advance(to: 100)
+        scene.post(["alertname": "A"], from: 100, until: 1_000_000)
+        scene.advance(to: 125)
+        scene.post(["alertname": "A"], from: 0, until: 50)
+        scene.advance(to: 140)
+        scene.post(["alertname": "A"], from: 100, until: 1_000_000)
+        #expect(scene.pages(until: 300) == ["110 team +A first notification", "141 backup +A not acknowledged"])
+    }
+
+    @Test func `a step that waits for its node's turn does not pass for that of the next escalation`() {
+        var scene = Self.cluster(.onCall(steps: [.to("backup", after: 50)]), nodes: 2)
+        scene.run(to: 170)
+        scene.post(["alertname": "B"], until: 90_000, to: [1])
+        scene.run(to: 179.9)
+        scene.kill(0)
+        scene.run(to: 182)
+        scene.turn(1, [.setSilence(SilenceDraft("A", 182...9_000), scene.request())])
+        scene.run(to: 400)
+        let pages = scene.notifications.filter { $0.at > 170 }.map { "\(Int($0.at)) \($0.notification.page)" }
+        #expect(pages == ["195 team +A+B new alerts added", "245 backup +B not acknowledged"])
+    }
+
     @Test(arguments: [SilenceDraft.acknowledging, [:]])
     func `an alert that nobody was notified of gets a count of its own`(annotations: LabelSet) {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 80)]), firing: "A")

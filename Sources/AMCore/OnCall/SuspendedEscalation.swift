@@ -1,0 +1,50 @@
+internal import AMText
+
+/// An escalation that stopped when its free alerts were resolved. Of two senders, the other may yet repeat
+/// one of them, and then it goes on. Shape: in memory only.
+struct SuspendedEscalation: Sendable {
+    let escalation: Escalation
+    private let stoppedAt: Timestamp
+    /// The ends of the group's resolved alerts, by hash.
+    private var ends: [UInt64: Timestamp] = [:]
+
+    init(_ escalation: Escalation, of group: UInt32, _ tables: Tables, at now: Timestamp) {
+        (self.escalation, stoppedAt) = (escalation, now)
+        for slot in tables.groups[group].alerts where tables.isResolved(slot, at: now) {
+            ends[tables.hash(of: slot)] = tables.alerts[slot].times.endsAt
+        }
+    }
+
+    /// Whether one of these alerts is back with a start before its end, and nobody was notified of that end.
+    func goesOn(by review: EscalationReview) -> Bool {
+        review.freeAlerts.contains { alert in
+            guard let end = ends[alert.hash], !alert.freeSince.isZero, alert.freeSince < end else {
+                return false
+            }
+            return !review.sent.contains {
+                $0.entry.key.receiver.sameBytes(as: review.receiver.name) && $0.entry.timestamp >= stoppedAt
+                    && $0.entry.resolved.contains(alert.hash)
+            }
+        }
+    }
+}
+
+extension OnCall {
+    /// Brings an escalation up to date, and suspends or resumes it.
+    mutating func update(
+        _ escalation: inout Escalation, of at: UInt32, by review: EscalationReview, _ tables: Tables
+    ) {
+        if escalation.unacknowledgedSince == nil, let suspended = watches.suspended[at],
+            suspended.goesOn(by: review)
+        {
+            escalation = suspended.escalation
+        }
+        let before = escalation
+        review.update(&escalation)
+        if escalation.unacknowledgedSince != nil {
+            watches.suspended[at] = nil
+        } else if before.unacknowledgedSince != nil {
+            watches.suspended[at] = SuspendedEscalation(before, of: at, tables, at: now.wall)
+        }
+    }
+}
