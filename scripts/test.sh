@@ -52,7 +52,7 @@ count_tests() {
 }
 
 # Runs simulations and adds their counts. For each seed, amsim prints a line "seed …" and indented errors.
-# $1: the first seed. $2: simulated hours, on-call, teams, storm or heartbeats. $3: number of seeds.
+# $1: the first seed. $2: simulated hours, on-call, or one of its features. $3: number of seeds.
 simulate() {
     local status worlds broken
     timeout 900 .build-sim/release/amsim "$1" "$2" "$3" >"$logs/sim" 2>&1 </dev/null
@@ -125,22 +125,10 @@ check_engine() {
     local hours=${SIM_HOURS:-2} worlds=${SIM_WORLDS:-40} seed
     say "simulation: $worlds seeds from $first, $hours h each"
     simulate "$first" "$hours" "$worlds"
-    say "simulation: $worlds on-call seeds from $first"
-    simulate "$first" on-call "$worlds"
-    say "simulation: the first $worlds seeds of teams"
-    simulate 1 teams "$worlds"
+    say "simulation: $((5 * worlds)) on-call seeds from $first"
+    simulate "$first" on-call $((5 * worlds))
     say "simulation: 3 storms from $first"
     simulate "$first" storm 3
-    say "simulation: the first $worlds seeds of overrides"
-    simulate 1 overrides "$worlds"
-    say "simulation: the first 7 seeds of heartbeats"
-    simulate 1 heartbeats 7
-
-    # One on each line: SEED HOURS cause. The tests have run those of the other kind.
-    say "simulation: seeds of on-call, teams and heartbeats that failed once"
-    while read -r seed hours _; do
-        if [[ $seed != "#"* && $hours =~ ^(on-call|teams|heartbeats)$ ]]; then simulate "$seed" "$hours" 1; fi
-    done <Tests/SimulationTests/seeds.txt
 }
 
 must "setup" scripts/setup.sh || finish

@@ -30,15 +30,13 @@ jobs:
           persist-credentials: false
       - run: make setup
 
-      - name: Simulate 3,000 seeds of most kinds
+      - name: Simulate new seeds of every kind
         if: matrix.check == 'simulation'
         run: |
-          first=$((GITHUB_RUN_NUMBER * 3000))
+          first=$((GITHUB_RUN_NUMBER * 10000))
           make sim SEED=$first HOURS=2 COUNT=3000
-          make sim SEED=$first HOURS=on-call COUNT=3000
-          make sim SEED=1 HOURS=teams COUNT=3000
-          make sim SEED=$first HOURS=overrides COUNT=3000
-          make sim SEED=$first HOURS=heartbeats COUNT=3000
+          make sim SEED=$first HOURS=on-call COUNT=10000
+          make sim SEED=$first HOURS=storm COUNT=300
 
       - name: Build all targets, the benchmark included
         if: matrix.check == 'simulation'

@@ -6,10 +6,10 @@ import Glibc
 /// Runs simulations and prints their errors, or measures the engine.
 enum Program {
     private static let usage = """
-        usage: amsim SEED HOURS|WORLD [COUNT [trace]] [nodes=N] [with=TROUBLE,...]
+        usage: amsim SEED HOURS|on-call|FEATURE [COUNT [trace]] [nodes=N] [with=SWITCH,...]
                amsim bench
-        worlds: on-call, teams, paging, overrides, storm, heartbeats
-        troubles of teams: \(Trouble.allCases.map(\.rawValue).joined(separator: ", "))
+        features: \(Switch.features.map(\.rawValue).joined(separator: ", "))
+        switches: \(Switch.allCases.map(\.rawValue).joined(separator: ", "))
         """
 
     static func run(_ arguments: [String]) -> Int32 {
@@ -33,7 +33,7 @@ enum Program {
             if !report.faults.isEmpty {
                 failed = 1
                 let plans =
-                    report.troubles.map { ["teams with=\($0.map(\.rawValue).joined(separator: ","))"] }
+                    report.switches.map { ["on-call with=\($0.map(\.rawValue).joined(separator: ","))"] }
                     ?? ["\(report.faultPlan)", "\(report.network)"]
                 for line in plans + ["\(report.cluster)"] + report.faults { say("  " + line) }
             }

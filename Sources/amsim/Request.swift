@@ -4,12 +4,8 @@ import AMSimulation
 struct Request {
     private enum Kind {
         case hours(Double)
-        case onCall
-        case teams
-        case storm
-        case paging
-        case heartbeats
-        case overrides
+        /// - Parameter feature: The only one; nil: the seed decides.
+        case onCall(feature: Switch?)
     }
 
     let seed: UInt64
@@ -18,16 +14,12 @@ struct Request {
     private var isTraced = false
     /// Nil: the seed decides.
     private var nodes: Int?
-    private var troubles: Set<Trouble>?
+    private var switches: Set<Switch>?
 
     /// Nil: the arguments are wrong.
     init?(_ arguments: ArraySlice<String>) {
-        let named: [String: Kind] = [
-            "on-call": .onCall, "teams": .teams, "storm": .storm, "paging": .paging,
-            "heartbeats": .heartbeats, "overrides": .overrides,
-        ]
         guard let seed = arguments.first.flatMap({ UInt64($0) }), let word = arguments.dropFirst().first,
-            let kind = named[word] ?? Double(word).map(Kind.hours)
+            let kind = Self.kind(word)
         else { return nil }
         (self.seed, self.kind) = (seed, kind)
         for word in arguments.dropFirst(2) {
@@ -38,9 +30,9 @@ struct Request {
             } else if word.hasPrefix("nodes="), let number = Int(word.dropFirst(6)), number > 0 {
                 nodes = number
             } else if word.hasPrefix("with=") {
-                let chosen = word.dropFirst(5).split(separator: ",").map { Trouble(rawValue: String($0)) }
+                let chosen = word.dropFirst(5).split(separator: ",").map { Switch(rawValue: String($0)) }
                 if chosen.contains(nil) { return nil }
-                troubles = Set(chosen.compactMap(\.self))
+                switches = Set(chosen.compactMap(\.self))
             } else {
                 return nil
             }
@@ -53,30 +45,15 @@ struct Request {
             var world = World(seed: seed, hours: hours, nodes: nodes)
             world.isTraced = isTraced
             return (world.run(), world.trace)
-        case .onCall:
-            var run = OnCallRun(seed: seed, nodes: nodes)
-            run.world.isTraced = isTraced
-            return (run.run(), run.world.trace)
-        case .paging:
-            var run = PagingRun(seed: seed, nodes: nodes)
-            run.world.isTraced = isTraced
-            return (run.run(), run.world.trace)
-        case .storm:
-            var run = StormRun(seed: seed, nodes: nodes)
-            run.world.isTraced = isTraced
-            return (run.run(), run.world.trace)
-        case .heartbeats:
-            var run = HeartbeatRun(seed: seed, nodes: nodes)
-            run.world.isTraced = isTraced
-            return (run.run(), run.world.trace)
-        case .overrides:
-            var run = OverrideRun(seed: seed, nodes: nodes)
-            run.world.isTraced = isTraced
-            return (run.run(), run.world.trace)
-        case .teams:
-            var run = TeamsRun(seed: seed, nodes: nodes, troubles: troubles)
-            run.world.isTraced = isTraced
-            return (run.run(), run.world.trace)
+        case .onCall(let feature):
+            let switches =
+                switches?.union([feature].compactMap(\.self)) ?? Switch.draw(seed: seed, feature: feature)
+            return OnCallRun(seed: seed, nodes: nodes, switches: switches).run(isTraced: isTraced)
         }
+    }
+
+    private static func kind(_ word: String) -> Kind? {
+        if word == "on-call" { return .onCall(feature: nil) }
+        return Switch.features.first { $0.rawValue == word }.map(Kind.onCall) ?? Double(word).map(Kind.hours)
     }
 }

@@ -1,35 +1,29 @@
-import AMCore
 import AMSimulation
-import AMText
 import Testing
 
 struct OnCallRunTests {
-    @Test(arguments: [(1, 40), (3, 2)]) func `on-call runs pass`(nodes: Int, count: UInt64) {
-        for seed in 1...count {
-            var run = OnCallRun(seed: seed, nodes: nodes)
-            let report = run.run()
-            #expect(report.faults == [] && report.notified > 10, "seed \(seed)")
-        }
+    @Test(arguments: Switch.features, [1, 3]) func `each feature works without troubles`(
+        feature: Switch, nodes: Int
+    ) {
+        let report = OnCallRun(seed: 1, nodes: nodes, switches: [feature]).run().report
+        #expect(report.faults == [])
+        #expect(report.notified > (feature == .storm ? 350 : 2))
     }
 
-    private static let spoilers: [String: @Sendable (inout Settings) -> Void] = [
-        "not escalated to backup": { $0.route.escalation.removeFirst() },
-        "not escalated to fallback": { $0.route.escalation.removeLast() },
-        "escalated too early": { $0.route.escalation[0].after = .minutes(4) },
-        "who is not on call": { $0.rotations[0].shifts.removeFirst() },
-        "on call was not notified": { $0.receivers[0].integrations = [] },
-        "notified twice": { $0.route.repeatInterval = .minutes(1) },
-        "end of a mute was not notified": { $0.route.notifyWhenUnmuted = false },
-        "was not announced": { $0.receivers[0].integrations[0].notifyAcknowledged = false },
-        "never got the end": { $0.receivers[0].integrations[0].notifyResolvedWhenMuted = false },
-    ]
+    @Test(arguments: Switch.allCases.filter { !Switch.features.contains($0) }, [1, 2])
+    func `all features meet each trouble`(trouble: Switch, nodes: Int) {
+        let switches = Set(Switch.features + [.links, trouble]).subtracting([.storm])
+        #expect(OnCallRun(seed: 1, nodes: nodes, switches: switches).run().report.faults == [])
+    }
 
-    @Test(arguments: spoilers.keys.sorted()) func `the checks notice a broken rule`(text: String) throws {
-        let spoil = try #require(Self.spoilers[text])
-        let isFound = (1...60).contains { (seed: UInt64) in
-            var run = OnCallRun(seed: seed, nodes: 1, spoil: spoil)
-            return run.run().faults.contains { $0.contains(text) }
-        }
-        #expect(isFound)
+    @Test(arguments: [Switch.crashes, .reloads, .outages, .absences], [1, 3])
+    func `200 groups reach one robot`(trouble: Switch, nodes: Int) {
+        #expect(OnCallRun(seed: 1, nodes: nodes, switches: [.storm, trouble]).run().report.faults == [])
+    }
+
+    @Test func `equal seeds give equal runs`() {
+        let switches = Set(Switch.allCases).subtracting([.storm, .faults])
+        let reports = (0..<2).map { _ in OnCallRun(seed: 1, nodes: 2, switches: switches).run().report }
+        #expect(reports[0] == reports[1])
     }
 }

@@ -75,7 +75,7 @@ import Testing
         case .sendsSilenced: "a silenced alert was sent"
         case .sendsInhibited: "an alert inhibited by"
         case .losesNotifications: "never sent"
-        case .losesEnds: "received as firing, but resolved"
+        case .losesEnds, .sendsEndsAsFiring: "received as firing, but resolved"
         case .sendsWrongState: "received as resolved, but firing"
         case .neverGossips, .neverCatchesUp: "notified twice"
         case .forgetsMerges: "nodes disagree"

@@ -93,7 +93,10 @@ package struct Checkers: Sendable {
     }
 
     /// A machine got an empty disk, so nothing is expected on it.
-    mutating func wiped(_ machine: Int) { machines[machine] = MachineRecord() }
+    mutating func wiped(_ machine: Int) {
+        machines[machine] = MachineRecord()
+        excuseAll()
+    }
 
     mutating func fault(_ text: String) {
         if faults.count < 20 { faults.append(text) }
@@ -106,7 +109,7 @@ package struct Checkers: Sendable {
         for target in received.keys { received[target]?.excused = all }
     }
 
-    /// A machine was paused. The others may not know what it sent shortly before, and it may not know the
+    /// A machine was paused or has crashed. The others may not know what it sent shortly before, and it may not know the
     /// answers, so each node may repeat that once.
     mutating func excuse(notifiedBy machine: Int, since second: Double) {
         let all = Set(machines.indices)

@@ -16,6 +16,8 @@ struct HeartbeatChecks {
     var beats: [String: [Double]] = [:]
     var sightings: [Sighting] = []
     private let plan: HeartbeatPlan
+    /// When a node may have missed beats that no peer can give it, and for a timeout after that.
+    private let doubtful: RangeSet<Double>
 
     /// A beat within a second of the last one does not move the deadline.
     private static let precision = 1.1
@@ -24,15 +26,21 @@ struct HeartbeatChecks {
     /// The time in which a node that is back learns the log of its peers.
     private static let settling = 20.0
     /// The time in which such a node raises nothing.
-    private static let grace = 75.0
+    private static let grace = Limits().senderGrace.inSeconds
 
-    init(_ plan: HeartbeatPlan) { self.plan = plan }
+    init(_ plan: HeartbeatPlan) {
+        self.plan = plan
+        let timeout = plan.heartbeats.map(\.timeout.inSeconds).max() ?? 0
+        let lossy = plan.troubles.troubles.filter { $0.kind == .partition || $0.backupAt != nil }
+        let spans = lossy.map(\.span) + [plan.troubles.unknown].filter { !$0.isEmpty }
+        doubtful = RangeSet(
+            spans.map { $0.lowerBound..<$0.upperBound + timeout + TroublePlan.recovery }
+                + [TroublePlan.phases.end..<Double.infinity])
+    }
 
     /// Lines for the trace.
     var truth: [String] {
         plan.heartbeats.map { "\($0.name) is missing in \(gaps(of: $0))" }
-            + plan.failures.map { "\($0.kind) of \($0.machine) in \($0.span)" }
-            + (plan.original.map { ["\($0) is an original"] } ?? [])
     }
 
     func faults(_ notifications: [ReceivedNotification]) -> [String] {
@@ -62,6 +70,7 @@ struct HeartbeatChecks {
     private func untrue(_ messages: [Message], _ gaps: [Range<Double>]) -> [String] {
         messages.indices.compactMap { i -> String? in
             let (second, alert) = messages[i]
+            guard !doubtful.contains(second) else { return nil }
             if alert.isResolved {
                 let isMissing = gaps.contains {
                     $0.lowerBound + Self.gossip < second && second < $0.upperBound
@@ -71,19 +80,20 @@ struct HeartbeatChecks {
             }
             guard let gap = gap(around: second, gaps) else { return "raised falsely at \(second)" }
             let start = (alert.startsAt - World.start).inSeconds
-            return abs(start - gap.lowerBound) > Self.precision ? "starts at \(start) at \(second)" : nil
+            return abs(start - gap.lowerBound) > Self.precision && !doubtful.contains(gap.lowerBound)
+                ? "starts at \(start) at \(second)" : nil
         }
     }
 
-    /// Whether a single server, as soon as it is back, tells the end of the alert that is open at the
+    /// Whether a server that was alone, as soon as it is back, tells the end of the alert that is open at the
     /// receiver: a beat had ended it, and the server failed before the next flush.
     private func isOwedEnd(_ end: Message, after open: Message, _ gaps: [Range<Double>]) -> Bool {
-        guard plan.cluster.nodes == 1, !open.alert.isResolved,
+        guard !open.alert.isResolved,
             let beat = gap(around: open.second, gaps)?.upperBound,
             abs((end.alert.endsAt - World.start).inSeconds - beat) <= Self.precision
         else { return false }
-        return plan.failures.contains {
-            $0.kind != .brokenDisk
+        return plan.troubles.troubles.contains {
+            $0.kind != .brokenDisk && (plan.troubles.ours.count == 1 || $0.kind == .stop)
                 && (0...HeartbeatPlan.groupInterval + Self.precision).contains($0.span.lowerBound - beat)
                 && (0...HeartbeatPlan.groupInterval).contains(end.second - $0.span.upperBound)
         }
@@ -101,12 +111,16 @@ struct HeartbeatChecks {
         var faults: [String] = []
         for (i, gap) in gaps.enumerated() {
             let raisedBy = dueTime(of: gap.lowerBound)
-            if raisedBy < min(gap.upperBound, HeartbeatPlan.end), !isOpen(at: raisedBy) {
+            if !doubtful.touches(from: gap.lowerBound, to: raisedBy),
+                raisedBy < min(gap.upperBound, TroublePlan.phases.end), !isOpen(at: raisedBy)
+            {
                 faults.append("not raised by \(raisedBy)")
             }
             let resolvedBy = dueTime(of: gap.upperBound)
             let next = gaps.dropFirst(i + 1).first?.lowerBound ?? .infinity
-            if resolvedBy < min(next - Self.precision, HeartbeatPlan.end), isOpen(at: resolvedBy) {
+            if !doubtful.touches(from: gap.lowerBound, to: resolvedBy),
+                resolvedBy < min(next - Self.precision, TroublePlan.phases.end), isOpen(at: resolvedBy)
+            {
                 faults.append("not resolved by \(resolvedBy)")
             }
         }
@@ -116,10 +130,10 @@ struct HeartbeatChecks {
     /// By when a change must be notified: after a flush and the turns of all members. A failure in that time
     /// begins the wait anew.
     private func dueTime(of change: Double) -> Double {
-        let turns = Double(plan.cluster.nodes - 1) * plan.cluster.peerTimeout
+        let turns = Double(plan.troubles.cluster.nodes - 1) * plan.troubles.cluster.peerTimeout
         let wait = HeartbeatPlan.groupInterval + 2 * turns + Self.gossip
         var begin = change
-        for failure in plan.failures
+        for failure in plan.troubles.troubles
         where failure.kind != .brokenDisk && failure.span.lowerBound < begin + wait {
             begin = max(begin, failure.span.upperBound + Self.grace)
         }
@@ -130,7 +144,8 @@ struct HeartbeatChecks {
     private func wronglyListed(_ fingerprint: Fingerprint, _ gaps: [Range<Double>]) -> [String] {
         sightings.compactMap { sighting -> String? in
             let (second, machine) = (sighting.second, sighting.machine)
-            let backAt = plan.failures.last {
+            guard !doubtful.contains(second) else { return nil }
+            let backAt = plan.troubles.troubles.last {
                 $0.machine == machine && $0.kind != .brokenDisk && $0.span.lowerBound <= second
             }?.span.upperBound
             let age = second - (backAt ?? 0)

@@ -16,6 +16,8 @@ struct Machine {
     /// The process; nil: none runs.
     var node: Node?
     var disk = SimDisk()
+    /// When a commit last succeeded. Unit: seconds of the run.
+    var writtenAt = 0.0
     /// The error of the wall clock.
     var clockError = GoDuration.zero
     /// The steady clock at the start of the run. It differs between machines.

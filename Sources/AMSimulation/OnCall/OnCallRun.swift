@@ -1,157 +1,131 @@
 package import AMCore
 internal import AMText
 
-/// A world whose route uses every on-call key, and whose users acknowledge and silence at random.
-///
-/// The early groups live through all faults of the seed. The late ones begin when these are over, and meet
-/// only reloads and crashes with an immediate start, so that the times of their notifications can be checked.
+/// A world with switches, in which each feature meets each trouble. The features share the nodes and the
+/// senders. `ReceiverChecks` judges all notifications, and each feature checks the times of its own.
 package struct OnCallRun {
-    private enum Action {
-        case silence(group: String, lasts: Double, LabelSet)
-        case takeBack, crash, reload
+    private let site: Site
+    private let features: [any Feature]
+
+    /// - Parameters:
+    ///   - nodes: Nil: the seed decides, as it does for `switches`.
+    ///   - spoil: Changes each feature's part of the configuration, to show that the checks notice it.
+    ///   - spoilDraft: The same for the silences that people and clients post.
+    package init(
+        seed: UInt64, nodes: Int? = nil, switches: Set<Switch>? = nil, injectedBug: InjectedBug? = nil,
+        spoil: (inout Settings) -> Void = { _ in },
+        spoilDraft: @escaping (inout SilenceDraft) -> Void = { _ in }
+    ) {
+        let plan = TroublePlan(seed: seed, nodes: nodes, switches ?? Switch.draw(seed: seed))
+        let features = Switch.features.filter(plan.switches.contains).map { Self.feature($0, plan, seed) }
+        var configurations = (0...plan.configurations.count).map { Self.settings(features, $0, spoil) }
+        configurations.append(Self.atRest(configurations[configurations.count - 1]))
+        var workload = Workload(configurations[0], stories: features.flatMap(\.timelines))
+        (workload.settings, workload.senders, workload.resend) = (configurations, 0, Prometheus.resend)
+        var base = Plan(seconds: plan.end, cluster: plan.cluster, workload: workload, seed: seed)
+        (base.faultPlan, base.network, base.injectedBug) = (plan.faultPlan, plan.network, injectedBug)
+        if plan.switches.contains(.faults) { base.faultsEndAt = TroublePlan.phases.calm }
+        base.upkeep = .minutes(3)
+        var world = World(base)
+        (world.keepsNotifications, world.checkers.followsOnCall) = (true, true)
+        world.outages = features.flatMap(\.outages)
+        world.originals = Set([plan.original].compactMap(\.self))
+        // An Alertmanager routes what is paged to a receiver without integrations.
+        world.originalSettings = Self.settings([], 0, spoil)
+        (site, self.features) = (Site(plan, world: world), features)
+        site.spoilDraft = spoilDraft
     }
 
-    static let earlyGroups = ["Early1", "Early2"]
-    /// No notification of this group reaches a member.
-    static let failingGroup = "Failing"
-    static let lateGroups = ["Late1", "Late2", failingGroup]
-    /// They take turns of `turn` seconds.
-    static let members = ["one", "two"]
-    static let turn = 900.0
-    /// When faults end, late groups begin, all alerts are over, and the run ends. Unit: seconds.
-    static let phases = (calm: 1_800.0, late: 2_700.0, over: 5_400.0, end: 6_300.0)
-
-    package var world: World
-    /// The route whose promises are checked.
-    let route: Route
-    /// When the late groups met a crash.
-    private(set) var crashTimes: [Double] = []
-    /// The posted ends of the silences that nobody took back.
-    private(set) var chosenEnds: [String: Timestamp] = [:]
-    private var actions: [(at: Double, action: Action)] = []
-    private var lastID = ""
-
-    /// - Parameter spoil: Changes what the nodes are configured with, to show that the checks notice it.
-    package init(seed: UInt64, nodes: Int? = nil, spoil: (inout Settings) -> Void = { _ in }) {
-        var random = SeededRandom(seed: seed)
-        var plan = Plan(seed: seed, hours: 1, using: &random, nodes: nodes)
-        (plan.seconds, plan.faultsEndAt) = (Self.phases.end, Self.phases.calm)
-        plan.faultPlan.downtime = min(plan.faultPlan.downtime, 300)
-        var settings = Self.settings(using: &random)
-        route = settings.route
-        spoil(&settings)
-        plan.workload = Workload(settings, resend: 15)
-        for group in Self.earlyGroups + Self.lateGroups {
-            let start = Self.lateGroups.contains(group) ? Self.phases.late : 0
-            for instance in 0...random.next() % 3 {
-                let labels: LabelSet = ["alertname": group, "instance": "\(instance)"]
-                plan.workload.timelines.append(
-                    .init(labels: labels, firing: Self.periods(from: start, using: &random)))
-            }
-            let kinds: [LabelSet] = [
-                [SilenceAnnotation.acknowledgement: "true"], [SilenceAnnotation.acknowledgement: "true"], [:],
-                [SilenceAnnotation.untilResolved: "2m"], [SilenceAnnotation.repetition: "mon,thu"],
-            ]
-            for kind in kinds where random.fraction() < 0.7 {
-                let at = Double.random(in: start...(start + Self.phases.late), using: &random)
-                actions.append((at, .silence(group: group, lasts: 30 + 1_200 * random.fraction(), kind)))
+    /// Returns: the result, and all events if `isTraced`.
+    package func run(isTraced: Bool = false) -> (report: Report, trace: [String]) {
+        site.world.isTraced = isTraced
+        beginSenders()
+        for feature in features { feature.begin(in: site) }
+        site.run(until: site.plan.end)
+        if isTraced { traceTruth() }
+        for feature in features {
+            for fault in ReceiverChecks(feature, site).faults + feature.faults(in: site) {
+                site.world.reportFault(fault)
             }
         }
-        for action in [Action.takeBack, .takeBack, .crash, .crash, .reload] {
-            actions.append((Double.random(in: Self.phases.late...Self.phases.over, using: &random), action))
-        }
-        actions.sort { $0.at < $1.at }
-        world = World(plan)
-        world.keepsNotifications = true
-        world.checkers.followsOnCall = true
-        world.isRefused = {
-            $0.groupLabels["alertname"] == Self.failingGroup && Self.members.contains($0.receiver)
+        site.world.beStrict()
+        site.run(until: site.plan.end + 1)
+        var report = site.world.finish()
+        if site.plan.switches.contains(.retention) { report.faults += RetentionCheck(site).run() }
+        site.close()
+        report.switches = Switch.allCases.filter(site.plan.switches.contains)
+        return (report, site.world.trace)
+    }
+
+    private static func feature(_ name: Switch, _ plan: TroublePlan, _ seed: UInt64) -> any Feature {
+        let random = SeededRandom(seed: seed, for: name.rawValue)
+        return switch name {
+        case .teams: TeamsFeature(plan, random: random)
+        case .mutes: MutesFeature(plan, random: random)
+        case .paging: PagingFeature(plan, random: random)
+        case .overrides: OverridesFeature(plan, random: random)
+        case .heartbeats: HeartbeatsFeature(plan, random: random)
+        case .storm: StormFeature(plan, random: random)
+        default: PlainFeature(plan, random: random)
         }
     }
 
-    package mutating func run() -> Report {
-        for (at, action) in actions {
-            world.run(until: at)
-            perform(action, on: world.anyMachine())
+    /// One configuration with a child route for each feature.
+    private static func settings(
+        _ features: [any Feature], _ generation: Int, _ spoil: (inout Settings) -> Void
+    ) -> Settings {
+        var all = Settings(route: Route(receiver: "nobody"), receivers: [Receiver(name: "nobody")])
+        for feature in features {
+            var part = feature.settings(generation: generation)
+            spoil(&part)
+            part.route.matchers = Matcher.list(
+                "alertname", .regexp, feature.alertNames.joined(separator: "|"))
+            all.route.children.append(part.route)
+            all.receivers += part.receivers
+            all.rotations += part.rotations
+            all.inhibitRules += part.inhibitRules
+            all.heartbeats += part.heartbeats
         }
-        world.run(until: Self.phases.end)
-        if world.isTraced { traceTruth() }
-        for fault in OnCallChecks(self).faults { world.reportFault(fault) }
-        return world.finish()
+        return all
     }
 
-    /// Adds to the trace what the checks compare the notifications with.
-    private mutating func traceTruth() {
-        let steps = route.escalation.map(\.after.inSeconds)
-        let timers = "wait \(route.groupWait), interval \(route.groupInterval), steps \(steps)"
-        world.trace("truth: \(timers)")
-        for alert in world.workload.timelines {
-            world.trace("truth: \(Fingerprint(of: alert.labels)) \(alert.labels) fires \(alert.firing)")
+    /// A configuration without what notifies although no alert is posted.
+    private static func atRest(_ settings: Settings) -> Settings {
+        var resting = settings
+        resting.heartbeats = []
+        for i in resting.receivers.indices {
+            for k in resting.receivers[i].integrations.indices {
+                resting.receivers[i].integrations[k].notifyHandover = false
+            }
         }
-        for one in world.silences(0) {
-            let group = one.matcherSets.joined().map(\.value)
-            world.trace("truth: silence \(one.id) of \(group) lasts \(one.span), \(one.annotations)")
-        }
+        return resting
     }
 
-    private mutating func perform(_ action: Action, on machine: Int) {
-        switch action {
-        case .silence(let group, let lasts, let annotations):
-            let now = world.now(machine).wall
-            let draft = SilenceDraft(
-                matchers: [.init(name: "alertname", value: group, op: .equal)], startsAt: now,
-                endsAt: now + .seconds(Int64(lasts)), createdBy: "user",
-                comment: "\(annotations) \(world.second)",
-                annotations: annotations)
-            let request = world.setSilence(draft, on: machine)
-            world.run(until: world.second + 5)
-            if case .silence(let id) = world.reply(request) { (lastID, chosenEnds[id]) = (id, draft.endsAt) }
-        case .takeBack:
-            _ = world.expireSilence(lastID, on: machine)
-            chosenEnds[lastID] = nil
-            world.run(until: world.second + 5)
-        case .crash:
-            crashTimes.append(world.second)
-            world.kill(machine)
-            world.start(machine)
-        case .reload: world.turn(machine, [.reload(world.workload.settings[0], generation: world.generation)])
+    private func beginSenders() {
+        var random = SeededRandom(seed: site.world.plan.seed, for: "senders")
+        let first = random.draw(0..<Prometheus.evaluation)
+        var views = [features.flatMap(\.timelines)]
+        if site.plan.switches.contains(.senders) { views.append(features.flatMap(\.secondTimelines)) }
+        for (i, timelines) in views.enumerated() {
+            let sender = Prometheus(timelines, random: SeededRandom(seed: random.next()))
+            sender.begin(in: site, at: first + Double(i) * site.plan.lag)
+            site.senders.append(sender)
         }
     }
 
-    private static func periods(from start: Double, using random: inout SeededRandom) -> [ClosedRange<Double>]
-    {
-        var periods: [ClosedRange<Double>] = []
-        var at = start + 600 * random.fraction()
-        while at < phases.over - 60 {
-            let end = min(at + 40 + (random.fraction() < 0.3 ? 100 : 2_000) * random.fraction(), phases.over)
-            periods.append(at...end)
-            at = end + 40 + 600 * random.fraction()
+    private func traceTruth() {
+        var lines = site.world.workload.timelines.map { alert in
+            "\(Fingerprint(of: alert.labels)) \(alert.labels) fires \(alert.edges.map(\.shown))"
         }
-        return periods
-    }
-
-    private static func settings(using random: inout SeededRandom) -> Settings {
-        var route = Route(receiver: "rota")
-        route.groupBy = .names(["alertname"])
-        route.groupWait = .seconds(Int64(random.next() % 30))
-        route.groupInterval = .seconds(Int64(20 + random.next() % 100))
-        route.repeatInterval = .seconds(300)
-        route.notifyWhenUnmuted = true
-        route.escalation = [
-            EscalationStep(receiver: "backup", after: .seconds(Int64(400 + random.next() % 200))),
-            EscalationStep(receiver: "fallback", after: .seconds(350), condition: .failed),
-        ]
-        var hook = IntegrationRef(kind: "webhook", index: 0, sendResolved: true)
-        (hook.notifyAcknowledged, hook.notifyResolvedWhenMuted) = (true, true)
-        let receivers = (members + ["backup", "fallback"]).map { Receiver(name: $0, integrations: [hook]) }
-        var settings = Settings(route: route, receivers: receivers + [Receiver(name: "rota")])
-        var (first, turns) = (Rotation.Shift(members: [members[0]]), TimeInterval())
-        let minutes = Int(turn) / 60
-        turns.times = stride(from: 0, to: 24 * 60, by: 2 * minutes).map {
-            .init(begin: $0, end: $0 + minutes)
+        lines += site.plan.troubles.map {
+            "\($0.kind) of \($0.machine) in \($0.span), killed: \($0.isKilled), empty: \($0.isEmpty), "
+                + "backup of \($0.backupAt?.shown ?? "nothing")"
         }
-        first.intervals = [turns]
-        settings.rotations = [Rotation(name: "rota", shifts: [first, Rotation.Shift(members: [members[1]])])]
-        return settings
+        lines += site.world.outages.map { "\($0.receivers) \($0.kind) in \($0.span)" }
+        lines += site.postedSilences.map {
+            "silence \($0.id ?? "") of \($0.matchers.map(\.value)) \($0.span)"
+        }
+        lines.append("configurations at \(site.plan.reloads), original: \(site.plan.original ?? -1)")
+        for line in lines + features.flatMap(\.truth) { site.world.trace("truth: \(line)") }
     }
 }

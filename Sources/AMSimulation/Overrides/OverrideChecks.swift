@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// Compares what the receivers of an `OverrideRun` got with who really had the turns. Unit of all times:
+/// Compares what the receivers of `OverridesFeature` got with who really had the turns. Unit of all times:
 /// seconds.
 struct OverrideChecks {
     /// The time in which a change reaches all nodes that run.
@@ -19,7 +19,7 @@ struct OverrideChecks {
     /// A node computes the same turns, also those of the past, whatever it has missed.
     mutating func check(_ rotations: [Rotation], of machine: Int) {
         for rotation in rotations {
-            let wrong = stride(from: 0.5, to: OverridePlan.phases.end, by: 5).first {
+            let wrong = stride(from: 0.5, to: TroublePlan.phases.end, by: 5).first {
                 rotation.member(at: World.moment($0)) != truth.member(of: rotation.name, at: $0)
             }
             if let wrong { faults.append("node \(machine) has another turn of \(rotation.name) at \(wrong)") }
@@ -29,25 +29,32 @@ struct OverrideChecks {
     mutating func check(_ alert: Workload.AlertTimeline, _ all: [ReceivedNotification]) {
         let (span, name) = (alert.firing[0], alert.labels["alertname"] ?? "")
         let messages = all.filter { $0.notification.groupLabels["alertname"] == name }
-        let pages = messages.filter { $0.notification.alerts.contains(where: \.isFree) }
-        guard let first = pages.first else { return faults.append("nobody was paged: \(name)") }
-        let found =
-            strayPages(pages) + missedHandovers(pages, in: first.second...span.upperBound)
-            + wrongSteps(pages, in: first.second...span.upperBound) + missedEnds(messages)
+        // Times are checked up to the first upset.
+        let upset = plan.troubles.upsets(of: [alert]).ranges.first { span.lowerBound < $0.upperBound }
+        let end = min(span.upperBound, upset?.lowerBound ?? .infinity)
+        let pages = messages.filter {
+            $0.second < upset?.lowerBound ?? .infinity && $0.notification.alerts.contains(where: \.isFree)
+        }
+        var found = strayPages(pages) + missedEnds(messages)
+        if let first = pages.first, first.second < end {
+            found +=
+                missedHandovers(pages, in: first.second...end) + wrongSteps(pages, in: first.second...end)
+        }
         faults += found.map { "\($0): \(name)" }
     }
 
     /// The time for "at once": the turns of all members, and after a start the time to settle and for the
     /// senders to post again.
     private func slack(at second: Double) -> Double {
-        let usual = Double(plan.cluster.nodes - 1) * plan.cluster.peerTimeout + Self.lag + 1
+        let usual = Double(plan.troubles.cluster.nodes - 1) * plan.troubles.cluster.peerTimeout + Self.lag + 1
         let recovery =
-            plan.cluster.nodes == 1 ? 20 : 20 + 2 * OverridePlan.resend + plan.route.groupWait.inSeconds
+            plan.troubles.cluster.nodes == 1
+            ? 20 : 20 + 2 * TroublePlan.joining + plan.route.groupWait.inSeconds
         return isNearRestart((second - recovery)...(second + usual)) ? 2 * usual + recovery : usual
     }
 
     private func isNearRestart(_ span: ClosedRange<Double>) -> Bool {
-        plan.downtimes.contains(where: span.overlaps)
+        plan.troubles.restarts.contains { span.overlaps($0.span) }
     }
 
     /// Only who has a turn is paged, and once for each time that a turn comes to them.
@@ -65,7 +72,7 @@ struct OverrideChecks {
             }
             guard let before = pages[..<i].last(where: { $0.notification.receiver == sent.receiver }),
                 at - before.second > raceWindow || before.machine == pages[i].machine,
-                !isNearRestart((before.second - raceWindow)...(before.second + raceWindow))
+                !plan.troubles.wasUnderWay(before)
             else { return nil }
             let since = (before.second - raceWindow)...at
             let hasNewTurn = receivers.contains {
@@ -125,7 +132,7 @@ struct OverrideChecks {
         return messages.reversed().filter { last in
             seen.insert(last.notification.receiver).inserted
                 && last.notification.alerts.contains(where: \.isFree)
-                && !isNearRestart((last.second - raceWindow)...(last.second + raceWindow))
+                && !plan.troubles.mayForget(last)
         }.map { "\($0.notification.receiver) never got the end after \($0.second)" }
     }
 }

@@ -43,7 +43,7 @@ struct TurnTruth {
 
     /// Who has the turn at the start of a span, and after each handover in it.
     func members(of receiver: String, in span: ClosedRange<Double>) -> [String] {
-        let changes = edges + stride(from: 0, to: OverridePlan.phases.end, by: OverridePlan.turn)
+        let changes = edges + stride(from: 0, to: TroublePlan.phases.end, by: OverridePlan.turn)
         let all = ([span.lowerBound] + changes.filter(span.contains).sorted()).map {
             member(of: receiver, at: $0 + 1e-6)
         }

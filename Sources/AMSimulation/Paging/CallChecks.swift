@@ -37,21 +37,33 @@ struct CallChecks {
         self.record = record
         let duties = plan.freeSpans.flatMap(duties)
         for attempt in record.attempts where attempt.notification.integration.index == 1 {
+            guard
+                PagingPlan.groups.contains(where: {
+                    attempt.isAbout($0) && isOrdinary($0, at: attempt.second)
+                })
+            else { continue }
             guard PagingPlan.groups.contains(where: attempt.isPage) else {
                 checkEnd(attempt)
                 continue
             }
             checkNotEarly(attempt, in: duties.first { $0.contains(attempt) })
         }
-        for duty in duties { checkCalled(duty) }
+        for duty in duties where isOrdinary(duty.group, at: duty.end.possible) { checkCalled(duty) }
+    }
+
+    /// Whether no upset has come since the last flush before the group's alert began.
+    private func isOrdinary(_ group: String, at second: Double) -> Bool {
+        let alerts = plan.timelines.filter { $0.labels["alertname"] == group }
+        let start = alerts.flatMap(\.firing).last { $0.lowerBound <= second }?.lowerBound ?? 0
+        let lastFlush = start - plan.settings.route.groupInterval.inSeconds - record.troubles.turns
+        return !record.troubles.upsets(of: alerts).touches(from: lastFlush, to: second)
     }
 
     private func duties(in free: PagingPlan.FreeSpan) -> [Duty] {
-        // An end reaches a node with the next post, and an acknowledgement at once.
         let end = free.resolvedAt ?? free.span.upperBound
-        var known = end + (free.resolvedAt == nil ? record.race : PagingPlan.resend) + 0.1
-        for restart in plan.restarts where restart.span.overlaps(end..<known) {
-            known = restart.span.upperBound + PagingPlan.resend + 0.1
+        var known = end + record.troubles.race + 0.1
+        for restart in record.troubles.restarts where restart.span.overlaps(end..<known) {
+            known = restart.span.upperBound + TroublePlan.joining + 0.1
         }
         guard free.span.lowerBound < known else { return [] }
         let pages = record.attempts.filter {
@@ -93,7 +105,7 @@ struct CallChecks {
 
     /// The count begins with the first attempt. A node that was stopped may have begun it and sent nothing.
     private func earliestCount(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double {
-        let stop = plan.restarts.map(\.span.lowerBound).first {
+        let stop = record.troubles.restarts.map(\.span.lowerBound).first {
             free.span.lowerBound < $0 && $0 < first.second
         }
         return max(free.span.lowerBound, min(stop ?? first.second, first.second) - PagingRecord.travel)
@@ -101,11 +113,11 @@ struct CallChecks {
 
     private func latestCount(_ first: ReceivedNotification, in free: PagingPlan.FreeSpan) -> Double? {
         let told = record.accepted.first { $0.second > first.second && $0.isPage(about: free.group) }
-        let knownFrom = (told?.second ?? .infinity) + record.race + PagingRecord.travel
+        let knownFrom = (told?.second ?? .infinity) + record.troubles.race + PagingRecord.travel
         // Until a delivery, each node counts from its own first attempt.
-        if plan.restarts.contains(where: {
+        if record.troubles.restarts.contains(where: {
             $0.span.overlaps(first.second - PagingRecord.travel..<min(knownFrom, free.span.upperBound + 1))
-        }), plan.cluster.nodes > 1 {
+        }), record.troubles.cluster.nodes > 1 {
             return nil
         }
         return first.second
@@ -157,7 +169,7 @@ struct CallChecks {
         let hasFailed =
             failure(
                 in: duty, at: decided,
-                ignoringDeliveriesFrom: call.flushSecond - record.race - PagingRecord.travel) != nil
+                ignoringDeliveriesFrom: call.flushSecond - record.troubles.race - PagingRecord.travel) != nil
         if call.flushSecond + 0.001 < duty.came.earliest + plan.delays.call, !hasFailed,
             !hasEndFailed(in: duty, before: call),
             carried?.kind != .hangs || !duty.isFirstLine
@@ -201,8 +213,8 @@ struct CallChecks {
         var latest = deadline(came + plan.delays.call, in: duty)
         // A node that takes over must first fail by itself.
         if let failed = failure(in: duty, at: latest, ignoringDeliveriesFrom: latest),
-            !plan.restarts.contains(where: {
-                $0.span.overlaps(failed - Self.patience..<record.deadline(failed))
+            !record.troubles.restarts.contains(where: {
+                $0.span.overlaps(failed - Self.patience..<record.troubles.deadline(failed))
             })
         {
             latest = min(latest, deadline(failed, in: duty))
@@ -214,13 +226,13 @@ struct CallChecks {
 
     /// After a flush of the group that has failed, a node waits for its slot on top of its turn.
     private func deadline(_ due: Double, in duty: Duty) -> Double {
-        let latest = record.deadline(due)
-        let lastFlush = due - plan.settings.route.groupInterval.inSeconds - record.turns
+        let latest = record.troubles.deadline(due)
+        let lastFlush = due - plan.settings.route.groupInterval.inSeconds - record.troubles.turns
         let hasFailed = record.attempts.contains {
             $0.isAbout(duty.group) && $0.second < latest && lastFlush < $0.second
                 && record.outage(of: $0) != nil
         }
-        return latest + (hasFailed ? record.slots(at: due) : 0)
+        return latest + (hasFailed ? record.troubles.slots(at: due) : 0)
     }
 }
 

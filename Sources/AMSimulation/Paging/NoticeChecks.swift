@@ -12,13 +12,17 @@ struct NoticeChecks {
 
     init(_ record: PagingRecord) {
         self.record = record
+        let (upsets, forgetful) = (record.troubles.upsets, record.troubles.forgetful)
         for roster in record.plan.rosters {
             let turns = roster.turns
             let isNotice = { (one: ReceivedNotification) in
                 one.notification.groupKey == "oncall/\(roster.name)"
             }
-            for attempt in record.attempts.filter(isNotice) { checkTruth(attempt, turns) }
-            for turn in turns {
+            for attempt in record.attempts.filter(isNotice)
+            where attempt.second < TroublePlan.phases.end && !forgetful.contains(attempt.second) {
+                checkTruth(attempt, turns)
+            }
+            for turn in turns where !upsets.touches(from: turn.span.lowerBound, to: turn.span.upperBound) {
                 let told = record.accepted.filter {
                     isNotice($0) && Self.start(of: $0) == turn.span.lowerBound
                 }
@@ -51,15 +55,15 @@ struct NoticeChecks {
         // The first nodes start within three seconds, and then find each other.
         let due = max(
             turn.span.lowerBound,
-            3 + (record.turns > 0 ? PagingPlan.resend + record.plan.cluster.peerTimeout : 0))
-        var latest = record.deadline(due)
+            3 + (record.troubles.turns > 0 ? TroublePlan.joining + record.troubles.cluster.peerTimeout : 0))
+        var latest = record.troubles.deadline(due)
         for outage in record.plan.outages where outage.receivers.contains(receiver) {
             guard outage.span.overlaps(turn.span.lowerBound..<latest), let wait = Self.retries[outage.kind]
             else { continue }
-            let slots = Double(record.plan.cluster.nodes) * Limits().retrySlot.inSeconds
-            latest = max(latest, record.deadline(outage.span.upperBound + wait + slots))
+            let slots = Double(record.troubles.cluster.nodes) * Limits().retrySlot.inSeconds
+            latest = max(latest, record.troubles.deadline(outage.span.upperBound + wait + slots))
         }
-        if latest < min(turn.span.upperBound, PagingPlan.phases.end), told.allSatisfy({ $0.second > latest })
+        if latest < min(turn.span.upperBound, TroublePlan.phases.end), told.allSatisfy({ $0.second > latest })
         {
             faults.append("\(text) was not sent by \(latest.shown)")
         }

@@ -1,4 +1,4 @@
-/// Who is on call in a `PagingRun`, computed without the engine. Unit of all times: seconds of the run.
+/// Who is on call for `PagingFeature`, computed without the engine. Unit of all times: seconds of the run.
 struct Roster {
     struct Cover {
         var standIn: String
@@ -26,7 +26,7 @@ struct Roster {
 
     /// Shape: in order, without gaps, from well before the run until well after it.
     var turns: [Turn] {
-        let regular = stride(from: start - 4 * length, to: PagingPlan.phases.end + 2 * length, by: length)
+        let regular = stride(from: start - 4 * length, to: TroublePlan.phases.end + 2 * length, by: length)
         let edges = Set(regular + covers.flatMap { [$0.span.lowerBound, $0.span.upperBound] }).sorted()
         let handovers = edges.filter { member(at: $0) != member(at: $0 - 0.5) }
         return zip(handovers, handovers.dropFirst()).map { Turn(member: member(at: $0), span: $0..<$1) }

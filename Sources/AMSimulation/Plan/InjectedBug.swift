@@ -17,6 +17,8 @@ package enum InjectedBug: Sendable, CaseIterable {
     case losesEnds
     /// Firing alerts are sent as resolved.
     case sendsWrongState
+    /// Resolved alerts are sent as a page.
+    case sendsEndsAsFiring
     /// The first node of a cluster sends no updates to the others.
     case neverGossips
     /// The second node of a cluster does not write updates from the others.
@@ -66,6 +68,8 @@ extension World {
             }
         case .sendsWrongState:
             for i in broken.alerts.indices { broken.alerts[i].isResolved = true }
+        case .sendsEndsAsFiring:
+            for i in broken.alerts.indices { broken.alerts[i].isResolved = false }
         default: break
         }
         return broken

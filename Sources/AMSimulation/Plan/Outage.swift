@@ -17,9 +17,12 @@ struct Outage: Sendable {
     var span: Range<Double>
     /// The one integration of each receiver that it concerns; nil: all.
     var index: Int?
+    /// The one group that it concerns; nil: all.
+    var alertName: String?
 
     func hits(_ notification: Notification, at second: Double) -> Bool {
         span.contains(second) && receivers.contains(notification.receiver)
             && index.map { $0 == notification.integration.index } ?? true
+            && alertName.map { $0 == notification.groupLabels["alertname"] } ?? true
     }
 }

@@ -1,4 +1,5 @@
 package import AMCore
+internal import AMText
 
 /// Everything that is decided before a run, by a seed or by a scene.
 package struct Plan: Sendable {
@@ -15,6 +16,8 @@ package struct Plan: Sendable {
     package var cluster: ClusterPlan
     package var workload: Workload
     package var injectedBug: InjectedBug?
+    /// How often nodes collect alerts, silences and log entries; nil: as by default.
+    var upkeep: GoDuration?
 
     /// A random plan. Worlds with several nodes are shorter, because they take longer to simulate.
     package init(seed: UInt64, hours: Double, using random: inout SeededRandom, nodes: Int? = nil) {

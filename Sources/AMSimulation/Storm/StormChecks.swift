@@ -4,7 +4,10 @@ internal import AMText
 /// The promises of `pause`: nothing waits for ever, nothing is sent twice, the pace is kept, and only a robot
 /// that is dead causes escalations.
 struct StormChecks {
-    private let run: StormRun
+    private let run: StormFeature
+    private let plan: TroublePlan
+    /// When nothing is promised about the times of notifications.
+    private let upsets: RangeSet<Double>
     private(set) var faults: [String] = []
 
     /// Unit for these: seconds. From the storm's begin to the first flush of the last member.
@@ -12,65 +15,80 @@ struct StormChecks {
     /// How long a line may stand still when another node takes it over.
     private static let takeover = 60.0
 
-    init(_ run: StormRun) {
-        self.run = run
-        checkPace()
-        let received = Dictionary(grouping: run.world.notifications) {
+    init(_ run: StormFeature, _ site: Site) {
+        (self.run, plan, upsets) = (run, site.plan, site.plan.upsets(of: run.timelines))
+        checkPace(site.world)
+        let received = Dictionary(grouping: run.own(site.world.notifications)) {
             $0.notification.groupLabels["service"]
         }
-        for timeline in run.world.workload.timelines {
+        for timeline in run.timelines {
             let all = received[timeline.labels["service"]] ?? []
-            checkMessages(all.filter { $0.notification.receiver != "fallback" }, about: timeline)
-            checkEscalation(all.first { $0.notification.receiver == "fallback" }, about: timeline)
+            checkMessages(all.filter { $0.notification.receiver != StormFeature.fallback }, about: timeline)
+            checkEscalation(all.first { $0.notification.receiver == StormFeature.fallback }, about: timeline)
         }
     }
 
-    private mutating func checkPace() {
-        for second in run.world.robot?.blocks ?? [] { faults.append("the robot was blocked at \(second)") }
-        for machine in run.world.clusterNodes {
-            let starts = run.world.attempts.filter {
-                $0.machine == machine && $0.notification.receiver != "fallback"
-            }.map(\.second)
-            // A start waits for the disk, and a process does not know the last one of its predecessor.
-            let early = zip(starts, starts.dropFirst()).first {
-                $1 - $0 < StormRun.pause - 0.1 && !wasInterrupted($0)
+    private mutating func checkPace(_ world: World) {
+        // Nodes that do not hear each other each keep the pace for themselves.
+        for second in world.robot?.blocks ?? [] where !plan.forgetful.contains(second) {
+            faults.append("the robot was blocked at \(second)")
+        }
+        for machine in world.clusterNodes {
+            let starts = run.own(world.attempts).filter {
+                $0.machine == machine && $0.notification.receiver != StormFeature.fallback
             }
-            if let early { faults.append("the pause was not kept by \(machine) at \(early.1)") }
+            // A start waits for the disk, and a process does not know the last one of its predecessor.
+            let early = zip(starts, starts.dropFirst()).first { first, second in
+                second.second - first.second < StormFeature.pause - 0.1 && !plan.wasUnderWay(first)
+                    && !upsets.contains(second.second)
+            }
+            if let early { faults.append("the pause was not kept by \(machine) at \(early.1.second)") }
         }
-    }
-
-    /// Whether a node may have stopped between an attempt at this time and its record.
-    private func wasInterrupted(_ second: Double) -> Bool {
-        [.death, .crash].contains(run.incident)
-            && (run.incidentAt - 1...run.incidentAt + 0.2).contains(second)
     }
 
     private mutating func checkMessages(_ all: [ReceivedNotification], about alert: Workload.AlertTimeline) {
         let ends = all.filter { $0.notification.alerts.allSatisfy(\.isResolved) }
         let starts = all.filter { !$0.notification.alerts.allSatisfy(\.isResolved) }
-        for same in [starts, ends] where same.count(where: { !wasInterrupted($0.second) }) > 1 {
+        // The robot may be blocked, and the log may lack what was sent.
+        guard plan.forgetful.isEmpty else { return }
+        for same in [starts, ends]
+        where same.count(where: { !plan.wasUnderWay($0) && $0.second < TroublePlan.phases.end }) > 1 {
             faults.append("notified twice at \(same.map(\.second)): \(alert.labels)")
         }
-        if ends.isEmpty { faults.append("the end was never notified: \(alert.labels)") }
-        guard alert.holds(at: StormRun.phases.over) else { return }
+        let hadTime =
+            plan.backAfterDays != nil || !upsets.touches(from: StormFeature.phases.over, to: plan.end)
+        if ends.isEmpty, hadTime, upsets.isEmpty || starts.contains(where: { !plan.mayForget($0) }) {
+            faults.append("the end was never notified: \(alert.labels)")
+        }
+        guard alert.holds(at: StormFeature.phases.over),
+            !upsets.touches(from: 0, to: StormFeature.phases.over)
+        else { return }
         guard let first = starts.first else { return faults.append("never notified: \(alert.labels)") }
         // After a refusal a group waits for its next flush. Then places that have failed share the line with
         // the ends of short alerts.
-        let interval = run.world.workload.settings[0].route.groupInterval.inSeconds
+        let interval = run.settings.route.groupInterval.inSeconds
         let begin =
-            run.hasOutage ? StormRun.phases.robotIsBack + interval : StormRun.phases.storm + Self.firstFlush
-        if first.second > begin + Double(StormRun.groups) * StormRun.pause + Self.takeover {
+            !run.outages.isEmpty
+            ? StormFeature.phases.robotIsBack + interval : StormFeature.phases.storm + Self.firstFlush
+        if first.second > begin + Double(StormFeature.groups) * StormFeature.pause + Self.takeover
+            * Double(max(1, plan.restarts.count))
+        {
             faults.append("waited too long, until \(first.second): \(alert.labels)")
         }
     }
 
     private mutating func checkEscalation(_ step: ReceivedNotification?, about alert: Workload.AlertTimeline)
     {
-        guard run.hasOutage else {
-            if let step { faults.append("escalated without a failure at \(step.second): \(alert.labels)") }
+        guard !run.outages.isEmpty else {
+            if let step, !upsets.touches(from: 0, to: step.second) {
+                faults.append("escalated without a failure at \(step.second): \(alert.labels)")
+            }
             return
         }
-        let due = StormRun.phases.storm + Self.firstFlush + 20 + StormRun.fallbackAfter
+        let due = StormFeature.phases.storm + Self.firstFlush + 20 + StormFeature.fallbackAfter
+        // A node that takes over must first fail by itself.
+        guard !upsets.touches(from: 0, to: due), !plan.restarts.contains(where: { $0.span.lowerBound < due })
+        else { return }
         if alert.holds(at: due), step?.second ?? .infinity > due {
             faults.append("not escalated by \(due): \(alert.labels)")
         }

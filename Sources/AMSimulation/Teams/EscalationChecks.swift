@@ -70,7 +70,7 @@ struct EscalationChecks {
                 ? message.second > start + 0.5 && message.machine == failedNode : message.second > start - 1
         }
         let knownFrom = (told?.second ?? .infinity) + group.raceWindow
-        return group.record.restarts.contains {
+        return group.restarts.contains {
             $0.isEmpty && $0.span.overlaps(start..<end) && $0.span.lowerBound < knownFrom
         }
     }
@@ -104,7 +104,7 @@ struct EscalationChecks {
     /// By when receivers must have what is due: after the turns of all members, after a node that restarts
     /// has joined, and at the first flush after an outage of their service.
     private func deadline(_ due: Double, for receivers: [String]) -> Double {
-        let (interval, cluster) = (group.team.route.groupInterval.inSeconds, group.plan.cluster)
+        let (interval, cluster) = (group.team.route.groupInterval.inSeconds, group.plan.troubles.cluster)
         // After a failure the members also take turns in slots.
         let slots = group.plan.outages.isEmpty ? 0 : Double(cluster.nodes) * Limits().retrySlot.inSeconds
         var latest = due + group.turns + (cluster.nodes > 1 ? slots : 0) + 3
@@ -112,8 +112,8 @@ struct EscalationChecks {
             let recovered = outage.span.upperBound + interval + 2 * group.turns + 10
             if outage.span.lowerBound < latest { latest = max(latest, recovered) }
         }
-        for restart in group.record.restarts where restart.span.lowerBound < latest {
-            let joined = restart.span.upperBound + TeamsPlan.resend + cluster.peerTimeout
+        for restart in group.restarts where restart.span.lowerBound < latest {
+            let joined = restart.span.upperBound + TroublePlan.joining + cluster.peerTimeout
             if due < joined + cluster.settleTimeout { latest = max(latest, joined) + group.turns }
         }
         return latest
@@ -126,7 +126,7 @@ struct EscalationChecks {
         let attempts = pages(for: firing, in: free)
         guard step.condition == .failed else {
             let route = group.team.route
-            let flush = free.lowerBound + TeamsPlan.resend + (route.groupWait + route.groupInterval).inSeconds
+            let flush = free.lowerBound + 1 + (route.groupWait + route.groupInterval).inSeconds
             return min(attempts.first?.second ?? .infinity, deadline(flush, for: group.team.firstLine))
         }
         return attempts.lazy.compactMap(failure).first
@@ -136,11 +136,11 @@ struct EscalationChecks {
     private func failure(of attempt: ReceivedNotification) -> Double? {
         guard let outage = group.outage(of: attempt) else { return nil }
         let end = attempt.second + (outage.kind == .hangs ? Self.patience : 0)
-        let stops = group.record.restarts.filter { $0.machine == attempt.machine }.map(\.span.lowerBound)
+        let stops = group.restarts.filter { $0.machine == attempt.machine }.map(\.span.lowerBound)
         // Nodes reload within 3 seconds.
         let mayBeCancelled =
             stops.contains(where: (attempt.second...end + 0.3).contains)
-            || group.record.reloads.contains(where: (attempt.second - 3...end + 0.3).contains)
+            || group.plan.troubles.reloads.contains(where: (attempt.second - 3...end + 0.3).contains)
         return mayBeCancelled ? nil : end
     }
 
@@ -182,6 +182,7 @@ struct EscalationChecks {
         let decided = message.flushSecond
         // A count may begin at the very time of an event, and these times are rounded.
         let start = decided - step.after.inSeconds + 0.001
+        guard !group.plan.troubles.forgetful.touches(from: start, to: decided) else { return }
         let hasFailed = group.pages.contains { attempt in
             attempt.second <= start + 0.1 && group.outage(of: attempt) != nil
                 && !group.deliveredPages(in: attempt.second...Double.infinity).contains {
@@ -200,16 +201,13 @@ struct EscalationChecks {
         // The second needs a count of its own, which begins after the first one's has stopped.
         let from = min(first.flushSecond, second.flushSecond) - group.raceWindow - 1
         let span = from..<max(from + 0.1, second.flushSecond - step.after.inSeconds + 0.1)
-        guard surelyCounted.covers(span) else { return }
+        guard surelyCounted.covers(span), !group.upsets.touches(from: from, to: second.second) else { return }
         if step.condition == .failed, hasRecovered(in: from...second.second) { return }
-        // A node that stops between sending and telling the others leaves no trace of the first.
-        let wasLost = group.record.restarts.contains {
-            $0.machine == first.machine && abs($0.span.lowerBound - first.second) < group.raceWindow + 0.3
-        }
+        let wasLost = group.plan.troubles.wasUnderWay(first)
         // A reload that replaces the group cancels the attempt, whose answer then counts for nothing.
         let wasCancelled =
             first.machine == second.machine
-            && group.record.reloads.contains(where: (first.second - 3.3...first.second + 0.3).contains)
+            && group.plan.troubles.reloads.contains(where: (first.second - 3.3...first.second + 0.3).contains)
         guard !wasLost, !wasCancelled, !hasNewAlert(second), !mayCross(step, first, second) else { return }
         faults.append(
             "\(name(of: step)) was sent twice: at \(first.second.shown) by node \(first.machine) "
@@ -237,7 +235,7 @@ struct EscalationChecks {
         let before = (first.second - (step.after + group.team.route.groupInterval).inSeconds)..<first.second
         let receivers = group.team.firstLine + [step.receiver]
         let outages = group.plan.outages.filter { $0.receivers.contains(where: receivers.contains) }
-        return (outages.map(\.span) + group.record.restarts.map(\.span)).contains { $0.overlaps(before) }
+        return (outages.map(\.span) + group.restarts.map(\.span)).contains { $0.overlaps(before) }
     }
 
     private func name(of step: EscalationStep) -> String {

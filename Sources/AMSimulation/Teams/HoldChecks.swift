@@ -8,7 +8,9 @@ struct HoldChecks {
         for firing in group.firings {
             // Until the next post, a node may show the period before.
             let shown = (group.record.sightings[firing.fingerprint] ?? []).filter {
-                firing.span.contains($0.second) && $0.second > firing.span.lowerBound + TeamsPlan.resend + 1
+                firing.span.contains($0.second)
+                    && $0.second > firing.span.lowerBound + TroublePlan.joining + 1
+                    && !group.upsets.contains($0.second)
             }
             let unseen = shown.first {
                 $0.heldBy != nil && $0.second < firing.acknowledgedFrom ?? .infinity
@@ -34,7 +36,8 @@ struct HoldChecks {
             message.notification.receiver == group.lastFirstLine
                 && message.notification.alerts.contains { $0.fingerprint == firing.fingerprint }
         }
-        guard let last, firing.alert(in: last)?.isResolved == false else { return }
+        guard let last, firing.alert(in: last)?.isResolved == false, !group.plan.troubles.mayForget(last)
+        else { return }
         faults.append("the end was never sent: \(firing.name), last sent at \(last.second.shown)")
     }
 }

@@ -30,6 +30,9 @@ struct PagedGroup {
     let team: Team
     let plan: TeamsPlan
     let record: TeamsRecord
+    let restarts: [TroublePlan.Trouble]
+    /// When nothing is promised about the times of its notifications.
+    let upsets: RangeSet<Double>
     /// What the group's receivers accepted, and all attempts to notify the first line. Shape: in order.
     let messages: [ReceivedNotification]
     let pages: [ReceivedNotification]
@@ -41,17 +44,21 @@ struct PagedGroup {
     private let presses: [TeamsRecord.Acknowledgement]
     private let extensions: [TeamsRecord.Acknowledgement]
 
-    init(_ name: String, of team: Team, in run: TeamsRun) {
+    init(_ name: String, of team: Team, _ run: TeamsFeature, _ world: World) {
         func isOurs(_ message: ReceivedNotification) -> Bool {
             let labels = message.notification.alerts[0].labels
             return labels["alertname"] == name && labels["team"] ?? "" == team.label
         }
         (self.team, plan, record) = (team, run.plan, run.record)
-        messages = run.world.notifications.filter(isOurs)
-        pages = run.world.attempts.filter { isOurs($0) && team.firstLine.contains($0.notification.receiver) }
+        messages = world.notifications.filter(isOurs)
+        pages = world.attempts.filter { isOurs($0) && team.firstLine.contains($0.notification.receiver) }
         lastFirstLine = run.plan.configurations.last?.receivers.map(\.name).first(
             where: team.firstLine.contains)
-        raceWindow = run.world.isCluster ? run.world.raceWindow : 0
+        raceWindow = run.plan.troubles.race
+        restarts = run.plan.troubles.restarts
+        let alerts = zip(run.plan.timelines, run.plan.secondTimelines).flatMap { [$0, $1] }
+        upsets = run.plan.troubles.upsets(
+            of: alerts.filter { $0.labels["alertname"] == name && $0.labels["team"] ?? "" == team.label })
         presses = run.record.presses.filter { isOurs($0.message) }
         extensions = run.record.extensions.filter { isOurs($0.message) }
         for (alert, doubts) in zip(plan.timelines, plan.doubts)
@@ -68,7 +75,7 @@ struct PagedGroup {
     }
 
     /// The time for which the last member waits for the others.
-    var turns: Double { Double(plan.cluster.nodes - 1) * plan.cluster.peerTimeout }
+    var turns: Double { plan.troubles.turns }
 
     func outage(of attempt: ReceivedNotification) -> Outage? {
         plan.outages.first { $0.hits(attempt.notification, at: attempt.second) }
@@ -79,27 +86,32 @@ struct PagedGroup {
         messages.filter { span.contains($0.second) && team.firstLine.contains($0.notification.receiver) }
     }
 
-    /// When all nodes have had a post that follows a change at a sender.
+    /// When all nodes know of a change at a sender.
     private func posted(after second: Double) -> Double {
-        let next = second + TeamsPlan.resend + 1
-        let away = record.restarts.last { $0.span.overlaps(second..<next) }
-        return away.map { $0.span.upperBound + TeamsPlan.resend + 1 } ?? next
+        let away = restarts.last { $0.span.overlaps(second - TroublePlan.joining..<second + 1) }
+        let next = away.map { $0.span.upperBound + TroublePlan.joining + 1 } ?? second + 1
+        return max(next, upsets.ranges.first { $0.contains(second) }?.upperBound ?? next)
     }
 
     /// When all nodes know a silence. One that is away or is joining gets it with an exchange of states.
     private func spread(after second: Double) -> Double {
-        let isMissed = record.restarts.contains { $0.span.overlaps((second - 5)..<(second + 5)) }
-        return second + raceWindow + 1 + (isMissed ? plan.cluster.pushPullInterval : 0)
+        let isMissed = restarts.contains { $0.span.overlaps((second - 5)..<(second + 5)) }
+        return second + raceWindow + 1 + (isMissed ? plan.troubles.cluster.pushPullInterval : 0)
     }
 
     private func follow(_ firing: inout Firing, doubts: [Double]) {
         let (begin, end) = (firing.span.lowerBound, firing.span.upperBound)
-        firing.undisputed = RangeSet(firing.span)
+        let lag = plan.troubles.lag
+        var disputed = upsets
+        // The late sender may repeat the last end. After a doubt, it posts a later start than the other.
+        if lag > 0 { disputed.insert(contentsOf: begin..<posted(after: begin + lag)) }
         for doubt in doubts {
-            firing.undisputed.remove(contentsOf: doubt..<posted(after: doubt + TeamsPlan.resend))
+            disputed.insert(contentsOf: doubt..<posted(after: doubt + TeamsPlan.doubt + Prometheus.resend))
         }
+        firing.undisputed = RangeSet(firing.span).subtracting(disputed)
         firing.surelyFree = firing.undisputed
-        firing.possiblyFree = RangeSet(begin..<posted(after: end + TeamsPlan.longestLag))
+        let possiblyFiring = RangeSet(begin..<posted(after: end + lag))
+        firing.possiblyFree = possiblyFiring
         var muted = RangeSet<Double>()
         for mute in record.mutes where mute.alert == firing.fingerprint {
             muted.insert(contentsOf: mute.span)
@@ -128,7 +140,9 @@ struct PagedGroup {
             firing.surelyHeld.insert(
                 contentsOf: min(spread(after: at), press.span.upperBound)..<press.span.upperBound)
         }
+        firing.surelyHeld.subtract(disputed)
         firing.possiblyFree.subtract(firing.surelyHeld)
+        firing.possiblyFree.formUnion(possiblyFiring.intersection(disputed))
     }
 
     /// The end of an acknowledgement if every later press and extension in the group has extended it.
@@ -136,13 +150,4 @@ struct PagedGroup {
         let all = RangeSet((presses + extensions).map(\.span))
         return all.ranges.first { $0.contains(press.span.lowerBound) }?.upperBound ?? press.span.upperBound
     }
-}
-
-extension RangeSet<Double> {
-    func covers(_ span: Range<Double>) -> Bool { RangeSet(span).isSubset(of: self) }
-}
-
-extension Double {
-    /// A time for the text of a fault.
-    var shown: String { "\((self * 10).rounded() / 10)" }
 }

@@ -16,7 +16,7 @@ struct Team: Sendable {
     /// The receiver that the route pages, by its first name and by the one that a reload may give it.
     var firstLine: [String] { ["\(name)-phone", "\(name)-pager"] }
 
-    init(label: String, _ troubles: Set<Trouble>, using random: inout SeededRandom) {
+    init(label: String, _ switches: Set<Switch>, using random: inout SeededRandom) {
         func seconds(_ range: ClosedRange<Int64>) -> GoDuration {
             .seconds(.random(in: range, using: &random))
         }
@@ -30,7 +30,7 @@ struct Team: Sendable {
         // `=` cannot fail.
         let matcher = try? Matcher(name: "team", op: .equal, value: label)
         if let matcher, !label.isEmpty { route.matchers = [matcher] }
-        if troubles.contains(.siblings), !label.isEmpty {
+        if switches.contains(.siblings), !label.isEmpty {
             sibling = route
             sibling?.receiver = "\(name)-chat"
             if random.fraction() < 0.5 { sibling?.groupInterval = seconds(20...120) }
@@ -38,7 +38,7 @@ struct Team: Sendable {
         }
         isSiblingFirst = random.fraction() < 0.5
         func delay(_ usual: ClosedRange<Int64>) -> GoDuration {
-            troubles.contains(.shortSteps) && random.fraction() < 0.6 ? seconds(2...25) : seconds(usual)
+            switches.contains(.shortSteps) && random.fraction() < 0.6 ? seconds(2...25) : seconds(usual)
         }
         route.escalation = [
             EscalationStep(receiver: "\(name)-backup", after: delay(90...400)),

@@ -1,6 +1,6 @@
 internal import AMCore
 
-/// What people, clients and operators did in a `TeamsRun`, and what they saw.
+/// What the people and clients of teams did, and what they saw.
 /// Unit of all times: seconds of the run. Shape of all lists: in order.
 struct TeamsRecord {
     /// A post that was answered with the id of a silence, and the time that it asked for.
@@ -15,11 +15,6 @@ struct TeamsRecord {
         var alert: Fingerprint
         var span: Range<Double>
     }
-    struct Restart {
-        var machine: Int
-        var span: Range<Double>
-        var isEmpty = false
-    }
     /// A firing alert as the API of a node showed it.
     struct Sighting {
         var second: Double
@@ -31,7 +26,5 @@ struct TeamsRecord {
     var presses: [Acknowledgement] = []
     var extensions: [Acknowledgement] = []
     var mutes: [Mute] = []
-    var restarts: [Restart] = []
-    var reloads: [Double] = []
     var sightings: [Fingerprint: [Sighting]] = [:]
 }

@@ -48,7 +48,7 @@ extension World {
         }
         let draw = haveFaultsEnded ? 1 : randomSource.fraction()
         var limit = faultPlan.serverErrors
-        if draw < limit || isRefused(notification) {
+        if draw < limit {
             return fail(notification, process, latency, retry: true)
         }
         limit += faultPlan.refusals
@@ -98,7 +98,7 @@ extension World {
             notifications.append(
                 ReceivedNotification(second: second, machine: process.machine, notification: notification))
         }
-        if isStrict { checkTruth(notification, from: process.machine) }
+        if isStrict, !checkers.followsOnCall { checkTruth(notification, from: process.machine) }
         // A paused node cannot inform the others, and may give the attempt up before it reads the answer.
         let isAnswerReceived = ownsAnswer && !isCancelled && machines[process.machine].standstill == nil
         checkers.accepted(

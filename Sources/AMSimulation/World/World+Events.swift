@@ -52,6 +52,7 @@ extension World {
         guard machines[machine].node?.value.journalFailure == nil else { return }
         do throws(JournalFailure) {
             try machines[machine].commit(upTo: number)
+            machines[machine].writtenAt = second
             turn(machine, [])
         } catch {
             turn(machine, [.journal(failure: error.text)])
@@ -93,11 +94,15 @@ extension World {
         if network.clockSkew > 0, !haveFaultsEnded, machines[machine].clockError == .zero {
             let skew = (randomSource.fraction() * 2 - 1) * network.clockSkew
             machines[machine].clockError = GoDuration(nanoseconds: Int64(skew * 1e9))
+            checkers.excuseAll()
         }
         let now = now(machine)
         let delay = GoDuration(nanoseconds: Int64(workload.startDelay * 1e9))
         var options = EngineOptions(dispatchAt: now.steady + delay)
         options.retention = plan.cluster.retention
+        if let upkeep = plan.upkeep {
+            (options.alertGCInterval, options.maintenanceInterval) = (upkeep, upkeep)
+        }
         options.exportsFiles = isCluster
         options.cluster = clusterSettings(machine)
         // No world has enough groups for the real backlog.

@@ -90,7 +90,9 @@ extension World {
         requests = requests.filter { $0.value.process != process }
         cancelled[process] = nil
         breakStreams(of: process)
-        checkers.excuseAll()
+        // It may not have recorded its last notifications, or not have told the others of them.
+        let underWay = faultPlan.slowestAnswer + faultPlan.slowestCommit + raceWindow
+        checkers.excuse(notifiedBy: machine, since: machines[machine].writtenAt - underWay)
     }
 
     // MARK: Work for the engine

@@ -60,6 +60,14 @@ extension World {
         checkers.wiped(machine)
     }
 
+    /// Replaces the disk of a stopped machine by an earlier copy.
+    mutating func restore(_ backup: SimDisk, on machine: Int) {
+        wipe(machine)
+        machines[machine].disk = backup
+        machines[machine].disk.isBroken = false
+        checkers.machines[machine].hasStarted = true
+    }
+
     /// Creates or changes a silence. Returns: the id for `reply`.
     package mutating func setSilence(_ draft: SilenceDraft, on machine: Int) -> RequestID {
         let id = RequestID(number: nextRequest)

@@ -94,8 +94,6 @@ package struct World {
     var originals: Set<Int> = []
     /// The configuration with which they start; nil: that of the others.
     var originalSettings: Settings?
-    /// Notifications that always fail.
-    var isRefused: (Notification) -> Bool = { _ in false }
     package var isTraced = false
     /// All events and effects, one a line, if `isTraced`.
     package private(set) var trace: [String] = []
@@ -296,8 +294,8 @@ package struct Report: Sendable, Equatable {
     package var digest: UInt64
     /// The next random number after the run. Equal runs have used equally many.
     package var lastRandom: UInt64
-    /// Nil: it was no `TeamsRun`.
-    package var troubles: [Trouble]?
+    /// Nil: it was no `OnCallRun`.
+    package var switches: [Switch]?
 }
 
 /// A notification that a receiver accepted.

@@ -255,7 +255,8 @@ struct EscalationContinuityTests {
         scene.post(["alertname": "A"], from: 0, until: 50)
         scene.advance(to: 140)
         scene.post(["alertname": "A"], from: 100, until: 1_000_000)
-        #expect(scene.pages(until: 300) == ["110 team +A first notification", "141 backup +A not acknowledged"])
+        #expect(
+            scene.pages(until: 300) == ["110 team +A first notification", "141 backup +A not acknowledged"])
     }
 
     @Test func `a step that waits for its node's turn does not pass for that of the next escalation`() {

@@ -1,30 +1,35 @@
 internal import AMCore
 internal import AMText
 
-/// Compares what the receivers of an on-call run got with what really happened. Unit of all times: seconds.
-struct OnCallChecks {
+/// Compares what the receivers of `MutesFeature` got with what really happened. Unit of all times: seconds.
+struct MuteChecks {
     private(set) var faults: [String] = []
-    private let run: OnCallRun
-    /// The time for "at once": a sender's next post, and in a cluster the turns of all members and an
-    /// exchange of states that makes up for gossip that a crash lost.
+    private let run: MutesFeature
+    private let site: Site
+    private let plan: TroublePlan
+    private let messages: [ReceivedNotification]
+    /// The time for "at once": a restart, and in a cluster the turns of all members and an exchange of states
+    /// that makes up for gossip that a crash lost.
     private let slack: Double
     /// The time for "at the next flush".
     private let flushTime: Double
 
-    init(_ run: OnCallRun) {
-        self.run = run
-        let (world, cluster) = (run.world, run.world.plan.cluster)
-        let others = Double(cluster.nodes) * cluster.peerTimeout + cluster.pushPullInterval
-        slack = 2 * world.workload.resend + 5 + (world.isCluster ? others : 0)
+    init(_ run: MutesFeature, _ site: Site) {
+        (self.run, self.site, plan) = (run, site, site.plan)
+        messages = run.own(site.world.notifications)
+        let others = Double(plan.cluster.nodes) * plan.cluster.peerTimeout + plan.cluster.pushPullInterval
+        slack = TroublePlan.longestRestart + 5 + (plan.cluster.nodes > 1 ? others : 0)
         flushTime = (run.route.groupWait + run.route.groupInterval).inSeconds + slack
-        for message in world.notifications { checkReason(message) }
+        for message in messages { checkReason(message) }
         checkEnds()
         checkSeries()
-        for name in OnCallRun.lateGroups {
-            let group = GroupTruth(name, in: world)
+        // A backup has taken silences with it, so the truth is not known for the time before it either.
+        guard plan.cluster.nodes > 1 || !plan.switches.contains(.backups) else { return }
+        for name in run.alertNames {
+            let group = GroupTruth(name, of: run, in: site)
             for i in group.messages.indices { checkCause(ofMessage: i, group) }
             checkDue(group)
-            for silence in group.mutes where silence.span.lowerBound < OnCallRun.phases.over {
+            for silence in group.mutes where silence.span.lowerBound < TroublePlan.phases.over {
                 checkEvents(of: silence, group)
                 checkEnd(of: silence, group)
             }
@@ -35,8 +40,16 @@ struct OnCallChecks {
         if !holds { faults.append("\(text) at \(second): \(group)") }
     }
 
+    /// The same for a rule about times, which holds unless an upset falls into the longest step around it.
+    private mutating func require(_ holds: Bool, _ text: String, _ group: GroupTruth, at second: Double) {
+        guard !holds else { return }
+        let reach = (run.route.escalation.map(\.after.inSeconds).max() ?? 0) + flushTime + slack
+        let isExcused = group.upsets.touches(from: second - reach, to: second + reach)
+        require(isExcused || second > TroublePlan.phases.end, text, group.name, at: second)
+    }
+
     private static func member(at moment: Timestamp) -> String {
-        OnCallRun.members[Int(moment.seconds) / Int(OnCallRun.turn) % 2]
+        MutesFeature.members[Int(moment.seconds) / Int(MutesFeature.turn) % 2]
     }
 
     // MARK: Whatever the faults
@@ -52,21 +65,20 @@ struct OnCallChecks {
         default:
             require(holders.contains(""), "paged without a free alert", sent.groupKey, at: at)
             let isOnCall =
-                !OnCallRun.members.contains(sent.receiver) || sent.receiver == Self.member(at: sent.flushedAt)
+                !MutesFeature.members.contains(sent.receiver)
+                || sent.receiver == Self.member(at: sent.flushedAt)
             require(isOnCall, "paged a member who is not on call", sent.groupKey, at: at)
         }
     }
 
     /// Whoever was notified of an alert was notified of its end. That needs the log entry: a crash can lose
-    /// it, and of the entries that separated nodes write only one stays. So the last notification counts
-    /// only if it came after the faults and not just before a crash.
+    /// it, and of the entries that separated nodes write only one stays.
     private mutating func checkEnds() {
         var later: Set<[String]> = []
-        for message in run.world.notifications.reversed() {
+        for message in messages.reversed() {
             let sent = message.notification
             for alert in sent.alerts where later.insert([sent.receiver, "\(alert.fingerprint)"]).inserted {
-                guard message.second > OnCallRun.phases.late, !isNearCrash(message.second...message.second)
-                else { continue }
+                guard !plan.mayForget(message) else { continue }
                 require(
                     alert.isResolved, "\(sent.receiver) never got the end", "\(alert.labels)",
                     at: message.second)
@@ -76,12 +88,13 @@ struct OnCallChecks {
 
     /// A repeating silence that has begun has exactly one next occurrence on every node.
     private mutating func checkSeries() {
-        for machine in run.world.clusterNodes {
-            let series = run.world.silences(machine).filter {
+        guard plan.switches.isDisjoint(with: [.days, .backups]) else { return }
+        for machine in plan.ours {
+            let series = site.world.silences(machine).filter {
                 $0.comment.contains(SilenceAnnotation.repetition)
             }
             for first in series
-            where first.span.upperBound < OnCallRun.phases.end && run.chosenEnds[first.id] != nil {
+            where first.span.upperBound < TroublePlan.phases.end && run.chosenEnds[first.id] != nil {
                 let next = series.filter { $0.comment == first.comment && $0.id != first.id }
                 let isRight = next.map { $0.startsAt.seconds - first.startsAt.seconds }.allSatisfy {
                     $0 > 2 * 86_400
@@ -93,10 +106,10 @@ struct OnCallChecks {
         }
     }
 
-    // MARK: Late groups
+    // MARK: Times
 
-    private func isNearCrash(_ span: ClosedRange<Double>) -> Bool {
-        run.crashTimes.contains { span.overlaps(($0 - 5)...($0 + 5)) }
+    private func isNearTrouble(_ span: ClosedRange<Double>) -> Bool {
+        plan.troubles.contains { span.overlaps(($0.span.lowerBound - 5)...($0.span.upperBound + 5)) }
     }
 
     private func hasEndedItself(_ silence: Silence) -> Bool {
@@ -105,7 +118,7 @@ struct OnCallChecks {
 
     /// Whether an alert was free, or its mute ended before a node could know that the alert was over.
     private func seemedFree(_ group: GroupTruth, in span: ClosedRange<Double>) -> Bool {
-        let delay = run.world.workload.resend + (run.world.isCluster ? run.world.raceWindow : 0)
+        let delay = plan.race + (isNearTrouble(span) ? slack : 1.1)
         return group.wasEverFree(in: span)
             || group.mutes.contains {
                 span.contains($0.span.upperBound) && !hasEndedItself($0)
@@ -119,47 +132,48 @@ struct OnCallChecks {
         if sent.alerts.contains(where: { !$0.isResolved && $0.acknowledgedBy.isEmpty }) {
             require(
                 seemedFree(group, in: (at - slack)...at), "a held or muted alert was sent as free",
-                group.name, at: at)
+                group, at: at)
         }
         if let step = run.route.escalation.first(where: { $0.condition == sent.reason.escalation }) {
             let hasLasted = stride(from: at - step.after.inSeconds, to: at - slack, by: 10)
                 .allSatisfy { group.wasEverFree(in: $0...($0 + slack)) }
-            let hasCause = step.condition != .failed || group.name == OnCallRun.failingGroup
-            require(hasLasted && hasCause, "escalated too early", group.name, at: at)
+            let hasCause = step.condition != .failed || group.name == MutesFeature.failingGroup
+            require(hasLasted && hasCause, "escalated too early", group, at: at)
         }
         guard
             let before = group.messages[..<index].last(where: { $0.notification.receiver == sent.receiver }),
             before.notification.alerts == sent.alerts,
             at - before.second < run.route.repeatInterval.inSeconds - 1,
-            at - before.second > run.world.raceWindow || before.machine == group.messages[index].machine
+            at - before.second > site.world.raceWindow || before.machine == group.messages[index].machine
         else { return }
-        let span = (before.second - run.world.raceWindow)...at
-        let hasEvent = group.changeTimes.contains(where: span.contains) || isNearCrash(span)
+        let span = (before.second - site.world.raceWindow)...at
+        let hasEvent = group.changeTimes.contains(where: span.contains) || plan.wasUnderWay(before)
         require(
             hasEvent || sent.reason == .firstNotification && before.notification.reason != sent.reason,
-            "notified twice", group.name, at: at)
+            "notified twice", group, at: at)
     }
 
     /// What stays free reaches the member who is on call, and the receivers of the steps.
     private mutating func checkDue(_ group: GroupTruth) {
-        let isFailing = group.name == OnCallRun.failingGroup
-        for start in stride(from: OnCallRun.phases.late, to: OnCallRun.phases.over, by: 30) {
-            let handover = (start / OnCallRun.turn).rounded(.down) * OnCallRun.turn
-            if !isFailing, start + flushTime < handover + OnCallRun.turn,
+        let isFailing = group.name == MutesFeature.failingGroup
+        for start in stride(from: 30, to: TroublePlan.phases.over, by: 30) {
+            let handover = (start / MutesFeature.turn).rounded(.down) * MutesFeature.turn
+            if !isFailing, start + flushTime < handover + MutesFeature.turn,
                 group.stayedFree(in: start...(start + flushTime))
             {
                 let isReached = group.reached(
                     [Self.member(at: World.moment(start))], in: (handover - 1)...(start + flushTime))
-                require(isReached, "the member on call was not notified", group.name, at: start)
+                require(isReached, "the member on call was not notified", group, at: start)
             }
             for step in run.route.escalation {
                 let span = start...(start + flushTime + step.after.inSeconds + slack)
                 // Failures are counted for each member.
-                guard step.condition != .failed || isFailing && span.upperBound < handover + OnCallRun.turn,
+                guard
+                    step.condition != .failed || isFailing && span.upperBound < handover + MutesFeature.turn,
                     group.stayedFree(in: span)
                 else { continue }
                 require(
-                    group.reached([step.receiver], in: span), "not escalated to \(step.receiver)", group.name,
+                    group.reached([step.receiver], in: span), "not escalated to \(step.receiver)", group,
                     at: start)
             }
         }
@@ -167,21 +181,21 @@ struct OnCallChecks {
 
     /// The beginning of an acknowledgement and the end of every mute are notified at once.
     private mutating func checkEvents(of silence: Silence, _ group: GroupTruth) {
-        guard group.name != OnCallRun.failingGroup else { return }
+        guard group.name != MutesFeature.failingGroup else { return }
         let (begin, end) = (silence.span.lowerBound, silence.span.upperBound)
         for alert in group.timelines {
             if group.states(of: alert, in: (begin - flushTime)...(begin - 0.001)) == [.free],
                 group.states(of: alert, in: begin...(begin + slack)) == [.held]
             {
-                let isSent = group.reached(OnCallRun.members, in: (begin - 1)...(begin + slack))
-                require(isSent, "an acknowledgement was not announced", group.name, at: begin)
+                let isSent = group.reached(MutesFeature.members, in: (begin - 1)...(begin + slack))
+                require(isSent, "an acknowledgement was not announced", group, at: begin)
             }
             if !group.states(of: alert, in: (end - flushTime)...end).contains(.over),
                 group.covers(silence, alert, at: end),
                 group.states(of: alert, in: end...(end + slack)) == [.free]
             {
-                let isSent = group.reached(OnCallRun.members, in: (end - 1)...(end + slack))
-                require(isSent, "the end of a mute was not notified", group.name, at: end)
+                let isSent = group.reached(MutesFeature.members, in: (end - 1)...(end + slack))
+                require(isSent, "the end of a mute was not notified", group, at: end)
             }
         }
     }
@@ -196,21 +210,21 @@ struct OnCallChecks {
             }
         }
         let (period, end) = (
-            isAcknowledgement ? 0.0 : 120, min(silence.span.upperBound, OnCallRun.phases.end)
+            isAcknowledgement ? 0.0 : 120, min(silence.span.upperBound, TroublePlan.phases.end)
         )
         if hasEndedItself(silence) {
             let quiet = (end - period + 0.1)...max(end - period + 0.1, end - slack)
-            require(!fires(in: quiet), "a silence ended itself too early", group.name, at: end)
+            require(!fires(in: quiet), "a silence ended itself too early", group, at: end)
         }
         // An acknowledgement waits for the senders. A cluster does so for every silence, anew after a crash,
         // and waits for peers that it has lost.
-        let waits: Double = run.world.isCluster ? 3 : isAcknowledgement ? 1 : 0
+        let waits: Double = site.world.isCluster ? 3 : isAcknowledgement ? 1 : 0
         let latest = end - period - slack - waits * Limits().senderGrace.inSeconds
         let hasLostPeer =
-            run.world.isCluster && (!run.world.names.left.isEmpty || run.world.plan.cluster.strangers > 0)
+            site.world.isCluster && (!site.world.names.left.isEmpty || plan.switches.contains(.absences))
         guard !hasLostPeer, silence.span.lowerBound < latest, fires(in: silence.span.lowerBound...latest),
-            !isNearCrash(latest...end)
+            !isNearTrouble(latest...end)
         else { return }
-        require(fires(in: latest...end), "a silence did not end itself", group.name, at: end)
+        require(fires(in: latest...end), "a silence did not end itself", group, at: end)
     }
 }

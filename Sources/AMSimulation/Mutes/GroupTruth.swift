@@ -13,12 +13,16 @@ struct GroupTruth {
     let messages: [ReceivedNotification]
     /// When an alert or a silence began or ended.
     let changeTimes: [Double]
+    /// When nothing is promised about the times of its notifications.
+    let upsets: RangeSet<Double>
 
-    init(_ name: String, in world: World) {
+    init(_ name: String, of feature: MutesFeature, in site: Site) {
+        let world = site.world
         self.name = name
         timelines = world.workload.timelines.filter { $0.labels["alertname"] == name }
-        mutes = world.silences(0).filter { $0.matches(["alertname": name]) }
+        mutes = feature.silences.filter { $0.matches(["alertname": name]) }
         messages = world.notifications.filter { $0.notification.groupLabels["alertname"] == name }
+        upsets = site.plan.upsets(of: timelines)
         changeTimes = (timelines.flatMap(\.firing) + mutes.map(\.span)).flatMap {
             [$0.lowerBound, $0.upperBound]
         }

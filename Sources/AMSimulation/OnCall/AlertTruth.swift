@@ -1,0 +1,61 @@
+internal import AMCore
+internal import AMText
+
+/// What the senders said of one alert, and what may have muted it, without the engine's state.
+/// Unit of all times: seconds of the run.
+struct AlertTruth {
+    let timeline: Workload.AlertTimeline
+    let fingerprint: Fingerprint
+    /// When all senders say that it fires.
+    let undisputed: RangeSet<Double>
+    /// When the nodes may not know its state.
+    let upsets: RangeSet<Double>
+    /// When a silence, an acknowledgement or an inhibition may apply to it.
+    private(set) var muted = RangeSet<Double>()
+
+    init(_ timeline: Workload.AlertTimeline, second: Workload.AlertTimeline, in site: Site) {
+        let plan = site.plan
+        (self.timeline, fingerprint) = (timeline, Fingerprint(of: timeline.labels))
+        undisputed = timeline.times.intersection(second.times)
+        upsets = plan.upsets(of: [timeline, second])
+        for silence in site.postedSilences where silence.matches(timeline.labels) {
+            muted.insert(contentsOf: silence.span.lowerBound..<silence.span.upperBound + plan.race + 1)
+        }
+        for rule in site.world.workload.settings[0].inhibitRules where rule.target.match(timeline.labels) {
+            for source in site.world.workload.timelines
+            where rule.source.match(source.labels)
+                && rule.equal.allSatisfy({ source.labels[$0] == timeline.labels[$0] })
+            {
+                let upsets = plan.upsets(of: [source])
+                for period in source.firing {
+                    let known = upsets.ranges.first { $0.contains(period.upperBound) }?.upperBound
+                    muted.insert(contentsOf: period.lowerBound..<(known ?? period.upperBound) + 1)
+                }
+            }
+        }
+    }
+
+    /// The alert in a message.
+    func alert(in message: ReceivedNotification) -> NotifiedAlert? {
+        message.notification.alerts.first { $0.fingerprint == fingerprint }
+    }
+
+    /// The last period that has begun at a moment.
+    func period(at second: Double) -> ClosedRange<Double>? {
+        timeline.firing.last { $0.lowerBound <= second }
+    }
+}
+
+extension Workload.AlertTimeline {
+    var times: RangeSet<Double> { RangeSet(firing.map { $0.lowerBound..<$0.upperBound }) }
+}
+
+extension [Matcher] {
+    fileprivate func match(_ labels: LabelSet) -> Bool { allSatisfy { $0.matches(labels[$0.name] ?? "") } }
+}
+
+extension Site.PostedSilence {
+    fileprivate func matches(_ labels: LabelSet) -> Bool {
+        matchers.allSatisfy { Matcher.list($0.name, $0.op, $0.value).match(labels) }
+    }
+}

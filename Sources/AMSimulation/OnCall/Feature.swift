@@ -1,0 +1,71 @@
+internal import AMCore
+
+/// One part of an `OnCallRun`: a route with its receivers and alerts, what its users do, and its checks. The
+/// names of its alerts and receivers are its own. Unit of all times: seconds of the run.
+protocol Feature: AnyObject {
+    /// The names of the alerts that its route gets.
+    var alertNames: [String] { get }
+    /// What Prometheus posts.
+    var timelines: [Workload.AlertTimeline] { get }
+    /// The same alerts as the second Prometheus sees them.
+    var secondTimelines: [Workload.AlertTimeline] { get }
+    var outages: [Outage] { get }
+    /// Lines for the trace, with what the checks compare the notifications with.
+    var truth: [String] { get }
+
+    /// Its part of the configuration, after so many changes.
+    func settings(generation: Int) -> Settings
+    /// The route of an alert, and the receivers of which one must be paged; nil: its own checks decide that.
+    func firstLine(of alert: LabelSet) -> (route: Route, receivers: [String])?
+    /// Schedules what its users do.
+    func begin(in site: Site)
+    /// Runs its checks, when all alerts are over and their ends have had time to arrive.
+    func faults(in site: Site) -> [String]
+}
+
+extension Feature {
+    var secondTimelines: [Workload.AlertTimeline] { timelines }
+    var outages: [Outage] { [] }
+    var truth: [String] { [] }
+
+    func firstLine(of alert: LabelSet) -> (route: Route, receivers: [String])? { nil }
+
+    /// Those of some notifications that went to its receivers.
+    func own(_ all: [ReceivedNotification]) -> [ReceivedNotification] {
+        let names = Set(settings(generation: 0).receivers.map(\.name))
+        return all.filter { names.contains($0.notification.receiver) }
+    }
+}
+
+extension Matcher {
+    /// The matchers of a route or a rule that has one valid condition.
+    static func list(_ name: String, _ op: MatchOperator, _ value: String) -> [Matcher] {
+        guard let matcher = try? Matcher(name: name, op: op, value: value) else {
+            preconditionFailure("the simulation has an invalid matcher: \(value)")
+        }
+        return [matcher]
+    }
+}
+
+extension Workload.AlertTimeline {
+    /// When the alert begins or ends.
+    var edges: [Double] { firing.flatMap { [$0.lowerBound, $0.upperBound] } }
+}
+
+extension NotifiedAlert {
+    /// Whether it fires and nobody holds it.
+    var isFree: Bool { !isResolved && acknowledgedBy.isEmpty }
+}
+
+extension RangeSet<Double> {
+    func covers(_ span: Range<Double>) -> Bool { RangeSet(span).isSubset(of: self) }
+
+    func touches(from start: Double, to end: Double) -> Bool {
+        ranges.contains { $0.lowerBound <= end && start < $0.upperBound }
+    }
+}
+
+extension Double {
+    /// A time for the text of a fault.
+    var shown: String { "\((self * 10).rounded() / 10)" }
+}

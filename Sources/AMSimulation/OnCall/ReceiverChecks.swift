@@ -1,0 +1,141 @@
+internal import AMCore
+internal import AMText
+
+/// What holds for every feature, at all times and through all troubles: no page for an alert that is over, no
+/// resolved notification for one that fires, and a page for each new incident.
+/// Unit of all times: seconds of the run.
+struct ReceiverChecks {
+    /// An alert of which nobody was notified is still notified after a stop of this length.
+    private static let longestOwedStop = 3_600.0
+
+    private(set) var faults: [String] = []
+    private let plan: TroublePlan
+    private let outages: [Outage]
+    private var truths: [Fingerprint: AlertTruth] = [:]
+    /// By alert: the notifications with it that receivers accepted. Shape: in order.
+    private var messages: [Fingerprint: [ReceivedNotification]] = [:]
+
+    init(_ feature: any Feature, _ site: Site) {
+        (plan, outages) = (site.plan, site.world.outages)
+        let seconds = plan.switches.contains(.senders) ? feature.secondTimelines : feature.timelines
+        let all = zip(feature.timelines, seconds).map { AlertTruth($0, second: $1, in: site) }
+        for truth in all { truths[truth.fingerprint] = truth }
+        for message in site.world.notifications {
+            let known = message.notification.alerts.filter { truths[$0.fingerprint] != nil }
+            for alert in known { messages[alert.fingerprint, default: []].append(message) }
+            guard !known.isEmpty, !plan.unknown.contains(message.second) else { continue }
+            checkFiring(in: message)
+            for alert in known where alert.isResolved { checkResolved(alert, in: message) }
+        }
+        for truth in all {
+            guard let (route, receivers) = feature.firstLine(of: truth.timeline.labels) else { continue }
+            checkPaged(truth, on: route, to: receivers)
+        }
+    }
+
+    private mutating func report(_ text: String, _ alert: NotifiedAlert, in message: ReceivedNotification) {
+        faults.append(
+            "\(text): \(alert.labels) to \(message.notification.receiver) at \(message.second.shown) "
+                + "by node \(message.machine)")
+    }
+
+    // MARK: No page for an alert that is over
+
+    /// A node that has missed the end of an alert may list it beside others, but must not page for it.
+    private mutating func checkFiring(in message: ReceivedNotification) {
+        let free = message.notification.alerts.filter(\.isFree)
+        let over = free.filter { isOver($0, in: message) }
+        let isPage = ![.someAlertsResolved, .acknowledged].contains(message.notification.reason)
+        for alert in over {
+            if isPage, over.count == free.count {
+                report("paged for an alert that is over", alert, in: message)
+            } else if truths[alert.fingerprint]?.upsets.contains(message.flushSecond) == false {
+                report("listed as firing after its end", alert, in: message)
+            }
+        }
+    }
+
+    private func isOver(_ alert: NotifiedAlert, in message: ReceivedNotification) -> Bool {
+        guard let truth = truths[alert.fingerprint] else { return false }
+        guard let period = truth.period(at: message.second) else { return true }
+        let (end, decided) = (period.upperBound + plan.lag, message.flushSecond)
+        if decided < end + plan.race + 0.1 { return false }
+        let missing = plan.troubles.filter {
+            $0.kind != .brokenDisk && ($0.backupAt ?? $0.span.lowerBound) < end + 1
+                && period.upperBound < $0.span.upperBound + TroublePlan.joining
+        }
+        guard !missing.isEmpty || plan.unknown.contains(end) else { return true }
+        let earlier = messages[alert.fingerprint, default: []].dropLast().filter {
+            $0.notification.receiver == message.notification.receiver && period.lowerBound < $0.second
+                && !plan.wasUnderWay($0)
+        }
+        let hasGotEnd = earlier.contains {
+            end < $0.flushSecond && $0.second < decided - plan.race && truth.alert(in: $0)?.isResolved == true
+        }
+        if hasGotEnd, !plan.forgetful.contains(decided) { return true }
+        // The last post that the node got says for how long the alert fires.
+        if decided < end + Prometheus.alertLife { return false }
+        return !missing.contains { stop in
+            let knownUntil = stop.backupAt ?? stop.span.lowerBound
+            return stop.span.upperBound - knownUntil <= Self.longestOwedStop
+                && decided < stop.span.upperBound + TroublePlan.recovery
+                && !earlier.contains { stop.backupAt == nil || $0.second < knownUntil - 1 }
+        }
+    }
+
+    // MARK: No resolved notification for an alert that fires
+
+    private mutating func checkResolved(_ alert: NotifiedAlert, in message: ReceivedNotification) {
+        guard let truth = truths[alert.fingerprint],
+            let firing = truth.undisputed.ranges.first(where: { $0.contains(message.second) }),
+            !plan.unknown.contains(message.second - Prometheus.alertLife)
+        else { return }
+        // A node that has missed the start still owes the end before it, until the sender repeats the alert.
+        var known = firing.lowerBound + plan.race + 0.1
+        for trouble in plan.troubles
+        where trouble.kind != .brokenDisk && (trouble.backupAt ?? trouble.span.lowerBound) < known + 1
+            && firing.lowerBound < trouble.span.upperBound + TroublePlan.joining
+        {
+            known = max(known, trouble.span.upperBound + Prometheus.resend + 1)
+        }
+        if known < message.flushSecond { report("resolved while it fires", alert, in: message) }
+    }
+
+    // MARK: A page for each new incident
+
+    private mutating func checkPaged(_ truth: AlertTruth, on route: Route, to receivers: [String]) {
+        var working = RangeSet(0..<plan.end).subtracting(truth.upsets)
+        for outage in outages
+        where outage.index ?? 0 == 0 && outage.receivers.contains(where: receivers.contains) {
+            guard outage.alertName ?? truth.timeline.labels["alertname"] == truth.timeline.labels["alertname"]
+            else { continue }
+            working.remove(contentsOf: outage.span.lowerBound..<outage.span.upperBound + plan.turns + 1)
+        }
+        let wait = max(route.groupWait, route.groupInterval).inSeconds + plan.lag + plan.turns
+        /// By when the first of some times has had a whole flush; nil: none is long enough.
+        func flushed(in times: RangeSet<Double>) -> Double? {
+            times.ranges.compactMap { span in
+                let latest = plan.deadline(span.lowerBound + wait) + plan.slots(at: span.lowerBound)
+                return latest < span.upperBound ? latest : nil
+            }.first
+        }
+        let got = messages[truth.fingerprint, default: []].filter {
+            receivers.contains($0.notification.receiver) && truth.alert(in: $0)?.isResolved == false
+        }
+        // An alert that fires anew before a flush has seen its end is the same incident for the receiver.
+        var (incident, lastEnd) = (0.0, 0.0)
+        for period in truth.timeline.firing {
+            if flushed(in: working.intersection(RangeSet(lastEnd..<period.lowerBound))) != nil {
+                incident = period.lowerBound
+            }
+            lastEnd = period.upperBound
+            let free = truth.undisputed.intersection(RangeSet(period.lowerBound..<period.upperBound))
+            guard let latest = flushed(in: free.intersection(working).subtracting(truth.muted)),
+                !got.contains(where: { (incident...latest).contains($0.second) })
+            else { continue }
+            faults.append(
+                "no page by \(latest.shown) for \(truth.timeline.labels), which fires since "
+                    + period.lowerBound.shown)
+        }
+    }
+}

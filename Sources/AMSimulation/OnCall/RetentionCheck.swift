@@ -1,0 +1,47 @@
+internal import AMCore
+internal import AMText
+
+/// All that is kept has a bound: when the alerts are over and the retention has passed, the tables are empty,
+/// although the integrations that were dead still are. Unit of all times: seconds.
+struct RetentionCheck {
+    /// Far more than any retention. The processes are paused meanwhile, which costs nothing to simulate.
+    private static let pause = 40 * 86_400.0
+    /// The time for the last flushes and a few rounds of upkeep.
+    private static let cleaning = 1_100.0
+
+    private let site: Site
+
+    init(_ site: Site) { self.site = site }
+
+    func run() -> [String] {
+        let known = site.world.checkers.faults.count
+        site.newConfiguration(isReloaded: true)
+        let lastEnd = site.world.workload.timelines.flatMap(\.edges).max() ?? 0
+        site.run(
+            until: max(
+                site.second + TroublePlan.recovery, lastEnd + Workload.resolvedRetention + site.plan.lag + 1))
+        for machine in site.world.clusterNodes { site.world.pause(machine) }
+        site.run(until: site.second + Self.pause)
+        for machine in site.world.clusterNodes { site.world.resume(machine) }
+        site.run(until: site.second + Self.cleaning)
+        return site.world.checkers.faults.dropFirst(known) + site.plan.ours.flatMap(leftovers)
+    }
+
+    private func leftovers(on machine: Int) -> [String] {
+        guard let sizes = site.world.tableSizes(machine) else {
+            return ["node \(machine) is down at the end"]
+        }
+        let disk = site.world.disk(machine)
+        // A repeating silence goes on, and the last beat of a heartbeat is kept for a year.
+        let silences = disk.silences.values.count { !$0.comment.contains(SilenceAnnotation.repetition) }
+        let beats = site.world.workload.settings[0].heartbeats.count
+        let counts = [
+            ("alerts", max(sizes.alerts, disk.alerts.count)),
+            ("groups", max(sizes.groups, disk.groups.count)),
+            ("flushes", sizes.flushes), ("deliveries", sizes.deliveries), ("silences", silences),
+            ("log entries", max(sizes.logEntries, disk.logEntries.count) - beats),
+            ("labels", disk.silences.isEmpty ? sizes.labels : 0),
+        ]
+        return counts.filter { $1 > 0 }.map { "node \(machine) keeps \($1) \($0) after the retention" }
+    }
+}

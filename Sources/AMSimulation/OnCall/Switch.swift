@@ -1,0 +1,106 @@
+internal import AMCore
+
+/// What an `OnCallRun` has: the features that its configuration uses, and the troubles that they meet.
+package enum Switch: String, Sendable, CaseIterable {
+    // MARK: Features
+
+    /// A route without on-call keys, with silences and an inhibition.
+    case plain
+    /// Three teams are paged and escalate.
+    case teams
+    /// A route with every on-call key, whose users acknowledge and silence at random.
+    case mutes
+    /// Members take turns, are notified of that, and get a push message first and a call later.
+    case paging
+    /// People take over turns, and end and edit their overrides.
+    case overrides
+    /// Prometheus and two jobs fall silent now and then.
+    case heartbeats
+    /// 200 groups fire at once, with one chat robot for all.
+    case storm
+
+    // MARK: What teams do
+
+    /// People press the links in the messages that they got.
+    case links
+    /// A client extends acknowledgements, and knows nothing of annotations.
+    case extensions
+    /// Single alerts are silenced for a while.
+    case silences
+    /// A sibling route notifies the receiver of a step.
+    case siblings
+    /// Steps are shorter than the time for which members wait for each other.
+    case shortSteps
+    /// Reloads rename a route's receiver, or wrap it into an on-call receiver.
+    case renames
+
+    // MARK: Troubles
+
+    /// Services fail, refuse or hang.
+    case outages
+    /// There is a second Prometheus. For teams it is late, and now and then resolves an alert for seconds.
+    case senders
+    /// The configuration is reloaded.
+    case reloads
+    /// Nodes are killed, and come back with their disks within seconds.
+    case crashes
+    /// The nodes of a cluster are replaced one by one, and come back empty.
+    case rollouts
+    /// One member of a cluster stands for an Alertmanager.
+    case mixed
+    /// A disk cannot write.
+    case disks
+    /// A process is paused.
+    case standstills
+    /// One node of a cluster is cut off from the others.
+    case partitions
+    /// One node is away until the others have forgotten the alerts that it knew.
+    case absences
+    /// All nodes stop for minutes.
+    case stops
+    /// All nodes stop for days. With `absences`, one has left long before and returns last.
+    case days
+    /// A node starts from an earlier copy of its disk.
+    case backups
+    /// The run begins with the random faults of a `World`, among them lost packets and wrong clocks.
+    case faults
+    /// At the end the retention passes, and the tables must be empty.
+    case retention
+
+    package static let features: [Switch] = [
+        .plain, .teams, .mutes, .paging, .overrides, .heartbeats, .storm,
+    ]
+
+    /// In how many runs it is on. A trouble that is always present would hide what happens without it.
+    private var share: Double {
+        switch self {
+        case .storm: 0.03
+        case .faults: 0.08
+        case .days, .backups, .absences, .stops, .partitions, .standstills: 0.13
+        case .mutes, .paging, .overrides, .heartbeats, .mixed, .disks, .retention: 0.25
+        case .links: 0.8
+        default: 0.5
+        }
+    }
+
+    /// The switches of a seed.
+    /// - Parameter feature: The only feature; nil: the seed decides.
+    package static func draw(seed: UInt64, feature: Switch? = nil) -> Set<Switch> {
+        var random = SeededRandom(seed: ~seed)
+        let drawn = Set(allCases.filter { random.chance($0.share) })
+        if let feature { return drawn.subtracting(features).union([feature]) }
+        return drawn.isDisjoint(with: features) ? drawn.union([.plain]) : drawn
+    }
+}
+
+extension SeededRandom {
+    /// A generator for one part of a run, which the other parts do not move.
+    init(seed: UInt64, for part: String) {
+        self.init(seed: part.utf8.reduce(seed) { $0 &* 1_099_511_628_211 ^ UInt64($1) })
+    }
+
+    mutating func draw(_ range: Range<Double>) -> Double { .random(in: range, using: &self) }
+    mutating func whole(_ range: Range<Double>) -> Double { draw(range).rounded(.down) }
+    mutating func chance(_ share: Double) -> Bool { fraction() < share }
+    mutating func pick<Value>(_ values: [Value]) -> Value { values[Int(next() % UInt64(values.count))] }
+}

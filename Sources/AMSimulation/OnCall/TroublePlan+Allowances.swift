@@ -1,0 +1,139 @@
+internal import AMCore
+internal import AMText
+
+/// What the troubles of a run excuse. Unit of all times: seconds of the run.
+extension TroublePlan {
+    /// The time in which a node that has started finds its peers.
+    static let joining = 15.0
+    /// The time after a trouble in which senders repeat their alerts, and alerts that they do not repeat run
+    /// out.
+    static let recovery = 330.0
+
+    /// Whether each node gets the alerts of the others.
+    var sharesAlerts: Bool { cluster.nodes > 1 && cluster.sharesAlerts && original == nil }
+    /// The time for which the last member waits for the others.
+    var turns: Double { Double(cluster.nodes - 1) * cluster.peerTimeout }
+    /// The time that another node needs to learn of a notification or a silence.
+    var race: Double { cluster.nodes > 1 ? 0.5 + 4 * cluster.gossipInterval : 0 }
+    var reloads: [Double] { configurations.map(\.at) }
+
+    /// The ends of processes. Of a long absence, only the time in which the others take over.
+    var restarts: [Trouble] {
+        troubles.filter(\.endsProcess).map { trouble in
+            var restart = trouble
+            let start = trouble.span.lowerBound
+            if trouble.kind == .absence { restart.span = start..<start + Self.longestRestart }
+            return restart
+        }
+    }
+
+    /// The time of the random faults, of which no record says what they did. Wrong clocks leave times in the
+    /// tables that last for the whole run.
+    var unknown: Range<Double> {
+        guard switches.contains(.faults) else { return 0..<0 }
+        let hasWrongClocks =
+            faultPlan.clockJumps > 0 || network.clockSkew > 0
+            || faultPlan.standstills * faultPlan.frozenClocks > 0
+        return 0..<(hasWrongClocks ? .infinity : Self.phases.calm + 200 + Self.recovery)
+    }
+
+    /// When a node may lack what was sent, acknowledged or silenced. A backup loses that for good, unless a
+    /// peer has it.
+    var forgetful: RangeSet<Double> {
+        var times = RangeSet(unknown)
+        for trouble in troubles {
+            let (start, end) = (trouble.span.lowerBound, trouble.span.upperBound + Self.recovery)
+            if trouble.backupAt != nil {
+                times.insert(contentsOf: start..<(cluster.nodes > 1 ? end : .infinity))
+            } else if trouble.kind == .partition || trouble.kind == .standstill && cluster.nodes > 1 {
+                times.insert(contentsOf: start - race - 1..<end)
+            }
+        }
+        return times
+    }
+
+    /// When nothing is promised about the times of notifications. They must still be true, and what is owed
+    /// must follow.
+    var upsets: RangeSet<Double> {
+        var times = forgetful
+        for trouble in troubles where [.stop, .standstill, .absence].contains(trouble.kind) {
+            let start = trouble.kind == .absence ? trouble.span.upperBound : trouble.span.lowerBound
+            times.insert(contentsOf: start..<trouble.span.upperBound + Self.recovery)
+        }
+        return times
+    }
+
+    /// The same for a group. A node that has missed a post of its alerts, and gets none from a peer, does not
+    /// know their state before the sender repeats it.
+    func upsets(of timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
+        var times = upsets
+        let edges = timelines.flatMap(\.edges)
+        for restart in restarts where !sharesAlerts || cluster.senderRoute == .anyNode {
+            let (start, end) = (restart.span.lowerBound, restart.span.upperBound)
+            let missed = (start - lag - 1)...(end + (sharesAlerts ? Self.joining : 0.1))
+            guard restart.isEmpty && !sharesAlerts || edges.contains(where: missed.contains) else { continue }
+            times.insert(contentsOf: missed.lowerBound..<end + Prometheus.resend + turns + 5)
+        }
+        // Without the end in between, the later start looks like a restart of Prometheus.
+        for (before, period) in timelines.flatMap({ zip($0.firing, $0.firing.dropFirst()) })
+        where times.covers(before.upperBound..<period.lowerBound) {
+            times.insert(contentsOf: period.lowerBound..<period.upperBound + lag + 1)
+        }
+        return times
+    }
+
+    /// Whether people can count on a node at a moment, and on its passing their post on.
+    func isCalm(at second: Double) -> Bool {
+        !(switches.contains(.faults) && second < Self.phases.calm + 300)
+            && !troubles.contains { trouble in
+                let (start, end) = (trouble.span.lowerBound, trouble.span.upperBound)
+                let isBetween = trouble.kind == .absence && start + 45 < second && second < end - 5
+                return !isBetween
+                    && (start - 5..<end + (trouble.kind == .partition ? 90 : 45)).contains(second)
+            }
+    }
+
+    /// Whether the node of a message stopped before it could record it or tell the others.
+    func wasUnderWay(_ message: ReceivedNotification) -> Bool {
+        restarts.contains {
+            $0.machine == message.machine && abs($0.span.lowerBound - message.second) < race + 0.3
+        }
+    }
+
+    /// Whether the nodes may have lost the log entry of a message, and so do not know that its end is owed.
+    func mayForget(_ message: ReceivedNotification) -> Bool {
+        wasUnderWay(message) || forgetful.touches(from: message.second, to: .infinity)
+    }
+
+    /// How many members the nodes may count at some moment of a time. A node that was killed and comes back
+    /// empty has a new name, and its old one keeps its turn until it is declared dead: after at most two
+    /// rounds of probes, the probe that fails, and four intervals of suspicion.
+    func members(in time: ClosedRange<Double>) -> Int {
+        let detection = Double(2 * cluster.nodes + 1 + 4) * cluster.probeInterval
+        return cluster.nodes
+            + troubles.count {
+                $0.isKilled && $0.isEmpty
+                    && time.overlaps($0.span.upperBound...$0.span.lowerBound + detection)
+            }
+    }
+
+    /// The longest wait of a node for its slot, in which it retries while no other member does.
+    func slots(at moment: Double) -> Double {
+        cluster.nodes > 1 ? Double(members(in: moment...moment)) * Limits().retrySlot.inSeconds : 0
+    }
+
+    /// By when a message that is due must have arrived: after the turns of all members, and after a node
+    /// that restarts has joined.
+    func deadline(_ due: Double) -> Double {
+        func afterTurns(from start: Double) -> Double {
+            start + Double(members(in: due...start) - 1) * cluster.peerTimeout + 2
+        }
+        var latest = afterTurns(from: due)
+        for restart in restarts where restart.span.lowerBound < latest {
+            let joined =
+                restart.span.upperBound + (cluster.nodes > 1 ? Self.joining + cluster.peerTimeout : 0)
+            if due < joined { latest = max(latest, afterTurns(from: joined)) }
+        }
+        return latest
+    }
+}

@@ -1,0 +1,170 @@
+internal import AMCore
+internal import AMText
+
+/// The nodes of an `OnCallRun` and what happens to them, one trouble at a time.
+/// Unit of all times: seconds of the run.
+struct TroublePlan {
+    /// What happens to one machine for a while.
+    struct Trouble {
+        enum Kind: Equatable {
+            /// Its process ends and starts again within seconds.
+            case restart
+            /// The same for longer, while other nodes work.
+            case absence
+            /// The same for longer, while no other node works.
+            case stop
+            case standstill, brokenDisk, partition
+        }
+
+        var kind: Kind
+        var machine: Int
+        var span: Range<Double>
+        /// Whether the process has no time to leave.
+        var isKilled = true
+        /// Whether it comes back with an empty disk and a new name.
+        var isEmpty = false
+        /// When the copy of its disk was made with which it comes back; nil: it keeps its disk.
+        var backupAt: Double?
+
+        var endsProcess: Bool { [.restart, .absence, .stop].contains(kind) }
+    }
+
+    /// When the random faults end, when the alerts and troubles are over, and when their ends have arrived.
+    static let phases = (calm: 600.0, over: 2_400.0, end: 3_000.0)
+    static let longestRestart = 20.0
+
+    let switches: Set<Switch>
+    private(set) var cluster = ClusterPlan()
+    /// The machine that stands for an Alertmanager.
+    private(set) var original: Int?
+    private(set) var faultPlan = FaultPlan()
+    private(set) var network = NetworkFaultPlan()
+    /// Shape: in the order of their beginnings.
+    private(set) var troubles: [Trouble] = []
+    /// When there is a new configuration, and whether running nodes get it or only those that start.
+    private(set) var configurations: [(at: Double, isReloaded: Bool)] = []
+    /// When the nodes are back after days; nil: they were not away for so long.
+    private(set) var backAfterDays: Double?
+    /// By how much the second Prometheus is late.
+    private(set) var lag = 0.0
+    private var random: SeededRandom
+
+    init(seed: UInt64, nodes: Int?, _ switches: Set<Switch>) {
+        self.switches = switches
+        random = SeededRandom(seed: seed, for: "troubles")
+        planCluster(nodes: nodes)
+        if switches.contains(.senders) { lag = random.draw(0..<5) }
+        if switches.contains(.faults) { planFaults() }
+        planTroubles()
+        for _ in 0..<(switches.isDisjoint(with: [.reloads, .renames]) ? 0 : 2) {
+            configurations.append((random.draw(100..<Self.phases.over), true))
+        }
+    }
+
+    /// When the checks run.
+    var end: Double { backAfterDays.map { $0 + 1_500 } ?? Self.phases.end }
+    /// The machines that run AMServer.
+    var ours: [Int] { (0..<cluster.nodes).filter { $0 != original } }
+
+    /// Clusters take five times as long to simulate, so they are rarer than in practice.
+    private mutating func planCluster(nodes: Int?) {
+        let drawn = random.pick([1, 1, 1, 1, 1, 1, 2, 3])
+        cluster.nodes = nodes ?? drawn
+        cluster.peers = random.pick([.service, .hosts])
+        cluster.sharesAlerts = random.chance(0.7)
+        cluster.probeInterval = 10
+        let (isBalanced, place) = (random.chance(0.3), random.pick(Array(0..<cluster.nodes)))
+        if switches.contains(.mixed), cluster.nodes > 1 { original = place }
+        // Behind a load balancer, a node that is cut off cannot know that its alerts go on.
+        if isBalanced, sharesAlerts, !switches.contains(.partitions) { cluster.senderRoute = .anyNode }
+    }
+
+    private mutating func planFaults() {
+        (faultPlan, network) = (FaultPlan(using: &random), NetworkFaultPlan(using: &random))
+        (faultPlan.reloads, faultPlan.downtime) = (0, min(faultPlan.downtime, 200))
+        network.strangers = 0
+        // The name service would still be late when the faults have ended.
+        if switches.contains(.rollouts) { network.staleness = 0 }
+    }
+
+    private mutating func planTroubles() {
+        let forClusters: [Switch] = cluster.nodes > 1 ? [.rollouts, .partitions] : []
+        var kinds = ([.crashes, .disks, .standstills, .stops, .backups] + forClusters).filter(
+            switches.contains)
+        var at = random.draw(100..<700) + (switches.contains(.faults) ? Self.phases.calm + 300 : 0)
+        let daysFrom = switches.contains(.days) ? random.draw(1_900..<Self.phases.over) : nil
+        var absent: Trouble?
+        if switches.contains(.absences), at < 700 {
+            let kind: Trouble.Kind = ours.count > 1 ? .absence : .stop
+            let absence = trouble(kind, random.pick(ours), at, for: 1_200..<1_500)
+            if daysFrom == nil || kind == .stop, absence.span.upperBound + 60 < daysFrom ?? .infinity {
+                troubles.append(absence)
+            } else if kind == .absence {
+                absent = absence
+            }
+            at = absent == nil ? absence.span.upperBound + 300 : .infinity
+        }
+        while at < (daysFrom ?? Self.phases.over) - 500, !kinds.isEmpty {
+            let kind = random.pick(kinds)
+            add(kind, at: at)
+            if kind == .backups { kinds.removeAll { $0 == kind } }
+            at = (troubles.map(\.span.upperBound).max() ?? at) + random.draw(100..<800)
+        }
+        if let daysFrom { planDays(from: daysFrom, without: absent) }
+        troubles.sort { $0.span.lowerBound < $1.span.lowerBound }
+    }
+
+    private mutating func trouble(_ kind: Trouble.Kind, _ machine: Int, _ at: Double, for time: Range<Double>)
+        -> Trouble
+    {
+        Trouble(
+            kind: kind, machine: machine, span: at..<at + random.draw(time), isKilled: random.chance(0.6))
+    }
+
+    private mutating func add(_ kind: Switch, at: Double) {
+        let machine = random.pick(ours)
+        switch kind {
+        case .crashes, .backups:
+            var crash = trouble(.restart, machine, at, for: 2..<Self.longestRestart)
+            if kind == .backups { crash.backupAt = random.draw(30..<at) }
+            troubles.append(crash)
+        case .rollouts: addRollout(at: at)
+        case .disks: troubles.append(trouble(.brokenDisk, machine, at, for: 5..<400))
+        case .partitions: troubles.append(trouble(.partition, machine, at, for: 5..<400))
+        case .standstills:
+            troubles.append(trouble(.standstill, machine, at, for: random.chance(0.3) ? 60..<400 : 5..<40))
+        default:
+            let length = random.draw(30..<450)
+            for machine in 0..<cluster.nodes {
+                troubles.append(trouble(.stop, machine, at, for: length..<length + 10))
+            }
+        }
+    }
+
+    /// The next node goes only when the last has had time to join.
+    private mutating func addRollout(at start: Double) {
+        if switches.contains(.renames), random.chance(0.3) { configurations.append((start, false)) }
+        var at = start
+        for machine in Array(0..<cluster.nodes).shuffled(using: &random) {
+            var replacement = trouble(.restart, machine, at, for: 5..<Self.longestRestart)
+            (replacement.isEmpty, replacement.isKilled) = (true, random.chance(0.3))
+            troubles.append(replacement)
+            at = replacement.span.upperBound + random.draw(30..<80)
+        }
+    }
+
+    private mutating func planDays(from start: Double, without absent: Trouble?) {
+        let length = random.chance(0.3) ? random.draw(1_500..<20_000) : random.draw(86_400..<4 * 86_400)
+        backAfterDays = start + length
+        for machine in 0..<cluster.nodes where machine != absent?.machine {
+            var stop = trouble(.stop, machine, start, for: length..<length + 10)
+            if switches.contains(.backups), !troubles.contains(where: { $0.backupAt != nil }) {
+                stop.backupAt = random.draw(1_200..<start)
+            }
+            troubles.append(stop)
+        }
+        guard var absent else { return }
+        absent.span = absent.span.lowerBound..<start + length + random.draw(20..<500)
+        troubles.append(absent)
+    }
+}

@@ -1,0 +1,120 @@
+internal import AMCore
+internal import AMText
+
+/// People take over turns, and end and edit their overrides. Unit of all times: seconds of the run.
+final class OverridesFeature: Feature {
+    let alertNames = OverridePlan.alertNames
+    private let plan: OverridePlan
+    private var turns = TurnTruth()
+    private var random: SeededRandom
+
+    init(_ troubles: TroublePlan, random: SeededRandom) {
+        self.random = random
+        plan = OverridePlan(troubles, random: SeededRandom(seed: self.random.next()))
+    }
+
+    var timelines: [Workload.AlertTimeline] { plan.timelines }
+
+    var truth: [String] {
+        ["on-call has \(plan.route.escalation), interval \(plan.route.groupInterval)"]
+            + turns.overrides.map { "\($0)" }
+    }
+
+    func settings(generation: Int) -> Settings { plan.settings }
+
+    func firstLine(of alert: LabelSet) -> (route: Route, receivers: [String])? {
+        (plan.route, OverridePlan.members + [OverridePlan.guest])
+    }
+
+    /// Each change has time to reach all nodes before the next.
+    func begin(in site: Site) {
+        var last = 0.0
+        for (at, action) in plan.actions.sorted(by: { $0.at < $1.at })
+        where at > last + OverrideChecks.lag && site.plan.isCalm(at: at) && !site.plan.forgetful.contains(at)
+        {
+            last = at
+            site.schedule(at: at) {
+                if let machine = site.anyReadyMachine() { self.perform(action, on: machine, site) }
+            }
+        }
+    }
+
+    func faults(in site: Site) -> [String] {
+        var checks = OverrideChecks(plan, turns, raceWindow: site.world.raceWindow)
+        for alert in plan.timelines { checks.check(alert, site.world.notifications) }
+        // After days, the overrides are past their retention.
+        let keepsOverrides = site.plan.backAfterDays == nil && !site.plan.forgetful.contains(site.second)
+        for machine in site.readyMachines where keepsOverrides {
+            let rotations = site.world.view(machine)?.settings.rotations ?? []
+            checks.check(
+                rotations.filter { [OverridePlan.onCall, OverridePlan.backup].contains($0.name) }, of: machine
+            )
+        }
+        return checks.faults
+    }
+
+    private func perform(_ action: OverridePlan.Action, on machine: Int, _ site: Site) {
+        let now = site.second
+        switch action {
+        case .override(let standIn, let receiver, let replaced, let beginsIn, let lasts):
+            let span = now + beginsIn..<now + beginsIn + lasts
+            add(
+                .init(id: "", standIn: standIn, receiver: receiver, replaced: replaced, span: span),
+                on: machine, site)
+        case .edit(let edit):
+            let running = turns.overrides.indices.filter { turns.overrides[$0].span.upperBound > now }
+            if let index = running.randomElement(using: &random) {
+                perform(edit, at: index, on: machine, site)
+            }
+        case .unchecked:
+            let wrong = TurnTruth.Entry(
+                id: "unchecked", standIn: "unknown", receiver: OverridePlan.onCall, span: now..<now + 600)
+            gossip(wrong.draft, to: machine, site)
+        }
+    }
+
+    private func perform(_ edit: OverridePlan.Edit, at index: Int, on machine: Int, _ site: Site) {
+        var entry = turns.overrides[index]
+        let now = site.world.second
+        switch edit {
+        case .expire:
+            _ = site.world.expireSilence(entry.id, on: machine)
+            turns.end(index, at: now)
+        case .changeStandIn:
+            entry.standIn = entry.standIn == OverridePlan.guest ? OverridePlan.members[0] : OverridePlan.guest
+            turns.end(index, at: now)
+            add(entry, on: machine, site)
+        case .extend, .extendAtOriginal:
+            entry.span = entry.span.lowerBound..<entry.span.upperBound + 200
+            turns.overrides[index] = entry
+            var draft = entry.draft
+            (draft.annotations, draft.keepsAnnotations) = (LabelSet(), true)
+            if edit == .extendAtOriginal { return gossip(draft, to: machine, site) }
+            if site.post(draft, on: machine) != entry.id {
+                site.world.reportFault("an extension did not keep its id")
+            }
+        }
+    }
+
+    private func add(_ posted: TurnTruth.Entry, on machine: Int, _ site: Site) {
+        var entry = posted
+        entry.span = max(entry.span.lowerBound, site.world.second)..<entry.span.upperBound
+        guard let id = site.post(posted.draft, on: machine) else {
+            return site.world.reportFault("an override was refused")
+        }
+        entry.id = id
+        turns.overrides.append(entry)
+    }
+
+    /// Gives a node a silence as an Alertmanager has stored it.
+    private func gossip(_ draft: SilenceDraft, to machine: Int, _ site: Site) {
+        let silence = Silence(
+            id: draft.id,
+            matcherSets: [draft.matchers.map { SilenceMatcher(name: $0.name, op: $0.op, value: $0.value) }],
+            startsAt: draft.startsAt, endsAt: draft.endsAt, updatedAt: site.world.now(machine).wall,
+            annotations: draft.annotations,
+            expiresAt: draft.endsAt + site.plan.cluster.retention)
+        let state = PeerState(decoding: ClusterSnapshot(silences: [silence], entries: []).encoded())
+        site.world.turn(machine, [.mesh(state, isJoin: false)])
+    }
+}

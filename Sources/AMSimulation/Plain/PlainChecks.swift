@@ -1,0 +1,76 @@
+internal import AMCore
+internal import AMText
+
+/// A route without on-call keys sends nothing twice, sends the newest descriptions, and sends each end.
+/// Unit of all times: seconds of the run.
+struct PlainChecks {
+    /// The time within which a new description reaches every node.
+    /// Source: docs/clustering.md, "Where to send alerts".
+    private static let spreading = 7.0
+    /// Posts of two senders within this time may count as equally new.
+    private static let twinLag = 2.1
+
+    private(set) var faults: [String] = []
+    private let plan: TroublePlan
+    private let feature: PlainFeature
+    /// What the first integration accepted. Shape: in order.
+    private let messages: [ReceivedNotification]
+
+    init(_ feature: PlainFeature, _ site: Site) {
+        (self.feature, plan) = (feature, site.plan)
+        messages = feature.own(site.world.notifications).filter { $0.notification.integration.index == 0 }
+        var last: [String: ReceivedNotification] = [:]
+        for message in messages {
+            if let before = last.updateValue(message, forKey: message.notification.groupKey) {
+                checkOnce(before, message)
+            }
+        }
+        for timeline in feature.timelines {
+            let truth = AlertTruth(timeline, second: timeline, in: site)
+            checkEnd(truth)
+            let values = site.senders.flatMap { $0.values[truth.fingerprint] ?? [] }
+            checkValues(truth, values.sorted { $0.second < $1.second })
+        }
+    }
+
+    /// The end of a process excuses only what it had under way.
+    private mutating func checkOnce(_ first: ReceivedNotification, _ second: ReceivedNotification) {
+        func content(_ message: ReceivedNotification) -> [String] {
+            message.notification.alerts.map { "\($0.fingerprint) \($0.isResolved) \($0.startsAt)" }
+        }
+        guard content(first) == content(second),
+            second.second - first.second < feature.route.repeatInterval.inSeconds - 1,
+            !plan.wasUnderWay(first), !plan.forgetful.touches(from: first.second, to: second.second),
+            first.machine == second.machine || second.second - first.second > plan.race
+        else { return }
+        faults.append(
+            "notified twice: \(first.notification.groupKey) at \(first.second.shown) by node \(first.machine) "
+                + "and at \(second.second.shown) by node \(second.machine)")
+    }
+
+    /// As in Alertmanager, the end of a muted alert is not owed.
+    private mutating func checkEnd(_ truth: AlertTruth) {
+        guard let last = messages.last(where: { truth.alert(in: $0) != nil }),
+            truth.alert(in: last)?.isResolved == false, !plan.mayForget(last),
+            !truth.muted.touches(from: last.flushSecond, to: .infinity)
+        else { return }
+        faults.append("the end was never sent: \(truth.timeline.labels), last sent at \(last.second.shown)")
+    }
+
+    private mutating func checkValues(_ truth: AlertTruth, _ values: [(second: Double, text: String)]) {
+        for message in messages {
+            guard let alert = truth.alert(in: message), !alert.isResolved,
+                let newest = values.last(where: { $0.second < message.flushSecond - Self.spreading })?.second,
+                !truth.upsets.touches(from: newest, to: message.second),
+                !plan.restarts.contains(where: {
+                    $0.span.overlaps(newest - TroublePlan.joining..<message.second)
+                })
+            else { continue }
+            let allowed = values.filter { (newest - Self.twinLag...message.second).contains($0.second) }
+            guard !allowed.contains(where: { $0.text == alert.annotations["description"] }) else { continue }
+            faults.append(
+                "sent with an old description at \(message.second.shown) by node \(message.machine): "
+                    + "\(alert.labels)")
+        }
+    }
+}
