@@ -882,6 +882,25 @@ paths:
           content: {text/plain: {}, application/vnd.google.protobuf: {}}
         default: {$ref: "#/components/responses/NotServed"}
 
+  /sign-in:
+    get:
+      operationId: signIn
+      summary: Sign in where anyone may read
+      tags: [Server]
+      x-right: read
+      responses:
+        "302":
+          description: The caller is signed in, or there is no access file. A redirect to the web interface.
+          headers:
+            Location: {required: true, schema: {type: string}}
+          content: {text/html: {}}
+        "401":
+          description: The request has no credentials. A browser asks for them.
+          content:
+            application/json:
+              schema: {type: string}
+        default: {$ref: "#/components/responses/NotServed"}
+
   /:
     get:
       operationId: openInterface
@@ -1144,22 +1163,24 @@ components:
         updatedAt: {$ref: "#/components/schemas/Time"}
         generatorURL: {type: string, minLength: 1}
         receivers: {type: array, items: {$ref: "#/components/schemas/ReceiverName"}}
-        status:
-          type: object
-          additionalProperties: false
-          required: [state, silencedBy, inhibitedBy, mutedBy]
-          properties:
-            state: {enum: [active, suppressed]}
-            silencedBy: {$ref: "#/components/schemas/SilenceIDs", description: Also acknowledgements.}
-            inhibitedBy: {type: array, maxItems: 1, items: {$ref: "#/components/schemas/Fingerprint"}}
-            mutedBy:
-              $ref: "#/components/schemas/Names"
-              description: Time intervals. Always empty in `GET /api/v2/alerts` and in explanations.
+        status: {$ref: "#/components/schemas/AlertStatus"}
+    AlertStatus:
+      type: object
+      additionalProperties: false
+      required: [state, silencedBy, inhibitedBy, mutedBy]
+      properties:
+        state: {enum: [active, suppressed]}
+        silencedBy: {$ref: "#/components/schemas/SilenceIDs", description: Also acknowledgements.}
+        inhibitedBy: {type: array, maxItems: 1, items: {$ref: "#/components/schemas/Fingerprint"}}
+        mutedBy:
+          $ref: "#/components/schemas/Names"
+          description: Time intervals. Always empty in `GET /api/v2/alerts` and in explanations.
+    # Generators take an `allOf` of one reference for another name of it, and drop the members beside it.
     Alert:
-      allOf: [{$ref: "#/components/schemas/AlertMembers"}]
+      allOf: [{$ref: "#/components/schemas/AlertMembers"}, {type: object}]
       unevaluatedProperties: false
     RoutedAlert:
-      allOf: [{$ref: "#/components/schemas/AlertMembers"}]
+      allOf: [{$ref: "#/components/schemas/AlertMembers"}, {type: object}]
       unevaluatedProperties: false
       required: [routes]
       properties:
@@ -1224,12 +1245,7 @@ components:
       required: [id, status, matchers, startsAt, endsAt, updatedAt, createdBy, comment]
       properties:
         id: {$ref: "#/components/schemas/SilenceID"}
-        status:
-          type: object
-          additionalProperties: false
-          required: [state]
-          properties:
-            state: {enum: [active, pending, expired]}
+        status: {$ref: "#/components/schemas/SilenceStatus"}
         matchers: {$ref: "#/components/schemas/Matchers"}
         startsAt: {$ref: "#/components/schemas/Time"}
         endsAt: {$ref: "#/components/schemas/Time"}
@@ -1237,11 +1253,17 @@ components:
         createdBy: {type: string}
         comment: {type: string}
         annotations: {$ref: "#/components/schemas/Labels", minProperties: 1}
+    SilenceStatus:
+      type: object
+      additionalProperties: false
+      required: [state]
+      properties:
+        state: {enum: [active, pending, expired]}
     Silence:
-      allOf: [{$ref: "#/components/schemas/SilenceMembers"}]
+      allOf: [{$ref: "#/components/schemas/SilenceMembers"}, {type: object}]
       unevaluatedProperties: false
     CheckedSilence:
-      allOf: [{$ref: "#/components/schemas/SilenceMembers"}]
+      allOf: [{$ref: "#/components/schemas/SilenceMembers"}, {type: object}]
       unevaluatedProperties: false
       properties:
         warning: {type: string, description: Only if no alert can ever match.}
@@ -1287,7 +1309,7 @@ components:
         escalation: {$ref: "#/components/schemas/Escalation"}
         integrations: {type: array, items: {$ref: "#/components/schemas/IntegrationState"}}
     ExplainedGroup:
-      allOf: [{$ref: "#/components/schemas/GroupMembers"}]
+      allOf: [{$ref: "#/components/schemas/GroupMembers"}, {type: object}]
       unevaluatedProperties: false
       required: [state]
       properties:
@@ -1295,7 +1317,7 @@ components:
           enum: [unprocessed, active, suppressed]
           description: That of the alert at the group's last flush.
     WaitingGroup:
-      allOf: [{$ref: "#/components/schemas/GroupMembers"}]
+      allOf: [{$ref: "#/components/schemas/GroupMembers"}, {type: object}]
       unevaluatedProperties: false
       required: [route, waiting]
       properties:
@@ -1510,15 +1532,15 @@ components:
         time: {$ref: "#/components/schemas/Time"}
         node: {type: string, description: The name of this node in its cluster.}
     NotificationRecord:
-      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}, {type: object}]
       unevaluatedProperties: false
       required: [receiver, integration, groupKey, groupLabels, outcome, firing, resolved, alerts]
-      oneOf:
-        - required: [byPeer]
-        - required: [reason, attempt, seconds]
+      if: {required: [byPeer]}
+      then: {not: {required: [reason, attempt, seconds]}}
+      else: {required: [reason, attempt, seconds]}
       properties:
         kind: {const: notification}
-        byPeer: {const: true, description: Another node has sent it.}
+        byPeer: {type: boolean, enum: [true], description: Another node has sent it.}
         receiver: {type: string}
         integration: {type: string, description: "Such as `webhook[0]`."}
         groupKey: {type: string}
@@ -1534,7 +1556,7 @@ components:
         alerts:
           type: array
           items:
-            allOf: [{$ref: "#/components/schemas/RecordedAlertMembers"}]
+            allOf: [{$ref: "#/components/schemas/RecordedAlertMembers"}, {type: object}]
             unevaluatedProperties: false
         truncatedAlerts: {type: integer, minimum: 1, description: The alerts that are not listed.}
     RecordedAlertMembers:
@@ -1558,14 +1580,14 @@ components:
         startsAt: {$ref: "#/components/schemas/Time"}
         endsAt: {$ref: "#/components/schemas/Time"}
     SilenceRecord:
-      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}, {type: object}]
       unevaluatedProperties: false
       required: [action, id, matchers, startsAt, endsAt, createdBy, comment, annotations]
       properties:
         kind: {const: silence}
         action: {enum: [created, updated, expired]}
-        byPeer: {const: true, description: The change came from another node.}
-        byServer: {const: true, description: The server has made the change by itself.}
+        byPeer: {type: boolean, enum: [true], description: The change came from another node.}
+        byServer: {type: boolean, enum: [true], description: The server has made the change by itself.}
         changedBy: {type: string, description: "The user or `token:NAME` who has made the change."}
         id: {$ref: "#/components/schemas/SilenceID"}
         matchers: {$ref: "#/components/schemas/Matchers"}
@@ -1575,7 +1597,7 @@ components:
         comment: {type: string}
         annotations: {$ref: "#/components/schemas/Labels"}
     ConfigRecord:
-      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}, {type: object}]
       unevaluatedProperties: false
       required: [action]
       properties:
@@ -1583,7 +1605,7 @@ components:
         action: {enum: [loaded, reloaded, failed]}
         changedBy: {type: string, description: "The user or `token:NAME` who has asked for the reload."}
     MemberRecord:
-      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}, {type: object}]
       unevaluatedProperties: false
       required: [action, name, address]
       properties:
@@ -1802,6 +1824,7 @@ components:
         features: {$ref: "#/components/schemas/Names", description: Values of `x-feature`.}
         readOnly: {type: boolean}
         user: {type: string, description: The user who becomes the author of this caller's silences.}
+        anonymous: {type: boolean, description: Only for a caller without credentials under an access file.}
         can:
           description: The caller's rights, without those that `--web.read-only` refuses.
           type: array

@@ -105,6 +105,9 @@ static const unsigned char ui_js_components_lane_js[] = {
 static const unsigned char ui_js_components_line_js[] = {
 #embed "ui/js/components/line.js"
 };
+static const unsigned char ui_js_components_sign_in_js[] = {
+#embed "ui/js/components/sign-in.js"
+};
 static const unsigned char ui_js_components_signs_js[] = {
 #embed "ui/js/components/signs.js"
 };
@@ -203,6 +206,9 @@ static const unsigned char ui_js_frame_router_js[] = {
 };
 static const unsigned char ui_js_frame_saved_views_js[] = {
 #embed "ui/js/frame/saved-views.js"
+};
+static const unsigned char ui_js_frame_session_js[] = {
+#embed "ui/js/frame/session.js"
 };
 static const unsigned char ui_js_frame_shortcut_list_js[] = {
 #embed "ui/js/frame/shortcut-list.js"
@@ -469,6 +475,7 @@ static const am_webui_file files[] = {
     {"js/components/freshness.js", "text/javascript; charset=utf-8", ui_js_components_freshness_js, sizeof ui_js_components_freshness_js},
     {"js/components/lane.js", "text/javascript; charset=utf-8", ui_js_components_lane_js, sizeof ui_js_components_lane_js},
     {"js/components/line.js", "text/javascript; charset=utf-8", ui_js_components_line_js, sizeof ui_js_components_line_js},
+    {"js/components/sign-in.js", "text/javascript; charset=utf-8", ui_js_components_sign_in_js, sizeof ui_js_components_sign_in_js},
     {"js/components/signs.js", "text/javascript; charset=utf-8", ui_js_components_signs_js, sizeof ui_js_components_signs_js},
     {"js/components/story.js", "text/javascript; charset=utf-8", ui_js_components_story_js, sizeof ui_js_components_story_js},
     {"js/components/toast.js", "text/javascript; charset=utf-8", ui_js_components_toast_js, sizeof ui_js_components_toast_js},
@@ -502,6 +509,7 @@ static const am_webui_file files[] = {
     {"js/frame/frame.js", "text/javascript; charset=utf-8", ui_js_frame_frame_js, sizeof ui_js_frame_frame_js},
     {"js/frame/router.js", "text/javascript; charset=utf-8", ui_js_frame_router_js, sizeof ui_js_frame_router_js},
     {"js/frame/saved-views.js", "text/javascript; charset=utf-8", ui_js_frame_saved_views_js, sizeof ui_js_frame_saved_views_js},
+    {"js/frame/session.js", "text/javascript; charset=utf-8", ui_js_frame_session_js, sizeof ui_js_frame_session_js},
     {"js/frame/shortcut-list.js", "text/javascript; charset=utf-8", ui_js_frame_shortcut_list_js, sizeof ui_js_frame_shortcut_list_js},
     {"js/frame/shortcuts.js", "text/javascript; charset=utf-8", ui_js_frame_shortcuts_js, sizeof ui_js_frame_shortcuts_js},
     {"js/main.js", "text/javascript; charset=utf-8", ui_js_main_js, sizeof ui_js_main_js},

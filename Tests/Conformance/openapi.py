@@ -360,6 +360,7 @@ def use_rights(member: Client) -> None:
     member.send("POST", V2 + "silences", 403, silence("NodeDown"))
     member.send("POST", V2 + "silences", 403, silence("DiskFull"), Sec_Fetch_Site="cross-site")
     member.get(OWN + "bootstrap")
+    member.send("GET", "/sign-in", 302)
 
 
 def play(program: str, contract: Contract, stack: ExitStack) -> None:
@@ -377,6 +378,7 @@ def play(program: str, contract: Contract, stack: ExitStack) -> None:
         server.write("ack.key", "k" * 32)
         server.write("web.yml", USERS)
         server.write("access.yml", ACCESS)
+        server.write("public.yml", "grants: [{to: [anyone], can: [read, send]}]")
         return Client(server.start(), contract, headers)
 
     cluster = ("--cluster.gossip-interval=20ms", "--cluster.settle-timeout=1ms")
@@ -415,6 +417,9 @@ def play(program: str, contract: Contract, stack: ExitStack) -> None:
     be_refused(restricted, link)
     member = {"X-User": "on-call", "X-Groups": "db"}
     use_rights(start(member, "--cluster.listen-address=", "--web.access-file=access.yml", more=POLICY))
+    reader = start({}, "--cluster.listen-address=", "--web.access-file=public.yml")
+    reader.get(OWN + "bootstrap")
+    reader.send("GET", "/sign-in", 401)
 
 
 def main(program: str, file: str = str(ROOT / "api/openapi.yaml")) -> int:

@@ -9,6 +9,8 @@ package struct Caller: Sendable {
     package var author: String?
     package var rights: Set<Access.Right> = [.send, .read, .silence, .reload]
     package var silences = SilencePermission.standard
+    /// Whether the caller has only the rights that an access file gives to `anyone`.
+    var isAnonymous = false
     var origin = CrossOrigin.any
     /// The check of a password that has admitted the request, if one did.
     var proof = BasicAuthCache()
@@ -28,6 +30,7 @@ package struct Caller: Sendable {
             let all = grants.filter { $0.rights.contains(right) }.map(\.matchers)
             return all.contains(where: \.isEmpty) ? [[]] : all.filter { seen.insert($0).inserted }
         }
+        isAnonymous = !subjects.contains(.signedIn)
         rights = Set(grants.flatMap(\.rights))
         silences = SilencePermission(scopes: scopes(of: .silence), overrides: scopes(of: .override))
     }

@@ -13,6 +13,7 @@ enum ServerStateEndpoint {
             out.texts("features", Endpoint.features(of: app, context.view))
             out.bool("readOnly", interface.isReadOnly)
             out.textIfAny("user", caller.author ?? "")
+            if caller.isAnonymous { out.bool("anonymous", true) }
             addRights(of: caller, isReadOnly: interface.isReadOnly, to: &out)
             if let policy = context.view.settings.silencePolicy { out.object("silencePolicy", json(policy)) }
             out.counts(

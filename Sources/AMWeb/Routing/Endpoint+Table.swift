@@ -79,6 +79,7 @@ extension Endpoint {
         Endpoint(.head, "/-/ready", access: .open, ManagementEndpoint.probe),
         Endpoint(.post, "/-/reload", access: .user(.reload), ManagementEndpoint.reload),
         Endpoint(.get, "/metrics", access: .user(.read), ManagementEndpoint.metrics),
+        Endpoint(.get, "/sign-in", access: .user(.read), SignInEndpoint.get),
     ]
 
     /// Shape: sorted.

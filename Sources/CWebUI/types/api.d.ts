@@ -58,6 +58,8 @@ interface ApiBootstrap {
   defaults: Partial<Settings>;
   now?: string;
   user?: string;
+  /** The request had no credentials, and an access file lets anyone read. */
+  anonymous?: true;
   /** Missing with a server that knows no rights. */
   can?: ("override" | "read" | "reload" | "send" | "silence")[];
   confinedTo?: Partial<Record<"silence" | "override", { matchers: ApiMatcher[] }[]>>;

@@ -10,6 +10,7 @@ import { leadingGroup, membersOf, unacknowledged } from "../model/groups.js";
 import { formatNumber } from "../text/words.js";
 import { externalLink } from "./content.js";
 import { button, icon } from "./controls.js";
+import { offersSignIn, signInLink } from "./sign-in.js";
 
 /**
  * For those of a group's alerts that nobody has acknowledged, as far as they are the user's own.
@@ -55,7 +56,8 @@ export function silenceButton(wanted, props) {
 }
 
 /** Stands where the user would look for actions that they do not have. */
-export const permissionNote = () => h("p.soft.permission", store.permission.explanation);
+export const permissionNote = () =>
+  h("p.soft.permission", store.permission.explanation, offersSignIn() && [" ", signInLink("link")]);
 
 /**
  * The note, unless the user may act on all of these.

@@ -4,6 +4,7 @@ import { redraw } from "../dom/render.js";
 import { MINUTE, parseDuration, SECOND } from "../text/duration.js";
 import { messageOf } from "../text/words.js";
 import { now } from "./clock.js";
+import { SessionError } from "./http.js";
 import { forgetServerKind, loadTopics } from "./load.js";
 import { address } from "./navigation.js";
 import { settings } from "./preferences.js";
@@ -25,7 +26,7 @@ class Connection {
   demands = 0;
   isPaused = false;
   isLive = false;
-  /** @type {{error: string, attempts: number, retryAt: number} | undefined} */
+  /** @type {{error: string, needsSignIn: boolean, attempts: number, retryAt: number} | undefined} */
   outage;
 
   /** @type {Set<string>} */
@@ -122,6 +123,7 @@ class Connection {
       const attempts = (this.outage?.attempts ?? 0) + 1;
       this.outage = {
         error: messageOf(error),
+        needsSignIn: error instanceof SessionError,
         attempts,
         retryAt: now() + Math.min(2 ** attempts * SECOND, LONGEST_RETRY),
       };

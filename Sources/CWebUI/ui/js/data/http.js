@@ -10,7 +10,15 @@ export const API_V2 = "api/v2";
 export const API_OWN = "api/amserver/v1";
 
 const TIMEOUT = 30 * SECOND;
-const SIGN_IN = "You may have to sign in again: reload the page.";
+const SIGN_IN = "Your session may have ended: sign in again.";
+
+/** What answers wants a login, which only loading the page anew can lead to. */
+export class SessionError extends Error {
+  /** @param {string} observed what has happened, as a sentence */
+  constructor(observed) {
+    super(`${observed} ${SIGN_IN}`);
+  }
+}
 
 export class HttpError extends Error {
   /**
@@ -39,11 +47,11 @@ export async function request(url, options) {
       error.name === "TimeoutError" ? "The server took too long to answer." : "The server cannot be reached.",
     );
   });
-  if (response.type === "opaqueredirect") throw new Error(`The request was redirected. ${SIGN_IN}`);
+  if (response.type === "opaqueredirect") throw new SessionError("The request was redirected.");
   if (response.status === 304) return response;
-  if (!response.ok) throw new HttpError(response.status, await refusal(response));
+  if (!response.ok) throw await refusal(response);
   if (response.headers.get("Content-Type")?.includes("html"))
-    throw new Error(`A web page came instead of data. ${SIGN_IN}`);
+    throw new SessionError("A web page came instead of data.");
   return response;
 }
 
@@ -81,6 +89,8 @@ async function refusal(response) {
   const body = await response.json().catch(() => null);
   const reason = typeof body === "string" ? body : body?.message;
   const status = `The server answered ${joinPresent([response.status, response.statusText], " ")}.`;
-  if (response.status !== 401) return reason || status;
-  return `${reason ? reason.replace(/\.?$/, ".") : status} ${SIGN_IN}`;
+  // The server gives a reason with each 403 of its own. One without a reason is a proxy's.
+  if (response.status === 401 || (response.status === 403 && !reason))
+    return new SessionError(reason ? reason.replace(/\.?$/, ".") : status);
+  return new HttpError(response.status, reason || status);
 }

@@ -10,6 +10,7 @@ import { escapeRegex } from "../filter/regex.js";
 import { withQuery } from "../model/address.js";
 import { formatDuration } from "../text/duration.js";
 import { plural } from "../text/words.js";
+import { sessionBanner } from "./session.js";
 
 const MOST_FAILURES = 2;
 
@@ -19,12 +20,12 @@ export function banners(onlyOutage) {
   return h(
     "aside",
     { "aria-label": "Problems" },
-    outage ? outageBanner(outage) : !onlyOutage && [failureBanners(), watchdogBanner()],
+    outage ? outageBanner(outage) : [sessionBanner(), !onlyOutage && [failureBanners(), watchdogBanner()]],
   );
 }
 
-/** @param {{error: string, retryAt: number}} outage */
-function outageBanner({ error, retryAt }) {
+/** @param {{error: string, needsSignIn: boolean, retryAt: number}} outage */
+function outageBanner({ error, needsSignIn, retryAt }) {
   return h(
     "div.banner.outage",
     icon("problem"),
@@ -34,7 +35,9 @@ function outageBanner({ error, retryAt }) {
       store.isLoaded && `Showing data from ${calendar.moment(connection.updatedAt)}. `,
       connection.mode !== "off" && `Next attempt in ${formatDuration(retryAt - now())}.`,
     ),
-    textButton("Retry now", () => connection.refresh()),
+    needsSignIn
+      ? textButton("Sign in", () => location.reload())
+      : textButton("Retry now", () => connection.refresh()),
   );
 }
 

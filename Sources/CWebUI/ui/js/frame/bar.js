@@ -4,6 +4,7 @@ import { icon, iconButton } from "../components/controls.js";
 import { openMenu } from "../components/dialog.js";
 import { filterTerms } from "../components/filter-chips.js";
 import { freshness } from "../components/freshness.js";
+import { offersSignIn, signInLink, signInMenu } from "../components/sign-in.js";
 import { severitySign } from "../components/signs.js";
 import { connection } from "../data/connection.js";
 import { address, navigate } from "../data/navigation.js";
@@ -71,12 +72,14 @@ export function topBar() {
       store.canWrite && h("a.button.not-phone", { href: "#/silences/new" }, "New silence"),
       !store.permission.allowsAny &&
         h("span.faint.not-phone", { title: store.permission.explanation }, "Read-only"),
+      offersSignIn() && signInLink("button not-phone"),
     ),
   );
 }
 
 function mainMenu() {
   return [
+    ...signInMenu(),
     ...savedViewsMenu(),
     { label: "Refresh", action: () => connection.refresh() },
     {
