@@ -28,4 +28,5 @@ mkdir -p docs/man
     python3 scripts/integration_tables.py
 } >docs/integrations.new
 for page in flags integrations; do mv "docs/$page.new" "docs/$page.md"; done
+python3 scripts/include_examples.py
 echo "docs: docs/flags.md, docs/integrations.md and docs/man/amtool.1 are written"

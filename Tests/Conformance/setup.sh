@@ -46,6 +46,23 @@ use_python_packages() {
     PATH=$1/bin:$PATH
 }
 
+# Puts programs from conda-forge on the PATH. $1: their folder. The rest: their packages.
+use_conda_programs() {
+    local folder=$1
+    shift
+    if [ "$(cat "$folder/packages.txt" 2>/dev/null)" != "$*" ]; then
+        if ! command -v micromamba >/dev/null; then
+            echo "micromamba is needed to install $* from conda-forge, and is not on the PATH." >&2
+            echo "See https://mamba.readthedocs.io for how to install it. make test does not need it." >&2
+            return 1
+        fi
+        rm -rf "$folder"
+        micromamba create --quiet --yes --prefix "$folder" --override-channels --channel conda-forge "$@" >&2
+        echo "$*" >"$folder/packages.txt"
+    fi
+    PATH=$folder/bin:$PATH
+}
+
 # Fetches Alertmanager and Prometheus.
 fetch_original() {
     bash "$root/Tests/Conformance/original.sh" "$original" >&2

@@ -1,0 +1,46 @@
+# /etc/amserver/alertmanager.yml
+# Critical alerts are pushed to whoever is on call, and go to the team's mailbox if nobody acknowledges them.
+global:
+  smtp_smarthost: mail.example.org:587
+  smtp_from: alerts@example.org
+  smtp_auth_username: alerts@example.org
+  smtp_auth_password_file: /etc/amserver/smtp-password
+
+route:
+  receiver: mailbox
+  group_by: [alertname, team, heartbeat]
+  group_wait: 30s
+  routes:
+    # The server cannot miss itself, so a service outside calls the team when this stops arriving.
+    - {matchers: [alertname="Watchdog"], receiver: outside, group_interval: 1m, repeat_interval: 2m}
+    - {matchers: [severity="critical"], receiver: on-call}
+
+heartbeats:
+  - name: prometheus
+    matchers: [alertname="Watchdog"]
+    timeout: 5m
+    labels: {severity: critical}
+    annotations: {summary: Prometheus has stopped sending alerts.}
+  - name: backup
+    timeout: 25h
+    annotations: {summary: The nightly backup has not finished.}
+
+receivers:
+  - name: on-call
+    on_call: [{receivers: [engineer-1, engineer-2], start: 2026-01-05 09:00, location: Europe/Berlin}]
+    escalate:
+      - {after: 15m, receiver: mailbox}
+      - {after: 1m, if: failed, receiver: mailbox}
+  - name: engineer-1
+    ntfy_configs:
+      - &push
+        server_url: https://ntfy.example.org
+        topic: engineer-1
+        http_config: {authorization: {credentials_file: /etc/amserver/ntfy-token}}
+        ack_button: true
+  - name: engineer-2
+    ntfy_configs: [{<<: *push, topic: engineer-2}]
+  - name: mailbox
+    email_configs: [{to: team@example.org, send_resolved: true}]
+  - name: outside
+    webhook_configs: [{url_file: /etc/amserver/watchdog-url, send_resolved: false}]
