@@ -77,3 +77,18 @@ jobs:
           # The leak detector does not recognise objects behind tagged pointers.
           ASAN_OPTIONS: detect_leaks=0
         run: scripts/swift.sh engine test --sanitize=address --no-parallel
+
+  recipes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container: swift:6.3-bookworm
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends curl make python3 zstd
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: make conform ARGS="tenants kubernetes matrix"

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Compares AMServer with Alertmanager, then runs the tests that only AMServer can pass.
 #   run.sh [api] [notify] [amtool] [import] [kill9] [disk] [openapi] [tracing] [signatures] [calls] [buttons] [calendar] [mesh]     default: all except import
+#   run.sh [recipes] [tenants] [tenants-cost] [matrix] [kubernetes]     the examples against real programs; default: the first two
 # AMSERVER, AMTOOL, ORIGINAL and ORIGINAL_AMTOOL are paths of alertmanager programs; the last two are for Alertmanager. Exit code 1:
 # a test failed, or there is a difference that differences.tsv does not list.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/setup.sh"
 here=$root/Tests/Conformance
-[ $# -gt 0 ] || set -- api notify amtool kill9 disk openapi tracing signatures calls buttons calendar mesh
+[ $# -gt 0 ] || set -- api notify amtool kill9 disk openapi tracing signatures calls buttons calendar mesh recipes tenants
 
 need_programs
 amserver=${AMSERVER:-}
@@ -16,7 +17,7 @@ amserver=${AMSERVER:-}
 }
 alertmanager=${ORIGINAL:-}
 client=${AMTOOL:-}
-case " $* " in *" amtool "* | *" import "*)
+case " $* " in *" amtool "* | *" import "* | *" recipes "*)
     [ -n "$client" ] || {
         build_release amtool
         client=$(dirname "$server")/amtool
@@ -32,6 +33,14 @@ case " $* " in *" api "* | *" notify "* | *" amtool "* | *" import "* | *" mesh 
     [ -n "$alertmanager_client" ] || alertmanager_client=$(dirname "$alertmanager")/amtool
     ;;
 esac
+
+# conda-forge's Prometheus is too old.
+use_recipe_programs() {
+    use_conda_programs "$root/.build-conform-recipes" mailpit=1 nginx=1 ntfy=2 oauth2-proxy=7
+    use_python_packages "$root/.build-conform" "$here/requirements.txt"
+    fetch_original
+    PATH=$original/usr/bin:$PATH:/usr/sbin
+}
 
 failed=()
 part() {
@@ -56,6 +65,7 @@ for name in "$@"; do
     openapi)
         use_python_packages "$root/.build-conform" "$here/requirements.txt"
         part "api/openapi.yaml" "$here/openapi.py" "$amserver"
+        part "a client generated from it" "$here/openapi_client.py" "$amserver"
         ;;
     tracing)
         use_python_packages "$root/.build-conform" "$here/requirements.txt"
@@ -77,9 +87,34 @@ for name in "$@"; do
         use_python_packages "$root/.build-conform" "$here/requirements.txt"
         part "calendars of turns" "$here/calendar_feed.py" "$amserver"
         ;;
+    recipes)
+        use_recipe_programs
+        part "the manual shows the files of the examples" "$root/scripts/include_examples.py" --check
+        part "examples/complete" "$here/recipe_complete.py" "$amserver" "$client"
+        ;;
+    tenants)
+        use_recipe_programs
+        need_packages dnsmasq-base librdkafka1
+        use_python_packages "$root/.build-conform-tenants" "$here/requirements-tenants.txt"
+        part "tenants" "$here/recipe_tenants.py" "$amserver"
+        ;;
+    tenants-cost)
+        need_packages librdkafka1
+        use_python_packages "$root/.build-conform-tenants" "$here/requirements-tenants.txt"
+        part "the cost of 100 tenants" "$here/tenants_cost.py" "$amserver"
+        ;;
+    matrix)
+        use_python_packages "$root/.build-conform-matrix" "$here/requirements-matrix.txt"
+        part "Matrix" "$here/recipe_matrix.py" "$amserver"
+        ;;
+    kubernetes)
+        use_python_packages "$root/.build-conform" "$here/requirements.txt"
+        use_conda_programs "$root/.build-conform-kubernetes" etcd kubernetes-{client,server}=1.34 kubernetes-helm
+        part "examples/kubernetes" "$here/recipe_kubernetes.py"
+        ;;
     mesh) part "clusters" "$here/mesh.py" "$amserver" "${alertmanager:--}" ;;
     *)
-        echo "there is no part $name; there are api, notify, amtool, import, kill9, disk, openapi, tracing, signatures, calls, buttons, calendar and mesh" >&2
+        echo "there is no part $name; there are api, notify, amtool, import, kill9, disk, openapi, tracing, signatures, calls, buttons, calendar, mesh, recipes, tenants, tenants-cost, matrix and kubernetes" >&2
         exit 2
         ;;
     esac

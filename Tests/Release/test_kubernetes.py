@@ -16,7 +16,10 @@ IMAGE = "registry.example.org/amserver:VERSION"
 
 
 def operator_objects() -> list[Any]:
-    return list(yaml.safe_load_all((EXAMPLES / "operator.yaml").read_text()))
+    texts = [(EXAMPLES / name).read_text() for name in ("operator.yaml", "tenant.yaml")]
+    texts.append(run(EXAMPLES / "prometheus-rule.sh", "release=example"))
+    objects = [one for text in texts for one in yaml.safe_load_all(text)]
+    return [one for one in objects if one["apiVersion"] == "monitoring.coreos.com/v1"]
 
 
 class Operator(Case):
@@ -31,7 +34,8 @@ class Operator(Case):
         compatible = "v" + run(artifact("*/amserver"), "--version").split()[2]
         values = yaml.safe_load((EXAMPLES / "values-kube-prometheus-stack.yaml").read_text())
         self.assertEqual(values["alertmanager"]["alertmanagerSpec"]["version"], compatible)
-        self.assertEqual(operator_objects()[0]["spec"]["version"], compatible)
+        servers = [one for one in operator_objects() if one["kind"] == "Alertmanager"]
+        self.assertEqual({one["spec"]["version"] for one in servers}, {compatible})
 
 
 @unittest.skipUnless(CHARTS, "needs helm, and HELM_CHARTS: a folder with the two charts, unpacked")
@@ -61,7 +65,9 @@ class Charts(Case):
         on_call = self.rendered(
             "kube-prometheus-stack", "alertmanager/alertmanager", f"--values={EXAMPLES}/values-on-call.yaml"
         )
-        for resource in [rendered, on_call, *operator_objects()]:
+        # The definition of rules has a pattern that Python cannot read. A real API server checks them.
+        objects = [one for one in operator_objects() if one["kind"] != "PrometheusRule"]
+        for resource in [rendered, on_call, *objects]:
             [path] = Path(CHARTS).rglob(f"crd-{resource['kind'].lower()}s.yaml")
             [version] = yaml.safe_load(path.read_text().replace("- =\n", "- '='\n"))["spec"]["versions"]
             jsonschema.validate(resource, version["schema"]["openAPIV3Schema"])

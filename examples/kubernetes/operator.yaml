@@ -1,4 +1,5 @@
 # Three members under prometheus-operator. For an Alertmanager that you have, change `image` and `version`.
+# prometheus-rule.sh prints the rules that watch them.
 apiVersion: monitoring.coreos.com/v1
 kind: Alertmanager
 metadata: {name: main, namespace: monitoring}
@@ -9,8 +10,14 @@ spec:
   replicas: 3
   resources:
     requests: {cpu: 10m, memory: 100Mi}
-    limits: {memory: 100Mi}
-  securityContext: {runAsUser: 65534, runAsNonRoot: true, fsGroup: 65534}
+    limits: {memory: 512Mi}
+  securityContext:
+    {runAsUser: 65534, runAsNonRoot: true, fsGroup: 65534, seccompProfile: {type: RuntimeDefault}}
+  topologySpreadConstraints:
+    - maxSkew: 1
+      topologyKey: kubernetes.io/hostname
+      whenUnsatisfiable: ScheduleAnyway
+      labelSelector: {matchLabels: {alertmanager: main}}
   # Without a volume, the state is lost when all pods are replaced at once.
   storage:
     volumeClaimTemplate:
@@ -18,6 +25,14 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 2Gi}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: alertmanager-main, namespace: monitoring}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {alertmanager: main}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

@@ -3,9 +3,13 @@ image:
   repository: registry.example.org/amserver
   tag: VERSION
 replicaCount: 3
+podAntiAffinity: soft
+podDisruptionBudget: {maxUnavailable: 1}
 resources:
   requests: {cpu: 10m, memory: 100Mi}
-  limits: {memory: 100Mi}
+  limits: {memory: 512Mi}
+podSecurityContext:
+  seccompProfile: {type: RuntimeDefault}
 securityContext:
   readOnlyRootFilesystem: true
   allowPrivilegeEscalation: false
