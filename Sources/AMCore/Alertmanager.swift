@@ -40,6 +40,7 @@ package struct Alertmanager: Sendable {
     var nextFlush: UInt64 = 1
     var nextDelivery: UInt64 = 1
     var nameLimit: AlertnameLimit
+    var alertLimit: AlertLimit
     var probe = LabelProbe()
     /// Slots of alerts whose new times are not in the journal yet.
     var unwritten: ContiguousArray<UInt32> = []
@@ -97,6 +98,7 @@ package struct Alertmanager: Sendable {
         events = EventReporter(options.events)
         tracer = Tracer(seededBy: randomSource, alertLimit: options.limits.tracedAlerts)
         nameLimit = AlertnameLimit(limit: options.perAlertnameLimit)
+        alertLimit = AlertLimit(options.totalAlertLimit, options.limits.overload)
         cluster = options.cluster.map { Cluster($0, options.limits, at: now) }
         if let settings = options.cluster, settings.sharesAlerts {
             sharing = AlertSharing(
@@ -127,6 +129,7 @@ package struct Alertmanager: Sendable {
         if let due = cluster?.wakeAt, due <= now.steady { pass(.wake) }
         if !isStopping, let due = sharing?.wakeAt, due <= now.steady { share(.wake) }
         if let due = heartbeats.wakeAt, due <= now.steady { reviewHeartbeats() }
+        if let due = alertLimit.wakeAt, due <= now.steady { reviewAlertLimit() }
         if !isStopping { runTimers() }
         // After the timers, so that a page at the handover leaves first.
         if !isStopping, let due = handovers.wakeAt, due <= now.steady { reviewHandovers() }
@@ -158,7 +161,8 @@ package struct Alertmanager: Sendable {
     /// When the next turn is due for anything but the cluster.
     private var ownWakeAt: SteadyTime? {
         let groups = earliest(timers.first, backpressure.wakeAt.map { max($0, now.steady) })
-        return earliest(earliest(groups, heartbeats.wakeAt), earliest(handovers.wakeAt, sharing?.wakeAt))
+        let watches = earliest(heartbeats.wakeAt, alertLimit.wakeAt)
+        return earliest(earliest(groups, watches), earliest(handovers.wakeAt, sharing?.wakeAt))
     }
 
     /// Returns the changes of the turn, unless the journal cannot write, and the effects that need not wait.
@@ -278,6 +282,7 @@ package struct Alertmanager: Sendable {
         var counters = counters
         counters.groups = tables.groups.count
         counters.expiredSilenceIDs = tables.silences.expiredIDs.count
+        counters.alertLimit = alertLimit.status
         return AlertmanagerView(
             labels: tables.labels.texts, alerts: tables.alerts.slots, alertCount: tables.alerts.count,
             groups: tables.groups.slots,

@@ -5,8 +5,8 @@ package struct Limits: Sendable {
     /// Refreshes of known alerts are written to the journal with at most this delay. If a crash loses some,
     /// alerts that expired while the node was down get extra time.
     package var refreshLag: GoDuration = .seconds(2)
-    /// How often the node writes that it is running, so that a start knows how long it was down.
-    package var aliveInterval: GoDuration = .seconds(10)
+    /// How often a node with alerts writes that it is running, so that a start knows how long it was down.
+    package var aliveInterval: GoDuration = .minutes(1)
     /// The shortest deadline of a flush.
     /// Source: dispatch.go, the minimum of the notify timeout.
     package var shortestFlush: GoDuration = .seconds(10)
@@ -124,6 +124,7 @@ package struct Limits: Sendable {
     /// The wait of a line after its service said "too fast" and named no time.
     package var rateLimitWait: GoDuration = .seconds(30)
     package var heartbeats = HeartbeatLimits()
+    package var overload = OverloadLimits()
     /// Limits of sharing alerts between AMServer nodes.
     package var sharing = SharingLimits()
 

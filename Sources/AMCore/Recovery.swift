@@ -6,8 +6,18 @@ package struct Recovery: Sendable {
     private let routePositions: [ByteKey: Int]
     /// They wait for the last one, because they are restored in the order of their changes.
     private var silences: [Silence] = []
+    private var safeStart: SafeStart?
+    /// Whether alerts were left out or have other slots, so that the journal must be written anew.
+    private var needsWholeState = false
 
-    package init(options: EngineOptions, settings: Settings, randomSource: SeededRandom, now: Now) {
+    /// So many free slots are not worth a new journal.
+    private static let harmlessGap = 4096
+
+    /// - Parameter shortStarts: How many starts in a row before this one did not last.
+    package init(
+        options: EngineOptions, settings: Settings, randomSource: SeededRandom, now: Now, shortStarts: Int = 0
+    ) {
+        safeStart = SafeStart(after: shortStarts, options.limits.overload)
         engine = Alertmanager(blank: options, settings: settings, randomSource: randomSource, now: now)
         routePositions = engine.routes.positions
     }
@@ -16,13 +26,14 @@ package struct Recovery: Sendable {
     /// Shape: the node's own records, silences, log entries, groups by number, and alerts by slot.
     package mutating func take(_ change: Change) {
         if !change.isSilence { restoreSilences() }
+        if safeStart?.holds(change) == true { return }
         switch change {
         case .alive(let moment): engine.restore(aliveAt: moment)
         case .stateFiles(let files): engine.stateFiles = files
         case .silence(let silence): silences.append(silence)
         case .logEntry(let entry): _ = engine.tables.notificationLog.put(entry)
         case .group(let row): engine.restore(row, routePositions)
-        case .alert(let slot, let row): engine.restore(row, slot: slot)
+        case .alert(let slot, let row): restore(row, slot: slot)
         case .details, .refresh, .membership, .dropAlert, .dropGroup, .dropSilence, .dropLogEntry, .startOver:
             preconditionFailure("a journal returns whole rows only")
         }
@@ -31,8 +42,30 @@ package struct Recovery: Sendable {
     /// Returns the engine after everything was restored.
     package mutating func finish() -> Alertmanager {
         restoreSilences()
+        if let safe = safeStart.take() { end(safe) }
         engine.endRestoring()
+        if needsWholeState { engine.out.changes = [.startOver] + engine.wholeState() }
         return engine
+    }
+
+    /// Restores an alert if the limit on all alerts allows it. One that came during a storm and has outlasted
+    /// it gets a low slot: the tables take memory up to the highest.
+    private mutating func restore(_ row: AlertRow, slot stored: UInt32) {
+        guard engine.alertLimit.admits(row.body, at: engine.now.steady) else { return needsWholeState = true }
+        let isSparse = Int(stored) >= 2 * engine.tables.alerts.count + Self.harmlessGap
+        if isSparse { needsWholeState = true }
+        let slot = needsWholeState ? UInt32(engine.tables.alerts.slots.count) : stored
+        engine.restore(row, slot: slot)
+    }
+
+    private mutating func end(_ safe: SafeStart) {
+        if let rows = safe.rows {
+            for row in rows { take(row) }
+            return
+        }
+        engine.alertLimit.lower(to: safe.limit, at: engine.now.steady)
+        engine.log(safe.line)
+        needsWholeState = true
     }
 
     private mutating func restoreSilences() {

@@ -3,7 +3,7 @@ package struct AlertTable: Sendable {
     /// Views copy it. nil: a free slot.
     package internal(set) var slots: Chunked<Alert?> = Chunked()
     package private(set) var count = 0
-    private var free: [UInt32] = []
+    private var free = FreeSlots()
     private var index = TextIndex()
     private var packer = Packer<Alert?>()
 
@@ -35,9 +35,9 @@ package struct AlertTable: Sendable {
     /// Adds an alert that is not in the table. Returns: its slot.
     /// - Parameter former: The slot that it had before a restart. Shape: above all others.
     package mutating func insert(_ alert: consuming Alert, at former: UInt32? = nil) -> UInt32 {
-        let slot = former ?? free.popLast() ?? UInt32(slots.count)
+        let slot = former ?? free.popLowest() ?? UInt32(slots.count)
         while slots.count < Int(slot) {
-            free.append(UInt32(slots.count))
+            free.insert(UInt32(slots.count))
             set(slots.count, to: nil)
         }
         index.insert(slot, hash: alert.fingerprint.rawValue)
@@ -49,7 +49,7 @@ package struct AlertTable: Sendable {
     package mutating func remove(_ slot: UInt32) {
         index.remove(slot, hash: self[slot].fingerprint.rawValue)
         set(Int(slot), to: nil)
-        free.append(slot)
+        free.insert(slot)
         count -= 1
     }
 

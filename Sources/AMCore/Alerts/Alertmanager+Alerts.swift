@@ -30,6 +30,9 @@ extension Alertmanager {
 
     /// - Parameter sharesBytes: Whether what is kept of a new alert may refer to the bytes of the batch.
     mutating func take(_ posted: PostedAlert, _ batch: AlertBatch, sharesBytes: Bool = true) {
+        if alertLimit.isReached, !batch.isOwn, tables.alerts.find(posted.fingerprint) == nil {
+            guard alertLimit.admits(batch.body(of: posted), at: now.steady) else { return }
+        }
         guard isAdmitted(posted, batch) else { return }
         counters.dispatched += 1
         counters.inhibitorFed += 1
@@ -37,7 +40,8 @@ extension Alertmanager {
             receiveAgain(posted, batch, slot)
             if options.events == .all { events?.alertGrouped(slot, tables) }
         } else {
-            receive(posted, sharesBytes ? batch.body(of: posted) : batch.body(of: posted).detached)
+            let body = batch.body(of: posted)
+            receive(posted, sharesBytes && !alertLimit.isReached ? body : body.detached)
         }
     }
 
@@ -89,6 +93,7 @@ extension Alertmanager {
                 silences: tables.silences.matching(probe.run, fingerprint, times, tables.labels)), at: former)
         tables.inhibition.add(&tables.alerts[slot], slot: slot, probe, tables.labels)
         tables.labels.addSlot(slot: slot, run: probe.run)
+        alertLimit.add(body, at: slot)
         return (slot, matched)
     }
 
@@ -230,10 +235,13 @@ extension Alertmanager {
 
     /// Removes resolved alerts that no group or flush holds, a limited number in each turn.
     mutating func collectAlerts() {
-        guard regrouping == nil else {
-            timers.add(.collectAlerts, at: now.steady + options.limits.slicePause)
-            return
-        }
+        let pause = collectSlice() ? options.alertGCInterval : options.limits.slicePause
+        timers.add(.collectAlerts, at: now.steady + pause)
+    }
+
+    /// Returns: whether the search has reached the end of the table.
+    mutating func collectSlice() -> Bool {
+        guard regrouping == nil else { return false }
         if collectFrom == 0 {
             nameLimit.sweep(now: now.wall)
             counters.forgetLimitedNames(except: nameLimit.has)
@@ -248,22 +256,20 @@ extension Alertmanager {
         }
         let isComplete = collectFrom >= tables.alerts.slots.count
         if isComplete { collectFrom = 0 }
-        timers.add(
-            .collectAlerts,
-            at: now.steady + (isComplete ? options.alertGCInterval : options.limits.slicePause)
-        )
         owedEnds.forget(gone.lazy.map(\.slot))
-        guard !gone.isEmpty else { return }
+        guard !gone.isEmpty else { return isComplete }
         // It would otherwise keep the details of rules that no longer fire.
         detailsEncoder = DetailsEncoder()
         tables.labels.removeSlots(gone.map(\.alert.labels), dropped: Set(gone.map(\.slot)))
         for (slot, alert) in gone {
+            alertLimit.remove(alert, at: slot, tables.labels.texts)
             tables.inhibition.remove(alert)
             tables.labels.release(alert.labels)
             tables.alerts.remove(slot)
             sharing?.forget(slot)
             out.changes.append(.dropAlert(slot: slot))
         }
+        return isComplete
     }
 
     /// The alert in a slot, if it is resolved and neither a group nor alert sharing needs it.

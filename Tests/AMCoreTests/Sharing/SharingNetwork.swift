@@ -143,6 +143,23 @@ struct SharingNetwork {
         turn(number, [.wake])
     }
 
+    /// Starts the node as a server does after starts that did not last.
+    mutating func start(_ number: Int, shortStarts: Int) {
+        nodes[number].isUp = true
+        nodes[number].process += 1
+        nodes[number].durableUpTo = 0
+        nodes[number].value = nodes[number].disk.engine(
+            nodes[number].options, settings, at: moment(number), shortStarts: shortStarts)
+        turn(number, [.wake])
+    }
+
+    /// Posts an alert with any labels to one node.
+    mutating func post(_ labels: LabelSet, to number: Int) {
+        nextRequest += 1
+        let intake = AlertBatch(alerts: [PlainAlert(labels: labels)], now: moment(number).wall)
+        turn(number, [.alerts(intake, RequestID(number: nextRequest))])
+    }
+
     /// Stops the node in order, with some time to say goodbye.
     mutating func stop(_ number: Int) {
         turn(number, [.stop])

@@ -1,0 +1,21 @@
+/// The free slots of a table. The lowest is taken first, so that the slots of a storm stay empty after it.
+struct FreeSlots: Sendable {
+    /// One bit for each slot.
+    private var words: [UInt64] = []
+    /// No word before this one has a free slot.
+    private var first = 0
+
+    mutating func insert(_ slot: UInt32) {
+        let word = Int(slot / 64)
+        while words.count <= word { words.append(0) }
+        words[word] |= 1 << UInt64(slot % 64)
+        first = min(first, word)
+    }
+
+    mutating func popLowest() -> UInt32? {
+        while first < words.count, words[first] == 0 { first += 1 }
+        guard first < words.count else { return nil }
+        defer { words[first] &= words[first] - 1 }
+        return UInt32(64 * first + words[first].trailingZeroBitCount)
+    }
+}

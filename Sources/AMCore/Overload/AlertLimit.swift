@@ -1,0 +1,143 @@
+internal import AMText
+
+/// The limit on all alerts, which keeps a storm from using up the memory.
+///
+/// Below the limit every alert is taken. Above it lies a reserve of a quarter, from which a name gets more
+/// only while it holds less than a quarter of what is left. So the names that have most are refused first,
+/// and however many of them there are, they leave room for the one alert that is different.
+struct AlertLimit: Sendable {
+    /// An alert counts once more for each of these. Unit: bytes of labels, annotations and URL.
+    static let largeAlert = 2048
+    /// The most names that the log and the status list.
+    private static let listedNames = 5
+
+    /// The value of the flag; 0: no limit.
+    private let configured: Int
+    private let limits: OverloadLimits
+    /// The lower limit that follows a safe start; nil: there is none now.
+    private var lowered: (limit: Int, until: SteadyTime)?
+
+    private var total = 0
+    /// By the hash of the name.
+    private var weights: [UInt64: Int] = [:]
+    /// The weights above 1, by slot.
+    private var large: [UInt32: Int] = [:]
+
+    private var refused: UInt64 = 0
+    private var refusedAt: SteadyTime?
+    private var refusedNames: [(hash: UInt64, text: String)] = []
+    private var logged: (refused: UInt64, next: SteadyTime) = (0, SteadyTime(nanoseconds: 0))
+    /// When `review` is due; nil: it is not.
+    private(set) var wakeAt: SteadyTime?
+
+    init(_ limit: Int, _ limits: OverloadLimits) {
+        configured = limit
+        self.limits = limits
+    }
+
+    /// The limit in force; 0: none.
+    private var limit: Int { lowered?.limit ?? configured }
+
+    /// Whether new alerts may be refused now.
+    var isReached: Bool { limit > 0 && total >= limit }
+
+    static func weight(of body: AlertBody) -> Int { 1 + body.bytes.count / largeAlert }
+
+    /// Whether an alert that is not in the table may be stored. A refusal is counted.
+    /// - Parameter isFromPeer: After a safe start the peers still have the storm, so only names with few
+    ///   alerts are taken from them.
+    mutating func admits(_ body: AlertBody, isFromPeer: Bool = false, at now: SteadyTime) -> Bool {
+        let used = isFromPeer && lowered != nil ? max(total, limit) : total
+        guard limit > 0, used >= limit else { return true }
+        let hash = body.withAlertname(Self.hash)
+        let left = (limit - 1) / 4 + 1 - (used - limit)
+        if 4 * weights[hash, default: 0] < left { return true }
+        refused += 1
+        refusedAt = now
+        wakeAt = min(wakeAt ?? now + limits.reviewInterval, max(now, logged.next))
+        if refusedNames.count < Self.listedNames, !refusedNames.contains(where: { $0.hash == hash }) {
+            refusedNames.append(
+                (hash, body.withAlertname { String(decoding: $0.prefix(200), as: UTF8.self) }))
+        }
+        return false
+    }
+
+    /// Counts an alert that was stored.
+    mutating func add(_ body: AlertBody, at slot: UInt32) {
+        guard limit > 0 else { return }
+        let weight = Self.weight(of: body)
+        if weight > 1 { large[slot] = weight }
+        total += weight
+        weights[body.withAlertname(Self.hash), default: 0] += weight
+    }
+
+    /// Call before the labels of a removed alert are released.
+    mutating func remove(_ alert: borrowing Alert, at slot: UInt32, _ texts: borrowing LabelTexts) {
+        guard limit > 0 else { return }
+        let label = texts.label(named: "alertname", in: alert.labels)
+        let hash = label.map { texts.withValue($0, Self.hash) } ?? FNV1a().value
+        let weight = large.removeValue(forKey: slot) ?? 1
+        total -= weight
+        let left = weights[hash, default: 0] - weight
+        weights[hash] = left > 0 ? left : nil
+    }
+
+    /// Lowers the limit for a while. The table must be empty.
+    mutating func lower(to limit: Int, at now: SteadyTime) {
+        lowered = (configured > 0 ? min(configured, limit) : limit, now + limits.safeTime)
+        wakeAt = lowered?.until
+    }
+
+    /// Call at `wakeAt`. Returns: what to log.
+    mutating func review(at now: SteadyTime) -> [LogLine] {
+        var lines: [LogLine] = []
+        if refused > logged.refused, now >= logged.next {
+            let fields = [
+                LogField("limit", .int(limit)), LogField("refused", .int(Int(refused - logged.refused))),
+                LogField("alertnames", .list(refusedNames.map(\.text))),
+            ]
+            let words =
+                "The limit on all alerts is reached: new alerts of the names that have most are refused"
+            lines.append(LogLine(.error, words, component: "provider", fields))
+            logged = (refused, now + limits.logInterval)
+        }
+        if let refusedAt, now - refusedAt >= limits.warningKept {
+            (self.refusedAt, refusedNames) = (nil, [])
+            lines.append(LogLine(.info, "No alerts are refused any more", component: "provider"))
+        }
+        if let lowered, now >= lowered.until {
+            self.lowered = nil
+            if configured == 0 { (total, weights, large) = (0, [:], [:]) }
+            let words = "The safe start is over: the usual limit on all alerts applies again"
+            lines.append(LogLine(.info, words, component: "provider"))
+        }
+        wakeAt = refusedAt == nil ? lowered?.until : now + limits.reviewInterval
+        return lines
+    }
+
+    var status: AlertLimitStatus {
+        AlertLimitStatus(
+            limit: limit, used: total, refused: refused, refusedNames: refusedNames.map(\.text),
+            isAfterSafeStart: lowered != nil)
+    }
+
+    private static func hash(_ name: UnsafeRawBufferPointer) -> UInt64 {
+        var hash = FNV1a()
+        hash.feed(name)
+        return hash.value
+    }
+}
+
+extension AlertBody {
+    /// Calls `use` with the value of the label `alertname`, which is empty if there is none.
+    fileprivate func withAlertname<Value>(_ use: (UnsafeRawBufferPointer) -> Value) -> Value {
+        bytes.withUnsafeBytes { raw in
+            var cursor = BodyCursor(raw)
+            for _ in 0..<(cursor.varint() ?? 0) {
+                guard let name = cursor.text(), let value = cursor.text() else { break }
+                if name.elementsEqual("alertname".utf8) { return use(value) }
+            }
+            return use(UnsafeRawBufferPointer(start: nil, count: 0))
+        }
+    }
+}

@@ -1,0 +1,31 @@
+internal import AMText
+
+/// The limit on all alerts, for the metrics and the status.
+package struct AlertLimitStatus: Sendable, Equatable {
+    /// The limit in force; 0: none.
+    package var limit = 0
+    /// What the stored alerts count for; 0 without a limit.
+    package var used = 0
+    /// Refusals since the start. An alert counts each time that it comes.
+    package var refused: UInt64 = 0
+    /// The first names of which alerts were refused, until the refusals have ended.
+    package var refusedNames: [String] = []
+    /// Whether the limit is the lower one that follows a safe start.
+    package var isAfterSafeStart = false
+
+    package var warnings: [String] {
+        var all: [String] = []
+        if isAfterSafeStart {
+            all.append(
+                "safe start: several starts did not last, so this one left out the stored alerts and has a "
+                    + "lower limit on all alerts for a while; check the memory limit")
+        }
+        if !refusedNames.isEmpty {
+            let names = refusedNames.map { Quote.quote($0) }.joined(separator: ", ")
+            all.append(
+                "the limit of \(limit) alerts is reached: new alerts of the names that have most are "
+                    + "refused, such as \(names)")
+        }
+        return all
+    }
+}

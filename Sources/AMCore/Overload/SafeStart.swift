@@ -1,0 +1,45 @@
+internal import AMText
+
+/// Holds back the stored groups and alerts after several starts that did not last, until it is known whether
+/// they are so many that they may be the cause.
+struct SafeStart: Sendable {
+    private let shortStarts: Int
+    private let limits: OverloadLimits
+    private var alerts = 0
+    private var weight = 0
+    private var groups = 0
+    /// The rows in their order; nil: they are too many, and are left out.
+    private(set) var rows: [Change]? = []
+
+    /// nil: the start is a usual one.
+    init?(after shortStarts: Int, _ limits: OverloadLimits) {
+        guard shortStarts >= limits.shortStarts else { return nil }
+        self.shortStarts = shortStarts
+        self.limits = limits
+    }
+
+    /// Returns: whether the record is a group or an alert, which it holds back.
+    mutating func holds(_ change: Change) -> Bool {
+        switch change {
+        case .group: groups += 1
+        case .alert(_, let row): (alerts, weight) = (alerts + 1, weight + AlertLimit.weight(of: row.body))
+        default: return false
+        }
+        if max(groups, weight) > limits.harmlessState { rows = nil }
+        rows?.append(change)
+        return true
+    }
+
+    /// The limit on all alerts after it: well below what was too much.
+    var limit: Int { max(weight, limits.harmlessState, 4) / 4 }
+
+    var line: LogLine {
+        let fields = [
+            LogField("starts", .int(shortStarts)), LogField("dropped_alerts", .int(alerts)),
+            LogField("dropped_groups", .int(groups)), LogField("limit", .int(limit)),
+            LogField("limit_for", .duration(limits.safeTime)),
+        ]
+        let words = "Safe start: the last starts did not last, so only silences and notification log are kept"
+        return LogLine(.error, words, component: "journal", fields)
+    }
+}

@@ -1,0 +1,211 @@
+import AMCore
+import AMText
+import Testing
+
+/// Storms that are larger than the memory: the limit on all alerts, and the starts after one.
+@Suite struct AlertLimitTests {
+    private static func options(limit: Int = 0) -> EngineOptions {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.totalAlertLimit = limit
+        options.limits.overload.harmlessState = 100
+        return options
+    }
+
+    private static func scene(limit: Int = 0) -> EngineScene {
+        EngineScene(.simple(), options: options(limit: limit))
+    }
+
+    @Test(arguments: [1, 3, 30], [true, false])
+    func `however many names storm, together or in turn, the one different alert pages`(
+        names: Int, isTogether: Bool
+    ) {
+        var scene = Self.scene(limit: 1000)
+        let all = isTogether ? 3000 : 1100 + 100 * names
+        for i in 0..<all {
+            let name = isTogether ? i % names : max(0, i - 1100) / 100
+            scene.post(["alertname": "Storm\(name)", "i": "\(i)"], until: 900)
+        }
+        scene.post(["alertname": "DatabaseDown"], until: 900)
+        scene.advance(to: 2)
+        #expect(scene.sent.contains("1.0 +DatabaseDown - first notification"))
+        #expect((1000...1250).contains(scene.value.tableSizes.alerts))
+        #expect(scene.limit.used == scene.value.tableSizes.alerts)
+        #expect(scene.limit.refused == UInt64(all + 1 - scene.limit.used))
+    }
+
+    @Test func `a storm of ever new names, or of none, ends at the reserve`() {
+        var (named, nameless) = (Self.scene(limit: 100), Self.scene(limit: 100))
+        for i in 0..<300 {
+            named.post(["alertname": "Storm\(i)"])
+            nameless.post(["pod": "\(i)"], until: 3)
+        }
+        #expect([named.value.tableSizes.alerts, nameless.value.tableSizes.alerts] == [125, 100])
+        #expect(named.limit.refusedNames.count == 5)
+        nameless.advance(to: 30)
+        #expect(nameless.limit.used == 0)
+    }
+
+    @Test func `a large alert counts for its size`() {
+        var scene = Self.scene(limit: 100)
+        let text = String(repeating: "x", count: 9000)
+        for i in 0..<50 { scene.post(["alertname": "A", "i": "\(i)"], until: 3, annotations: ["a": text]) }
+        #expect(scene.value.tableSizes.alerts == 20)
+        scene.advance(to: 30)
+        #expect(scene.limit.used == 0)
+    }
+
+    @Test func `at the limit, known alerts are still repeated and resolved`() {
+        var scene = Self.scene(limit: 2)
+        for i in 0..<4 { scene.post(["alertname": "A", "i": "\(i)"], until: 10) }
+        scene.advance(to: 2)
+        scene.post(["alertname": "A", "i": "0"], from: 0, until: 900)
+        scene.post(["alertname": "A", "i": "1"], from: 0, until: 2)
+        scene.advance(to: 100)
+        #expect(scene.sent == ["1.0 +A,A - first notification", "6.0 +A -A some alerts resolved"])
+    }
+
+    @Test func `refusals are logged once a minute, and the room of an ended storm is soon free`() {
+        var scene = Self.scene(limit: 10)
+        for second in 0..<90 {
+            scene.advance(to: Double(second))
+            for i in 0..<20 { scene.post(["alertname": "Storm", "i": "\(i)"], until: 95) }
+        }
+        #expect(scene.limit.warnings.count == 1 && scene.limit.warnings[0].hasSuffix("\"Storm\""))
+        #expect(scene.logs.count { $0.level == .error } == 2)
+        scene.advance(to: 115)
+        scene.post(["alertname": "Storm", "i": "real"], until: 900)
+        scene.advance(to: 400)
+        #expect(scene.sent.last == "116.0 +Storm - first notification")
+        #expect(scene.limit.warnings == [])
+        #expect(scene.value.brokenInvariants() == [])
+    }
+
+    @Test func `a start keeps to a limit that is lower than what is stored`() {
+        var scene = Self.stormy()
+        scene.start(Self.options(limit: 200))
+        #expect(scene.value.tableSizes.alerts == 201)
+        #expect(scene.disk.alerts.keys.sorted() == Array(0..<201))
+        #expect(scene.disk.alerts.values.contains { $0.body.fingerprint == Self.different })
+        #expect(scene.value.brokenInvariants() == [])
+    }
+
+    // MARK: Safe start
+
+    private static let different = Fingerprint(of: ["alertname": "DatabaseDown"])
+
+    /// A storm, one different alert and a silence, all notified.
+    private static func stormy(_ count: Int = 400) -> EngineScene {
+        var scene = scene()
+        for i in 0..<count { scene.post(["alertname": "Storm", "i": "\(i)"], until: 9000) }
+        scene.post(["alertname": "DatabaseDown"], until: 9000)
+        let draft = SilenceDraft(
+            matchers: [SilenceDraft.DraftMatcher(name: "a", value: "b", op: .equal)],
+            startsAt: scene.now.wall,
+            endsAt: scene.wall(9000), createdBy: "me", comment: "c")
+        scene.turn([.setSilence(draft, scene.request())])
+        scene.advance(to: 2)
+        return scene
+    }
+
+    @Test(arguments: [(400, 2), (90, 7)])
+    func `two short starts, or a small state, lose nothing`(count: Int, shortStarts: Int) {
+        var scene = Self.stormy(count)
+        let before = scene.disk.alerts
+        scene.start(Self.options(), shortStarts: shortStarts)
+        #expect(scene.disk.alerts == before && scene.value.tableSizes.alerts == count + 1)
+        #expect(scene.limit.limit == 0 && scene.limit.warnings == [])
+    }
+
+    @Test func `a safe start keeps silences and log, says so, and limits alerts for half an hour`() {
+        var scene = Self.stormy()
+        scene.start(Self.options(), shortStarts: 3)
+        #expect(scene.disk.alerts.isEmpty && scene.disk.groups.isEmpty && scene.value.tableSizes.alerts == 0)
+        #expect(scene.disk.silences.count == 1 && scene.disk.logEntries.count == 2)
+        #expect(scene.logs.count { $0.level == .error && $0.message.hasPrefix("Safe start") } == 1)
+        #expect(scene.limit.isAfterSafeStart && scene.limit.warnings.count == 1)
+        let sent = scene.sent.count
+        for i in 0..<400 { scene.post(["alertname": "Storm", "i": "\(i)"], until: 9000) }
+        scene.post(["alertname": "DatabaseDown"], until: 9000)
+        scene.post(["alertname": "DiskFull"], until: 9000)
+        scene.advance(to: 1700)
+        #expect(scene.value.tableSizes.alerts == 102)
+        #expect(scene.sent[sent...] == ["3.0 +DiskFull - first notification"])
+        scene.advance(to: 1803)
+        for i in 0..<400 { scene.post(["alertname": "Storm", "i": "\(i)"], until: 9000) }
+        #expect(scene.value.tableSizes.alerts == 402 && scene.limit.warnings == [])
+    }
+
+    @Test(arguments: [true, false])
+    func `a node does not take a storm from its peers, but the different alert`(isSafeStart: Bool) {
+        var network = SharingNetwork()
+        network.add("first")
+        network.add(
+            "second",
+            options: { options in
+                options.limits.overload.harmlessState = 100
+                options.totalAlertLimit = isSafeStart ? 0 : 100
+            })
+        network.run(to: 20)
+        for i in 0..<400 { network.post(["alertname": "Storm", "i": "\(i)"], to: 0) }
+        network.post("DatabaseDown", to: 0, until: 900)
+        network.run(to: 30)
+        if isSafeStart {
+            network.kill(1)
+            network.start(1, shortStarts: 3)
+        }
+        network.run(to: 90)
+        let names = network.names(1)
+        #expect(names.contains("DatabaseDown"))
+        #expect(names.count == (isSafeStart ? 8 : 101))
+        #expect(network.names(0).count == 401)
+    }
+
+    // MARK: Memory after a storm
+
+    @Test func `new alerts take the lowest slots, and a start moves those that have outlasted a storm`() {
+        var options = Self.options()
+        options.alertGCInterval = .seconds(20)
+        var scene = EngineScene(.simple(), options: options)
+        let storm = (0..<5000).map {
+            PlainAlert(labels: ["alertname": "Storm", "i": "\($0)"], endsAt: scene.wall(3))
+        }
+        scene.turn([.alerts(AlertBatch(alerts: storm, now: scene.now.wall), scene.request())])
+        scene.post(["alertname": "DatabaseDown"], until: 900)
+        scene.advance(to: 30)
+        scene.post(["alertname": "Later"], until: 900)
+        scene.advance(to: 32)
+        #expect(scene.disk.alerts.keys.sorted() == [0, 5000])
+        let sent = scene.sent.count
+        scene.start(options)
+        #expect(scene.disk.alerts.keys.sorted() == [0, 1] && scene.value.view().alerts.count == 2)
+        scene.post(["alertname": "DatabaseDown"], from: 0, until: 32)
+        scene.advance(to: 60)
+        #expect(scene.sent[sent...] == ["36.0 + -DatabaseDown all alerts resolved"])
+        #expect(scene.value.brokenInvariants() == [])
+    }
+}
+
+extension EngineScene {
+    fileprivate var limit: AlertLimitStatus { value.view().counters.alertLimit }
+
+    fileprivate mutating func start(_ options: EngineOptions, shortStarts: Int = 0) {
+        value = disk.engine(options, value.settings, at: now, shortStarts: shortStarts)
+        turn([.wake])
+    }
+}
+
+extension JournalContents {
+    /// The engine that a server builds from these contents, record by record.
+    func engine(_ options: EngineOptions, _ settings: Settings, at now: Now, shortStarts: Int) -> Alertmanager
+    {
+        var recovery = Recovery(
+            options: options, settings: settings, randomSource: SeededRandom(seed: 2), now: now,
+            shortStarts: shortStarts)
+        if let aliveAt { recovery.take(.alive(aliveAt)) }
+        for silence in silences.values { recovery.take(.silence(silence)) }
+        for entry in logEntries.values { recovery.take(.logEntry(entry)) }
+        for (_, row) in groups.sorted(by: { $0.key < $1.key }) { recovery.take(.group(row)) }
+        for (slot, row) in alerts.sorted(by: { $0.key < $1.key }) { recovery.take(.alert(slot: slot, row)) }
+        return recovery.finish()
+    }
+}
