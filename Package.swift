@@ -131,7 +131,7 @@ let networkModules: [Target] = [
         "AMServerTests",
         [
             "AMServer", "AMNet", "AMStore", "AMConfig", "AMNotify", "AMWeb", "AMCore", "AMGossip",
-            "AMHTTPClient", "AMTemplate", "AMSystem", "AMText", "AMBytes", "CMemory",
+            "AMHTTPClient", "AMTemplate", "AMSystem", "AMText", "AMBytes", "CMemory", "CSQLite",
         ]),
     tests("AMClientTests", ["AMClient", "AMText", "AMBytes"]),
     tests(

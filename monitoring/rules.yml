@@ -103,8 +103,8 @@ groups:
         annotations:
           summary: State cannot be written to disk
           description: >-
-            {{ $labels.instance }} refuses new silences and notifies from memory. Free or repair its disk; a
-            restart before that loses the newest state.
+            {{ $labels.instance }} refuses new silences and notifies from memory. Its disk is full, broken or
+            hangs; a restart before the repair loses the newest state.
 
       - alert: AMServerJournalWritesFail
         expr: increase(amserver_journal_failures_total[15m]) > 0 and amserver_journal_healthy == 1
@@ -133,6 +133,15 @@ groups:
           summary: A damaged file was set aside
           description: >-
             Check the disk and the silences of {{ $labels.instance }}. A restart ends this alert.
+
+      - alert: AMServerStateUnreadable
+        expr: amserver_snapshot_files_unreadable > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: A file of state cannot be read
+          description: >-
+            {{ $labels.instance }} may lack silences or repeat notifications. Its status page names the file.
 
       - alert: AMServerHistoryUnwritable
         expr: amserver_history_healthy == 0
@@ -249,6 +258,33 @@ groups:
           summary: Alerts are dropped
           description: >-
             An alertname has reached --alerts.per-alertname-limit on {{ $labels.instance }}.
+
+      - alert: AMServerAlertLimitNear
+        expr: amserver_alerts_limit_used / (amserver_alerts_limit > 0) > 0.8
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The limit on all alerts is nearly reached
+          description: >-
+            {{ $labels.instance }} uses {{ $value | humanizePercentage }} of it. Raise its memory limit or
+            --alerts.total-limit.
+
+      - alert: AMServerAlertsRefused
+        expr: increase(amserver_alerts_refused_total[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: New alerts are refused
+          description: >-
+            {{ $labels.instance }} has reached the limit on all alerts. Its status page lists the names.
+
+      - alert: AMServerSafeStart
+        expr: amserver_safe_start == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The server has started without its alerts
+          description: >-
+            Several starts of {{ $labels.instance }} did not last. Check its memory limit, and look for a
+            storm of alerts.
 
       - alert: AMServerLogLinesDropped
         expr: rate(amserver_log_lines_dropped_total[5m]) > 0

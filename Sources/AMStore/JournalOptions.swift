@@ -1,5 +1,9 @@
+package import AMText
+
 /// The limits of the journal.
 package struct JournalOptions: Sendable {
+    /// A commit that takes longer counts as failed. Prometheus gives up a post after twice this time.
+    package var deadline = GoDuration.seconds(5)
     /// The write-ahead log is copied into the file, beside the commits, whenever it has grown by this. Unit:
     /// pages.
     package var checkpointFrames = 1000

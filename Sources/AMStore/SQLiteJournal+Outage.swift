@@ -17,6 +17,8 @@ struct Outage {
     var readFiles: JournalFiles?
     /// The number of such probes as `mostBadReads` limits.
     var badReads = 0
+    /// Whether the volume did not answer at the start, so that only the writer's thread may touch it.
+    var hangs = false
 }
 
 extension SQLiteJournal {
@@ -40,7 +42,9 @@ extension SQLiteJournal {
     }
 
     /// Whether the folder may hold state that is not in memory.
-    package var isUnread: Bool { outage.map { $0.readFiles != JournalFiles(folder) } ?? false }
+    package var isUnread: Bool {
+        outage.map { $0.readFiles == nil || $0.readFiles != JournalFiles(folder) } ?? false
+    }
 
     /// State of the folder that could not be read at the start, once it can be read; nil: everything was read
     /// at the start.
@@ -78,6 +82,7 @@ extension SQLiteJournal {
 
     /// Loads what can be read of a file that cannot be written.
     func loadDuringOutage(_ each: (Change) -> Void) {
+        if outage?.hangs == true { return }
         let files = JournalFiles(folder)
         do throws(OpeningFailure) {
             if let scan = try readOnly(each) { noteReading(scan, isLate: false) }

@@ -16,7 +16,7 @@ package final class SQLiteJournal {
     /// The name of the new file while it is written.
     static let partName = "amserver.db.part"
 
-    let options: JournalOptions
+    package let options: JournalOptions
     let folder: StorageFolder
     /// The wall clock for file names: the time of opening, continued by the steady clock.
     let clock: OpeningClock
@@ -40,6 +40,8 @@ package final class SQLiteJournal {
     /// Whether the log was left by a process that did not close the journal, and has not been copied since.
     var hasInheritedLog = false
     var room = Room()
+    /// Whether `countStart` was called.
+    var hasCountedStart = false
     /// Why there is no writable file yet; nil: there is one.
     var outage: Outage?
     /// State that could not be read at the start and was found later, until `takeMissed` returns it.
@@ -167,6 +169,7 @@ package final class SQLiteJournal {
         database.setKeepsLogOnClose(failure != nil)
         database.close()
         salvage = nil
+        forgetStarts()
         folder.release()
     }
 

@@ -139,6 +139,37 @@ extension HistoryTests {
         }
     }
 
+    /// The reads fail from each one on in turn: in the opening, in a search and in a write.
+    @Test(arguments: [
+        (SQLITE_IOERR | 33 << 8, EIO), (SQLITE_IOERR | 1 << 8, EIO), (SQLITE_IOERR | 1 << 8, ESTALE),
+    ])
+    func `reads that fail for a while are reported, and cost no record`(code: Int32, reason: Int32) throws {
+        let sound = try fill()
+        let layer = FaultLayer("history-reads-\(code)-\(reason)")
+        var options = HistoryOptions()
+        options.fileLayer = layer.name
+        for allowed in [0, 1, 2, 4, 8, 16] {
+            StorageFolder(folder.path).remove(folder.names)
+            folder.write("history.db", sound)
+            var storage = storage(options)
+            let left = ConditionLock(allowed)
+            layer.intercept { call, _ in
+                guard case .read = call else { return nil }
+                left.withLock { $0 -= 1 }
+                guard left.withLock({ $0 < 0 }) else { return nil }
+                errno = reason
+                return code
+            }
+            #expect(throws: HistoryFailure.self, "after \(allowed)") { try everything(&storage) }
+            _ = storage.write([])
+            layer.intercept(nil)
+            let (whole, page) = try everything(&storage)
+            storage.close()
+            #expect(whole == Self.blockCount && page.missing == nil, "after \(allowed)")
+            #expect(storage.stats.damaged == 0 && folder.names == ["history.db"], "after \(allowed)")
+        }
+    }
+
     @Test func `a volume without locks and shared mappings holds a history`() throws {
         var options = HistoryOptions()
         options.fileLayer = LocklessLayer.name

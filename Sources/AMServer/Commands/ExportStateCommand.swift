@@ -53,7 +53,7 @@ struct ExportStateCommand {
                 }
             }
             if journal.isUnread, let failure = journal.failure { throw failure }
-            addSnapshotFiles(known: stamps, to: &silences, &entries)
+            try addSnapshotFiles(known: stamps, to: &silences, &entries)
         } catch {
             return problem(error.text)
         }
@@ -83,12 +83,14 @@ struct ExportStateCommand {
     }
 
     /// Merges the storage folder's own files if the journal may lack what they hold, as it does after damage.
+    /// Throws: if one cannot be read, since the export would lack its content, and may replace it.
     private func addSnapshotFiles(
         known: SnapshotFileStamps, to silences: inout [Silence], _ entries: inout [LogEntry]
-    ) {
+    ) throws(JournalFailure) {
         guard let found = SnapshotFiles(directory: options.storagePath).read(known: known, at: now) else {
             return
         }
+        if let failure = found.unread.first { throw JournalFailure(text: failure.text) }
         silences = Self.newest(silences + found.state.silences.map { $0.silence() }, \.id, \.updatedAt)
         entries = Self.newest(entries + found.state.entries, \.key, \.timestamp)
     }

@@ -18,6 +18,8 @@ struct ServerOptions {
     var logsSilences = false
     var alertGCInterval = GoDuration.zero
     var perAlertnameLimit = 0
+    /// nil: it follows from the memory limit.
+    var totalAlertLimit: Int?
     var dispatchMaintenance = GoDuration.zero
     var dispatchDelay = GoDuration.zero
     var listenAddresses: [String] = []
@@ -46,6 +48,8 @@ struct ServerOptions {
     var journal = JournalOptions()
     /// How often a failed journal is tried again. No flag sets it.
     var journalProbe = GoDuration.seconds(5)
+    /// When a start is a safe one. No flag sets it.
+    var overload = OverloadLimits()
 }
 
 struct ClusterOptions {
@@ -153,6 +157,19 @@ extension ServerOptions {
             int(
                 "alerts.per-alertname-limit", \.perAlertnameLimit, "0",
                 "The most alerts of one alertname; 0: no limit."),
+            .value(
+                "alerts.total-limit", \.totalAlertLimit, default: "auto",
+                help: """
+                    With so many alerts, new ones of the names that have most are refused. auto: what fits \
+                    into the cgroup's memory limit; 0: no limit.
+                    """
+            ) { text in
+                if text == "auto" { return nil }
+                guard let limit = Int(text), limit >= 0 else {
+                    throw FlagError("--alerts.total-limit must be auto or a number, not \(Quote.quote(text))")
+                }
+                return limit
+            },
             duration(
                 "dispatch.maintenance-interval", \.dispatchMaintenance, "30s",
                 "Checked and accepted; groups that are empty go at once."),

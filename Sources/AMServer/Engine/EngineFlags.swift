@@ -16,6 +16,8 @@ extension EngineOptions {
         maintenanceInterval = options.maintenanceInterval
         alertGCInterval = options.alertGCInterval
         perAlertnameLimit = max(0, options.perAlertnameLimit)
+        totalAlertLimit = options.totalAlertLimit ?? MemoryLimit.alerts(within: MemoryLimit.ofProcess())
+        limits.overload = options.overload
         maxSilences = max(0, options.maxSilences)
         maxSilenceSize = max(0, options.maxSilenceBytes)
         logSilences = options.logsSilences
@@ -28,7 +30,7 @@ extension SQLiteJournal {
     /// Opens the journal that the flags name, even if it cannot be written now.
     static func start(_ options: ServerOptions) throws(StartFailure) -> sending SQLiteJournal {
         do throws(JournalFailure) {
-            return try SQLiteJournal.start(
+            return try SQLiteJournal.startUnlessHanging(
                 directory: options.storagePath, options: options.journal, at: SystemClock.now().wall)
         } catch {
             throw StartFailure("unable to create data directory: \(error.text)")

@@ -1,4 +1,5 @@
 import AMCore
+import AMStore
 import AMSystem
 import AMText
 
@@ -13,6 +14,7 @@ final class EngineLoop {
     private var lastSubmitted: UInt64 = 0
     /// Turns that took a part of a large request, and whose changes are not on disk yet.
     private var unwrittenParts: [UInt64] = []
+    private var deadline: CommitDeadline
     private var hasLeft = false
 
     /// The longest time for leaving the cluster, a little longer than the cluster's own limit. After that the
@@ -25,6 +27,7 @@ final class EngineLoop {
     init(_ value: Alertmanager, _ engine: RunningEngine) {
         self.value = value
         self.engine = engine
+        deadline = CommitDeadline(engine.services.options.journal.deadline)
     }
 
     /// Runs until `Inbox.stop` is called and the node has left the cluster. Then everything is written, and
@@ -34,10 +37,13 @@ final class EngineLoop {
         var end: SteadyTime?
         while !hasLeft, !SystemClock.isDue(end) {
             let inputs = engine.inbox.next(
-                until: end.map { min($0, wakeAt ?? $0) } ?? wakeAt,
+                until: [end, wakeAt, deadline.dueAt].lazy.compactMap { $0 }.min(),
                 withPart: unwrittenParts.count < Self.mostUnwrittenParts)
             let hasProgress = engine.inbox.durableUpTo > durableUpTo
             if !inputs.isEmpty || hasProgress || SystemClock.isDue(wakeAt) { wakeAt = turn(inputs) }
+            if engine.inbox.durableUpTo == durableUpTo, deadline.hasPassed(at: SystemClock.steady()) {
+                wakeAt = stopWaiting()
+            }
             if engine.views.hasReaders { engine.views.publish(value.view()) }
             if inputs.contains(where: { $0.isStop }) { end = SystemClock.now().steady + Self.longestGoodbye }
         }
@@ -50,9 +56,15 @@ final class EngineLoop {
         let turn = value.turn(inputs, at: SystemClock.now(), durableUpTo: durableUpTo)
         engine.views.turnEnded(generation: value.generation) { value.bareView() }
         let tookPart = inputs.contains { $0.isUnfinishedPost }
+        let now = SystemClock.steady()
+        deadline.advance(to: durableUpTo, at: now)
+        if value.journalFailure != nil { deadline.cancel() }
+        var isTaken = true
         if !turn.changes.isEmpty {
-            engine.journal.submit(
-                turn.changes, number: turn.number, waiters: turn.waiters + (tookPart ? 1 : 0))
+            deadline.submit(turn.changes, turn: turn.number, at: now)
+            isTaken = engine.journal.submit(
+                turn.changes, number: turn.number, waiters: turn.waiters + (tookPart ? 1 : 0),
+                until: deadline.dueAt)
             lastSubmitted = turn.number
         } else if turn.waiters > 0, lastSubmitted > durableUpTo {
             engine.journal.addWaiters(turn.waiters)
@@ -65,22 +77,38 @@ final class EngineLoop {
         engine.inbox.finishTurn()
         let packets = inputs.count { $0.isPacket }
         if packets > 0 { engine.cluster?.tookPackets(packets) }
-        return turn.wakeAt
+        return isTaken ? turn.wakeAt : stopWaiting()
     }
 
-    /// Writes what is not on disk yet, closes the journal and performs the last effects.
+    /// Takes a disk that does not answer for one that has failed.
+    private func stopWaiting() -> SteadyTime? {
+        turn([.journal(failure: engine.journal.giveUp(after: deadline.time))])
+    }
+
+    /// Writes what is not on disk yet, closes the journal and performs the last effects. A disk that does not
+    /// answer is left as a kill would leave it.
     private func finish() {
-        if let files = engine.exporter.finish() { turn([.stateFiles(files)]) }
+        var answers = engine.journal.settle(until: endOfPatience)
         // A disk that failed a moment ago may work again without anyone having noticed.
-        if engine.journal.needsWholeState() { turn([.journal(failure: nil)]) }
-        engine.journal.close()
+        if answers, engine.journal.needsWholeState(isFromMemory: value.journalFailure != nil) {
+            turn([.journal(failure: nil)])
+        }
+        // The effect that writes the files waits for the last commit.
+        if answers { turn([]) }
+        if answers, engine.exporter.finish(until: endOfPatience), let files = engine.exporter.unreported {
+            turn([.stateFiles(files)])
+        }
+        answers = engine.journal.close(until: answers ? endOfPatience : SystemClock.steady())
         // What is not on disk by now never will be.
         turn([.journal(failure: "the journal is closed")])
         // If the disk was slow, the last files are only written now.
-        _ = engine.exporter.finish()
+        engine.exporter.close(until: answers ? endOfPatience : SystemClock.steady())
         engine.views.publish(value.view())
         engine.inbox.close()
     }
+
+    /// The end of a wait for the disk that a stop begins now.
+    private var endOfPatience: SteadyTime { SystemClock.steady() + deadline.time * 2 }
 
     private func perform(_ effect: Effect) {
         switch effect {

@@ -16,7 +16,13 @@ final class JournalMonitor: Sendable {
         var logged: String?
         /// The last write that failed, and until when the status mentions it.
         var failedWrite: (text: String, until: SteadyTime)?
+        /// Whether the engine has stopped waiting for the disk, and `run` has not handled that yet.
+        var isOverdue = false
+        /// How often it has stopped waiting.
+        var timeouts: UInt64 = 0
         var isClosing = false
+        /// Whether the stop has left the journal open, because the disk did not answer.
+        var isAbandoned = false
     }
 
     private let state = ConditionLock(State())
@@ -27,6 +33,8 @@ final class JournalMonitor: Sendable {
     private let log: @Sendable (LogLine) -> Void
     /// How often a failed journal is tried again.
     private let retryInterval: GoDuration
+    private let directory: String
+    private let deadline: GoDuration
 
     /// Takes the journal over. One that cannot be written now is tried again, like one that fails later.
     init(
@@ -39,6 +47,7 @@ final class JournalMonitor: Sendable {
         self.exporter = exporter
         self.log = log
         self.retryInterval = retryInterval
+        (directory, deadline) = (journal.directory, journal.options.deadline)
         let failure = journal.failure
         writer = JournalWriter(journal, log: log) { [state] turn, result in
             Self.ended(turn, result, state, inbox, log)
@@ -48,23 +57,31 @@ final class JournalMonitor: Sendable {
     }
 
     /// The counters of the journal.
-    var stats: JournalStats { writer.stats }
+    var stats: JournalStats {
+        var stats = writer.stats
+        stats.failures += state.withLock { $0.timeouts }
+        return stats
+    }
+
+    /// Whether the stop has found that the disk does not answer.
+    var isAbandoned: Bool { state.withLock { $0.isAbandoned } }
 
     /// For the status: a write that failed within the last hour, once it has been made good.
     var warnings: [String] {
         state.withLock { state in
-            guard !state.isRefusing, let (text, end) = state.failedWrite, !SystemClock.isDue(end) else {
-                return []
-            }
+            guard !state.isRefusing, state.logged == nil, let (text, end) = state.failedWrite,
+                !SystemClock.isDue(end)
+            else { return [] }
             return ["the journal has been written anew after a failure within the last hour: \(text)"]
         }
     }
 
     /// Submits the changes of a turn.
     /// - Parameter waiters: The number of answers and notifications that wait for them.
-    func submit(_ changes: [Change], number: UInt64, waiters: Int = 1) {
+    /// Returns: false if so many changes wait that these found no room before `end`.
+    func submit(_ changes: [Change], number: UInt64, waiters: Int, until end: SteadyTime?) -> Bool {
         guard case .startOver? = changes.first else {
-            return writer.submit(changes, number: number, waiters: waiters)
+            return writer.submit(changes, number: number, waiters: waiters, until: end)
         }
         state.withLock { $0.wholeState = number }
         writer.rewrite(number: number) { put in
@@ -74,6 +91,22 @@ final class JournalMonitor: Sendable {
                 rest = rest.dropFirst(Self.rewriteBatch)
             }
         }
+        return true
+    }
+
+    /// Notes that the engine has stopped waiting for the disk. When the disk answers again, the whole state
+    /// is written, as after any failure.
+    /// Returns: the failure for the engine.
+    func giveUp(after time: GoDuration) -> String {
+        let failure = JournalFailure.hanging(directory, after: time)
+        report(failure)
+        state.change { state in
+            // A whole state that arrives late lacks what has happened since.
+            (state.isOverdue, state.wholeState) = (true, nil)
+            state.timeouts += 1
+            state.failedWrite = (failure.text, SystemClock.steady() + .hours(1))
+        }
+        return failure.text
     }
 
     /// Notes that more answers or notifications wait for the submitted changes.
@@ -83,18 +116,29 @@ final class JournalMonitor: Sendable {
     private static let rewriteBatch = 4096
 
     /// Waits until everything that was submitted is written or has failed.
-    /// Returns: whether the whole state must be written, because something failed. A folder with state that
-    /// was never read is not overwritten.
-    func needsWholeState() -> Bool {
-        // The stats say whether the journal works, and whether it accepts changes.
-        _ = test(StateSize())
-        return !writer.stats.isHealthy && !writer.isUnread
+    /// Returns: false if `end` came first.
+    func settle(until end: SteadyTime) -> Bool {
+        let isSettled = ConditionLock(false)
+        writer.probe { _ in isSettled.change { $0 = true } }
+        return isSettled.wait(until: end) { $0 ? true : nil } ?? false
     }
 
-    /// Writes what was submitted and closes the journal. Returns after that.
-    func close() {
+    /// After `settle`: whether the whole state must be written. A folder with state that was never read is
+    /// not overwritten.
+    /// - Parameter isFromMemory: Whether the engine has stopped writing its changes.
+    func needsWholeState(isFromMemory: Bool) -> Bool {
+        (isFromMemory || !writer.stats.isHealthy) && !writer.isUnread
+    }
+
+    /// Writes what was submitted and closes the journal.
+    /// Returns: false if `end` came first.
+    func close(until end: SteadyTime) -> Bool {
         state.change { $0.isClosing = true }
-        writer.stop()
+        if writer.stop(until: end) { return true }
+        state.withLock { $0.isAbandoned = true }
+        let words = "The disk does not answer: stopping without what is only in memory"
+        log(LogLine(.error, words, component: "journal", [LogField("folder", directory)]))
+        return false
     }
 
     /// Called on the journal's thread when the changes of a turn, and all before them, are written or have
@@ -106,7 +150,8 @@ final class JournalMonitor: Sendable {
         guard case .failure(let failure) = result else {
             let hadFailed = state.withLock { state in
                 state.isRefusing = false
-                if turn == state.wholeState { state.wholeState = nil }
+                guard turn == state.wholeState else { return false }
+                state.wholeState = nil
                 return state.logged.take() != nil
             }
             if hadFailed {
@@ -127,7 +172,11 @@ final class JournalMonitor: Sendable {
     private func run(isBroken: Bool) {
         var nextTry = SteadyTime(nanoseconds: 0)
         if isBroken { recover(&nextTry) }
-        while let (cause, isOfWholeState) = nextFailure() {
+        while let trouble = nextTrouble() {
+            guard case .failure(let cause, let isOfWholeState) = trouble else {
+                recover(&nextTry)
+                continue
+            }
             var failure = cause
             if isOfWholeState {
                 // The effects have waited for it, however long it took. They must not wait for another one.
@@ -141,7 +190,7 @@ final class JournalMonitor: Sendable {
                     log(LogLine(.error, words, component: "journal", [LogField("err", failure.text)]))
                 }
                 guard let other = test(stateSize) else {
-                    inbox.submit(.journal(failure: nil))
+                    resume()
                     continue
                 }
                 failure = other
@@ -151,11 +200,18 @@ final class JournalMonitor: Sendable {
         }
     }
 
+    private enum Trouble {
+        case failure(JournalFailure, isOfWholeState: Bool)
+        /// The engine goes on from memory already.
+        case overdue
+    }
+
     /// Waits for the next failure; nil: the journal is closed.
-    private func nextFailure() -> (cause: JournalFailure, isOfWholeState: Bool)? {
-        state.wait { state -> (cause: JournalFailure, isOfWholeState: Bool)?? in
+    private func nextTrouble() -> Trouble? {
+        state.wait { state -> Trouble?? in
             if state.isClosing { return .some(nil) }
-            return state.failure.take().map { .some($0) }
+            if state.isOverdue { return .some(.overdue) }
+            return state.failure.take().map { .some(.failure($0.cause, isOfWholeState: $0.isOfWholeState)) }
         }
     }
 
@@ -163,10 +219,21 @@ final class JournalMonitor: Sendable {
     private func goOnFromMemory(_ failure: JournalFailure) {
         if state.withLock({ $0.isClosing }) { return }
         inbox.submit(.journal(failure: failure.text))
+        report(failure)
+    }
+
+    /// Logs a failure, unless it is the last one again.
+    private func report(_ failure: JournalFailure) {
         guard state.withLock({ exchange(&$0.logged, with: failure.text) }) != failure.text else { return }
         let words =
             "The journal cannot be written: going on from memory. Silences are refused until it works again"
         log(LogLine(.error, words, component: "journal", [LogField("err", failure.text)]))
+    }
+
+    /// Has the engine write its whole state, which makes good all that has gone wrong so far.
+    private func resume() {
+        state.withLock { ($0.isOverdue, $0.failure) = (false, nil) }
+        inbox.submit(.journal(failure: nil))
     }
 
     /// Tries the journal until it works or is closed, and has the whole state written then. The first try is
@@ -175,14 +242,19 @@ final class JournalMonitor: Sendable {
         while true {
             let isClosing: Bool? = state.wait(until: nextTry) { $0.isClosing ? true : nil }
             if isClosing == true { return }
-            let result = test(stateSize)
+            let size = stateSize
+            let dueAt = SystemClock.steady() + deadline
+            let result = test(size)
+            // The disk has just woken up, or takes too long for each commit. The next test tells. (That of a
+            // failed journal writes much more than a commit.)
+            if result == nil, SystemClock.isDue(dueAt), writer.stats.isHealthy { continue }
             nextTry = SystemClock.now().steady + retryInterval
             guard let failure = result else { break }
             // The cause may have changed, and with it the remedy.
             if state.withLock({ $0.logged }) != failure.text { goOnFromMemory(failure) }
         }
         if let missed = writer.takeMissed() { submit(missed: missed) }
-        inbox.submit(.journal(failure: nil))
+        resume()
     }
 
     /// Submits what the storage folder held, but could not be read at the start, as if it came from peers and
@@ -191,7 +263,8 @@ final class JournalMonitor: Sendable {
         let view = waitForResult { views.read($0) }
         var late = LateState(view, now: SystemClock.now().wall)
         for change in missed { late.take(change) }
-        for input in late.inputs + exporter.importFiles() { inbox.submit(input) }
+        for input in late.inputs { inbox.submit(input) }
+        exporter.importFiles()
     }
 
     /// The room that the state in memory needs. The engine's thread must not ask for it.

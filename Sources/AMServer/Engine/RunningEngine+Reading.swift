@@ -28,11 +28,18 @@ extension RunningEngine {
         var reader = StorageReader()
         reader.history = events.history?.page
         reader.historyStats = { [history = events.history] in history?.stats }
-        reader.journalWarnings = { [journal] in journal.warnings }
+        reader.journalWarnings = { [journal, exporter] in journal.warnings + exporter.warnings }
+        let (calls, lastSize) = (BoundedCalls(), ConditionLock(0))
         reader.size = { [folder = services.options.storagePath] in
-            ProcessReader.names(in: folder).reduce(0) { sum, name in
-                var status = stat()
-                return stat(folder + "/" + name, &status) == 0 ? sum + status.st_size : sum
+            let size = calls.result {
+                ProcessReader.names(in: folder).reduce(0) { sum, name in
+                    var status = stat()
+                    return stat(folder + "/" + name, &status) == 0 ? sum + status.st_size : sum
+                }
+            }
+            return lastSize.withLock { last in
+                last = size ?? last
+                return last
             }
         }
         return reader
@@ -58,6 +65,7 @@ extension RunningEngine {
         server.journalFailures = stats.failures
         server.checkpointFailures = stats.checkpointFailures
         server.damagedFiles = stats.damagedFiles
+        server.unreadSnapshotFiles = exporter.warnings.count
         server.logFrames = stats.logFrames
         return server
     }

@@ -62,8 +62,14 @@ final class RunningEngine: Sendable {
         let options = EngineOptions(services, cluster: cluster?.settings, events: events.scope)
         let value = Self.restore(options, configuration.settings, from: database, log: log)
         exporter = SnapshotExporter(
-            SnapshotFiles(directory: database.directory), files: value.stateFiles, inbox, log: log)
-        for input in exporter.importFiles() { inbox.submit(input) }
+            SnapshotFiles(directory: database.directory, database.options), files: value.stateFiles, inbox,
+            retryInterval: services.options.journalProbe, log: log)
+        if database.hangs {
+            // A volume that takes no writes may still be read.
+            exporter.importFiles(until: SystemClock.steady() + database.options.deadline)
+        } else {
+            exporter.importFiles()
+        }
         views = ViewPublisher(value, inbox)
         journal = JournalMonitor(
             database, inbox, views, exporter, retryInterval: services.options.journalProbe, log: log)
@@ -83,7 +89,8 @@ final class RunningEngine: Sendable {
         var system = SystemRandomNumberGenerator()
         let recovery = Recovery(
             options: options, settings: settings, randomSource: SeededRandom(seed: system.next()),
-            now: SystemClock.now())
+            now: SystemClock.now(),
+            shortStarts: database.countStart(lasting: options.limits.overload.lastingRun))
         let value = recovery.engine(from: database)
         for line in database.takeNotices() { log(line) }
         return value
@@ -117,7 +124,7 @@ final class RunningEngine: Sendable {
         inquiries.stop()
         receipts.stop()
         inbox.stop()
-        events.close()
+        events.close(isDiskHanging: journal.isAbandoned)
         spans.stop()
     }
 }

@@ -17,21 +17,30 @@ final class SnapshotExporter: Sendable {
         /// The stamps that the engine did not accept any more; nil: it knows them all.
         var unreported: SnapshotFileStamps?
         var tallies: Tallies = (SnapshotTally(), SnapshotTally())
+        /// The files that could not be read. They are not written either.
+        var unread: [SnapshotFiles.Failure] = []
+        /// Whether the files are being read, and whether a thread repeats that.
+        var isImporting = false
+        var isRetrying = false
+        var isClosed = false
     }
 
     private let state: ConditionLock<State>
     private let folder: SnapshotFiles
     private let inbox: Inbox
+    /// How often a file that cannot be read is tried again.
+    private let retryInterval: GoDuration
     private let log: @Sendable (LogLine) -> Void
 
     /// `files` are the stamps of the files that this server wrote or read last.
     init(
-        _ folder: SnapshotFiles, files: SnapshotFileStamps, _ inbox: Inbox,
+        _ folder: SnapshotFiles, files: SnapshotFileStamps, _ inbox: Inbox, retryInterval: GoDuration,
         log: @escaping @Sendable (LogLine) -> Void
     ) {
         state = ConditionLock(State(files: files))
         self.folder = folder
         self.inbox = inbox
+        self.retryInterval = retryInterval
         self.log = log
     }
 
@@ -48,18 +57,76 @@ final class SnapshotExporter: Sendable {
         if isFirst { SystemThread.detached { [self] in run() } }
     }
 
-    /// Waits until everything is written.
-    /// Returns: the stamps of the files, if the engine does not know them.
-    func finish() -> SnapshotFileStamps? {
-        state.wait { state -> SnapshotFileStamps?? in state.isRunning ? nil : .some(state.unreported) }
+    /// The stamps of the files, if the engine does not know them.
+    var unreported: SnapshotFileStamps? { state.withLock { $0.unreported } }
+
+    /// For the status: one for each file that cannot be read.
+    var warnings: [String] {
+        state.withLock { $0.unread }.map {
+            "the file \($0.name) cannot be read, so what it holds is not in force: \($0.text); make it "
+                + "readable or move it away"
+        }
     }
 
-    /// Reads the files that another Alertmanager wrote, and logs what it finds.
-    /// Returns: their content as inputs for the engine.
-    func importFiles() -> [Input] {
-        let known = state.withLock { $0.files }
-        guard let found = folder.read(known: known, at: SystemClock.now().wall) else { return [] }
-        state.withLock { $0.files = found.files }
+    /// Waits until everything is written. Returns: false if `end` came first.
+    func finish(until end: SteadyTime) -> Bool {
+        state.wait(until: end) { $0.isRunning ? nil : true } ?? false
+    }
+
+    /// Waits for the last files, and tries no file again.
+    func close(until end: SteadyTime) {
+        state.change { $0.isClosed = true }
+        if finish(until: end) { return }
+        log(LogLine(.error, "The disk does not answer: the files silences and nflog are not up to date"))
+    }
+
+    /// Reads the files that another Alertmanager wrote, logs what it finds, and submits their content. A file
+    /// that cannot be read is tried again in the background.
+    func importFiles() {
+        let known = state.wait { state -> SnapshotFileStamps? in
+            if state.isImporting || state.isRunning { return nil }
+            state.isImporting = true
+            return state.files
+        }
+        let found = folder.read(known: known, at: SystemClock.now().wall)
+        if let found, !found.names.isEmpty { submit(found) }
+        let unread = found?.unread ?? []
+        let (before, needsThread) = state.change { state in
+            defer { state.isRetrying = state.isRetrying || !unread.isEmpty }
+            (state.files, state.isImporting) = (found?.files ?? known, false)
+            return (exchange(&state.unread, with: unread), !unread.isEmpty && !state.isRetrying)
+        }
+        for failure in unread where !before.contains(failure) {
+            let words = "A file of state cannot be read: it stays in place and is tried again"
+            let fields = [LogField("file", failure.name), LogField("err", failure.text)]
+            log(LogLine(.error, words, component: failure.name, fields))
+        }
+        if needsThread { SystemThread.detached { [self] in retryImport() } }
+    }
+
+    /// The same for a volume that may hang: it returns at `end` at the latest.
+    func importFiles(until end: SteadyTime) {
+        let isDone = ConditionLock(false)
+        SystemThread.detached { [self] in
+            importFiles()
+            isDone.change { $0 = true }
+        }
+        _ = isDone.wait(until: end) { $0 ? true : nil }
+    }
+
+    private func retryImport() {
+        while true {
+            let isOver = state.wait(until: SystemClock.steady() + retryInterval) { state -> Bool? in
+                guard state.isClosed || state.unread.isEmpty else { return nil }
+                state.isRetrying = false
+                return true
+            }
+            if isOver == true { return }
+            importFiles()
+        }
+    }
+
+    private func submit(_ found: SnapshotFiles.Found) {
         for damage in found.damages { log(Self.line(damage)) }
         if found.damages.count(where: { $0.kept == 0 }) < found.names.count {
             let fields = [
@@ -69,7 +136,7 @@ final class SnapshotExporter: Sendable {
             ]
             log(LogLine(.info, "Taking over the state that another Alertmanager left", fields))
         }
-        return [.mesh(found.state, isJoin: false), .stateFiles(found.files)]
+        inbox.submit(.mesh(found.state, isJoin: false), .stateFiles(found.files))
     }
 
     private static func line(_ damage: SnapshotFiles.Damage) -> LogLine {
@@ -110,7 +177,8 @@ final class SnapshotExporter: Sendable {
     }
 
     private func next() -> ClusterSnapshot? {
-        state.change { state in
+        state.wait { $0.isImporting ? nil : () }
+        return state.change { state in
             if state.waiting == nil { state.isRunning = false }
             return state.waiting.take()
         }
@@ -122,6 +190,7 @@ final class SnapshotExporter: Sendable {
         _ tally: WritableKeyPath<Tallies, SnapshotTally>,
         _ body: () throws(SnapshotFiles.Failure) -> SnapshotFileStamps.Mark
     ) {
+        if state.withLock({ $0.unread.contains { $0.name == name } }) { return }
         for _ in 0..<2 {
             let begun = SystemClock.now().steady
             do throws(SnapshotFiles.Failure) {

@@ -48,8 +48,8 @@ struct EventConsumers: Sendable {
     }
 
     /// Call after the engine has stopped, and before the HTTP client does.
-    func close() {
-        history?.close()
+    func close(isDiskHanging: Bool) {
+        history?.close(waits: !isDiskHanging)
         recorder?.close()
     }
 }

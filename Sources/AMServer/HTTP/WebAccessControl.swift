@@ -8,8 +8,8 @@ import AMWeb
 import Glibc
 
 /// Applies the file of `--web.config.file`: TLS for the server, and users, headers and rate limit for each
-/// request. The file is read again whenever it has changed. Also keeps the rules of `--web.access-file`,
-/// which change only at a reload.
+/// request. The file is read again whenever it has changed; while its volume hangs, what was read last applies.
+/// Also keeps the rules of `--web.access-file`, which change only at a reload.
 final class WebAccessControl: @unchecked Sendable {
     // Safe: all mutable state is accessed only under the lock.
 
@@ -24,6 +24,7 @@ final class WebAccessControl: @unchecked Sendable {
 
     private let lock = ConditionLock()
     private let path: String
+    private let files = BoundedCalls()
     private let log: @Sendable (LogLine) -> Void
     private var stamp = FileStamp()
     private var loaded: Result<WebConfiguration, ConfigError>
@@ -123,12 +124,15 @@ final class WebAccessControl: @unchecked Sendable {
 
     private func server(_ settings: ServerTLSSettings) -> Result<ServerTLS, HTTPServerError> {
         // Taken before the files are read: a file that changes meanwhile is read again.
-        let stamps = [settings.certificateFile, settings.keyFile, settings.clientCAFile].map(FileStamp.init)
+        let paths = [settings.certificateFile, settings.keyFile, settings.clientCAFile]
+        guard let stamps = files.result(of: { paths.map(FileStamp.init) }) else { return lastServer }
         if let ready, ready.settings == settings, ready.stamps == stamps, stamps.allSatisfy(\.isSettled) {
             return .success(ready.tls)
         }
+        let read = files.result { Result { () throws(ConfigError) in try settings.material(.system) } }
+        guard let read else { return lastServer }
         do throws(ConfigError) {
-            guard let material = try settings.material(.system) else {
+            guard let material = try read.get() else {
                 return .failure(HTTPServerError(.tls, "TLS is not configured any more"))
             }
             let tls = ServerTLS(settings, material)
@@ -137,6 +141,11 @@ final class WebAccessControl: @unchecked Sendable {
         } catch {
             return .failure(HTTPServerError(.tls, error.text))
         }
+    }
+
+    /// The TLS settings while their files do not answer.
+    private var lastServer: Result<ServerTLS, HTTPServerError> {
+        ready.map { .success($0.tls) } ?? .failure(HTTPServerError(.tls, "the files for TLS do not answer"))
     }
 
     /// Puts the rules of the access file into force.
@@ -188,13 +197,16 @@ final class WebAccessControl: @unchecked Sendable {
     }
 
     private func refresh() {
-        guard !path.isEmpty else { return }
-        let current = FileStamp(path)
-        guard current != stamp || !stamp.isSettled else { return }
+        guard !path.isEmpty, let current = files.result(of: { [path] in FileStamp(path) }),
+            current != stamp || !stamp.isSettled
+        else { return }
+        let read = files.result { [path] in
+            Result { () throws(ConfigError) in try WebConfiguration(path: path, files: .system) }
+        }
+        guard let read else { return }
         stamp = current
         do throws(ConfigError) {
-            let configuration = try WebConfiguration(
-                path: path, files: .system)
+            let configuration = try read.get()
             if case .success(configuration) = loaded { return }
             loaded = .success(configuration)
             adopt(configuration)

@@ -21,9 +21,11 @@ package struct SnapshotFiles: Sendable {
         package var names: [String] = []
         /// The damage in the new files.
         package var damages: [Damage] = []
+        /// The files that the system refused to read. They may be intact, and stay where they are.
+        package var unread: [Failure] = []
     }
 
-    /// A file that could not be read completely.
+    /// A file whose content is wrong.
     package struct Damage: Sendable, Equatable {
         /// `silences` or `nflog`.
         package var name: String
@@ -47,6 +49,8 @@ package struct SnapshotFiles: Sendable {
         package var isOfSync = false
         /// The stamp of a new file that has its name already, but may lose it in a power failure.
         package var written: SnapshotFileStamps.Mark?
+        /// Whether the name is not that of a regular file, so that no later attempt can read it.
+        var isNoFile = false
     }
 
     private let directory: String
@@ -54,7 +58,8 @@ package struct SnapshotFiles: Sendable {
     private let limit: Int
     var calls = SystemCalls()
 
-    package init(directory: String, limit: Int = 512 << 20) {
+    package init(directory: String, limit: Int = 512 << 20, _ options: JournalOptions = JournalOptions()) {
+        calls = options.calls
         var directory = directory
         while directory.utf8.count > 1, directory.hasSuffix("/") { directory.removeLast() }
         self.directory = directory
@@ -65,24 +70,21 @@ package struct SnapshotFiles: Sendable {
     /// aside as `NAME.damaged-TIME`, and the records that can be read are kept.
     package func read(known: SnapshotFileStamps, at now: Timestamp) -> Found? {
         var found = Found(files: known)
-        if let part = read(Self.entriesName, known.entries, at: now, Self.entriesForm) {
+        if let part = read(Self.entriesName, known.entries, at: now, Self.entriesForm, into: &found) {
             (found.state.entries, found.state.entryBytes) = (part.records, part.bytes)
             found.files.entries = part.mark
-            found.names.append(Self.entriesName)
-            if let damage = part.damage { found.damages.append(damage) }
         }
-        if let part = read(Self.silencesName, known.silences, at: now, Self.silencesForm) {
+        if let part = read(Self.silencesName, known.silences, at: now, Self.silencesForm, into: &found) {
             (found.state.silences, found.state.silenceBytes) = (part.records, part.bytes)
             found.files.silences = part.mark
-            found.names.append(Self.silencesName)
-            if let damage = part.damage { found.damages.append(damage) }
         }
-        return found.names.isEmpty ? nil : found
+        return found.names.isEmpty && found.unread.isEmpty ? nil : found
     }
 
     /// Sets a file aside before it is overwritten, if its stamp differs from the known one: nobody has read
     /// it.
     /// Returns: its new name; nil: there was no such file.
+    /// Throws: also if it cannot be read. Then it must not be overwritten.
     package func setAsideUnknown(
         _ name: String, known: SnapshotFileStamps.Mark?, at now: Timestamp
     ) throws(Failure) -> String? {
@@ -91,7 +93,7 @@ package struct SnapshotFiles: Sendable {
             // An empty file holds nothing to lose.
             if content.bytes.isEmpty, content.damage == nil { return nil }
         } catch {
-            // A file that cannot be read is unknown, too.
+            guard error.isNoFile else { throw error }
         }
         return try setAside(name, at: now)
     }
@@ -112,29 +114,37 @@ package struct SnapshotFiles: Sendable {
         var bytes: [UInt8] = []
         /// The stamp of the file; nil: it was set aside.
         var mark: SnapshotFileStamps.Mark?
-        var damage: Damage?
     }
 
+    /// Reads one file, and notes its name, its damage or the failure.
     private func read<Record>(
-        _ name: String, _ known: SnapshotFileStamps.Mark?, at now: Timestamp, _ form: Form<Record>
+        _ name: String, _ known: SnapshotFileStamps.Mark?, at now: Timestamp, _ form: Form<Record>,
+        into found: inout Found
     ) -> Part<Record>? {
         var part = Part<Record>()
+        var damage: Damage?
         do throws(Failure) {
             guard let content = try content(of: name, known: known) else { return nil }
             part.mark = content.mark
-            (part.records, part.bytes, part.damage) = Self.decode(content.bytes, name, form)
+            (part.records, part.bytes, damage) = Self.decode(content.bytes, name, form)
             if let text = content.damage {
-                part.damage = part.damage ?? Damage(name: name, text: text, kept: part.records.count)
+                damage = damage ?? Damage(name: name, text: text, kept: part.records.count)
             }
         } catch {
-            part.damage = Damage(name: name, text: error.text)
+            guard error.isNoFile else {
+                found.unread.append(error)
+                return nil
+            }
+            damage = Damage(name: name, text: error.text)
         }
-        guard part.damage != nil else { return part }
+        found.names.append(name)
+        guard var damage else { return part }
         // If it cannot be moved, it stays, and is not recorded as known.
         part.mark = nil
-        do throws(Failure) { part.damage?.aside = try setAside(name, at: now) } catch {
-            part.damage?.text += "; " + error.text
+        do throws(Failure) { damage.aside = try setAside(name, at: now) } catch {
+            damage.text += "; " + error.text
         }
+        found.damages.append(damage)
         return part
     }
 
@@ -176,7 +186,9 @@ extension SnapshotFiles {
     private func path(_ name: String) -> String { directory + "/" + name }
 
     private func failure(_ verb: String, _ name: String, _ code: CInt, at path: String? = nil) -> Failure {
-        Failure(name: name, text: "\(verb) \(path ?? self.path(name)): \(SystemError.text(code))")
+        Failure(
+            name: name, text: "\(verb) \(path ?? self.path(name)): \(SystemError.text(code))",
+            isNoFile: [EISDIR, ELOOP, ENXIO].contains(code))
     }
 
     /// The bytes and the stamp of a file.
@@ -191,8 +203,7 @@ extension SnapshotFiles {
     private func content(of name: String, known: SnapshotFileStamps.Mark?) throws(Failure) -> Content? {
         for _ in 1..<FileStatus.attempts {
             do throws(Failure) {
-                let content = try contentAtOneAttempt(of: name, known: known)
-                if content?.damage == nil || content?.bytes.count == limit { return content }
+                return try contentAtOneAttempt(of: name, known: known)
             } catch {
                 // Only the last attempt's error counts.
             }
@@ -203,8 +214,14 @@ extension SnapshotFiles {
     private func contentAtOneAttempt(
         of name: String, known: SnapshotFileStamps.Mark?
     ) throws(Failure) -> Content? {
+        // Even a user who may not read the file can tell that it is the known one.
+        if let known, let status = FileStatus.of(path(name)), known.size == Int(status.st_size),
+            known.modifiedAt == Self.moment(status)
+        {
+            return nil
+        }
         // Opening something else than a regular file must not block the start.
-        let file = open(path(name), O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+        let file = calls.openForReading(path(name))
         guard file >= 0 else {
             if errno == ENOENT || errno == ENOTDIR { return nil }
             throw failure("open", name, errno)
@@ -214,18 +231,17 @@ extension SnapshotFiles {
         guard fstat(file, &status) == 0 else { throw failure("stat", name, errno) }
         guard status.st_mode & S_IFMT == S_IFREG else {
             if status.st_mode & S_IFMT == S_IFDIR { throw failure("read", name, EISDIR) }
-            throw Failure(name: name, text: "read \(path(name)): not a regular file")
+            throw Failure(name: name, text: "read \(path(name)): not a regular file", isNoFile: true)
         }
         let modifiedAt = Self.moment(status)
-        if let known, known.size == Int(status.st_size), known.modifiedAt == modifiedAt { return nil }
         var content = Content()
         // Read in pieces, because the reported size may be wrong.
         var piece = [UInt8](repeating: 0, count: 1 << 20)
         while content.bytes.count <= limit {
             let got = pread(file, &piece, piece.count, content.bytes.count)
             if got < 0, errno == EINTR { continue }
-            if got < 0 { content.damage = failure("read", name, errno).text }
-            if got <= 0 { break }
+            if got < 0 { throw failure("read", name, errno) }
+            if got == 0 { break }
             content.bytes += piece[..<got]
         }
         if content.bytes.count > limit {

@@ -40,6 +40,17 @@ final class StorageFolder {
         try takeLock()
     }
 
+    /// Makes a small write and waits for the disk, only to see whether the volume answers. An error is an
+    /// answer too, and `take` meets it again.
+    func touch() {
+        try? create(path)
+        let file = open(path + "/" + Self.lockName, O_WRONLY | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0o666)
+        guard file >= 0 else { return }
+        futimens(file, nil)
+        _ = calls.synchronize(file)
+        close(file)
+    }
+
     /// Whether the lock file is still the one that this value locked, as far as the volume tells.
     var isLocked: Bool {
         guard let lockFile else { return false }

@@ -6,6 +6,8 @@ struct SystemCalls: Sendable {
     /// Opens a file for writing, and creates it if it is missing.
     /// Returns: its descriptor; negative: `errno` has the reason.
     var create: @Sendable (_ path: String) -> CInt = { open($0, O_WRONLY | O_CREAT | O_CLOEXEC, 0o666) }
+    /// Opens a file for reading, without waiting if it is a pipe. Returns: as `create`.
+    var openForReading: @Sendable (_ path: String) -> CInt = { open($0, O_RDONLY | O_CLOEXEC | O_NONBLOCK) }
     var rename: @Sendable (_ old: String, _ new: String) -> CInt = { Glibc.rename($0, $1) == 0 ? 0 : errno }
     var remove: @Sendable (_ path: String) -> CInt = { unlink($0) == 0 ? 0 : errno }
     var synchronize: @Sendable (_ descriptor: CInt) -> CInt = { descriptor in

@@ -11,6 +11,8 @@ package struct HistoryOptions: Sendable {
     package var maxBytes = 256 << 20
     /// The name of SQLite's file layer (VFS); nil: the default one.
     var fileLayer: String?
+    /// How long a query or a stop waits for a disk that does not respond.
+    var patience = GoDuration.seconds(10)
 
     package init() {}
 }
@@ -34,17 +36,20 @@ package final class History: Sendable {
         var isClosed = false
         /// Whether the thread has let a query wait too long, and has not finished its work since.
         var isStuck = false
+        /// From when the thread's present work counts as stuck; nil: it has none.
+        var stuckAt: SteadyTime?
+
+        var hangs: Bool { isStuck || SystemClock.isDue(stuckAt) }
     }
 
     private let state = ConditionLock(State())
+    private let patience: GoDuration
     private let log: @Sendable (LogLine) -> Void
 
     /// How long events are collected for one transaction.
     private static let delay = GoDuration.seconds(1)
     /// How long a query reads. The rest of its 50 ms is for the last block and the answer.
     private static let readingTime = GoDuration.milliseconds(40)
-    /// How long a query or a stop waits for a disk that does not respond.
-    private static let patience = GoDuration.seconds(10)
     private static let stuck = HistoryFailure("the disk does not respond")
 
     /// Starts the thread. The file is opened when it is first needed.
@@ -53,6 +58,7 @@ package final class History: Sendable {
         folder: String, node: String, _ options: HistoryOptions, log: @escaping @Sendable (LogLine) -> Void
     ) {
         self.log = log
+        patience = options.patience
         state.withLock { $0.stats.retention = options.retention }
         SystemThread.detached { [self] in
             SystemThread.blockSignals()
@@ -61,7 +67,13 @@ package final class History: Sendable {
         }
     }
 
-    package var stats: HistoryStats { state.withLock { $0.stats } }
+    package var stats: HistoryStats {
+        state.withLock { state in
+            var stats = state.stats
+            if state.hangs { stats.failure = Self.stuck }
+            return stats
+        }
+    }
 
     package func submit(_ batch: EventBatch) {
         let wakes = state.withLock { state in
@@ -77,16 +89,15 @@ package final class History: Sendable {
         let answer = Answer(nil)
         let refusal: HistoryFailure? = state.change { state in
             if state.work.isLast { return HistoryFailure("the server is stopping") }
-            if state.isStuck { return Self.stuck }
+            if state.hangs { return Self.stuck }
             state.work.queries.append((query, answer))
             return nil
         }
         if let refusal { return .failure(refusal) }
-        if let result = answer.wait(until: SystemClock.steady() + Self.patience, { $0 }) { return result }
+        if let result = answer.wait(until: SystemClock.steady() + patience, { $0 }) { return result }
         let late: Result<HistoryPage, HistoryFailure>? = state.withLock { state in
             if let late = answer.withLock({ $0 }) { return late }
             state.isStuck = true
-            state.stats.failure = Self.stuck
             return nil
         }
         if late == nil { logStuck("The history cannot be read") }
@@ -94,9 +105,11 @@ package final class History: Sendable {
     }
 
     /// Writes what waits, and closes the file.
-    package func close() {
+    /// - Parameter waits: false: the volume is known to hang.
+    package func close(waits: Bool = true) {
         state.change { $0.work.isLast = true }
-        let isClosed = state.wait(until: SystemClock.steady() + Self.patience) { $0.isClosed ? true : nil }
+        let end = SystemClock.steady() + (waits ? patience : .zero)
+        let isClosed = state.wait(until: end) { $0.isClosed ? true : nil }
         if isClosed == nil { logStuck("The history may lack its last records") }
     }
 
@@ -126,11 +139,13 @@ package final class History: Sendable {
     }
 
     private func nextWork() -> Work {
+        state.withLock { $0.stuckAt = nil }
         state.wait(until: SystemClock.steady() + .hours(1)) {
             $0.work.isUrgent || !$0.work.queue.batches.isEmpty ? () : nil
         }
         state.wait(until: SystemClock.steady() + Self.delay) { $0.work.isUrgent ? () : nil }
         return state.withLock { state in
+            state.stuckAt = SystemClock.steady() + patience
             defer { state.work = Work(isLast: state.work.isLast) }
             return state.work
         }
@@ -139,7 +154,7 @@ package final class History: Sendable {
     private func publish(_ storage: HistoryStorage, dropped: Int) {
         var stats = storage.stats
         state.withLock { state in
-            state.isStuck = false
+            (state.isStuck, state.stuckAt) = (false, SystemClock.steady() + patience)
             stats.dropped = state.stats.dropped + UInt64(dropped)
             state.stats = stats
         }

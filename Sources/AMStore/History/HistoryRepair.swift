@@ -44,7 +44,10 @@ struct HistoryRepair {
     /// Whether a file has no damage that a search could meet.
     static func isSound(_ database: Database) throws(SQLiteFailure) -> Bool {
         let isSound = try unlessDamaged { () throws(SQLiteFailure) -> Bool in
-            guard try database.text("PRAGMA integrity_check(1)") == "ok" else { return false }
+            guard try database.text("PRAGMA integrity_check(1)") == "ok" else {
+                if let failure = database.failedRead { throw failure }
+                return false
+            }
             let version = try database.integer("PRAGMA user_version") ?? 0
             guard (1...HistorySchema.version).contains(version) else { return true }
             for table in version == 1 ? ["blocks"] : ["blocks", "lists"] {

@@ -128,8 +128,9 @@ extension Statement {
 }
 
 extension SQLiteFailure {
-    /// A statement that SQLite does not understand means that a table was changed.
-    var meansDamagedHistory: Bool { meansDamage || primary == SQLITE_ERROR }
+    /// Only what was read and is wrong counts. A statement that SQLite does not understand means that a table
+    /// was changed.
+    var meansDamagedHistory: Bool { !isOfReading && (meansDamage || primary == SQLITE_ERROR) }
 
     fileprivate var concernsLocks: Bool {
         // Unlocking, taking a lock for reading, asking for a lock, and taking one.

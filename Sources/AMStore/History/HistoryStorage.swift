@@ -84,7 +84,9 @@ struct HistoryStorage {
     ) -> Result<Value, HistoryFailure> {
         var result = attempt(body)
         // An error of reading may pass.
-        if case .failure(let error) = result, error.meansDamagedHistory { result = attempt(body) }
+        if case .failure(let error) = result, error.meansDamagedHistory || error.isOfReading {
+            result = attempt(body)
+        }
         if case .failure(let error) = result, error.meansDamagedHistory {
             if let failure = repair(error) { return .failure(failure) }
             result = attempt(body)

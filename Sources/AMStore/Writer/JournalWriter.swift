@@ -1,6 +1,6 @@
 package import AMCore
 import AMSystem
-import AMText
+package import AMText
 
 /// Runs the journal on a thread of its own: takes batches of changes with rising numbers, commits all waiting
 /// ones as one transaction, and reports up to which number everything is on disk.
@@ -75,17 +75,21 @@ package final class JournalWriter: Sendable {
         thread = SystemThread { loop.run() }
     }
 
-    deinit { stop() }
+    deinit { if !shared.withLock({ $0.isStopping }) { stop() } }
 
     /// Submits changes under a number that is higher than all before. Returns at once, unless
-    /// `JournalOptions.waitingChanges` changes wait already: then it waits for the disk.
+    /// `JournalOptions.waitingChanges` changes wait already: then it waits for the disk, at most until `end`.
     /// - Parameter waiters: The number of answers and notifications that wait for them.
-    package func submit(_ changes: [Change], number: UInt64, waiters: Int = 1) {
+    /// Returns: false if they found no room in time. Then only a whole state may follow.
+    @discardableResult
+    package func submit(
+        _ changes: [Change], number: UInt64, waiters: Int = 1, until end: SteadyTime? = nil
+    ) -> Bool {
         var weight = 1
         for change in changes {
             if case .refresh(let all) = change { weight += all.count } else { weight += 1 }
         }
-        place(.changes(number, changes), number: number, weight: weight, waiters: waiters)
+        return place(.changes(number, changes), number: number, weight: weight, waiters: waiters, until: end)
     }
 
     /// Notes that more answers or notifications wait for the submitted changes.
@@ -98,7 +102,7 @@ package final class JournalWriter: Sendable {
     /// Submits the whole state after all lower numbers. This ends the failed state. It includes all earlier
     /// changes that are not on disk yet.
     package func rewrite(number: UInt64, _ snapshot: @escaping Snapshot) {
-        place(.rewrite(number, snapshot), number: number, weight: 1, waiters: nil)
+        _ = place(.rewrite(number, snapshot), number: number, weight: 1, waiters: nil, until: nil)
     }
 
     /// Checks whether commits work or, after a failure, whether a state of this size can be written, and
@@ -117,18 +121,22 @@ package final class JournalWriter: Sendable {
 
     private static let stopped = JournalFailure(text: "the journal is closed")
 
-    /// - Parameter waiters: nil: the command does not wait for others.
-    private func place(_ command: Command, number: UInt64, weight: Int, waiters: Int?) {
+    /// - Parameter waiters: nil: the command waits neither for others nor for room.
+    private func place(
+        _ command: Command, number: UInt64, weight: Int, waiters: Int?, until end: SteadyTime?
+    ) -> Bool {
         let limit = self.limit
         var wakes = true
-        let isTaken = shared.wait { state -> Bool? in
+        let isTaken = shared.wait(until: end) { state -> Bool? in
             precondition(number > state.lastNumber, "numbers of batches rise")
             if state.isStopping {
                 state.lastNumber = number
                 return false
             }
             // A command that exceeds the limit goes alone.
-            guard state.commands.isEmpty || state.weight + weight <= limit else { return nil }
+            guard waiters == nil || state.commands.isEmpty || state.weight + weight <= limit else {
+                return nil
+            }
             state.lastNumber = number
             if let waiters {
                 state.commands.append(command)
@@ -139,8 +147,9 @@ package final class JournalWriter: Sendable {
             state.weight += weight
             return true
         }
-        guard isTaken else { return done(number, .failure(Self.stopped)) }
-        if wakes { shared.change { _ in } }
+        if isTaken == false { done(number, .failure(Self.stopped)) }
+        if isTaken == true, wakes { shared.change { _ in } }
+        return isTaken != nil
     }
 
     /// The current counters.
@@ -168,13 +177,16 @@ package final class JournalWriter: Sendable {
     /// over it.
     package var isUnread: Bool { shared.withLock { $0.isUnread } }
 
-    /// Commits the waiting changes, closes the journal and ends the thread. Returns when this is done. Later
-    /// submissions are refused.
-    package func stop() {
+    /// Commits the waiting changes, closes the journal and ends the thread. Later submissions are refused.
+    /// Returns: when this is done, or false when `end` has come.
+    @discardableResult
+    package func stop(until end: SteadyTime? = nil) -> Bool {
         let isFirst = shared.change { state in
             defer { state.isStopping = true }
             return !state.isStopping
         }
-        if isFirst { thread.join() } else { _ = shared.wait { $0.hasStopped ? true : nil } }
+        let hasStopped = shared.wait(until: end) { $0.hasStopped ? true : nil } ?? false
+        if isFirst { if hasStopped { thread.join() } else { thread.detach() } }
+        return hasStopped
     }
 }

@@ -4,7 +4,8 @@ internal import AMText
 /// The history in the two status routes.
 extension HistoryStats {
     var warnings: [String] {
-        damaged == 0 ? [] : ["The history was found damaged, and may lack records. Check the disk."]
+        (damaged == 0 ? [] : ["The history was found damaged, and may lack records. Check the disk."])
+            + (failure.map { ["The history cannot be written: \($0.text)"] } ?? [])
     }
 
     var json: JSONObject {

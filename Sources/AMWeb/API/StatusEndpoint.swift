@@ -31,7 +31,9 @@ enum StatusEndpoint {
             JSONText.append("revision", version.revision, to: &body)
             JSONText.append("version", version.version, to: &body)
             body.append(UInt8(ascii: "}"))
-            let ofStorage = storage.journalWarnings() + (storage.historyStats()?.warnings ?? [])
+            let ofStorage =
+                context.view.counters.alertLimit.warnings + storage.journalWarnings()
+                + (storage.historyStats()?.warnings ?? [])
             let ofCluster =
                 (context.view.cluster?.warnings ?? []) + context.view.overrideWarnings(at: context.now.wall)
             let ofLines = context.view.waitingWarnings(at: context.now.wall) + context.buttonWarnings

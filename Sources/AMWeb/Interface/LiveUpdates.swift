@@ -114,6 +114,7 @@ package final class LiveUpdates: Sendable {
         digest.add(view.generation)
         digest.add(context.configuration.failure?.at ?? .zero)
         digest.add(view.journalFailure ?? "")
+        digest.add(view.counters.alertLimit.warnings)
         digest.add(view.failingIntegrations().map(\.id.name))
         digest.add(view.waitingWarnings(at: context.now.wall))
         digest.add(view.settings.timeIntervals.filter { $0.contains(context.now.wall) }.map(\.name))

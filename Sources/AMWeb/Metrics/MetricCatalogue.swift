@@ -149,6 +149,15 @@ enum MetricCatalogue {
         "Checkpoints of the journal that failed or were held up.")
     static let damagedFiles = gauge(
         "amserver_journal_damaged_files", "Files set aside since the start because they were damaged.")
+    static let unreadFiles = gauge(
+        "amserver_snapshot_files_unreadable", "Files of Alertmanager's state that cannot be read.")
+    static let safeStart = gauge(
+        "amserver_safe_start", "Whether the lower limit on all alerts of a safe start is in force.")
+    static let totalLimit = gauge("amserver_alerts_limit", "The limit on all alerts; 0: none.")
+    static let totalLimitUsed = gauge(
+        "amserver_alerts_limit_used", "What the stored alerts count against the limit on all alerts.")
+    static let refusedAlerts = counter(
+        "amserver_alerts_refused_total", "New alerts refused by the limit on all alerts.")
     static let logFrames = gauge(
         "amserver_journal_log_frames", "Pages in the journal's write-ahead log, of 4 KiB each.")
     static let droppedLogLines = counter(

@@ -271,6 +271,12 @@ struct MetricsPage {
         page.add(MetricCatalogue.journalFailures, server.journalFailures)
         page.add(MetricCatalogue.checkpointFailures, server.checkpointFailures)
         page.add(MetricCatalogue.damagedFiles, Double(server.damagedFiles))
+        page.add(MetricCatalogue.unreadFiles, Double(server.unreadSnapshotFiles))
+        let limit = view.counters.alertLimit
+        page.add(MetricCatalogue.safeStart, limit.isAfterSafeStart ? 1.0 : 0.0)
+        page.add(MetricCatalogue.totalLimit, Double(limit.limit))
+        page.add(MetricCatalogue.totalLimitUsed, Double(limit.used))
+        page.add(MetricCatalogue.refusedAlerts, limit.refused)
         page.add(MetricCatalogue.logFrames, Double(server.logFrames))
         page.add(MetricCatalogue.droppedLogLines, server.droppedLogLines)
         page.add(MetricCatalogue.mailboxDepth, Double(server.waitingInputs))

@@ -72,6 +72,8 @@ package struct ServerSnapshot: Sendable {
     package var checkpointFailures: UInt64 = 0
     /// Journal files that were set aside because they were damaged.
     package var damagedFiles = 0
+    /// How many of `silences` and `nflog` cannot be read.
+    package var unreadSnapshotFiles = 0
     /// Pages in the journal's write-ahead log.
     package var logFrames = 0
     package var droppedLogLines: UInt64 = 0

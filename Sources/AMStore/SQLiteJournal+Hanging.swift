@@ -1,0 +1,36 @@
+package import AMCore
+import AMSystem
+package import AMText
+
+extension SQLiteJournal {
+    /// Like `start`, if the volume takes a write within `JournalOptions.deadline`. Otherwise the folder is
+    /// left alone, and the journal counts as one that cannot be read yet.
+    package static func startUnlessHanging(
+        directory: String, options: JournalOptions, at now: Timestamp
+    ) throws(JournalFailure) -> SQLiteJournal {
+        let hasAnswered = ConditionLock(false)
+        SystemThread.detached {
+            StorageFolder(directory, calls: options.calls).touch()
+            hasAnswered.change { $0 = true }
+        }
+        if hasAnswered.wait(until: SystemClock.steady() + options.deadline, { $0 ? () : nil }) != nil {
+            return try start(directory: directory, options: options, at: now)
+        }
+        let folder = StorageFolder(directory, calls: options.calls)
+        let journal = try withoutFile(folder, options, OpeningClock(now))
+        journal.outage = Outage(failure: .hanging(folder.path, after: options.deadline), hangs: true)
+        return journal
+    }
+
+    /// Whether the volume did not answer at the start.
+    package var hangs: Bool { outage?.hangs == true }
+}
+
+extension JournalFailure {
+    /// The failure of a volume that neither writes nor reports an error.
+    package static func hanging(_ folder: String, after time: GoDuration) -> JournalFailure {
+        JournalFailure(
+            text: "\(folder): no answer within \(time); the volume hangs or is overloaded: check its storage "
+                + "system and the kernel's log")
+    }
+}
