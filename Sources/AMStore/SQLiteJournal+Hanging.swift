@@ -9,7 +9,7 @@ extension SQLiteJournal {
         directory: String, options: JournalOptions, at now: Timestamp
     ) throws(JournalFailure) -> SQLiteJournal {
         let hasAnswered = ConditionLock(false)
-        SystemThread.detached {
+        SystemThread.detached(name: "VolumeCheck", isBrief: true) {
             StorageFolder(directory, calls: options.calls).touch()
             hasAnswered.change { $0 = true }
         }

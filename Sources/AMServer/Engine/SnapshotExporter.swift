@@ -107,7 +107,7 @@ final class SnapshotExporter: Sendable {
     /// The same for a volume that may hang: it returns at `end` at the latest.
     func importFiles(until end: SteadyTime) {
         let isDone = ConditionLock(false)
-        SystemThread.detached { [self] in
+        SystemThread.detached(isBrief: true) { [self] in
             importFiles()
             isDone.change { $0 = true }
         }

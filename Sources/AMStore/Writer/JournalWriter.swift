@@ -181,12 +181,9 @@ package final class JournalWriter: Sendable {
     /// Returns: when this is done, or false when `end` has come.
     @discardableResult
     package func stop(until end: SteadyTime? = nil) -> Bool {
-        let isFirst = shared.change { state in
-            defer { state.isStopping = true }
-            return !state.isStopping
-        }
+        shared.change { $0.isStopping = true }
         let hasStopped = shared.wait(until: end) { $0.hasStopped ? true : nil } ?? false
-        if isFirst { if hasStopped { thread.join() } else { thread.detach() } }
+        if hasStopped { thread.join() }
         return hasStopped
     }
 }
