@@ -13,6 +13,14 @@ package struct Secret: Sendable, Hashable {
 
     package init(_ text: String = "") { revealed = text }
 
+    /// A value as the configuration has it. Line ends after it come from `echo` or a block of YAML, and are
+    /// no part of any secret.
+    init(configured text: String) { revealed = Self.withoutLineEnds(text) }
+
+    static func withoutLineEnds(_ text: String) -> String {
+        SecretFileText.secret(in: Array(text.utf8), without: .lineEnds)
+    }
+
     /// Whether it can be hidden in texts: it is long enough, and does not look like a word of an error text.
     var canBeHidden: Bool {
         revealed.utf8.count >= Self.shortestHidden

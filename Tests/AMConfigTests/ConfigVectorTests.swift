@@ -16,8 +16,11 @@ struct ConfigVectorTests {
         hidden.reduce(text) { $0.replacing($1.key, with: $1.value) }
     }
 
-    /// A deliberate difference: a mail secret in a file is not combined with the secret of `global`.
-    private static let different = "email-local-secret-file-with-global-secret.yml"
+    /// A deliberate difference: an entry with a secret or its file inherits neither from `global`.
+    private static let different = [
+        "email-local-secret-file-with-global-secret.yml", "opsgenie-global-key-local-file.yml",
+        "victorops-local-key-global-file.yml",
+    ]
 
     /// The difference from the captured result; nil: there is none.
     private static func fault(_ given: ConfigCase) -> String? {
@@ -69,7 +72,7 @@ struct ConfigVectorTests {
     }
 
     @Test func `every captured configuration gives Alertmanager's result`() throws {
-        let faults = try ConfigCase.all().filter { $0.name != Self.different }.compactMap { given in
+        let faults = try ConfigCase.all().filter { !Self.different.contains($0.name) }.compactMap { given in
             Self.fault(given).map { "\(given.name) \($0)" }
         }
         #expect(faults.isEmpty, "\(faults.count) faults:\n\(faults.joined(separator: "\n"))")

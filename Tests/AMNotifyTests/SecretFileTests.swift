@@ -21,6 +21,23 @@ import Testing
         ("webhook", "url_file: /u"), ("incidentio", "url_file: /u, alert_source_token: t"),
     ]
 
+    @Test func `line ends after a secret in the configuration are not sent`() async throws {
+        let others = [
+            ("webhook", "url: 'http://h/', http_config: {authorization: {credentials_file: /s}}"),
+            ("webhook", "url: 'http://h/', http_config: {basic_auth: {username: u, password_file: /s}}"),
+        ]
+        for (kind, entry) in Self.table + others where entry.contains("_file: /s") {
+            func sent(_ secret: String) async throws -> String {
+                let inline = entry.replacing("_file: /s", with: ": " + Quote.quote(secret))
+                let end = try await OneAttempt(kind, "{\(inline)}", service: StrictService.answers(to: kind))
+                let request = try #require(end.sent.first)
+                return
+                    "\(request.url) \(request.headers.all) \(request.options.authorization) \(request.text)"
+            }
+            #expect(try await sent("secret\r\n") == sent("secret"), "\(kind) \(entry)")
+        }
+    }
+
     @Test func `white space around a secret in its file is not sent`() async throws {
         var faults: [String] = []
         for (kind, entry) in Self.table {

@@ -28,8 +28,8 @@ extension FieldType where Value == Secret {
                     _ = try decoding.decode(index, into: &text, as: .string(named: name))
                 }
                 if clean {
-                    value = Secret(text)
-                    decoding.noteSecret(text)
+                    value = Secret(configured: text)
+                    decoding.noteSecret(value.revealed)
                 }
                 return clean
             })

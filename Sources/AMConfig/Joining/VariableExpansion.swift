@@ -68,11 +68,12 @@ struct VariableExpansion {
         return String(decoding: text, as: UTF8.self)
     }
 
-    /// As in a shell, the default also stands for an empty value.
+    /// As in a shell, the default also stands for an empty value. A variable from a Secret of Kubernetes
+    /// often ends with the line feed of `echo`.
     private mutating func value(
         of name: String, _ fallback: String?, in node: YAMLNode
     ) throws(ConfigError) -> String {
-        let value = variable(name)
+        let value = variable(name).map(Secret.withoutLineEnds)
         guard let value, !value.isEmpty else {
             if value == nil && fallback == nil { refuse(node, "environment variable \(name) is not set") }
             return fallback ?? ""

@@ -27,6 +27,16 @@ package struct GlobalSettings: Sendable {
         set { values.updateValue(newValue, forKey: key.name) }
     }
 
+    /// The rule for every secret that may also be in a file: an entry that sets either key inherits neither.
+    /// Returns: whether the entry has one of them now.
+    @discardableResult
+    package func supply<Value>(
+        _ value: inout Value, file: inout String, from key: GlobalKey<Value>, _ fileKey: GlobalKey<String>
+    ) -> Bool {
+        if key.type.isEmpty(value) && file.isEmpty { (value, file) = (self[key], self[fileKey]) }
+        return !key.type.isEmpty(value) || !file.isEmpty
+    }
+
     /// Joins the relative paths with the folder of the configuration file. Those in `smtp_tls_config` stay
     /// relative to the working directory.
     mutating func resolvePaths(in folder: String) {

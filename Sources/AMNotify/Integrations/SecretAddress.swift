@@ -1,10 +1,10 @@
 internal import AMConfig
 internal import AMText
 
-/// A secret URL or token. It is in the configuration, or in a file that is read at each attempt.
+/// A secret URL or token. It is in the configuration, or in a file that is read at each attempt. White space
+/// around it is ignored. `SecretKey` adds the checks of its two keys, and `SecretText` makes it a template.
 enum SecretAddress: Sendable {
     case url(String)
-    /// White space around the file's content is ignored.
     case file(String)
 
     /// Exactly one of the two must be set.
@@ -13,7 +13,9 @@ enum SecretAddress: Sendable {
     }
 
     /// The token in the configuration wins over the file.
-    init(_ token: Secret, file: String) { self = token.isEmpty ? .file(file) : .url(token.revealed) }
+    init(_ token: Secret, file: String) {
+        self = token.isEmpty && !file.isEmpty ? .file(file) : .url(token.revealed.trimmingWhiteSpace())
+    }
 
     /// The URL or the path, as the configuration has it.
     var written: String {
@@ -38,10 +40,14 @@ enum SecretAddress: Sendable {
     func current(
         _ context: IntegrationContext, key: String = "webhook_url_file"
     ) async throws(DeliveryFailure) -> String {
+        try await current(context, refusal: "read \(key): ")
+    }
+
+    /// - Parameter refusal: The beginning of the error text.
+    func current(_ context: IntegrationContext, refusal: String) async throws(DeliveryFailure) -> String {
         switch self {
-        case .url(let url): return url
-        case .file(let path):
-            return try await context.secret(of: path, refusal: "read \(key): ")
+        case .url(let url): url
+        case .file(let path): try await context.secret(of: path, refusal: refusal)
         }
     }
 }

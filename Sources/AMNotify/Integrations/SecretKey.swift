@@ -18,7 +18,7 @@ struct SecretKey: Sendable {
 
     /// The secret in the configuration. Nil: there is none, or a printed configuration hides it.
     var written: String? {
-        secret.isEmpty || secret.revealed == Secret.mask ? nil : secret.revealed.trimmingWhiteSpace()
+        secret.isEmpty || secret.revealed == Secret.mask ? nil : SecretAddress(secret, file: "").written
     }
 
     /// Refuses an entry that sets both keys, or neither of a required secret.
@@ -32,9 +32,10 @@ struct SecretKey: Sendable {
     /// The current value without the white space around it; empty: neither key is set.
     /// Throws: the file is empty or cannot be read; retried only if it hangs.
     func current(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
-        guard !file.isEmpty else { return secret.revealed.trimmingWhiteSpace() }
-        let text = try await context.secret(of: file, refusal: "read \(key)_file: ")
-        if text.isEmpty { throw DeliveryFailure("read \(key)_file: \(file) is empty", mayRetry: false) }
+        let text = try await SecretAddress(secret, file: file).current(context, key: key + "_file")
+        if text.isEmpty, !file.isEmpty {
+            throw DeliveryFailure("read \(key)_file: \(file) is empty", mayRetry: false)
+        }
         return text
     }
 }

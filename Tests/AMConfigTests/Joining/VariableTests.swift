@@ -26,6 +26,13 @@ struct VariableTests {
         #expect(loaded.written.document.receivers[0].labels == ["name": "all", "${KEY}": value])
     }
 
+    @Test(arguments: ["a\nb\n", "a\nb\r\n", "a\nb\n\n"])
+    func `line ends after a value are dropped`(value: String) throws {
+        let loaded = try Self.receiver("labels: {x: '<${A}>', y: '${END:-d}'}", ["A": value, "END": "\n"])
+            .load()
+        #expect(loaded.written.document.receivers[0].labels == ["name": "all", "x": "<a\nb>", "y": "d"])
+    }
+
     @Test func `without the flag a variable is text`() throws {
         let loaded = try TeamFiles(added: ["a.yml": "receivers: [{name: '${A}'}]"]).load()
         #expect(loaded.receivers.map(\.name) == ["all", "${A}"])

@@ -22,7 +22,7 @@ import Testing
             "POST http://h/base/v2/alerts/HASH/close\(query)",
         ]
         let keys = Set(attempts.sent.map { $0.headers["Authorization"] ?? "" })
-        #expect(results == ["delivered", "delivered"] && shown == expected && keys == ["GenieKey  k "])
+        #expect(results == ["delivered", "delivered"] && shown == expected && keys == ["GenieKey k"])
     }
 
     @Test func `a text is not replaced by an empty one, which OpsGenie refuses`() async throws {

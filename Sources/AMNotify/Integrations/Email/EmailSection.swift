@@ -150,14 +150,9 @@ extension EmailSection: IntegrationSection {
         }
         if hello.isEmpty { hello = global[Global.hello] }
         if authUsername.isEmpty { authUsername = global[Global.authUsername] }
-        if authPassword.isEmpty && authPasswordFile.isEmpty {
-            authPassword = global[Global.authPassword]
-            authPasswordFile = global[Global.authPasswordFile]
-        }
-        if authSecret.isEmpty && authSecretFile.isEmpty {
-            authSecret = global[Global.authSecret]
-            authSecretFile = global[Global.authSecretFile]
-        }
+        global.supply(
+            &authPassword, file: &authPasswordFile, from: Global.authPassword, Global.authPasswordFile)
+        global.supply(&authSecret, file: &authSecretFile, from: Global.authSecret, Global.authSecretFile)
         if authIdentity.isEmpty { authIdentity = global[Global.authIdentity] }
         // A login in the entry, of whatever kind, replaces that of `global`.
         if authXOAuth2 == nil && !hasOwnLogin { authXOAuth2 = global[Global.authXOAuth2] }

@@ -89,12 +89,11 @@ extension MattermostSection: IntegrationSection {
 
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         http = HTTPClientSettings.inherited(http, from: global.http)
-        guard webhookURL == nil && webhookURLFile.isEmpty else { return }
-        if global[Global.webhookURL] == nil && global[Global.webhookURLFile].isEmpty {
+        guard
+            global.supply(&webhookURL, file: &webhookURLFile, from: Global.webhookURL, Global.webhookURLFile)
+        else {
             throw ConfigError("missing webhook_url or webhook_url_file on mattermost_config")
         }
-        webhookURL = global[Global.webhookURL]
-        webhookURLFile = global[Global.webhookURLFile]
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }

@@ -47,7 +47,7 @@ package struct OpsGenie: Integration {
 
     init(_ section: OpsGenieSection, _ resources: IntegrationResources) throws(ConfigError) {
         base = section.apiURL?.url ?? GoURL()
-        key = SecretText(section.apiKey, file: section.apiKeyFile, .result, resources)
+        key = SecretText(section.apiKey, file: section.apiKeyFile, resources)
         client = try HTTPClientOptions(section.http ?? .standard, resources.files)
         message = resources.text(section.message)
         description = resources.text(section.description)
@@ -75,7 +75,7 @@ package struct OpsGenie: Integration {
         let key: String
         let keyText = try await self.key.template(context, refusal: "read key_file error: ")
         do throws(DeliveryFailure) {
-            key = self.key.trimmed(try rendering.required(keyText, "api_key"))
+            key = try rendering.required(keyText, "api_key").trimmingWhiteSpace()
             steps = notification.isFiring ? try creation(rendering) : [closing(rendering)]
         } catch {
             throw error.prefixed("templating error: ")

@@ -136,9 +136,7 @@ extension OpsGenieSection: IntegrationSection {
         }
         guard let url = apiURL else { throw ConfigError("no global OpsGenie URL set") }
         apiURL = url.withTrailingSlash
-        if apiKey.isEmpty { apiKey = global[Global.apiKey] }
-        if apiKeyFile.isEmpty { apiKeyFile = global[Global.apiKeyFile] }
-        if apiKey.isEmpty && apiKeyFile.isEmpty {
+        guard global.supply(&apiKey, file: &apiKeyFile, from: Global.apiKey, Global.apiKeyFile) else {
             throw ConfigError("no global OpsGenie API Key set either inline or in a file")
         }
     }

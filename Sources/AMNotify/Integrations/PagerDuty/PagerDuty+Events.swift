@@ -89,7 +89,7 @@ extension PagerDuty {
         let template = try await key.template(context, refusal: "failed to read \(kind) key from file: ")
         let current: String
         do throws(DeliveryFailure) {
-            current = key.trimmed(try rendering.required(template, "\(kind)_key"))
+            current = try rendering.required(template, "\(kind)_key")
         } catch {
             throw error.prefixed("failed to template PagerDuty \(version == .one ? "v1" : "v2") message: ")
         }

@@ -51,8 +51,8 @@ package struct PagerDuty: Integration {
         version = isFirst ? .one : .two
         key =
             isFirst
-            ? SecretText(section.serviceKey, file: section.serviceKeyFile, .content, resources)
-            : SecretText(section.routingKey, file: section.routingKeyFile, .content, resources)
+            ? SecretText(section.serviceKey, file: section.serviceKeyFile, resources)
+            : SecretText(section.routingKey, file: section.routingKeyFile, resources)
         url = isFirst ? Self.firstURL : section.url?.text ?? ""
         http = try HTTPClientOptions(section.http ?? .standard, resources.files)
         client = resources.text(section.client)

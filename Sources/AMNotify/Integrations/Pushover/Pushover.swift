@@ -27,8 +27,8 @@ package struct Pushover: Integration {
 
     init(_ section: PushoverSection, _ resources: IntegrationResources) throws(ConfigError) {
         client = try HTTPClientOptions(section.http ?? .standard, resources.files)
-        userKey = SecretText(section.userKey, file: section.userKeyFile, .content, resources)
-        token = SecretText(section.token, file: section.tokenFile, .content, resources)
+        userKey = SecretText(section.userKey, file: section.userKeyFile, resources)
+        token = SecretText(section.token, file: section.tokenFile, resources)
         title = resources.text(section.title)
         message = section.isHTML ? resources.html(section.message) : resources.text(section.message)
         url = resources.text(section.url)

@@ -112,19 +112,11 @@ extension RocketchatSection: IntegrationSection {
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         http = HTTPClientSettings.inherited(http, from: global.http)
         if apiURL == nil { apiURL = global[Global.apiURL] }
-        if tokenID == nil && tokenIDFile.isEmpty {
-            if global[Global.tokenID] == nil && global[Global.tokenIDFile].isEmpty {
-                throw ConfigError("no global Rocketchat TokenID set either inline or in a file")
-            }
-            tokenID = global[Global.tokenID]
-            tokenIDFile = global[Global.tokenIDFile]
+        guard global.supply(&tokenID, file: &tokenIDFile, from: Global.tokenID, Global.tokenIDFile) else {
+            throw ConfigError("no global Rocketchat TokenID set either inline or in a file")
         }
-        if token == nil && tokenFile.isEmpty {
-            if global[Global.token] == nil && global[Global.tokenFile].isEmpty {
-                throw ConfigError("no global Rocketchat Token set either inline or in a file")
-            }
-            token = global[Global.token]
-            tokenFile = global[Global.tokenFile]
+        guard global.supply(&token, file: &tokenFile, from: Global.token, Global.tokenFile) else {
+            throw ConfigError("no global Rocketchat Token set either inline or in a file")
         }
     }
 

@@ -196,16 +196,15 @@ extension SlackSection: IntegrationSection {
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         appURL = appURL ?? global[Global.appURL]
         guard let appURL else { throw ConfigError("no global Slack App URL set") }
-        if button.isOn, !socketKey.isSet {
-            (socketToken, socketTokenFile) = (global[Global.socketToken], global[Global.socketTokenFile])
-            guard socketKey.isSet else {
-                throw ConfigError("ack_button needs socket_token or socket_token_file, the app-level token")
-            }
+        if button.isOn,
+            !global.supply(
+                &socketToken, file: &socketTokenFile, from: Global.socketToken, Global.socketTokenFile)
+        {
+            throw ConfigError("ack_button needs socket_token or socket_token_file, the app-level token")
         }
         // An entry with other authorization does not inherit the token of `global`.
-        if !hasToken && http?.authorization == nil && apiURL == nil {
-            appToken = global[Global.appToken]
-            appTokenFile = global[Global.appTokenFile]
+        if http?.authorization == nil && apiURL == nil {
+            global.supply(&appToken, file: &appTokenFile, from: Global.appToken, Global.appTokenFile)
         }
         guard var http = HTTPClientSettings.inherited(http, from: global.http) else {
             // Alertmanager crashes here.
@@ -223,10 +222,7 @@ extension SlackSection: IntegrationSection {
             apiURL = appURL
         }
         self.http = http
-        guard apiURL == nil && apiURLFile.isEmpty else { return }
-        apiURL = global[Global.apiURL]
-        apiURLFile = global[Global.apiURLFile]
-        if apiURL == nil && apiURLFile.isEmpty {
+        guard global.supply(&apiURL, file: &apiURLFile, from: Global.apiURL, Global.apiURLFile) else {
             throw ConfigError("no Slack API URL nor App token set either inline or in a file")
         }
     }

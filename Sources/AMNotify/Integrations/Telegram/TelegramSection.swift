@@ -86,12 +86,9 @@ extension TelegramSection: IntegrationSection {
     package mutating func inherit(from global: inout GlobalSettings) throws(ConfigError) {
         http = HTTPClientSettings.inherited(http, from: global.http)
         if apiURL == nil { apiURL = global[Global.apiURL] }
-        guard botToken.isEmpty && botTokenFile.isEmpty else { return }
-        if global[Global.botToken].isEmpty && global[Global.botTokenFile].isEmpty {
+        guard global.supply(&botToken, file: &botTokenFile, from: Global.botToken, Global.botTokenFile) else {
             throw ConfigError("missing bot_token or bot_token_file on telegram_config")
         }
-        botToken = global[Global.botToken]
-        botTokenFile = global[Global.botTokenFile]
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }

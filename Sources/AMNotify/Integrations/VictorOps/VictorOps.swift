@@ -10,24 +10,18 @@ internal import AMText
 /// Source: notify/victorops/victorops.go.
 package struct VictorOps: Integration {
     private let base: GoURL
-    private let key: Key
+    private let key: SecretAddress
     private let client: HTTPClientOptions
     private let routingKey, messageType, stateMessage, entityDisplayName, monitoringTool: MessageTemplate
     /// Shape: sorted by name.
     private let customFields: [(name: String, value: MessageTemplate)]
-
-    /// The key, or the file that contains it. It is no template.
-    private enum Key: Sendable {
-        case text(String)
-        case file(String)
-    }
 
     /// The longest state message. Unit: Unicode scalars.
     private static let longestStateMessage = 20_480
 
     init(_ section: VictorOpsSection, _ resources: IntegrationResources) throws(ConfigError) {
         base = section.apiURL?.url ?? GoURL()
-        key = section.apiKey.isEmpty ? .file(section.apiKeyFile) : .text(section.apiKey.revealed)
+        key = SecretAddress(section.apiKey, file: section.apiKeyFile)
         client = try HTTPClientOptions(section.http ?? .standard, resources.files)
         routingKey = resources.text(section.routingKey)
         messageType = resources.text(section.messageType)
@@ -43,7 +37,7 @@ package struct VictorOps: Integration {
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
         let rendering = Rendering(notification, over: context)
-        let key = try await currentKey(context)
+        let key = try await key.current(context, refusal: "failed to read API key from file: ")
         var url = base
         url.setPath(
             url.path + "\(key)/\(try rendering.required(routingKey, "routing_key"))")
@@ -55,14 +49,6 @@ package struct VictorOps: Integration {
             throw DeliveryFailure(text, mayRetry: false, reason: .clientError)
         }
         return Receipt()
-    }
-
-    private func currentKey(_ context: IntegrationContext) async throws(DeliveryFailure) -> String {
-        switch key {
-        case .text(let text): return text
-        case .file(let path):
-            return try await context.secret(of: path, refusal: "failed to read API key from file: ")
-        }
     }
 
     private func body(_ rendering: Rendering) -> [UInt8] {

@@ -89,9 +89,9 @@ extension VictorOpsSection: IntegrationSection {
         }
         guard let url = apiURL else { throw ConfigError("no global VictorOps URL set") }
         apiURL = url.withTrailingSlash
-        if apiKey.isEmpty { apiKey = global[Global.apiKey] }
-        if apiKeyFile.isEmpty { apiKeyFile = global[Global.apiKeyFile] }
-        if apiKey.isEmpty && apiKeyFile.isEmpty { throw ConfigError("no global VictorOps API Key set") }
+        guard global.supply(&apiKey, file: &apiKeyFile, from: Global.apiKey, Global.apiKeyFile) else {
+            throw ConfigError("no global VictorOps API Key set")
+        }
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }

@@ -44,7 +44,7 @@ package final class WeChat: Integration {
     init(_ section: WeChatSection, _ resources: IntegrationResources) throws(ConfigError) {
         base = section.apiURL?.url ?? GoURL()
         client = try HTTPClientOptions(section.http ?? .standard, resources.files)
-        secret = SecretText(section.apiSecret, file: section.apiSecretFile, .content, resources)
+        secret = SecretText(section.apiSecret, file: section.apiSecretFile, resources)
         corpID = resources.text(section.corpID)
         message = resources.text(section.message)
         toUser = resources.text(section.toUser)

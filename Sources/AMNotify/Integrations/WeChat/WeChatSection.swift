@@ -84,12 +84,9 @@ extension WeChatSection: IntegrationSection {
         }
         guard let url = apiURL else { throw ConfigError("no global Wechat URL set") }
         apiURL = url.withTrailingSlash
-        if apiSecret.isEmpty && apiSecretFile.isEmpty {
-            apiSecret = global[Global.apiSecret]
-            apiSecretFile = global[Global.apiSecretFile]
-            if apiSecret.isEmpty && apiSecretFile.isEmpty {
-                throw ConfigError("no global Wechat Api Secret set either inline or in a file")
-            }
+        guard global.supply(&apiSecret, file: &apiSecretFile, from: Global.apiSecret, Global.apiSecretFile)
+        else {
+            throw ConfigError("no global Wechat Api Secret set either inline or in a file")
         }
         if corpID.isEmpty {
             if global[Global.corpID].isEmpty { throw ConfigError("no global Wechat CorpID set") }
