@@ -381,6 +381,21 @@ paths:
         default: {$ref: "#/components/responses/NotServed"}
 
   /api/amserver/v1/heartbeats/{name}:
+    get:
+      operationId: getBeat
+      summary: Send a beat, from a job that can only fetch a URL
+      tags: [On-call]
+      x-right: send
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+      responses:
+        "204": {description: The beat is on disk.}
+        "404":
+          description: No heartbeat has this name.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Reason"}}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
     post:
       operationId: postBeat
       summary: Send a beat

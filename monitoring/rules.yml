@@ -303,3 +303,23 @@ groups:
           summary: The limit on open files is nearly reached
           description: >-
             {{ $labels.instance }} has {{ $value }} open files. Raise its limit.
+
+      - alert: AMServerSenderRefused
+        expr: sum without (code) (rate(amserver_alert_posts_refused_total[5m])) > 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: A sender's alerts are refused
+          description: >-
+            {{ $labels.instance }} does not let posts of alerts or beats in, so they notify nobody. Its status
+            page names the sender and the reason.
+
+      - alert: AMServerConfigProblem
+        expr: amserver_config_problems > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The configuration loses notifications
+          description: >-
+            {{ $labels.instance }} runs with {{ $value }} mistakes in its configuration. Its status page
+            lists them.

@@ -153,7 +153,8 @@ def section(kind, owner, declarations):
 
 def shown_type(kind, inner, heading):
     """The type of a key as users know it."""
-    kind = re.sub(r", named: .*", "", kind.strip().removesuffix(".ofSecrets"), flags=re.S)
+    kind = kind.strip().removesuffix(".ofSecrets").removesuffix(".hidingNumbers")
+    kind = re.sub(r", named: .*", "", kind, flags=re.S)
     kind = re.sub(r"\(\s+", "(", kind)
     if wrapped := re.fullmatch(r"\.optional\((.*?)\)?", kind):
         return shown_type(wrapped[1], inner, heading)

@@ -43,6 +43,8 @@ package protocol IntegrationSection: Sendable {
     mutating func completeForUse()
     /// Advice about the entry by itself. Shape: the paths begin at the entry.
     func review() -> [ReviewFinding]
+    /// Why notifications or presses of the entry are lost; the server reports these too. Shape: as above.
+    func problems(on server: ServerFacts) -> [ReviewFinding]
 }
 
 extension IntegrationSection {
@@ -58,6 +60,7 @@ extension IntegrationSection {
     package static func check(_ global: GlobalSettings) throws(ConfigError) {}
     package mutating func completeForUse() {}
     package func review() -> [ReviewFinding] { [] }
+    package func problems(on server: ServerFacts) -> [ReviewFinding] { [] }
 }
 
 /// One kind of integration: how its entries are decoded, and how an integration is created from them.
@@ -101,7 +104,10 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
             // It holds the entry of the document: one of its own type would be a copy.
             return { (resources) throws(ConfigError) in
                 guard let written = section as? Written else { preconditionFailure("The kind was checked.") }
-                return try make(written.base, resources)
+                // `test-receiver` also makes the integrations of receivers that no route uses.
+                var entry = written.base
+                entry.completeForUse()
+                return try make(entry, resources)
             }
         }
         reference = { section, index in

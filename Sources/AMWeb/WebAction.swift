@@ -43,6 +43,8 @@ package struct ResponseContext: Sendable {
     package var routeLabels: @Sendable (RouteLabelsRequest) -> LabelSet
     /// The buttons whose presses do not reach this node. Shape: sentences.
     package var buttonWarnings: [String] = []
+    /// The senders that this node refuses. Shape: sentences.
+    package var senderWarnings: [String] = []
     package init(
         view: AlertmanagerView, now: Now, configuration: ConfigurationStatus,
         routeLabels: @escaping @Sendable (RouteLabelsRequest) -> LabelSet

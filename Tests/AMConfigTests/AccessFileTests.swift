@@ -9,6 +9,7 @@ import Testing
 /// The file of `--web.access-file`, and the key `silence_policy`.
 struct AccessFileTests {
     private static let grants = "grants: [{to: [anyone], can: [read]}]"
+    private static let proxy = "networks: [10.0.0.1], user_header: X, groups_header: G"
     private static let hash = AccessFile.hash(of: "a")
     private static let file = AccessFile(dialect: .fallback) { text in
         IPAddress(text.split(separator: ".").compactMap { UInt8($0) })
@@ -25,6 +26,14 @@ struct AccessFileTests {
 
     private static func problem(grant: String) -> String { problem("grants:\n- {\(grant)}") }
 
+    @Test func `a group that contains the separator is refused with that cause`() {
+        let grants = "grants: [{to: ['group:cn=db,ou=teams'], can: [read]}]"
+        #expect(
+            Self.problem("proxy: {\(Self.proxy)}\n" + grants).contains(#"contains ",", the groups_separator"#)
+        )
+        #expect(Self.problem("proxy: {\(Self.proxy), groups_separator: ''}\n" + grants) == "none")
+    }
+
     @Test(arguments: [
         ("token: {}", "the file: expected one of the keys tokens, proxy, origins, grants, not \"token\""),
         ("tokens: [a]", "tokens: expected a mapping"),
@@ -39,6 +48,12 @@ struct AccessFileTests {
         ("proxy: {networks: [localhost], user_header: X}", "networks: expected an address or a network"),
         ("proxy: {networks: [10.0.0.1]}", "user_header: expected a text"),
         ("proxy: {networks: [10.0.0.1], user_header: Authorization}", "user_header: expected the name"),
+        (
+            "proxy: {networks: [10.0.0.1], user_header: X, groups_separator: '|'}",
+            "groups_separator: it has no effect"
+        ),
+        ("proxy: {\(proxy), groups_separator: ', '}", "groups_separator: expected one character"),
+        ("proxy: {\(proxy), all_groups_headers: all}", "all_groups_headers: expected true or false"),
         ("origins: ['*']", "origins: expected an origin"),
         ("origins: ['https://a/']", "origins: expected an origin"),
         ("grants: []", "grants is set already"),

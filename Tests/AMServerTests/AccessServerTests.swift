@@ -30,6 +30,28 @@ import Testing
         [.init("Authorization", "Bearer " + token)]
     }
 
+    @Test func `refused posts, and a file that lets nobody send, are in log, status and metrics`()
+        async throws
+    {
+        let node = try Self.start("grants: [{to: [anyone], can: [read, reload]}]")
+        defer { node.server.stop() }
+        #expect(try await node.send("POST", "/api/v2/silences", "{}").status == 401)
+        #expect(try await node.send("POST", "/api/v2/alerts", "[]").status == 401)
+        let (status, metrics) = (
+            try await node.get("/api/v2/status").text, try await node.get("/metrics").text
+        )
+        #expect(status.contains("1 so far. The last came from 127.0.0.1 and got 401: this request needs"))
+        #expect(status.contains("The access file gives nobody the right send"))
+        #expect(metrics.contains(#"amserver_alert_posts_refused_total{code="401"} 1"#))
+        #expect(metrics.contains("amserver_config_problems 1"))
+        for words in ["Refused a post of alerts", "nobody-may-send"] {
+            #expect(node.log.messages.contains { $0.hasPrefix("WARN") && $0.contains(words) })
+        }
+        node.folder.write("access.yml", "grants: [{to: [anyone], can: [read, send]}]")
+        #expect(try await node.send("POST", "/-/reload").status == 200)
+        #expect(try await node.get("/metrics").text.contains("amserver_config_problems 0"))
+    }
+
     @Test func `a wrong file leaves the old one in force, and no token is shown`() async throws {
         let node = try Self.start()
         node.folder.write("access.yml", "tokens: {admin: [\(Self.admin)]}")

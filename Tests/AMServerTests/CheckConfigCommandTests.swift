@@ -13,6 +13,7 @@ struct CheckConfigCommandTests {
         "good.yml": "route: {receiver: a}\nreceivers: [\(hook)]\n",
         "doubtful.yml": "route: {receiver: a}\nreceivers: [\(hook), {name: b}]\n",
         "bad.yml": "BAD\n",
+        "access.yml": "grants: [{to: [anyone], can: [read]}]",
         "templates.yml": "route: {receiver: a}\nreceivers: [{name: a}]\ntemplates: [x.tmpl]\n",
         "broken.yml": "route: {receiver: a}\nreceivers: [{name: a}]\ntemplates: [broken.tmpl]\n",
         "x.tmpl": "{{ define \"x\" }}x{{ end }}",
@@ -48,6 +49,17 @@ struct CheckConfigCommandTests {
         } catch {
             return "? \(error.text)"
         }
+    }
+
+    @Test func `the access file is checked, alone or with a configuration`() {
+        let flag = "--web.access-file=access.yml"
+        #expect(Self.run([flag]) == "Checking 'access.yml'  SUCCESS\n\n= 0")
+        let strict = Self.run(["--strict", flag, "good.yml"])
+        #expect(strict.contains("Checking 'good.yml'") && strict.contains("[nobody-may-send]"))
+        #expect(strict.hasSuffix("= 2"))
+        let broken = Self.run(["--web.access-file=bad.yml"])
+        #expect(
+            broken.contains("FAILED: bad.yml:1:1: the file: expected a mapping") && broken.hasSuffix("= 1"))
     }
 
     private static func success(_ path: String, receivers: Int = 1, templates: String = "0") -> String {

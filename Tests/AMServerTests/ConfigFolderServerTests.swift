@@ -93,6 +93,22 @@ import Testing
         #expect(shown.filter { $0.contains("hunter") } == [])
     }
 
+    @Test func `a folder that yields no file is in log, status and metrics until it is mended`() async throws
+    {
+        let folder = TestFolder()
+        let file = "receivers: [{name: duty, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]"
+        Self.mount("teams", ["on-call": file], version: 1, in: folder)
+        let node = try TestNode(Self.main, ["--config.dir=\(folder.path)/teams"], in: folder)
+        defer { node.server.stop() }
+        #expect(try await node.get("/api/v2/status").text.contains("skipped: \(folder.path)/teams/on-call."))
+        #expect(try await node.get("/metrics").text.contains("amserver_config_problems 2"))
+        #expect(node.log.messages.contains { $0.hasPrefix("WARN") && $0.contains("placeholder-empty") })
+        Self.mount("teams", ["on-call.yml": file], version: 2, in: folder)
+        #expect(try await node.send("POST", "/-/reload").status == 200)
+        #expect(try await node.get("/metrics").text.contains("amserver_config_problems 0"))
+        #expect(node.log.messages.contains { $0.contains("Read the files") && $0.contains("on-call.yml") })
+    }
+
     @Test func `check-config and test-receiver read the folder and the variables`() throws {
         let folder = TestFolder()
         folder.write("main.yml", Self.main)

@@ -32,6 +32,14 @@ import Testing
     private static let contents: [String: String] = [
         "alertmanager.yml": configuration, "t.tmpl": "{{ define \"own\" }}own words{{ end }}",
         "bad.yml": "BAD\n",
+        "unrouted.yml": """
+        route: {receiver: nobody}
+        receivers:
+        - name: nobody
+        - name: new
+          email_configs: [{to: team@far, from: am@far, smarthost: 'far:25', require_tls: false}]
+          ntfy_configs: [{server_url: 'http://far/', topic: HUSH-topic, ack_button: true}]
+        """,
     ]
 
     /// The receiver: responds with the status at the end of the URL.
@@ -93,6 +101,14 @@ import Testing
             }
         } catch {
             return "? \(error.text)"
+        }
+    }
+
+    @Test func `a receiver that no route names gets the real mail, and a button to try`() async {
+        let flags = ["--config.file=unrouted.yml", "--receiver=new", "--dry-run", "--web.ack-url=http://ack"]
+        let text = await Self.run(flags).text
+        for part in ["Subject: [FIRING:1]", "To: team@far", "From: am@far", "http://ack/ack/test"] {
+            #expect(text.contains(part), "\(text)")
         }
     }
 

@@ -45,14 +45,12 @@ struct AcknowledgingTests {
 
     private mutating func acknowledge() -> HTTPResponse { post(#","annotations":{"amserver_ack":"true"}"#) }
 
-    @Test mutating func `the person whom a proxy names is the author`() {
-        let page = text(server.answer(HTTPRequest("GET", link, [("X-User", "<lead>")])))
-        #expect(page.contains("Signed in as <b>&lt;lead&gt;</b>"))
-        #expect(!page.contains("createdBy"))
-        var request = HTTPRequest("POST", link, [("X-User", "<lead>")])
+    @Test mutating func `the holder of a link cannot act as a user of the proxy`() {
+        #expect(!text(server.answer(HTTPRequest("GET", link, [("X-User", "lead")]))).contains("lead<"))
+        var request = HTTPRequest("POST", link, [("X-User", "lead")])
         request.body = Array("createdBy=other".utf8)
         _ = server.answer(request)
-        #expect(silences.map(\.createdBy) == ["<lead>"])
+        #expect(silences.map(\.createdBy) == ["other"])
     }
 
     @Test mutating func `a node that does not know the alerts says so, and its button fails`() throws {

@@ -37,10 +37,19 @@ struct HeartbeatEndpointTests {
         #expect(try scene.bootstrap(Self.reader, "features")?.contains("heartbeats") == true)
     }
 
+    @Test func `a job that can only fetch a URL beats too`() throws {
+        var scene = try AccessScene(policy: Self.heartbeats)
+        let answer = scene.ask(Self.sender, "GET", Self.path + "/cron")
+        #expect(answer.status == 204 && answer.headers["Cache-Control"] == "no-store")
+        #expect(Self.text(scene.ask(Self.reader, "GET", Self.path)).contains(#""cron","lastSeen":"2026"#))
+    }
+
     @Test func `a beat is refused with its cause`() throws {
         var scene = try AccessScene(policy: Self.heartbeats)
         #expect(scene.ask(Self.reader, "POST", Self.path + "/backup").status == 403)
-        #expect(scene.ask(Self.reader, "GET", Self.path + "/backup").status == 405)
+        #expect(scene.ask(Self.reader, "GET", Self.path + "/backup").status == 403)
+        let page = Self.sender.with("Sec-Fetch-Site", "cross-site")
+        #expect(scene.ask(page, "GET", Self.path + "/backup").status == 403)
         let unknown = scene.ask(Self.sender, "POST", Self.path + "/restore")
         #expect(unknown.status == 404)
         #expect(Self.text(unknown) == #""no heartbeat is named \"restore\"""# + "\n")

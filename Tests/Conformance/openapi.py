@@ -220,6 +220,8 @@ def fill(node: Client) -> None:
 def read(node: Client) -> None:
     node.send("POST", OWN + "heartbeats/backup", 204)
     node.send("POST", OWN + "heartbeats/restore", 404)
+    node.send("GET", OWN + "heartbeats/backup", 204)
+    node.send("GET", OWN + "heartbeats/restore", 404)
     for path in ("alerts", "alerts/groups", "receivers", "silences", "status"):
         node.get(V2 + path)
         node.send("GET", V2 + path, 406, Accept="text/html")

@@ -83,11 +83,21 @@ package struct AccessFile: Sendable {
     }
 
     private func proxy(_ value: AccessValue) throws(SourceError) -> AccessRules.Proxy {
-        let keys = try value.keys("networks", "user_header", "groups_header")
+        let keys = try value.keys(
+            "networks", "user_header", "groups_header", "groups_separator", "all_groups_headers")
         var proxy = AccessRules.Proxy()
         for entry in try keys("networks").filledList() { proxy.networks.append(try network(entry)) }
         proxy.userHeader = try header(keys("user_header"))
         if !keys("groups_header").isMissing { proxy.groupsHeader = try header(keys("groups_header")) }
+        let (separator, all) = (keys("groups_separator"), keys("all_groups_headers"))
+        for key in [separator, all] where !key.isMissing && proxy.groupsHeader.isEmpty {
+            throw key.error("it has no effect unless proxy has a groups_header")
+        }
+        if !separator.isMissing { proxy.groupsSeparator = try separator.text() }
+        guard proxy.groupsSeparator.count <= 1 else {
+            throw separator.unexpected("one character such as '|', or '' for one group in each header")
+        }
+        if !all.isMissing { proxy.readsAllGroupsHeaders = try all.bool() }
         return proxy
     }
 
@@ -156,9 +166,14 @@ package struct AccessFile: Sendable {
         case ("token", let name?):
             guard tokens.contains(name) else { throw value.unexpected("token: and a name from tokens") }
             return .token(name)
-        case ("group", let name?) where !name.isEmpty && !name.contains(","):
-            guard proxy?.groupsHeader.isEmpty == false else {
+        case ("group", let name?) where !name.isEmpty:
+            guard let proxy, !proxy.groupsHeader.isEmpty else {
                 throw value.error("nobody is in a group unless proxy has a groups_header")
+            }
+            if let separator = proxy.groupsSeparator.first, name.contains(separator) {
+                throw value.error(
+                    "nobody is in a group whose name contains \(Quote.quote(proxy.groupsSeparator)), "
+                        + "the groups_separator of proxy")
             }
             return .group(name)
         default: throw value.unexpected("anyone, signed-in, token:NAME, user:NAME or group:NAME")
@@ -177,5 +192,18 @@ package struct AccessFile: Sendable {
 
     private static func isWord(_ text: String) -> Bool {
         !text.isEmpty && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
+    }
+}
+
+extension AccessRules {
+    /// What loses alerts, although the file is valid.
+    package var problems: [ReviewFinding] {
+        guard !grants.contains(where: { $0.rights.contains(.send) }) else { return [] }
+        return [
+            ReviewFinding(
+                .warning, "nobody-may-send", at: ConfigPath().key("grants"),
+                "the access file gives nobody the right send: all alerts are refused",
+                suggestion: "Give it to the token of Prometheus.")
+        ]
     }
 }

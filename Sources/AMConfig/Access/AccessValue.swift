@@ -33,6 +33,11 @@ struct AccessValue {
         return text
     }
 
+    func bool() throws(SourceError) -> Bool {
+        guard let value = Bool(try text().lowercased()) else { throw unexpected("true or false") }
+        return value
+    }
+
     func list() throws(SourceError) -> [AccessValue] {
         switch content {
         case nil, .null?: return []

@@ -2,14 +2,17 @@ internal import AMText
 
 extension ConfigSources {
     /// All files as one document, with their variables replaced.
-    func document(_ variables: inout VariableExpansion) throws(ConfigError) -> YAMLDocument {
+    /// - Parameter problems: Gets what is wrong with the folder, but does not refuse the configuration.
+    func document(
+        _ variables: inout VariableExpansion, problems: inout [ReviewFinding]
+    ) throws(ConfigError) -> YAMLDocument {
         func expanded(_ file: File) throws(ConfigError) -> YAMLDocument {
             var document = try file.parsed()
             if additions.expandsVariables { try variables.expand(&document) }
             return document
         }
         let document = try expanded(main)
-        guard !added.isEmpty else { return document }
+        guard !additions.folder.isEmpty else { return document }
         var join = DocumentJoin(document)
         for file in added {
             // Alertmanager ignores further documents in the main file. Here they would be lost routes.
@@ -20,7 +23,36 @@ extension ConfigSources {
             }
             try join.add(try expanded(file))
         }
-        return try join.joined()
+        problems += unreadFiles(addsNothing: join.addsNothing)
+        guard !added.isEmpty else { return document }
+        var references = ObjectReferences(try join.joined(), main: main.path)
+        references.removeMissing()
+        problems += join.conflicts + references.problems
+        return references.document
+    }
+
+    /// Limit: the names in one finding.
+    private static let mostNamed = 5
+
+    private func unreadFiles(addsNothing: Bool) -> [ReviewFinding] {
+        let rule = "Only files whose names end with .yml or .yaml are read, and no subfolders."
+        func list(_ paths: [String]) -> String {
+            let more = paths.count - Self.mostNamed
+            return paths.prefix(Self.mostNamed).joined(separator: ", ")
+                + (more > 0 ? " and \(more) more" : "")
+        }
+        if addsNothing {
+            let seen = [("empty", added.compactMap(\.path)), ("skipped", skipped)].filter { !$1.isEmpty }
+            let text = "--config.dir adds nothing from \(additions.folder)"
+            let details = seen.map { "; \($0): \(list($1))" }.joined()
+            return [
+                ReviewFinding(.warning, "folder-empty", at: ConfigPath(), text + details, suggestion: rule)
+            ]
+        }
+        let misspelt = skipped.filter { Self.isYAML($0.lowercased()) }
+        guard !misspelt.isEmpty else { return [] }
+        let text = "--config.dir skips \(list(misspelt))"
+        return [ReviewFinding(.warning, "file-skipped", at: ConfigPath(), text, suggestion: rule)]
     }
 
     /// The findings about an error of these files. Shape: by file, in the order of reading.

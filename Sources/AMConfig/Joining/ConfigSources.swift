@@ -6,6 +6,8 @@ package struct ConfigSources: Sendable {
         /// Nil: the file is the whole configuration, and errors are Alertmanager's, which name no file.
         let path: String?
         let bytes: [UInt8]
+        /// Whether it is a file of `--config.dir`.
+        var isAdded = false
     }
 
     let main: File
@@ -13,6 +15,8 @@ package struct ConfigSources: Sendable {
     let folder: String
     /// The files of `--config.dir`. Shape: in the order of their names.
     private(set) var added: [File] = []
+    /// The paths of the other files and folders there, except hidden ones. Shape: as `added`.
+    private(set) var skipped: [String] = []
     let additions: ConfigAdditions
 
     /// A configuration of one file that lies in `folder`.
@@ -33,6 +37,10 @@ package struct ConfigSources: Sendable {
         guard !additions.folder.isEmpty else { return }
         var size = bytes.count
         for other in try Self.paths(in: additions.folder, files) where other != FilePath.clean(path) {
+            guard Self.isYAML(other) else {
+                skipped.append(other)
+                continue
+            }
             guard added.count < ConfigLimits.addedFiles else {
                 throw ConfigError("\(additions.folder) has more than \(ConfigLimits.addedFiles) files")
             }
@@ -42,7 +50,7 @@ package struct ConfigSources: Sendable {
                 throw ConfigError(
                     "\(other): the files are longer than \(ConfigLimits.documentBytes) bytes together")
             }
-            added.append(File(path: other, bytes: bytes))
+            added.append(File(path: other, bytes: bytes, isAdded: true))
         }
     }
 
@@ -59,7 +67,9 @@ package struct ConfigSources: Sendable {
 
     private static func name(of path: String) -> Substring { path.split(separator: "/").last ?? "" }
 
-    /// The YAML files of a folder. Names with a dot at the start belong to editors, and to Kubernetes, which
+    static func isYAML(_ path: String) -> Bool { path.hasSuffix(".yml") || path.hasSuffix(".yaml") }
+
+    /// The entries of a folder. Names with a dot at the start belong to editors, and to Kubernetes, which
     /// keeps the versions of a mounted Secret there.
     private static func paths(in folder: String, _ files: FileAccess) throws(ConfigError) -> [String] {
         let literal = FilePath.clean(folder).map { "*?[\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
@@ -70,9 +80,7 @@ package struct ConfigSources: Sendable {
             throw ConfigError("\(folder): \(error.text)")
         }
         if paths.isEmpty { try requireFolder(folder, files) }
-        return paths.map(FilePath.clean).filter { path in
-            !name(of: path).hasPrefix(".") && (path.hasSuffix(".yml") || path.hasSuffix(".yaml"))
-        }
+        return paths.map(FilePath.clean).filter { !name(of: $0).hasPrefix(".") }
     }
 
     /// A pattern also matches nothing in a folder that is missing or closed, whose routes would then be lost.
@@ -92,7 +100,7 @@ extension ConfigSources.File {
     func parsed() throws(ConfigError) -> YAMLDocument {
         var document: YAMLDocument
         do throws(ConfigError) {
-            document = try YAMLReader.read(bytes)
+            document = try YAMLReader.read(bytes, skipsEmpty: isAdded)
         } catch {
             var error = error
             error.stop?.file = path

@@ -35,6 +35,8 @@ struct DocumentJoin {
     private var nodes: [YAMLNode]
     /// The top-level members of the added files, by key. Shape: in the order of the files.
     private var members: [String: [Member]] = [:]
+    /// The entries of `AlertmanagerConfig` objects that an added entry has replaced.
+    private(set) var conflicts: [ReviewFinding] = []
 
     init(_ main: YAMLDocument, keys: KeyValuePairs<String, Rule> = Self.keys) {
         self.keys = keys
@@ -60,6 +62,9 @@ struct DocumentJoin {
             try take((children[position], children[position + 1]))
         }
     }
+
+    /// Whether the files so far have no entry at all.
+    var addsNothing: Bool { members.values.joined().allSatisfy { entries(of: $0.value) == [] } }
 
     private var knownKeys: String { keys.map(\.key).joined(separator: ", ") }
 
@@ -117,14 +122,16 @@ struct DocumentJoin {
         set(append(name), to: copy, in: root)
     }
 
-    /// The entries of all files. An added entry takes the place of the placeholder with its name.
-    private func unique(
+    /// The entries of all files. An added entry takes the place of the placeholder with its name, and
+    /// also that of an object's entry: whoever may change an object must not keep the server from starting.
+    private mutating func unique(
         _ own: [Int32], _ added: [Int32], _ word: String, hasPlaceholders: Bool
     ) throws(ConfigError) -> [Int32] {
         let places = SourceLocations(YAMLDocument(nodes: nodes))
         func name(of entry: Int32) -> YAMLNode? {
             places.value(of: "name", in: entry).map { self[$0] }.flatMap { $0.value.isEmpty ? nil : $0 }
         }
+        let mainFile = self[0].file
         var all = own
         var known: [String: (position: Int, name: YAMLNode, isPlaceholder: Bool)] = [:]
         for (position, entry) in own.enumerated() {
@@ -137,10 +144,18 @@ struct DocumentJoin {
             var position = all.count
             if let name = name(of: entry) {
                 if let other = known[name.value] {
-                    guard other.isPlaceholder else {
+                    if !other.isPlaceholder {
                         let place = SourceLocation(other.name).words
-                        throw ConfigError(
-                            "\(word) \(Quote.quote(name.value)) is already defined in \(place)", at: name)
+                        let text = "\(word) \(Quote.quote(name.value)) is already defined in \(place)"
+                        guard other.name.file == mainFile, ObjectReferences.isOfObject(name.value) else {
+                            throw ConfigError(text, at: name)
+                        }
+                        conflicts.append(
+                            ReviewFinding(
+                                .warning, "object-replaced", at: ConfigPath(),
+                                text + ", and what is set there is ignored",
+                                suggestion: "Remove it from the AlertmanagerConfig object or from the folder."
+                            ).placed(at: SourceLocation(name)))
                     }
                     position = other.position
                 }

@@ -24,9 +24,18 @@ package struct Configuration<Integration: Sendable>: Sendable {
     /// The secrets in the file, for code that must hide them in its output.
     package let secrets: [Secret]
     /// The file as it is written, for the review.
-    let written: WrittenConfiguration
+    var written: WrittenConfiguration
 
     package var eventRecorder: EventRecorderSettings { written.document.eventRecorder }
+
+    /// The log line that names the files of `--config.dir`; nil: there is no such folder.
+    package var folderLine: LogLine? {
+        let sources = written.sources
+        guard !sources.additions.folder.isEmpty else { return nil }
+        let read = LogField("files", .list(sources.added.compactMap(\.path)))
+        let skipped = sources.skipped.isEmpty ? [] : [LogField("skipped", .list(sources.skipped))]
+        return LogLine(.info, "Read the files of --config.dir", component: "configuration", [read] + skipped)
+    }
 
     /// The number of integrations of the used receivers.
     package var usedIntegrationCount: Int {

@@ -32,8 +32,11 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
     package func load(_ sources: ConfigSources) throws(ConfigError) -> Configuration<Integration> {
         var variables = VariableExpansion(sources.additions.variable)
         do throws(ConfigError) {
-            let joined = try sources.document(&variables)
-            return try load(joined, sources, hiding: variables.secrets)
+            var problems: [ReviewFinding] = []
+            let joined = try sources.document(&variables, problems: &problems)
+            var configuration = try load(joined, sources, hiding: variables.secrets)
+            configuration.written.folderProblems = problems
+            return configuration
         } catch {
             guard let main = sources.main.path else { throw error }
             throw variables.hidden(in: error).namingFiles(main: main)
@@ -122,7 +125,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             tracing: document.tracing.endpoint.isEmpty ? nil : document.tracing,
             secrets: decoding.secrets + secrets,
             written: WrittenConfiguration(
-                document: document, places: places, files: sources.all,
+                document: document, places: places, sources: sources,
                 ownKeys: decoding.ownKeys.filter { $0.place.file == sources.main.path },
                 templates: { [section] in section.templates(of: $0) },
                 print: { [section] in section.print($0) }))

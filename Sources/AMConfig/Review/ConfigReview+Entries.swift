@@ -5,26 +5,43 @@ extension ConfigReview {
     /// about its own entries. Equal notes are reported once.
     mutating func reviewEntries() {
         var notes: Set<String> = []
-        for (place, receiver) in written.document.receivers.enumerated() {
-            for entries in receiver.entries {
-                for (index, entry) in entries.enumerated() {
-                    guard let entry else { continue }
-                    let kind = type(of: entry).kind
-                    let path = ConfigPath().key("receivers").index(place).key(kind + "_configs").index(index)
-                    if type(of: entry).opensIncidents && !entry.sendResolved {
-                        add(
-                            .warning, "incident-never-closed", at: path.key("send_resolved"),
-                            "\(kind) is not notified when alerts are resolved: its incidents stay open",
-                            suggestion: "Leave `send_resolved` at its default, true.")
-                    }
-                    for finding in entry.review() {
-                        if finding.severity == .note && !notes.insert(finding.message).inserted { continue }
-                        add(
-                            finding.severity, finding.code, at: path.appending(finding.path),
-                            finding.message, suggestion: finding.suggestion)
-                    }
-                }
+        for (entry, path) in entries {
+            if type(of: entry).opensIncidents && !entry.sendResolved {
+                add(
+                    .warning, "incident-never-closed", at: path.key("send_resolved"),
+                    "\(type(of: entry).kind) is not notified when alerts are resolved: its incidents stay open",
+                    suggestion: "Leave `send_resolved` at its default, true.")
             }
+            add(
+                entry.review().filter { $0.severity > .note || notes.insert($0.message).inserted },
+                below: path)
+        }
+    }
+
+    /// Finds entries that cannot do on this server what they say.
+    mutating func reviewEntriesOnServer() {
+        let server = ServerFacts(
+            longestSilence: settings.silencePolicy?.maxDuration, linkBase: options.linkBase)
+        for (entry, path) in entries {
+            add(server.problems(ofAckDuration: entry.ackDuration) + entry.problems(on: server), below: path)
+        }
+    }
+
+    private var entries: [(entry: any IntegrationSection, path: ConfigPath)] {
+        written.document.receivers.enumerated().flatMap { place, receiver in
+            receiver.entries.flatMap { $0.enumerated() }.compactMap { index, entry in
+                guard let entry else { return nil }
+                let list = ConfigPath().key("receivers").index(place).key(type(of: entry).kind + "_configs")
+                return (entry, list.index(index))
+            }
+        }
+    }
+
+    private mutating func add(_ findings: [ReviewFinding], below path: ConfigPath) {
+        for finding in findings {
+            add(
+                finding.severity, finding.code, at: path.appending(finding.path), finding.message,
+                suggestion: finding.suggestion)
         }
     }
 }

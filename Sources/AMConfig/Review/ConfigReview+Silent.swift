@@ -2,8 +2,8 @@ internal import AMCore
 internal import AMText
 
 extension ConfigReview {
-    /// Finds receivers that notify nobody although routes use them, unless their names show the intention.
-    mutating func reviewSilentReceivers() {
+    /// The receivers that notify nobody although routes use them, unless their names show the intention.
+    var silentReceivers: [(offset: Int, element: Receiver)] {
         var used: Set<[UInt8]> = []
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in
             // A route that escalates may well begin with nobody.
@@ -11,10 +11,15 @@ extension ConfigReview {
                 used.insert(Array(name.utf8))
             }
         }
-        let silent = settings.receivers.enumerated().filter { _, receiver in
+        return settings.receivers.enumerated().filter { _, receiver in
             receiver.integrations.isEmpty && used.contains(Array(receiver.name.utf8))
                 && !Self.isMeantSilent(receiver.name) && settings.rotation(named: receiver.name) == nil
         }
+    }
+
+    /// Reports them, except for those that `reviewPlaceholders` does.
+    mutating func reviewSilentReceivers() {
+        let silent = silentReceivers.filter { !isPlaceholder($0.offset) }
         guard !silent.isEmpty else { return }
         let comments = Dictionary(written.files.map { ($0.path, CommentedIntegrations($0.bytes)) }) { a, _ in
             a

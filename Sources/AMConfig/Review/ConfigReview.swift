@@ -9,6 +9,8 @@ package struct ReviewOptions: Sendable {
     package var year: Int?
     /// Whether to look for the files that the configuration names.
     package var looksForFiles: Bool
+    /// `--web.ack-url`, or else `--web.external-url`. Empty: the server has neither; nil: unknown.
+    package var linkBase: String?
 
     package init(retention: GoDuration = .hours(120), year: Int? = nil, looksForFiles: Bool = true) {
         self.retention = retention
@@ -19,7 +21,7 @@ package struct ReviewOptions: Sendable {
 
 extension Configuration {
     /// All findings about the configuration, except those about its templates.
-    /// Shape: in the order of the file.
+    /// Shape: those about `--config.dir` as a whole, then in the order of the file.
     package func review(_ options: ReviewOptions, files: FileAccess) -> [ReviewFinding] {
         var review = ConfigReview(written: written, settings: settings, options: options)
         review.reviewRoutes()
@@ -39,7 +41,15 @@ extension Configuration {
         review.reviewEntries()
         review.reviewDeprecated(warnings)
         if options.looksForFiles { review.reviewFiles(files, globs: templates) }
-        return placed(review.findings)
+        review.reviewProblems()
+        return written.folderProblems + placed(review.findings)
+    }
+
+    /// The findings of `review` that cost notifications or acknowledgements. The server reports them too.
+    package func problems(_ options: ReviewOptions) -> [ReviewFinding] {
+        var review = ConfigReview(written: written, settings: settings, options: options)
+        review.reviewProblems()
+        return written.folderProblems + placed(review.findings)
     }
 
     /// Findings with their places, in the order of the file.
@@ -100,6 +110,12 @@ struct ConfigReview {
     }
 
     mutating func add(_ more: [ReviewFinding]) { findings += more }
+
+    fileprivate mutating func reviewProblems() {
+        reviewPlaceholders()
+        reviewRoutesBeforeObjects()
+        reviewEntriesOnServer()
+    }
 
     /// A path with its line, for a message about another value.
     func inWords(_ path: ConfigPath) -> String {

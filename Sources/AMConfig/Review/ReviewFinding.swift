@@ -1,3 +1,5 @@
+package import AMCore
+
 /// One remark about a configuration.
 package struct ReviewFinding: Sendable, Hashable {
     package enum Severity: Int, Sendable, Hashable, Comparable, CaseIterable {
@@ -51,5 +53,21 @@ package struct ReviewFinding: Sendable, Hashable {
         var copy = self
         copy.place = place
         return copy
+    }
+}
+
+// How a server reports a finding.
+extension ReviewFinding {
+    /// For the status.
+    package var sentence: String {
+        let start = message.prefix(1).uppercased() + message.dropFirst()
+        return start + (place.map { " (\($0.words))" } ?? "") + "."
+            + (suggestion.isEmpty ? "" : " " + suggestion)
+    }
+
+    package var logLine: LogLine {
+        LogLine(
+            .warn, "The configuration has a problem", component: "configuration",
+            [LogField("code", code), LogField("problem", sentence)])
     }
 }

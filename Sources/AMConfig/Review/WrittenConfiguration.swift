@@ -5,13 +5,17 @@ struct WrittenConfiguration: Sendable {
     /// The sections, after they inherited and their paths were joined with the folder of the file.
     let document: DocumentSettings
     let places: SourceLocations
-    let files: [ConfigSources.File]
+    let sources: ConfigSources
+    /// What was found while the files were joined.
+    var folderProblems: [ReviewFinding] = []
     /// The keys that Alertmanager does not know.
     let ownKeys: [OwnKey]
     /// All templates of the sections.
     let templates: @Sendable (DocumentSettings) -> [ConfiguredTemplate]
     /// The printed sections.
     let print: @Sendable (DocumentSettings) -> YAMLOutput
+
+    var files: [ConfigSources.File] { sources.all }
 }
 
 /// A key of AMServer that Alertmanager rejects.

@@ -72,6 +72,8 @@ extension SharedKeys: IntegrationSection {
 
     mutating func completeForUse() { base.completeForUse() }
 
+    func problems(on server: ServerFacts) -> [ReviewFinding] { base.problems(on: server) }
+
     func review() -> [ReviewFinding] {
         guard let pause, pause < Base.defaultPause else { return base.review() }
         let finding = ReviewFinding(

@@ -48,7 +48,7 @@ extension SourceNode {
         }
         let document: YAMLDocument
         do throws(ConfigError) {
-            document = try YAMLReader.read(bytes)
+            document = try YAMLReader.read(bytes, skipsEmpty: true)
         } catch {
             // The text contains a line number, which Alertmanager counts differently.
             var words = Substring(error.text)
@@ -65,20 +65,21 @@ extension SourceNode {
         return try builder.node(root)
     }
 
-    /// The line on which a second document begins; nil: there is none.
+    /// The line on which a second document with content begins; nil: there is none.
     static func secondDocument(in bytes: [UInt8]) -> Int? {
         var hasContent = false
+        var markAfterContent: Int?
         for (number, line) in bytes.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
-            let text = line.last == 0x0D ? line.dropLast() : line
-            let isMark = text.starts(with: "---".utf8)
-            if isMark && (text.count == 3 || text.dropFirst(3).first == 0x20) {
-                if hasContent { return number + 1 }
-                hasContent = true
-            } else if let first = text.first(where: { $0 != 0x20 && $0 != 0x09 }),
-                first != UInt8(ascii: "#"), first != UInt8(ascii: "%")
-            {
-                hasContent = true
+            var text = line.last == 0x0D ? line.dropLast() : line
+            let isMark = text.starts(with: "---".utf8) || text.starts(with: "...".utf8)
+            if isMark && [nil, 0x20, 0x09].contains(text.dropFirst(3).first) {
+                if hasContent { markAfterContent = number + 1 }
+                text = text.dropFirst(3)
             }
+            guard let first = text.first(where: { $0 != 0x20 && $0 != 0x09 }), !"#%".utf8.contains(first)
+            else { continue }
+            if let markAfterContent { return markAfterContent }
+            hasContent = true
         }
         return nil
     }

@@ -29,9 +29,10 @@ final class YAMLReader {
     }
 
     /// The first document of a text.
+    /// - Parameter skipsEmpty: Whether a document without content gives way to the next one.
     /// Throws: Alertmanager's text for invalid YAML.
     /// Limit: `ConfigLimits`.
-    static func read(_ bytes: [UInt8]) throws(ConfigError) -> YAMLDocument {
+    static func read(_ bytes: [UInt8], skipsEmpty: Bool = false) throws(ConfigError) -> YAMLDocument {
         guard bytes.count <= ConfigLimits.documentBytes else {
             throw .yaml("document is longer than \(ConfigLimits.documentBytes) bytes")
         }
@@ -44,7 +45,7 @@ final class YAMLReader {
                 let start = buffer.isEmpty ? newline : buffer.baseAddress ?? newline
                 yaml_parser_set_input_string(reader.parser, start, max(buffer.count, 1))
                 do throws(ConfigError) {
-                    try reader.readDocument()
+                    try reader.readDocument(skipsEmpty: skipsEmpty)
                     return .success(YAMLDocument(nodes: reader.nodes))
                 } catch {
                     return .failure(error)
@@ -70,12 +71,14 @@ final class YAMLReader {
         }
     }
 
-    private func readDocument() throws(ConfigError) {
+    private func readDocument(skipsEmpty: Bool) throws(ConfigError) {
         while true {
             var event = yaml_event_t()
             guard yaml_parser_parse(parser, &event) == 1 else { throw problem() }
             defer { yaml_event_delete(&event) }
             switch event.type {
+            case YAML_DOCUMENT_END_EVENT where skipsEmpty && nodes[0].isNull && nodes[0].value.isEmpty:
+                (nodes, anchors) = ([], [:])
             case YAML_STREAM_END_EVENT, YAML_DOCUMENT_END_EVENT: return
             case YAML_SCALAR_EVENT: try scalar(event)
             case YAML_ALIAS_EVENT: try alias(event)

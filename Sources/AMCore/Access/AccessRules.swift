@@ -42,6 +42,10 @@ package struct AccessRules: Sendable {
         package var userHeader = ""
         /// Empty: it names no groups.
         package var groupsHeader = ""
+        /// What stands between the groups of one header; empty: a header names one group.
+        package var groupsSeparator = ","
+        /// Whether every header of groups counts, and not only the last.
+        package var readsAllGroupsHeaders = false
 
         package init() {}
     }

@@ -17,7 +17,7 @@ package struct AckNotice: Sendable, Equatable {
         "This acknowledgement would not survive a restart, because the server cannot write to its disk now."
     package static let noMatchers = "these alerts have neither a common label nor names"
 
-    static let tested = AckNotice(
+    package static let tested = AckNotice(
         title: "This was a test", advice: "Your answer has reached the server, and nothing was acknowledged.")
 
     package static func invalid(_ carrier: Carrier) -> AckNotice {

@@ -7,7 +7,7 @@ extension CheckedConfig {
     /// Source: cli/check_config.go CheckConfig.
     package var report: String {
         guard let found else {
-            return "Checking '\(path)'  FAILED: \(refusal?.text ?? "")\n\n"
+            return "Checking '\(path)'  \(refusal.map { "FAILED: " + $0.text } ?? "SUCCESS")\n\n"
         }
         var text = """
             Checking '\(path)'  SUCCESS
@@ -34,7 +34,7 @@ extension CheckedConfig {
         }
         if refusal != nil { return text + "\n" }
         if findings.isEmpty { text = "No findings.\n" }
-        return text + "\n" + timetables + "\n"
+        return text + "\n" + (routes.isEmpty ? "" : timetables + "\n")
     }
 
     private func line(

@@ -1,5 +1,6 @@
 package import AMConfig
 package import AMCore
+package import AMText
 
 /// The result of checking one configuration file.
 package struct CheckedConfig: Sendable {
@@ -30,7 +31,7 @@ package struct CheckedConfig: Sendable {
     package let path: String
     /// Nil: the file can be loaded.
     package let refusal: LoadError?
-    /// Nil: the file is refused.
+    /// Nil: the file is refused, or it is an access file.
     package let found: Found?
     /// Why the template files cannot be used; nil: they can.
     package var templatesRefusal: String?
@@ -53,6 +54,20 @@ package struct CheckedConfig: Sendable {
         self.path = path
         refusal = nil
         self.found = found
+    }
+
+    /// Checks the file of `--web.access-file`.
+    package init(path: String, as file: AccessFile, files: FileAccess, explains: Bool) {
+        self.path = path
+        found = nil
+        var all: [ReviewFinding]
+        do throws(ConfigError) {
+            all = try file.read(path: path, files: files).problems
+        } catch {
+            all = [ReviewFinding(.error, "refused", at: ConfigPath(), error.text)]
+        }
+        refusal = all.first { $0.severity == .error }.map { LoadError(text: $0.message) }
+        if explains { findings = all }
     }
 
     /// Whether a server would refuse to start with the file.

@@ -102,6 +102,7 @@ package struct ConfigCheck: Sendable {
             let check = TemplateCheck(set, isComplete: isComplete)
             findings += check.faultsWithSamples(of: configuration).map(\.finding)
             findings += PayloadCheck(set: set).findings(configuration)
+            findings += EscapingCheck(TemplateCache(set)).findings(configuration)
         }
         let refusals = set == nil ? [checked.templatesRefusal ?? ""] : foreign
         findings += refusals.map { refusal in

@@ -20,8 +20,8 @@ struct SampleNotification: Sendable {
     private init(_ name: String, _ resolved: [Bool]) {
         self.name = name
         let alerts = resolved.enumerated().map { index, isResolved in
-            NotifiedAlert(
-                fingerprint: Fingerprint(rawValue: UInt64(index + 1)),
+            Self.alert(
+                index,
                 labels: LabelSet([
                     Label("alertname", "HighLatency"), Label("cluster", "eu1"),
                     Label("instance", "web-\(index):9100"), Label("job", "web"),
@@ -31,17 +31,31 @@ struct SampleNotification: Sendable {
                     Label("description", "99 % of requests take longer than 2 s."),
                     Label("runbook_url", "https://runbooks.example.org/latency"),
                     Label("summary", "Requests are slow"),
-                ]),
-                generatorURL: "http://prometheus.example.org/graph",
-                times: AlertTimes(
-                    startsAt: Self.moment - .minutes(5), endsAt: Self.moment, updatedAt: Self.moment),
-                isResolved: isResolved)
+                ]), isResolved: isResolved)
         }
-        data = TemplateData(
+        data = Self.data(alerts, groupLabels: LabelSet([Label("alertname", "HighLatency")]))
+    }
+
+    /// The data of one firing alert, grouped by all its labels.
+    static func data(labels: LabelSet, annotations: LabelSet) -> TemplateData {
+        data([alert(0, labels: labels, annotations: annotations, isResolved: false)], groupLabels: labels)
+    }
+
+    private static func alert(_ index: Int, labels: LabelSet, annotations: LabelSet, isResolved: Bool)
+        -> NotifiedAlert
+    {
+        NotifiedAlert(
+            fingerprint: Fingerprint(rawValue: UInt64(index + 1)), labels: labels, annotations: annotations,
+            generatorURL: "http://prometheus.example.org/graph",
+            times: AlertTimes(startsAt: moment - .minutes(5), endsAt: moment, updatedAt: moment),
+            isResolved: isResolved)
+    }
+
+    private static func data(_ alerts: [NotifiedAlert], groupLabels: LabelSet) -> TemplateData {
+        TemplateData(
             TemplateData.Sources(
-                receiver: "sample", alerts: alerts, reason: .firstNotification,
-                groupLabels: LabelSet([Label("alertname", "HighLatency")]), routeLabels: LabelSet(),
-                externalURL: "http://alertmanager.example.org", localZone: .utc),
+                receiver: "sample", alerts: alerts, reason: .firstNotification, groupLabels: groupLabels,
+                routeLabels: LabelSet(), externalURL: "http://alertmanager.example.org", localZone: .utc),
             routeLabelsAreRendered: true)
     }
 }

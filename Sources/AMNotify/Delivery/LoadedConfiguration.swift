@@ -24,11 +24,12 @@ package final class LoadedConfiguration: Sendable {
 
     /// Creates the integrations of some receivers; nil: of those that a route names.
     /// - Parameter offersLinks: false: `ackKeys` sign the tokens of buttons alone.
+    /// - Parameter problems: For the status.
     /// Throws: the first receiver whose integrations cannot be created, with the errors of all of them.
     package init(
         _ configuration: Configuration<any Integration>, _ resources: IntegrationResources,
         receivers: Set<String>? = nil, collector: TraceCollector? = nil, ackKeys: AckKeys? = nil,
-        offersLinks: Bool = true
+        offersLinks: Bool = true, problems: [ReviewFinding] = []
     ) throws(ReceiverError) {
         var settings = configuration.settings
         settings.contentHash = Self.hash(configuration.source)
@@ -39,7 +40,7 @@ package final class LoadedConfiguration: Sendable {
         self.offersLinks = offersLinks
         eventRecorder = configuration.eventRecorder
         original = configuration.original
-        statusWarnings = configuration.statusWarnings
+        statusWarnings = problems.map(\.sentence) + configuration.statusWarnings
         labels = RouteLabels(of: settings.route, templates: resources.templates)
         redactor = SecretRedactor(tracesOf: configuration.secrets)
         let wanted = receivers ?? Set(configuration.usedReceivers)

@@ -31,6 +31,16 @@ enum EndingServices {
                 + "address to msteamsv2_configs.")
     }
 
+    /// Azure Logic Apps still have such addresses, so this is only a note.
+    fileprivate static func oldWorkflow(_ url: WebURL?) -> [ReviewFinding] {
+        guard isHost(url, below: "logic.azure.com") else { return [] }
+        return ends(
+            "webhook_url",
+            "if this is a workflow of Teams, it may have stopped: their addresses at logic.azure.com were to "
+                + "end on 30 November 2025", .note,
+            suggestion: "Open the workflow, and put its current address here.")
+    }
+
     /// Source: Atlassian, "End of sales and support for Opsgenie".
     fileprivate static func opsGenie(_ url: WebURL?) -> [ReviewFinding] {
         guard isHost(url, below: "opsgenie.com") else { return [] }
@@ -76,7 +86,9 @@ extension MSTeamsSection {
 }
 
 extension MSTeamsV2Section {
-    package func review() -> [ReviewFinding] { EndingServices.connector(webhookURL) }
+    package func review() -> [ReviewFinding] {
+        EndingServices.connector(webhookURL) + EndingServices.oldWorkflow(webhookURL)
+    }
 }
 
 extension OpsGenieSection {

@@ -1,6 +1,8 @@
+import AMBytes
 import AMConfig
 import AMCore
 import AMNotify
+import AMSystem
 import AMText
 
 /// `amserver check-config`: its options, and the check itself. It starts no server.
@@ -15,6 +17,9 @@ struct CheckConfigCommand {
         var looksForFiles = true
         var features = ""
         var retention = GoDuration.zero
+        var accessFile = ""
+        var externalURL = ""
+        var ackURL = ""
     }
 
     /// The output of a command and its exit code.
@@ -74,6 +79,15 @@ struct CheckConfigCommand {
                     throw FlagError(error.text)
                 }
             },
+            .string("web.access-file", \.accessFile, help: "The server's access file, to be checked too.")
+                .placeholder("FILE"),
+            .string(
+                "web.external-url", \.externalURL, help: "The server's URL, for the check of keys in calls."
+            ).placeholder("URL"),
+            .string(
+                "web.ack-url", \.ackURL, help: "The server's URL for links; by default --web.external-url."
+            )
+            .placeholder("URL"),
         ]
         command.flags += ConfigAdditions.flags(\.additions)
         command.arguments = [.all("check-files", \.files, help: "The files to check.")]
@@ -95,21 +109,27 @@ struct CheckConfigCommand {
             case false?: break
             }
         }
+        let explains = options.explains || options.isStrict
+        var review = ReviewOptions(
+            retention: options.retention, year: environment.year, looksForFiles: options.looksForFiles)
+        review.linkBase = [options.ackURL, options.externalURL].first { !$0.isEmpty }
         let check = ConfigCheck(
             ConfigCheck.Options(
                 environment: DecodingEnvironment(dialect: features.dialect, zones: environment.zones),
-                explains: options.explains || options.isStrict,
-                review: ReviewOptions(
-                    retention: options.retention, year: environment.year,
-                    looksForFiles: options.looksForFiles)),
+                explains: explains, review: review),
             adding: options.additions, files: environment.files)
-        if options.files.isEmpty {
-            guard let bytes = environment.standardInput() else {
-                return CommandResult(problem: "Failed to read from standard input", code: 1)
-            }
-            return result(for: [check.check(bytes, path: Self.standardInputPath)])
+        var checked = options.files.map { check.check(path: $0) }
+        if !options.accessFile.isEmpty {
+            let file = AccessFile(dialect: features.dialect) { IPAddress(literal: $0) }
+            checked.append(
+                CheckedConfig(
+                    path: options.accessFile, as: file, files: environment.files, explains: explains))
         }
-        return result(for: options.files.map { check.check(path: $0) })
+        guard checked.isEmpty else { return result(for: checked) }
+        guard let bytes = environment.standardInput() else {
+            return CommandResult(problem: "Failed to read from standard input", code: 1)
+        }
+        return result(for: [check.check(bytes, path: Self.standardInputPath)])
     }
 
     private func result(for checked: [CheckedConfig]) -> CommandResult {

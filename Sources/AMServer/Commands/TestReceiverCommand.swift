@@ -76,7 +76,7 @@ struct TestReceiverCommand {
                 help: "The server's URL for people, for links in the message."),
             .string(
                 "web.ack-url", \.ackURL, default: "",
-                help: "The server's URL for a key in a call; by default --web.external-url."),
+                help: "The server's URL for buttons; by default --web.external-url."),
             .value(
                 "timeout", \.timeout, default: "30s",
                 help: "The longest time for each integration; 0: no limit."

@@ -64,6 +64,7 @@ struct ConfigurationFile: Sendable {
 
     private func load() throws(LoadFailure) -> LoadedConfiguration {
         let configuration = try read()
+        if let line = configuration.folderLine { log(line) }
         for line in configuration.warnings { log(line) }
         let templates = TemplateCache(try loadTemplates(configuration))
         try checkTemplates(configuration, templates)
@@ -75,12 +76,14 @@ struct ConfigurationFile: Sendable {
         let ackKeys = try readAckKeys()
         if ackKeys == nil { try refuseButtons(configuration.settings) }
         let collector = try collector(configuration.tracing)
+        let problems = logProblems(of: configuration, templates)
         let loaded: LoadedConfiguration
         do throws(LoadedConfiguration.ReceiverError) {
             // A server that refuses acknowledgements must offer no link in its messages.
             loaded = try LoadedConfiguration(
                 configuration, IntegrationResources(files: .system, cache: templates),
-                collector: collector, ackKeys: ackKeys, offersLinks: !options.interface.isReadOnly)
+                collector: collector, ackKeys: ackKeys, offersLinks: !options.interface.isReadOnly,
+                problems: problems)
         } catch {
             throw LoadFailure(step: .applying, text: error.text)
         }
@@ -94,6 +97,17 @@ struct ConfigurationFile: Sendable {
         } catch {
             throw LoadFailure(step: .reading, text: error.text)
         }
+    }
+
+    /// Returns: what costs notifications or acknowledgements, although the configuration is valid.
+    private func logProblems(
+        of configuration: Configuration<any Integration>, _ templates: TemplateCache
+    ) -> [ReviewFinding] {
+        var review = ReviewOptions()
+        review.linkBase = options.ackURL.isEmpty ? options.externalURL : options.ackURL
+        let problems = configuration.problems(review) + EscapingCheck(templates).findings(configuration)
+        for problem in problems { log(problem.logLine) }
+        return problems
     }
 
     private func readAckKeys() throws(LoadFailure) -> AckKeys? {

@@ -48,7 +48,9 @@ struct AccessSetup: Sendable {
     private func load() throws(LoadFailure) {
         guard !path.isEmpty else { return }
         do throws(ConfigError) {
-            control.use(try file.read(path: path, files: .system))
+            let rules = try file.read(path: path, files: .system)
+            for problem in rules.problems { log(problem.logLine) }
+            control.use(rules)
         } catch {
             throw LoadFailure(step: .reading, text: "--web.access-file: \(error.text)")
         }

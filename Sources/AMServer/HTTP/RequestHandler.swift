@@ -70,7 +70,13 @@ final class RequestHandler: @unchecked Sendable {
         _ responder: HTTPResponder
     ) {
         switch decision {
-        case .denied(let answer): responder.respond(answer)
+        case .denied(let answer):
+            if match.access.right == .send {
+                let now = SystemClock.now().steady
+                let line = lock.inside { metrics.refusedPosts.note(request, refusedWith: answer, at: now) }
+                if let line { log(line) }
+            }
+            responder.respond(answer)
         case .allowed(let caller, let security): admit(request, of: caller, match, responder, security)
         case .slow(let gate, let question):
             passwords.run { [self] in
@@ -157,6 +163,8 @@ final class RequestHandler: @unchecked Sendable {
             readers.run { [self] in
                 var context = engine.context(of: view)
                 context.buttonWarnings = engine.services.ackChannels.warnings
+                context.senderWarnings = lock.inside { metrics.refusedPosts.warnings(at: context.now.steady) }
+                context.configuration.warnings += accessControl.problems
                 use(context)
             }
         }

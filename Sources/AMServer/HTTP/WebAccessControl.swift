@@ -151,6 +151,9 @@ final class WebAccessControl: @unchecked Sendable {
     /// Puts the rules of the access file into force.
     func use(_ rules: AccessRules?) { lock.inside { gate.rules = rules } }
 
+    /// What is wrong with these rules. Shape: sentences.
+    var problems: [String] { lock.inside { gate.rules }?.problems.map(\.sentence) ?? [] }
+
     /// Whether a request is allowed.
     func decide(_ request: HTTPRequest, needing access: Access, at now: SteadyTime) -> Decision {
         lock.inside {

@@ -1,4 +1,5 @@
 internal import AMBytes
+internal import AMCore
 
 /// What scripts on other web pages may do with the API. Source: rs/cors with Alertmanager's defaults.
 enum CrossOrigin: Sendable, Equatable {
@@ -18,11 +19,11 @@ enum CrossOrigin: Sendable, Equatable {
 
     /// Whether a browser sends a request that may change something for a page of another origin. Other
     /// clients send neither header. Source: Go net/http CrossOriginProtection.
-    /// - Parameter isLink: Whether it is for the page of a link, which tells no referrer and so no origin.
-    static func isChangeFromElsewhere(_ request: HTTPRequest, isLink: Bool) -> Bool {
-        if ["GET", "HEAD", "OPTIONS"].contains(request.method) { return false }
+    static func isChangeFromElsewhere(_ request: HTTPRequest, needing right: Access.Right) -> Bool {
+        // A beat may be a GET.
+        if right != .send, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return false }
         if let site = request.headers["Sec-Fetch-Site"] { return site != "same-origin" && site != "none" }
-        guard let origin = request.headers["Origin"], !isLink || origin != "null" else { return false }
+        guard let origin = request.headers["Origin"] else { return false }
         let host = request.headers["Host"] ?? ""
         return !["http://", "https://"].contains { origin.equalsIgnoringASCIICase($0 + host) }
     }

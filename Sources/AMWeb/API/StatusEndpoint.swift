@@ -37,7 +37,8 @@ enum StatusEndpoint {
             let ofCluster =
                 (context.view.cluster?.warnings ?? []) + context.view.overrideWarnings(at: context.now.wall)
             let ofLines = context.view.waitingWarnings(at: context.now.wall) + context.buttonWarnings
-            Self.append(warnings: ofCluster + ofStorage + ofLines + context.configuration.warnings, to: &body)
+            let ofSetUp = context.senderWarnings + context.configuration.warnings
+            Self.append(warnings: ofCluster + ofStorage + ofLines + ofSetUp, to: &body)
             body.append(contentsOf: "}\n".utf8)
             return Responses.json(200, body)
         }

@@ -28,9 +28,11 @@ package struct WebGate: Sendable {
     package func decide(_ request: HTTPRequest, needing access: Access, _ passwords: BasicAuthCache)
         -> Decision
     {
+        // Links bypass the login, so whoever holds one could send any header, and the token is all that counts.
+        if access.isSigned { return .allowed(Caller(named: nil)) }
         guard let rules else { return decideByUsers(request, access, passwords) }
         let origin = CrossOrigin(request, listed: rules.origins)
-        if origin == .refused, CrossOrigin.isChangeFromElsewhere(request, isLink: access.isSigned) {
+        if origin == .refused, CrossOrigin.isChangeFromElsewhere(request, needing: access.right) {
             let text =
                 "a page of another origin may not send this request: origins of the access file lacks it"
             return deny(403, text, origin)
@@ -41,7 +43,9 @@ package struct WebGate: Sendable {
         case .user:
             switch identify(request, rules, passwords) {
             case .known(let found): identity = found
-            case .wrong: return deny(401, "the token, or the user and password, are wrong", origin)
+            case .wrong:
+                return deny(
+                    401, "the token, or the user and password, are wrong" + seen(request, rules), origin)
             case .needsBcrypt(let question): return .needsBcrypt(question)
             }
         }
@@ -49,11 +53,14 @@ package struct WebGate: Sendable {
         (caller.name, caller.author) = (identity.name, identity.user)
         (caller.origin, caller.proof) = (origin, identity.proof)
         guard case .user(let right) = access, !caller.rights.contains(right) else { return .allowed(caller) }
-        guard let name = caller.name else {
-            return deny(401, "this request needs the right \(right.rawValue), and has no credentials", origin)
-        }
+        let lack = caller.name.map { "which \($0) does not have" } ?? "and has no credentials"
         return deny(
-            403, "this request needs the right \(right.rawValue), which \(name) does not have", origin)
+            caller.name == nil ? 401 : 403,
+            "this request needs the right \(right.rawValue), \(lack)" + seen(request, rules), origin)
+    }
+
+    private func seen(_ request: HTTPRequest, _ rules: AccessRules) -> String {
+        rules.proxy.flatMap { ProxyHeaders(request, $0, address).explanation }.map { "; " + $0 } ?? ""
     }
 
     /// Whether a request that is still being answered would be allowed again. It compares no password: one
@@ -66,7 +73,7 @@ package struct WebGate: Sendable {
         -> Decision
     {
         var caller = Caller(named: request.user(in: userHeader))
-        if access.isSigned || security.users.isEmpty { return .allowed(caller) }
+        if security.users.isEmpty { return .allowed(caller) }
         switch basicUser(request, passwords) {
         case .known(let identity):
             (caller.name, caller.proof) = (caller.name ?? identity.name, identity.proof)
@@ -139,12 +146,9 @@ package struct WebGate: Sendable {
     }
 
     private func proxyUser(_ request: HTTPRequest, _ proxy: AccessRules.Proxy?) -> Identity? {
-        guard let proxy, let user = request.user(in: proxy.userHeader),
-            let sender = (try? HostPort(request.remote)).flatMap({ address($0.host) }),
-            proxy.networks.contains(where: { $0.address.shares(bits: $0.bits, with: sender) })
+        guard let headers = proxy.map({ ProxyHeaders(request, $0, address) }), let user = headers.user
         else { return nil }
-        let groups = request.headers.values(proxy.groupsHeader).last?.split(separator: ",") ?? []
-        return Identity(user: user, groups: groups.map { String($0).trimmingWhiteSpace() })
+        return Identity(user: user, groups: headers.groups)
     }
 }
 

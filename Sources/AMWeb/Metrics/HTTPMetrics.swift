@@ -18,6 +18,7 @@ package struct HTTPMetrics: Sendable {
     private(set) var scrapes: [Int: UInt64] = [200: 0, 500: 0, 503: 0]
     /// Scrapes that are being answered; the caller counts them.
     package var scrapesInFlight = 0
+    package var refusedPosts = RefusedPosts()
 
     private static let sizeBounds: [Double] = [100, 1000, 10_000, 100_000, 1e6, 1e7, 1e8]
     private static let methods: Set<String> = [

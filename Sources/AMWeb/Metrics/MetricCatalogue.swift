@@ -4,6 +4,8 @@ enum MetricCatalogue {
     static let alerts = gauge("alertmanager_alerts", "Alerts in groups by state.")
     static let received = counter("alertmanager_alerts_received_total", "Alerts received, invalid ones too.")
     static let invalid = counter("alertmanager_alerts_invalid_total", "Alerts received that were not valid.")
+    static let refusedPosts = counter(
+        "amserver_alert_posts_refused_total", "Posts of alerts and beats that were not let in, by status.")
     static let limited = counter(
         "alertmanager_alerts_limited_total", "Alerts dropped by the limit per alert name.")
     static let alertLimit = gauge("alertmanager_alerts_per_alert_limit", "The limit per alert name; 0: none.")
@@ -106,6 +108,9 @@ enum MetricCatalogue {
         "alertmanager_config_last_reload_successful", "Whether the last attempt to load succeeded.")
     static let reloadTime = gauge(
         "alertmanager_config_last_reload_success_timestamp_seconds", "When loading last succeeded.")
+    static let configProblems = gauge(
+        "amserver_config_problems",
+        "Mistakes in the configuration that cost notifications or acknowledgements.")
     static let buildInfo = gauge("alertmanager_build_info", "Always 1; the labels say what was built.")
     static let ownBuildInfo = gauge("amserver_build_info", "Always 1; the version and commit of AMServer.")
 

@@ -216,6 +216,7 @@ struct MetricsPage {
         let configuration = context.configuration
         page.add(MetricCatalogue.configHash, configuration.hash)
         page.add(MetricCatalogue.reloadSuccessful, configuration.isCurrent ? 1.0 : 0.0)
+        page.add(MetricCatalogue.configProblems, Double(configuration.warnings.count))
         let loaded = configuration.loadedAt
         page.add(MetricCatalogue.reloadTime, Double(loaded.seconds) + Double(loaded.nanoseconds) / 1e9)
         let version = options.version
@@ -241,6 +242,9 @@ struct MetricsPage {
         }
         page.add(MetricCatalogue.httpInFlight, Double(facts.concurrencyLimit.inFlight), ("method", "get"))
         page.add(MetricCatalogue.httpLimited, facts.concurrencyLimit.refused, ("method", "get"))
+        for (code, count) in facts.http.refusedPosts.counts {
+            page.add(MetricCatalogue.refusedPosts, count, ("code", String(code)))
+        }
         for (code, count) in facts.http.scrapes {
             page.add(MetricCatalogue.scrapes, count, ("code", String(code)))
         }

@@ -33,6 +33,7 @@ struct AckEndpoint {
     }
 
     private func verify(_ context: ResponseContext, isPressed: Bool) -> WebAction {
+        if token == ButtonPress.testToken { return .answer(AckPage.notice(200, .tested)) }
         guard !options.interface.isReadOnly, let link = context.view.settings.ackKeys?.link(from: token)
         else {
             return .answer(AckPage.notice(403, .invalid(.link)))

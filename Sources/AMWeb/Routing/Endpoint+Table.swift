@@ -38,6 +38,8 @@ extension Endpoint {
             .get, ownRoot + "groups", access: .user(.read), feature: "groups", NotificationsEndpoint.groups),
         Endpoint(
             .get, ownRoot + "heartbeats", access: .user(.read), feature: .heartbeats, HeartbeatsEndpoint.list),
+        // For jobs that can only fetch a URL.
+        Endpoint(.get, ownRoot + "heartbeats/{name}", access: .user(.send), HeartbeatsEndpoint.beat),
         Endpoint(.post, ownRoot + "heartbeats/{name}", access: .user(.send), HeartbeatsEndpoint.beat),
         Endpoint(.get, ownRoot + "history", access: .user(.read), feature: .history, HistoryEndpoint.get),
         Endpoint(

@@ -1,7 +1,8 @@
 internal import AMBytes
 internal import AMText
 
-/// Routes signed links. People open them, so errors are pages.
+/// Routes signed links. People open them, so errors are pages. Every origin may use them, because the token is
+/// the authority and no cookie counts: the web app of ntfy presses its button with a script.
 enum LinkRouter {
     /// nil: the request is for another path.
     static func match(_ request: HTTPRequest, _ target: RequestTarget, in app: WebApp) -> RouteMatch? {
@@ -13,6 +14,11 @@ enum LinkRouter {
         }
         let endpoints = fitting.contains { !$0.tail.isEmpty } ? fitting.filter { !$0.tail.isEmpty } : fitting
         guard let first = endpoints.first else { return nil }
+        if CrossOrigin.isPreflight(request) {
+            return RouteMatch(first.access) { _ in
+                WebRoute(.answer(CrossOrigin.any.preflight(request)), handler: first.path)
+            }
+        }
         guard let endpoint = endpoints.first(where: { $0.method == request.method }) else {
             return RouteMatch(first.access) { _ in
                 var answer = AckPage.notice(405, "Method not allowed", "Open this link in a browser.")
@@ -23,7 +29,11 @@ enum LinkRouter {
         let token = String(
             target.path.dropFirst(prefix.count + endpoint.stem.count).dropLast(endpoint.tail.count))
         return RouteMatch(endpoint.access) { caller in
-            endpoint.route(EndpointCall(app, request, target, parameter: token, caller: caller))
+            var route = endpoint.route(EndpointCall(app, request, target, parameter: token, caller: caller))
+            if request.headers["Origin"] != nil {
+                route.action = route.action.mapAnswer { CrossOrigin.any.mark($0, hasOrigin: true) }
+            }
+            return route
         }
     }
 }

@@ -43,6 +43,15 @@ struct ConfigFolderTests {
         #expect(sources[0] != sources[1])
     }
 
+    @Test(arguments: [
+        ("", "---\n"), ("---\n---\n", ""), ("---\n# generated\n...\n---\n", "...\n--- # end\n"),
+        ("---\r\n---\r\n", "---\r\n---\r\n"),
+    ])
+    func `documents without content do not count`(before: String, after: String) throws {
+        let loaded = try TeamFiles(added: ["a.yml": before + Self.team("db") + after]).load()
+        #expect(loaded.settings.route.children.map(\.receiver) == ["db"])
+    }
+
     @Test func `the main file may lie in the folder`() {
         #expect(TeamFiles(folder: "etc/").refusal == nil)
     }
@@ -99,6 +108,7 @@ struct ConfigFolderTests {
         ("routes: {receiver: db}", "1:1: routes must be a list"),
         ("routes: []\nroutes: []", "2:1: field routes is already set in teams/b.yml:1"),
         ("routes: []\n---\nroutes: []", "2:1: a second document"),
+        ("routes: []\n---\n--- {routes: []}", "3:1: a second document"),
         ("routes:\n- a: b: c", "2:7: yaml: mapping values are not allowed"),
         ("routes: [*other]", "1:10: yaml: unknown anchor"),
         ("routes:\n- reciever: db", "2:3: field reciever not found"),

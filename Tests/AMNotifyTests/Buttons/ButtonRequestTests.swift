@@ -101,7 +101,7 @@ import Testing
                 == true)
         #expect(
             poll.request.text
-                == #"{"offset":10,"limit":10,"timeout":25,"allowed_updates":["callback_query"]}"# + "\n")
+                == #"{"offset":10,"limit":10,"timeout":25,"allowed_updates":[]}"# + "\n")
         #expect(failure(200, #"{"ok":true,"result":[]}"#) == nil)
         #expect(poll.offset == nil)
     }

@@ -49,7 +49,7 @@ import Testing
         async throws
     {
         let kind = String(name.prefix { $0 != " " })
-        let keys = kind == "ntfy" ? "" : "mentions: '\(kind == "matrix" ? "@" : "")duty'"
+        let keys = kind == "ntfy" ? "" : "mentions: '\(kind == "matrix" ? "@duty:far" : "duty")'"
         let chat = try MockChat(kind, keys + (kind == name ? "" : ", message_type: text"))
         let alerts = (1...150).map { Self.pod($0, String(repeating: words, count: 12)) }
         #expect(await chat.attempt { $0.alerts = alerts } == "delivered")

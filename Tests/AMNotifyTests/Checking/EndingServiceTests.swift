@@ -38,7 +38,7 @@ struct EndingServiceTests {
             "msteamsv2", "{webhook_url: 'https://X.webhook.office.com/w'}",
             ["webhook_url: warning service-ends"]
         ),
-        ("msteamsv2", "{webhook_url: 'https://x.logic.azure.com:443/w'}", []),
+        ("msteamsv2", "{webhook_url: 'https://x.logic.azure.com:443/w'}", ["webhook_url: note service-ends"]),
         ("msteams", "{webhook_url: 'http://proxy/webhook.office.com'}", []),
         ("msteams", "{webhook_url_file: /u}", ["webhook_url_file: warning service-ends"]),
         ("msteamsv2", "{webhook_url_file: /u}", []),

@@ -95,7 +95,10 @@ struct TwilioTests {
         #expect((1_598...1_600).contains(text.utf16.count))
         #expect(text.hasSuffix("... http://am/ack/TOKEN"))
         let call = try await Sent("call: true, ack_button: true, \(message)", summary: summary)["Twiml"]
-        #expect((3_995...4_000).contains(call.utf16.count))
+        // Escaping makes the TwiML longer than what is said.
+        let said = call.split(separator: ">")[4].dropLast("</Say".count)
+        let (length, limit) = piece == "&" ? (call.utf16.count, 4_000) : (said.utf16.count, 3_000)
+        #expect((limit - 5...limit).contains(length))
         #expect(call.hasSuffix("... Press 1 to acknowledge.</Say></Gather></Response>"))
     }
 
@@ -199,6 +202,14 @@ struct TwilioTests {
         #expect(all.map(\.sendResolved) == [false, true, false, true, true])
         #expect(all.map { $0.destination == all[0].destination } == [true, true, false, false, false])
         #expect(!loaded.original.contains("HUSH"))
+    }
+
+    @Test func `readers see only the last digits of numbers`() async throws {
+        let shown = try Self.load("{\(Sent.account), to: '+12125550101'}").original
+        #expect(shown.contains("***0101") && !shown.contains("212555"))
+        let refusal = #"{"code":21211,"message":"Invalid 'To' Phone Number: +12125550101"}"#
+        let result = "\(try await Sent(answer: (400, refusal)).ending.result)"
+        #expect(result.contains("21211") && result.contains("***0101") && !result.contains("212555"))
     }
 
     @Test(arguments: [

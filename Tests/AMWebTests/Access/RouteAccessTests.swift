@@ -114,7 +114,7 @@ struct RouteAccessTests {
         }
     }
 
-    @Test func `a link takes its author from the proxy only`() throws {
+    @Test func `a link names no user, whatever its request says`() throws {
         let gate = try AccessScene().server.gate
         let named = Person.proxied("dba")
         let authors = [named, Person(headers: named.headers), .basic("alice", "guess")].map { person in
@@ -124,7 +124,7 @@ struct RouteAccessTests {
             else { return "refused" }
             return caller.author ?? "nobody"
         }
-        #expect(authors == ["dba", "nobody", "nobody"])
+        #expect(authors == ["nobody", "nobody", "nobody"])
     }
 
     @Test(arguments: [
@@ -146,12 +146,57 @@ struct RouteAccessTests {
         #expect(scene.ask(person, "GET", "/api/v2/alerts").status == 200)
     }
 
-    @Test func `the button of a link works in a browser that tells no origin`() throws {
+    @Test(arguments: ["null", "https://ntfy.example.org"], [AccessScene.rules, nil])
+    func `a page of any origin may press a link and read the answer`(origin: String, rules: String?) throws {
+        var scene = try AccessScene(rules: rules)
+        let person = Person().with("Origin", origin).with("Sec-Fetch-Site", "cross-site")
+        let responses = [
+            scene.ask(person.with("Access-Control-Request-Method", "POST"), "OPTIONS", "/ack/x"),
+            scene.ask(person, "POST", "/ack/x"), scene.ask(person, "POST", "/ack/test"),
+        ]
+        #expect(responses.map(\.status) == [204, 403, 200])
+        #expect(responses.allSatisfy { $0.headers["Access-Control-Allow-Origin"] == "*" })
+        #expect(text(responses[1]).contains("This link is not valid"))
+        #expect(text(responses[2]).contains("This was a test"))
+    }
+
+    @Test func `a refusal says what the server saw of the proxy`() throws {
         var scene = try AccessScene()
-        let person = Person().with("Origin", "null")
-        #expect(text(scene.ask(person, "POST", "/ack/x")).contains("This link is not valid"))
-        #expect(
-            text(scene.ask(person.with("Sec-Fetch-Site", "cross-site"), "POST", "/ack/x")).contains("origin"))
+        for (person, seen) in [
+            (Person(), "the header X-User of the proxy is missing"),
+            (
+                Person.proxied("").with("Authorization", "Bearer of-the-proxy"),
+                "X-User of the proxy is missing"
+            ),
+            (Person(headers: [("X-User", "lead")], remote: "[::1]:4000"), "because ::1 is not in networks"),
+            (.proxied("guest"), "the header X-Groups names no group"),
+            (.proxied("guest", "db|web, sales"), #"the groups are \"db|web\", \"sales\""#),
+            (Person.proxied("guest", "db").with("X-Groups", "x"), "from the last of 2 headers"),
+        ] {
+            let answer = text(scene.ask(person, "GET", "/metrics"))
+            #expect(answer.contains(seen), "\(answer)")
+        }
+    }
+
+    @Test(arguments: [
+        ("groups_separator: '|'", ["sales|db"], "db", true),
+        ("groups_separator: '|'", ["sales,db"], "db", false),
+        ("all_groups_headers: true", ["a, db", "sales"], "db", true),
+        ("all_groups_headers: false", ["db", "sales"], "db", false),
+        ("groups_separator: '', all_groups_headers: true", ["cn=db,ou=x", "cn=y"], "cn=db,ou=x", true),
+    ])
+    func `groups are read as the access file says`(
+        keys: String, headers: [String], group: String, passes: Bool
+    )
+        throws
+    {
+        var scene = try AccessScene(
+            rules: """
+                proxy: {networks: [10.1.0.0/16], user_header: X-User, groups_header: X-Groups, \(keys)}
+                grants: [{to: ['group:\(group)'], can: [read]}]
+                """)
+        let person = headers.reduce(Person.proxied("dba")) { $0.with("X-Groups", $1) }
+        #expect(scene.ask(person, "GET", "/metrics").status == (passes ? 200 : 403))
     }
 
     @Test(arguments: ["https://karma.example.org", "https://other.example.org"])

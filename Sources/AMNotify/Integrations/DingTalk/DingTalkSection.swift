@@ -33,7 +33,7 @@ struct DingTalkSection: ChatSection {
     private static let ownFields: [Field<DingTalkSection>] = [
         Field("secret", \.secret, .secret),
         Field("secret_file", \.secretFile, .string),
-        Field("mentions", \.mentions, .template),
+        Field("mentions", \.mentions, .template.hidingNumbers),
     ]
 
     var signingKey: SecretKey { SecretKey("secret", secret, file: secretFile) }

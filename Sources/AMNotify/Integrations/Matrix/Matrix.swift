@@ -36,7 +36,7 @@ struct Matrix: Integration {
         var chat = chat
         chat.client.authorization = .credentials(type: "Bearer", .inline(try await token.current(context)))
         let message = ChatMessage(chat, notification, over: context, markup: .none)
-        let mentions = message.mentions { $0 == Mentions.everybody || $0.hasPrefix("@") }
+        let mentions = message.mentions(where: Self.canMention)
         let line = mentions.line { $0 == Mentions.everybody ? "@room" : $0 }
         let text = message.text(after: message.heading(bold: ""), before: line) {
             Self.body($0, mentions).count <= Self.largest
@@ -49,6 +49,11 @@ struct Matrix: Integration {
         let address = url.start + notification.uuid + url.query
         try Self.verdict.check(try await message.send(body, to: address, method: "PUT"))
         return Receipt()
+    }
+
+    /// A user's id has the name of their server.
+    static func canMention(_ id: String) -> Bool {
+        id == Mentions.everybody || id.hasPrefix("@") && id.contains(":")
     }
 
     private static func body(_ text: String, html: String = "", _ mentions: Mentions) -> [UInt8] {

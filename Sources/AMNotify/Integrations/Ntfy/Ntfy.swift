@@ -37,6 +37,12 @@ struct Ntfy: Integration {
             ? nil : "the topic must have 1 to 64 letters, digits, - or _"
     }
 
+    /// A priority by its number or by ntfy's name for it; nil: there is no such priority.
+    static func priority(named text: String) -> Int? {
+        let names = ["min": 1, "low": 2, "default": 3, "high": 4, "max": 5, "urgent": 5]
+        return (Int(text) ?? names[text.lowercased()]).flatMap { (1...5).contains($0) ? $0 : nil }
+    }
+
     func deliver(
         _ notification: Notification, over context: IntegrationContext
     ) async throws(DeliveryFailure) -> Receipt {
@@ -61,7 +67,7 @@ struct Ntfy: Integration {
 
     private func priority(_ rendering: Rendering) -> Int {
         let text = rendering.optional(priority, "priority").trimmingWhiteSpace()
-        if let given = Int(text), (1...5).contains(given) { return given }
+        if let given = Self.priority(named: text) { return given }
         if !text.isEmpty {
             rendering.warn(
                 "Used the default priority, since priority is no number from 1 to 5",
@@ -90,7 +96,9 @@ struct Ntfy: Integration {
         guard let ackDuration, notification.reason != .handover,
             notification.alerts.contains(where: { !$0.isResolved && $0.acknowledgedBy.isEmpty })
         else { return nil }
-        guard !notification.ackURL.isEmpty else {
+        let testURL = rendering.context.ackBaseURL + AckLink.path + ButtonPress.testToken
+        let link = notification.ackToken == ButtonPress.testToken ? testURL : notification.ackURL
+        guard !link.isEmpty else {
             if warned.isFirst("ack_button") {
                 rendering.warn(
                     "Left out the button: ack_button needs a server with --web.ack-key-file",
@@ -101,7 +109,7 @@ struct Ntfy: Integration {
         var action = JSONObject(sorting: [
             ("action", "http"), ("body", "duration=" + ackDuration.prometheusText),
             ("label", "Acknowledge for " + ackDuration.prometheusText), ("method", "POST"),
-            ("url", notification.ackURL),
+            ("url", link),
         ])
         action.map("headers", [("Content-Type", "application/x-www-form-urlencoded")])
         action.bool("clear", true)

@@ -11,7 +11,7 @@ struct NtfySection: ChatSection {
     var topic = Secret()
     /// A file that contains the topic. It is read at each attempt.
     var topicFile = ""
-    /// A number from 1 to 5. Default: 4 for alerts that fire, 3 for a handover, else 2.
+    /// A number from 1 to 5, or `min`, `low`, `default`, `high`, `max` or `urgent`. Default: 4 for alerts that fire, 3 for a handover, else 2.
     var priority = ""
     /// Tags, separated by commas. ntfy shows those that name an emoji before the title.
     var tags = ""

@@ -23,6 +23,7 @@ package struct SlackButton: Sendable {
         block.objects("elements", [button])
         var attachment = JSONObject()
         attachment.objects("blocks", [block])
+        attachment.text("fallback", "Acknowledge")
         return attachment
     }
 

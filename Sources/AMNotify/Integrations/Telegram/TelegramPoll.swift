@@ -43,7 +43,9 @@ package struct TelegramPoll: Sendable {
         if let offset { body.integer("offset", offset) }
         body.integer("limit", Self.mostUpdates)
         body.integer("timeout", isProbing ? 0 : Self.wait)
-        body.texts("allowed_updates", ["callback_query"])
+        // Telegram keeps this list for the bot, also after the button is removed. An empty one restores the
+        // default, so that other programs get the bot's messages.
+        body.texts("allowed_updates", [])
         var request = connection.post(body, to: url(of: "getUpdates"), within: Self.wait + 10)
         request.keptBodyLimit = Self.longestAnswer
         return request

@@ -1,4 +1,5 @@
 import AMBytes
+import AMConfig
 import AMCore
 import AMText
 
@@ -11,6 +12,9 @@ struct TwilioResponse {
     private let json: JSONValue
 
     init(_ answer: IncomingResponse) {
+        // Errors repeat the number, and whoever may read sees them.
+        var answer = answer
+        answer.body = Array(TelephoneNumber.masked(in: String(decoding: answer.body, as: UTF8.self)).utf8)
         self.answer = answer
         json = answer.verdictJSON
     }

@@ -18,7 +18,8 @@ struct TwilioSection: Sendable {
     /// A file that contains the token. It is read at each attempt. Default: `twilio_auth_token_file` of
     /// `global`.
     var authTokenFile = ""
-    /// A number of the account, such as `+12125550100`. Default: `twilio_from` of `global`.
+    /// A number of the account, such as `+12125550100`. Text messages may also come from a short code, or from
+    /// a name of at most 11 characters. Default: `twilio_from` of `global`.
     var from = ""
     /// The number of the telephone, such as `+12125550101`. Required.
     var to = ""
@@ -58,8 +59,8 @@ extension TwilioSection: IntegrationSection {
         Field("api_key_sid", \.apiKeySID, .string),
         Field("auth_token", \.authToken, .secret),
         Field("auth_token_file", \.authTokenFile, .string),
-        Field("from", \.from, .string),
-        Field("to", \.to, .string),
+        Field("from", \.from, .string.hidingNumbers),
+        Field("to", \.to, .string.hidingNumbers),
         Field("call", \.isCall, .bool),
         Field("message", \.message, .template),
         Field("language", \.language, .string),
@@ -88,6 +89,8 @@ extension TwilioSection: IntegrationSection {
     /// Source: ITU-T E.164.
     private static func check(number: String, _ key: String) throws(ConfigError) {
         if number.isEmpty { throw ConfigError("\(key) must be configured") }
+        // `amtool config routes` reads the configuration that a server shows.
+        if number.hasPrefix(TelephoneNumber.mask) { return }
         let digits = number.utf8.dropFirst()
         guard number.hasPrefix("+"), (2...15).contains(digits.count), digits.first != UInt8(ascii: "0"),
             digits.allSatisfy((UInt8(ascii: "0")...UInt8(ascii: "9")).contains)
@@ -103,7 +106,7 @@ extension TwilioSection: IntegrationSection {
         apiURL = apiURL ?? global[Global.apiURL] ?? WebURL(known: "https://api.twilio.com")
         if accountSID.isEmpty { accountSID = global[Global.accountSID] }
         if from.isEmpty { from = global[Global.from] }
-        if !token.isSet { (authToken, authTokenFile) = (global[Global.token], global[Global.tokenFile]) }
+        global.supply(&authToken, file: &authTokenFile, from: Global.token, Global.tokenFile)
         if message.isEmpty { message = BuiltIn.call("twilio.default.\(isCall ? "call" : "message")") }
         wantsResolved = sendResolved
         if accountSID.isEmpty { throw ConfigError("account_sid must be configured") }
@@ -112,7 +115,16 @@ extension TwilioSection: IntegrationSection {
             guard Twilio.isSID(sid) else { throw ConfigError("\(key) must have only letters and digits") }
         }
         try token.check(isRequired: true)
-        try Self.check(number: from, "from")
+        guard Self.isShortCodeOrName(from) else { return try Self.check(number: from, "from") }
+        if isCall { throw ConfigError("from must be a number for a call, not \(Quote.quote(from))") }
+    }
+
+    /// Source: Twilio, the resource AlphaSender.
+    private static func isShortCodeOrName(_ sender: String) -> Bool {
+        guard sender.allSatisfy(\.isASCII) else { return false }
+        if sender.allSatisfy(\.isNumber) { return (3...6).contains(sender.count) }
+        return sender.count <= 11 && sender.contains(where: \.isLetter)
+            && sender.allSatisfy { $0.isLetter || $0.isNumber || " +-_&".contains($0) }
     }
 
     mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }
@@ -124,7 +136,7 @@ private enum Global {
     static let accountSID = GlobalKey("twilio_account_sid", .string)
     static let token = GlobalKey("twilio_auth_token", .secret)
     static let tokenFile = GlobalKey("twilio_auth_token_file", .string)
-    static let from = GlobalKey("twilio_from", .string)
+    static let from = GlobalKey("twilio_from", .string.hidingNumbers)
 
     static let fields = [Field(apiURL), Field(accountSID), Field(token), Field(tokenFile), Field(from)].map {
         $0.own()

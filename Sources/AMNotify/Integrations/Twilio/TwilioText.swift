@@ -5,6 +5,8 @@ import AMText
 struct TwilioText {
     /// Limit: what Twilio accepts. Unit: UTF-16 code units, the larger reading of its "characters".
     static let longest = (message: 1_600, call: 4_000)
+    /// Limit: what the voices of Polly say. Source: Twilio's error 13521. Unit: as above.
+    private static let longestSaid = 3_000
     /// One character outside GSM-7, such as `…`, would more than double the segments that are billed.
     private static let omission = "..."
 
@@ -38,7 +40,10 @@ struct TwilioText {
             call.text = call.action == nil ? text : "\(text)\(stop) \(TwiML.prompt)"
             return call.xml
         }
-        func fits(_ text: String) -> Bool { xml(text).utf16.count <= Self.longest.call }
+        func fits(_ text: String) -> Bool {
+            text.utf16.count + ". \(TwiML.prompt)".utf16.count <= Self.longestSaid
+                && xml(text).utf16.count <= Self.longest.call
+        }
         isCut = !fits(whole)
         value = xml(
             isCut

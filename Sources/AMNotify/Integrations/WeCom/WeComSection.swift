@@ -37,6 +37,6 @@ struct WeComSection: ChatSection {
 
     private static let ownFields: [Field<WeComSection>] = [
         Field("message_type", \.messageType, .string),
-        Field("mentions", \.mentions, .template),
+        Field("mentions", \.mentions, .template.hidingNumbers),
     ]
 }

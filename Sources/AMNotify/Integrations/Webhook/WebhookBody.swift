@@ -14,6 +14,12 @@ enum WebhookBody: Sendable {
 
     static let json = "application/json"
 
+    /// Whether a body of this content type is one value of JSON.
+    static func isJSON(_ type: String) -> Bool {
+        let name = String(type.lowercased().prefix { $0 != ";" }).trimmingWhiteSpace()
+        return name == json || name.hasSuffix("+json")
+    }
+
     /// Nil: the entry sends the usual message.
     init?(_ section: WebhookSection, _ resources: IntegrationResources) {
         if section.method == "GET" {
@@ -59,6 +65,11 @@ enum WebhookBody: Sendable {
         case .text(let template, let type):
             do throws(DeliveryFailure) {
                 bytes = try rendering.bytes(template)
+                if Self.isJSON(type), (try? JSONValue(parsing: bytes)) == nil, warned.isFirst("body") {
+                    rendering.warn(
+                        "Sent a body that is not valid JSON; pass texts through toJson",
+                        rendering.notification.entryFields)
+                }
             } catch {
                 rendering.note(error.text, in: "body", isReplaced: true)
                 let facts = rendering.plainFacts(for: template, error: error.text)

@@ -1,0 +1,114 @@
+package import AMConfig
+internal import AMText
+
+// Entries whose service answers with success, although nobody gets what was meant.
+
+extension EmailSection {
+    /// The recipients of a mail are those of `to`, whatever its headers say.
+    package func problems(on server: ServerFacts) -> [ReviewFinding] {
+        func finding(_ name: String, _ text: String, _ suggestion: String) -> ReviewFinding {
+            ReviewFinding(
+                .warning, "header-reaches-nobody", at: ConfigPath().key("headers").key(name), text,
+                suggestion: suggestion)
+        }
+        var findings: [ReviewFinding] = []
+        if headers["Bcc"]?.isEmpty == false {
+            findings.append(
+                finding(
+                    "Bcc", "the header Bcc adds no recipient, and all recipients can read it",
+                    "Put its addresses into `to`, and set the header To to what should be seen."))
+        }
+        let copied = headers["Cc"] ?? ""
+        if !(to + copied).contains("{{"), !Self.addresses(in: copied).isSubset(of: Self.addresses(in: to)) {
+            findings.append(
+                finding("Cc", "the header Cc adds no recipient", "Put its addresses into `to` as well."))
+        }
+        return findings
+    }
+
+    private static func addresses(in list: String) -> Set<Substring> {
+        Set(list.lowercased().split { ",;<>".contains($0) || $0.isWhitespace }.filter { $0.contains("@") })
+    }
+}
+
+extension NtfySection {
+    func problems(on server: ServerFacts) -> [ReviewFinding] {
+        var findings = server.problems(ofAckDuration: ackButton ? buttonDuration : nil)
+        // A proxy may serve ntfy below a path.
+        if let url = serverURL?.url, let last = url.path.split(separator: "/").last,
+            String(last) == topicKey.written || url.hostname.lowercased() == "ntfy.sh"
+        {
+            findings.append(
+                ReviewFinding(
+                    .warning, "topic-in-server-url", at: ConfigPath().key("server_url"),
+                    "server_url ends with a topic: its subscribers get raw JSON, without priority and button",
+                    suggestion: "Leave the topic out of server_url."))
+        }
+        if !priority.isBlank, !priority.contains("{{"),
+            Ntfy.priority(named: priority.trimmingWhiteSpace()) == nil
+        {
+            findings.append(
+                ReviewFinding(
+                    .warning, "service-limit", at: ConfigPath().key("priority"),
+                    "ntfy has no priority \(Quote.quote(priority)): the default is sent",
+                    suggestion: "Write a number from 1 to 5."))
+        }
+        return findings
+    }
+}
+
+extension MatrixSection {
+    func problems(on server: ServerFacts) -> [ReviewFinding] {
+        guard !mentions.contains("{{"),
+            let id = mentions.commaSeparated.first(where: { !Matrix.canMention($0) })
+        else { return [] }
+        return [
+            ReviewFinding(
+                .warning, "service-limit", at: ConfigPath().key("mentions"),
+                "\(Quote.quote(id)) is no user of Matrix, and mentions nobody",
+                suggestion: "Write @user:server, or all.")
+        ]
+    }
+}
+
+extension TwilioSection {
+    func problems(on server: ServerFacts) -> [ReviewFinding] {
+        var findings = [("from", from), ("to", to)].filter { $1.hasPrefix(TelephoneNumber.mask) }.map {
+            key, _ in
+            ReviewFinding(
+                .warning, "placeholder", at: ConfigPath().key(key),
+                "\(key) has only the last digits, as the status shows them",
+                suggestion: "Write the whole number.")
+        }
+        guard button.isOn, let base = server.linkBase else { return findings }
+        let host = (try? GoURL(parsing: base))?.hostname.lowercased() ?? ""
+        guard Self.isPrivate(host) else { return findings }
+        let cause =
+            base.isEmpty
+            ? "the server has neither --web.ack-url nor --web.external-url" : "\(host) is no public address"
+        findings.append(
+            ReviewFinding(
+                .warning, "address-not-public", at: ConfigPath().key("ack_button"),
+                "a key that is pressed in a call cannot reach this server from Twilio: \(cause)",
+                suggestion: "Set --web.ack-url to an address that the internet can reach."))
+        return findings
+    }
+
+    /// Whether a name or address has a meaning only inside a network. Source: RFC 6761, RFC 6890.
+    private static func isPrivate(_ host: String) -> Bool {
+        // Public addresses of IPv6 are in 2000::/3.
+        if host.contains(":") { return !host.hasPrefix("2") && !host.hasPrefix("3") }
+        let labels = host.split(separator: ".")
+        let bytes = labels.compactMap { UInt8($0) }
+        guard labels.count == 4, bytes.count == 4 else {
+            let endings: [Substring] = [
+                "arpa", "corp", "home", "internal", "lan", "local", "localhost", "svc",
+            ]
+            return labels.count < 2 || endings.contains(labels[labels.count - 1])
+        }
+        switch (bytes[0], bytes[1]) {
+        case (0, _), (10, _), (127, _), (100, 64...127), (169, 254), (172, 16...31), (192, 168): return true
+        default: return false
+        }
+    }
+}

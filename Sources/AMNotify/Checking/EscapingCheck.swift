@@ -1,0 +1,78 @@
+package import AMConfig
+internal import AMCore
+internal import AMTemplate
+internal import AMText
+
+/// Finds webhooks that put the texts of alerts into JSON or into a query as they are. They work until the first
+/// alert with a quote, a line end or a `#`.
+package struct EscapingCheck {
+    private static let plain = "1"
+    private static let special = "1 \"&#\\\n1"
+    /// Limit: the names that a sample takes from a template.
+    private static let mostNames = 200
+
+    private let templates: TemplateCache
+
+    package init(_ templates: TemplateCache) { self.templates = templates }
+
+    /// Shape: with their places.
+    package func findings(_ configuration: Configuration<any Integration>) -> [ReviewFinding] {
+        // Many receivers have the same template.
+        var known: [[String]: Bool] = [:]
+        let findings = configuration.templateTexts.compactMap { template -> ReviewFinding? in
+            let steps = template.path.steps
+            guard steps.count == 5, steps[2] == .key("webhook_configs"), template.text.contains("{{")
+            else { return nil }
+            func holds(_ key: String, _ isBroken: (String) -> Bool) -> Bool {
+                guard steps[4] == .key(key) else { return false }
+                let verdict = known[[key, template.text]] ?? isBroken(template.text)
+                known[[key, template.text]] = verdict
+                return verdict
+            }
+            if holds("url", breaksQuery) {
+                return ReviewFinding(
+                    .warning, "text-not-escaped", at: template.path,
+                    "an annotation with # or & would cut the query of this url",
+                    suggestion: "Pass it through urlquery: {{ .CommonAnnotations.summary | urlquery }}.")
+            }
+            let type = configuration.places.text(at: ConfigPath(Array(steps[..<4])).key("content_type")) ?? ""
+            guard type.isEmpty || WebhookBody.isJSON(type), holds("body", breaksJSON) else { return nil }
+            return ReviewFinding(
+                .warning, "text-not-escaped", at: template.path,
+                "an alert with a quote or a line end would make this body invalid JSON",
+                suggestion: "Let toJson write the quotes: {{ .CommonAnnotations.summary | toJson }}.")
+        }
+        return configuration.placed(findings)
+    }
+
+    private func breaksJSON(_ source: String) -> Bool {
+        func isValid(_ value: String) -> Bool? {
+            rendered(source, labels: value, annotations: value).map {
+                (try? JSONValue(parsing: Array($0.utf8))) != nil
+            }
+        }
+        return isValid(Self.plain) == true && isValid(Self.special) == false
+    }
+
+    /// Labels are left out, since those in a URL are mostly plain names.
+    private func breaksQuery(_ source: String) -> Bool {
+        rendered(source, labels: Self.plain, annotations: Self.special)?.drop { $0 != "?" }.contains("\"&#")
+            == true
+    }
+
+    /// The result for an alert that has every label and annotation that the template may name.
+    /// nil: it fails, which `TemplateCheck` reports.
+    private func rendered(_ source: String, labels: String, annotations: String) -> String? {
+        let words = source.split { !($0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_")) }.map(
+            String.init)
+        let names = Set(words.prefix(Self.mostNames) + ["description", "message", "summary", "instance"])
+            .subtracting(["alertname", "severity"]).sorted()
+        let fixed = [Label("alertname", "HighLatency"), Label("severity", "critical")]
+        let data = SampleNotification.data(
+            labels: LabelSet(fixed + names.map { Label($0, labels) }),
+            annotations: LabelSet(names.map { Label($0, annotations) }))
+        let limits = RenderLimits(steps: 200_000, output: 1 << 20, depth: 1_000)
+        return try? templates.compile(source, as: .text)
+            .render(.pointer(data), at: SampleNotification.moment, limits: limits).string
+    }
+}

@@ -1,0 +1,56 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// What the headers of a proxy that signs users in say about one request.
+struct ProxyHeaders {
+    /// Limit: the groups in a refusal. Unit: Unicode scalars.
+    private static let longestList = 1_000
+
+    private let request: HTTPRequest
+    private let proxy: AccessRules.Proxy
+    private let sender: String
+    private let isFromProxy: Bool
+
+    /// - Parameter address: Parses an IP address.
+    init(_ request: HTTPRequest, _ proxy: AccessRules.Proxy, _ address: (String) -> IPAddress?) {
+        self.request = request
+        self.proxy = proxy
+        sender = (try? HostPort(request.remote))?.host ?? request.remote
+        isFromProxy =
+            address(sender).map { from in
+                proxy.networks.contains { $0.address.shares(bits: $0.bits, with: from) }
+            }
+            ?? false
+    }
+
+    /// nil: the proxy has named nobody.
+    var user: String? { isFromProxy ? request.user(in: proxy.userHeader) : nil }
+
+    var groups: [String] {
+        let all = request.headers.values(proxy.groupsHeader)
+        let counted = proxy.readsAllGroupsHeaders ? all : Array(all.suffix(1))
+        let separator = proxy.groupsSeparator.first
+        return counted.flatMap { $0.split { $0 == separator } }.map { String($0).trimmingWhiteSpace() }
+            .filter { !$0.isEmpty }
+    }
+
+    /// What the server saw, for whoever is refused; nil: nothing helps. It repeats only what the request has.
+    var explanation: String? {
+        guard request.user(in: proxy.userHeader) != nil else {
+            return "the header \(proxy.userHeader) of the proxy is missing"
+        }
+        guard isFromProxy else {
+            return
+                "the header \(proxy.userHeader) is ignored, because \(sender) is not in networks of the access file"
+        }
+        guard !proxy.groupsHeader.isEmpty else { return nil }
+        let groups = groups
+        guard !groups.isEmpty else { return "the header \(proxy.groupsHeader) names no group" }
+        let list = Truncate.runes(groups.map { Quote.quote($0) }.joined(separator: ", "), Self.longestList)
+            .text
+        let count = request.headers.values(proxy.groupsHeader).count
+        let choice = count > 1 && !proxy.readsAllGroupsHeaders ? ", from the last of \(count) headers" : ""
+        return "the groups are \(list)\(choice)"
+    }
+}

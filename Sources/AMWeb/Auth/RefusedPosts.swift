@@ -1,0 +1,65 @@
+package import AMBytes
+package import AMCore
+package import AMText
+
+/// The posts of alerts and beats that were not let in. Their sender cannot page anybody about that, so the
+/// log, the status and a metric say it. A value; the code that answers requests protects it with a lock.
+package struct RefusedPosts: Sendable {
+    /// How long the status warns after a refusal. Prometheus posts again within two minutes.
+    private static let shownFor = GoDuration.minutes(10)
+    /// The least time between two log lines.
+    private static let logInterval = GoDuration.minutes(1)
+    /// Limit: the reason. Unit: Unicode scalars.
+    private static let longestReason = 300
+
+    private struct Refusal {
+        var at: SteadyTime
+        var sender: String
+        var status: Int
+        var reason: String
+    }
+
+    /// By status.
+    private(set) var counts: [Int: UInt64] = [401: 0, 403: 0, 429: 0]
+    private var last: Refusal?
+    /// The refusals since the status began to warn.
+    private var recent = 0
+    private var loggedAt: SteadyTime?
+
+    package init() {}
+
+    /// Returns: a line for the log; nil: there was one a moment ago.
+    package mutating func note(_ request: HTTPRequest, refusedWith answer: HTTPResponse, at now: SteadyTime)
+        -> LogLine?
+    {
+        let refusal = Refusal(
+            at: now, sender: (try? HostPort(request.remote))?.host ?? request.remote, status: answer.status,
+            reason: Self.reason(in: answer))
+        recent = warnings(at: now).isEmpty ? 1 : recent + 1
+        last = refusal
+        counts[answer.status, default: 0] += 1
+        if let loggedAt, now < loggedAt + Self.logInterval { return nil }
+        loggedAt = now
+        return LogLine(
+            .warn, "Refused a post of alerts or a beat", component: "api",
+            [
+                LogField("sender", refusal.sender), LogField("code", .int(refusal.status)),
+                LogField("err", refusal.reason), LogField("count", .int(recent)),
+            ])
+    }
+
+    /// For the status. Shape: sentences.
+    package func warnings(at now: SteadyTime) -> [String] {
+        guard let last, now < last.at + Self.shownFor else { return [] }
+        return [
+            "Posts of alerts or beats are refused, and notify nobody: \(recent) so far. The last came from "
+                + "\(last.sender) and got \(last.status): \(last.reason)."
+        ]
+    }
+
+    private static func reason(in answer: HTTPResponse) -> String {
+        guard case .bytes(let body) = answer.body else { return "" }
+        let text = (try? JSONValue(parsing: body))?.string ?? String(decoding: body, as: UTF8.self)
+        return Truncate.runes(text.trimmingWhiteSpace(), longestReason).text
+    }
+}
