@@ -3,7 +3,7 @@ internal import AMText
 /// Which silences a client may create, change and expire.
 package struct SilencePermission: Sendable, Equatable {
     /// A silence lies within a scope if it pins each label of the scope's matchers, to values that they
-    /// accept. Every silence lies within a scope without matchers.
+    /// accept, or has these very matchers. Every silence lies within a scope without matchers.
     package typealias Scope = [Matcher]
 
     /// A silence must lie within one of these.
@@ -62,9 +62,18 @@ extension [SilenceMatcher] {
             scope.allSatisfy { limit in
                 pins.contains { pin in
                     pin.label.sameBytes(as: limit.name) && pin.values.allSatisfy { limit.matches($0) }
-                }
+                } || repeats(limit)
             }
         }
+    }
+
+    /// Whether it has this matcher and requires its label: an alert without the label belongs to no team.
+    private func repeats(_ limit: Matcher) -> Bool {
+        contains(.matcher(limit))
+            && contains { one in
+                guard case .matcher(let matcher) = one else { return false }
+                return matcher.name.sameBytes(as: limit.name) && !matcher.matches("")
+            }
     }
 }
 

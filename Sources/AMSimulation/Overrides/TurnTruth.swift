@@ -35,7 +35,20 @@ struct TurnTruth {
         let matching = overrides.filter {
             $0.span.contains(second) && $0.receiver ?? receiver == receiver && $0.replaced ?? named == named
         }
-        return matching.max { $0.span.lowerBound < $1.span.lowerBound }?.standIn ?? named
+        guard let first = matching.max(by: { $0.span.lowerBound < $1.span.lowerBound }) else { return named }
+        /// Who takes the turns of a person now.
+        func substitute(_ person: String) -> String? {
+            overrides.filter {
+                $0.span.contains(second) && $0.receiver ?? receiver == receiver && $0.replaced == person
+            }.max { $0.span.lowerBound < $1.span.lowerBound }?.standIn
+        }
+        var holders = [first.replaced, first.standIn].compactMap(\.self)
+        while let next = holders.last.flatMap(substitute) {
+            // A swap.
+            if let again = holders.firstIndex(of: next) { return substitute(holders[again]) ?? next }
+            holders.append(next)
+        }
+        return holders.last ?? named
     }
 
     /// When overrides begin or end.

@@ -24,8 +24,8 @@ struct OverrideChangeTests {
             "amserver_ack: an override cannot"
         ),
         (.override(by: "two", of: "team", 0...100), "\"team\" is not an on-call receiver"),
-        (.override(by: "two", for: "team", 0...100), "\"team\" is not a member of \"rota\""),
-        (.override(by: "two", of: nil, for: "team", 0...100), "\"team\" is not a member of any"),
+        (.override(by: "two", for: "backup", 0...100), "\"backup\" is not a member of \"rota\""),
+        (.override(by: "two", of: nil, for: "backup", 0...100), "\"backup\" is not a member of any"),
         (.override(by: "", 0...100), "\"\" is not a receiver"),
         (.override(by: "second", 0...100), "\"second\" has no integrations"),
         (.override(by: "backup", 0...100), "no route reaches \"backup\""),

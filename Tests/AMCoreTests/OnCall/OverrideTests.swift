@@ -95,12 +95,40 @@ struct OverrideTests {
         #expect(scene.pages(until: 290) == ["160 all +A not acknowledged"])
     }
 
-    @Test func `an override for a member takes its turns everywhere, and does not chain`() {
+    @Test func `an override for a person takes their turns everywhere, also those that they took over`() {
         var scene = EngineScene(.rotating(steps: Self.steps))
         scene.set(.override(by: "two", of: nil, for: "one", 0...400), at: 0)
         scene.set(.override(by: "team", for: "two", 10...400), at: 0)
-        #expect(scene.members(at: 0, 299, 300, 400) == ["two", "two", "team", "two"])
+        #expect(scene.members(at: 0, 299, 300, 400) == ["two", "team", "team", "two"])
         #expect(scene.members(of: "second", at: 0, 300, 400) == ["two", "two", "one"])
+    }
+
+    @Test(arguments: [0, 30] as [Int64], ["two", "team"])
+    func `the turn of a stand-in who is away goes on, whichever override starts first`(
+        awayFrom: Int64, standIn: String
+    ) {
+        var scene = EngineScene(.rotating(steps: Self.steps))
+        scene.set(.override(by: "all", of: nil, for: standIn, awayFrom...100), at: 0)
+        scene.set(.override(by: standIn, 20...200), at: 0)
+        scene.restart()
+        #expect(scene.members(at: 10, 30, 100, 200) == ["one", "all", standIn, "one"])
+    }
+
+    @Test func `the substitute of a stand-in is paged at once`() {
+        var scene = EngineScene(.rotating(), firing: "A")
+        scene.set(.override(by: "two", 20...9_000), at: 20)
+        scene.set(.override(by: "team", of: nil, for: "two", 40...9_000), at: 40)
+        #expect(scene.pages(until: 100) == ["20 two +A first notification", "40 team +A first notification"])
+    }
+
+    @Test(arguments: [["one", "two"], ["one", "two", "team"]])
+    func `overrides that lead back to the same person are a swap`(ring: [String]) {
+        var scene = EngineScene(.rotating())
+        for (i, person) in ring.enumerated() {
+            scene.set(.override(by: ring[(i + 1) % ring.count], of: nil, for: person, Int64(i)...200), at: 0)
+        }
+        #expect(scene.members(at: 50) == ["two"])
+        #expect(scene.members(of: "second", at: 50) == [ring[2 % ring.count]])
     }
 
     @Test func `the later start wins, then the greater id`() {

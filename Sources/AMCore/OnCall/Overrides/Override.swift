@@ -5,7 +5,7 @@ package import AMText
 package struct Override: Sendable, Equatable {
     /// The name of the matcher for the on-call receiver.
     package static let receiverLabel = "amserver_on_call"
-    /// The name of the matcher for the member whom the file names.
+    /// The name of the matcher for the person who gives turns away.
     package static let memberLabel = "amserver_member"
     /// Limit: the overrides of one on-call receiver, ended ones included.
     static let most = 1_000
@@ -16,7 +16,7 @@ package struct Override: Sendable, Equatable {
     package var standIn: String
     /// The on-call receiver whose turns it takes; nil: those of all.
     package var receiver: String?
-    /// The member whose turns it takes; nil: those of all.
+    /// The person whose turns it takes, with those that they have taken over; nil: those of all.
     package var replaced: String?
     package var startsAt: Timestamp
     /// The end does not belong to it.
@@ -24,7 +24,7 @@ package struct Override: Sendable, Equatable {
     package var createdBy: String
     package var comment: String
 
-    /// Whether it takes the turn that the file gives to this member at a time.
+    /// Whether it takes the turn that this member has at a time.
     func takes(from member: String, at moment: Timestamp) -> Bool {
         startsAt <= moment && moment < endsAt && replaced?.sameBytes(as: member) != false
     }
@@ -32,7 +32,12 @@ package struct Override: Sendable, Equatable {
     /// Whether it may take turns of an on-call receiver.
     func concerns(_ rotation: Rotation) -> Bool {
         guard receiver?.sameBytes(as: rotation.name) != false else { return false }
-        return replaced.map(rotation.hasMember) ?? true
+        return replaced.map(rotation.hasMember) != false || rotation.overrides.contains(where: follows)
+    }
+
+    /// Whether it passes on turns that the other one gives.
+    func follows(_ other: Override) -> Bool {
+        replaced?.sameBytes(as: other.standIn) == true && startsAt < other.endsAt && other.startsAt < endsAt
     }
 
     /// Whether the other one wins where both match.

@@ -30,6 +30,26 @@ extension Override {
 }
 
 extension Rotation {
+    /// Describes the first of some times at which another override passes a turn on from the stand-in of the
+    /// posted one, or leaves a turn with the person whom that replaces.
+    fileprivate func detour(of posted: Override, at moments: [Timestamp]) -> String? {
+        for moment in moments {
+            let chain = chain(at: moment)
+            guard let last = chain.last, last.id != posted.id, !last.standIn.sameBytes(as: posted.standIn)
+            else { continue }
+            let start = "From \(moment.rfc3339(fractionDigits: 0)), \(Quote.quote(last.standIn)) "
+            if chain.contains(where: { $0.id == posted.id }) {
+                return start + "is on call instead, because the override \(last.id) takes the turns of "
+                    + "\(Quote.quote(last.replaced ?? "")). End it if that is not meant."
+            }
+            if posted.replaced?.sameBytes(as: last.standIn) == true {
+                return start + "stays on call for \(Quote.quote(name)) by the override \(last.id). "
+                    + "End it unless the two are meant as a swap."
+            }
+        }
+        return nil
+    }
+
     /// Another override that takes a turn of the posted one for somebody else, and does not start earlier.
     fileprivate func rival(of posted: Override, in range: Range<Timestamp>) -> Override? {
         let moments = Self.divide(range, by: [self]).map(\.lowerBound)
@@ -45,8 +65,8 @@ extension Rotation {
 }
 
 extension Settings {
-    /// What the author of a posted override should know: that it takes no turn, that another one may win, or
-    /// that it lets a step reach nobody new. Limit: its first 90 days are looked at.
+    /// What the author of a posted override should know: that it takes no turn, that another one may win or pass
+    /// the turn on, or that it lets a step reach nobody new. Limit: its first 90 days are looked at.
     package func warning(aboutOverride draft: SilenceDraft, at now: Timestamp) -> String? {
         guard draft.annotations[SilenceAnnotation.override] != nil,
             let matchers = try? draft.checked(.fallback),
@@ -59,9 +79,17 @@ extension Settings {
         else { return nil }
         let range = posted.startsAt..<min(posted.endsAt, posted.startsAt + Rotation.horizon)
         let concerned = rotations.filter(posted.concerns)
-        let takesTurn = Rotation.divide(range, by: concerned).contains { part in
-            concerned.contains {
-                posted.takes(from: $0.memberInFile(at: part.lowerBound), at: part.lowerBound)
+        var changed = self
+        let others = rotations.flatMap(\.overrides).filter { $0.id != posted.id }
+        var listed = Set<String>()
+        changed.apply(others.filter { listed.insert($0.id).inserted } + [posted])
+        let after = concerned.compactMap { changed.rotation(named: $0.name) }
+        let moments = Rotation.divide(range, by: after).map(\.lowerBound)
+        if let text = after.lazy.compactMap({ $0.detour(of: posted, at: moments) }).first { return text }
+        let takesTurn = moments.contains { moment in
+            after.contains { rotation in
+                posted.takes(from: rotation.memberInFile(at: moment), at: moment)
+                    || rotation.chain(at: moment).contains { $0.id == posted.id }
             }
         }
         if !takesTurn, let replaced = posted.replaced, range.upperBound == posted.endsAt {
@@ -71,11 +99,6 @@ extension Settings {
             return "The override \(rival.id) gives a part of this time to \(Quote.quote(rival.standIn)), and "
                 + (rival.startsAt == posted.startsAt ? "may win because it starts at the same time" : "wins")
                 + ". End it if that is not meant."
-        }
-        var changed = self
-        for i in rotations.indices where posted.concerns(rotations[i]) {
-            let all = rotations[i].overrides.filter { $0.id != posted.id } + [posted]
-            changed.rotations[i].overrides = all.sorted { $0.yields(to: $1) }
         }
         var seen = Set<[String]>()
         for route in allRoutes where !route.escalation.isEmpty && seen.insert(route.addressees).inserted {

@@ -34,12 +34,38 @@ extension Rotation {
         return last
     }
 
-    /// Overrides do not chain: each is compared with the member of the file.
     func cover(at moment: Timestamp) -> Cover? {
-        guard !overrides.isEmpty else { return nil }
+        chain(at: moment).last.map { Cover(override: $0, replaces: memberInFile(at: moment)) }
+    }
+
+    /// The override that takes the turn from the member of the file, and those that pass it on from one
+    /// stand-in to the next. Overrides that lead back to the same person are a swap, and only the first of
+    /// them counts.
+    func chain(at moment: Timestamp) -> [Override] {
+        guard !overrides.isEmpty else { return [] }
         let named = memberInFile(at: moment)
-        let deciding = overrides.last { $0.takes(from: named, at: moment) }
-        return deciding.map { Cover(override: $0, replaces: named) }
+        var chain: [Override] = []
+        var next = overrides.last { $0.takes(from: named, at: moment) }
+        while let step = next {
+            if let again = chain.firstIndex(where: { $0.id == step.id }) { return Array(chain[...again]) }
+            chain.append(step)
+            next = overrides.last { $0.replaced != nil && $0.takes(from: step.standIn, at: moment) }
+        }
+        return chain
+    }
+
+    /// Takes those of some overrides that concern it.
+    mutating func choose(from all: [Override]) {
+        overrides = []
+        var others = all.filter { $0.receiver?.sameBytes(as: name) != false }
+        var found = others.filter { $0.concerns(self) }
+        others.removeAll { $0.concerns(self) }
+        while let giver = found.popLast() {
+            overrides.append(giver)
+            found += others.filter { $0.follows(giver) }
+            others.removeAll { $0.follows(giver) }
+        }
+        overrides.sort { $0.yields(to: $1) }
     }
 
     /// The members, and then those who stand in at any time. Shape: each once.

@@ -27,7 +27,11 @@ extension Settings {
         if let name = candidate.receiver, rotation(named: name) == nil {
             return "\(Quote.quote(name)) is not an on-call receiver"
         }
-        if let name = candidate.replaced, !rotations.contains(where: candidate.concerns) {
+        if let name = candidate.replaced, !eligible.contains(ByteKey(name)),
+            !rotations.contains(where: {
+                candidate.receiver?.sameBytes(as: $0.name) != false && $0.hasMember(name)
+            })
+        {
             let place = candidate.receiver.map { Quote.quote($0) } ?? "any on-call receiver"
             return "\(Quote.quote(name)) is not a member of \(place)"
         }
@@ -45,8 +49,7 @@ extension Settings {
     mutating func apply(_ overrides: [Override]) {
         let eligible = overrides.isEmpty ? [] : possibleStandIns
         let valid = overrides.filter { $0.startsAt < $0.endsAt && fault(of: $0, among: eligible) == nil }
-            .sorted { $0.yields(to: $1) }
-        for i in rotations.indices { rotations[i].overrides = valid.filter { $0.concerns(rotations[i]) } }
+        for i in rotations.indices { rotations[i].choose(from: valid) }
     }
 }
 

@@ -9,24 +9,66 @@ extension SilencePermission {
         if scopes.contains(where: \.isEmpty) { return nil }
         let confinement =
             "the right silence is confined to \(scopes.map(\.listText).joined(separator: " or ")): "
-        let paths = settings.route.paths(below: [])
-        var concerned = settings.rotations.filter(candidate.concerns).map(\.name)
+        let paths = paths(of: settings)
+        var concerned = settings.rotations.filter { rotation in
+            // Nobody must be stuck with an override because another team has made their member a stand-in.
+            candidate.concerns(rotation) && (!isStored || candidate.replaced.map(rotation.hasMember) != false)
+        }.map(\.name)
         // The file no longer has its names.
         if concerned.isEmpty { concerned = [candidate.receiver ?? ""] }
-        for name in concerned {
-            let own = paths.filter { $0.addressee.sameBytes(as: name) }.map(\.matchers)
-            guard (own.isEmpty ? [[]] : own).allSatisfy({ allows($0, to: name) }) else {
-                return confinement
-                    + "not every route to \(Quote.quote(name)) pins these labels to such values"
-            }
+        if let name = concerned.first(where: { !owns($0, paths) }) {
+            return confinement + "not every route to \(Quote.quote(name)) pins these labels to such values"
         }
-        let isOwn = paths.contains { path in
-            settings.asRotation(path.addressee).hasMember(candidate.standIn)
-                && allows(path.matchers, to: path.addressee)
-        }
-        if isStored || isOwn { return nil }
+        if isStored || people(paths, settings).contains(ByteKey(candidate.standIn)) { return nil }
         return confinement
-            + "no route that pins these labels to such values reaches \(Quote.quote(candidate.standIn))"
+            + "no route that pins these labels to such values reaches \(Quote.quote(candidate.standIn)), "
+            + "other than through a receiver that is shared"
+    }
+
+    /// For each of `Settings.rotations`, the members whom the client may give its turns; nil: it is not
+    /// confined. Shape: sorted.
+    package func standIns(_ settings: Settings) -> [[String]]? {
+        if scopes.isEmpty || scopes.contains(where: \.isEmpty) { return nil }
+        let paths = paths(of: settings)
+        let own = people(paths, settings)
+        var listed = Set<ByteKey>()
+        let names = settings.membersWhoMayStandIn.joined()
+            .filter { own.contains(ByteKey($0)) && listed.insert(ByteKey($0)).inserted }
+            .sorted { $0.precedesByBytes($1) }
+        return settings.rotations.map { owns($0.name, paths) ? names : [] }
+    }
+
+    /// By each receiver that a route names: whether the client may silence what these routes send to it.
+    private func paths(of settings: Settings) -> [ByteKey: Paths] {
+        var all: [ByteKey: Paths] = [:]
+        func visit(_ route: Route, below above: [Matcher]) {
+            let matchers = above + route.matchers
+            for (i, name) in route.addressees.enumerated() {
+                var paths = all[ByteKey(name)] ?? Paths()
+                let isOwn = allows(matchers, to: name)
+                paths.areAllOwn = paths.areAllOwn && isOwn
+                paths.hasOwnRoute = paths.hasOwnRoute || (isOwn && i == 0)
+                all[ByteKey(name)] = paths
+            }
+            for child in route.children { visit(child, below: matchers) }
+        }
+        visit(settings.route, below: [])
+        return all
+    }
+
+    private func owns(_ name: String, _ paths: [ByteKey: Paths]) -> Bool {
+        paths[ByteKey(name)]?.areAllOwn ?? allows([], to: name)
+    }
+
+    /// The members of the client's own on-call receivers, the receivers of its routes, and those of its steps
+    /// that nobody else has.
+    private func people(_ paths: [ByteKey: Paths], _ settings: Settings) -> Set<ByteKey> {
+        let members = Set(settings.rotations.flatMap(\.members).map(ByteKey.init))
+        let named = settings.receivers.map { ByteKey($0.name) }.filter { name in
+            paths[name].map { $0.hasOwnRoute || ($0.areAllOwn && !members.contains(name)) } ?? false
+        }
+        let own = settings.rotations.filter { owns($0.name, paths) }
+        return Set(named + own.flatMap(\.members).map(ByteKey.init))
     }
 
     /// Whether the client may silence all that a route with these matchers sends to a receiver. A scope can
@@ -37,10 +79,9 @@ extension SilencePermission {
     }
 }
 
-extension Route {
-    /// Each receiver that it or a route below it names, with the matchers on the way from the root.
-    fileprivate func paths(below above: [Matcher]) -> [(addressee: String, matchers: [Matcher])] {
-        let all = above + matchers
-        return addressees.map { ($0, all) } + children.flatMap { $0.paths(below: all) }
-    }
+/// The ways on which routes and their steps reach one receiver.
+private struct Paths {
+    var areAllOwn = true
+    /// Whether it is the receiver of one of the client's routes, and not only of a step.
+    var hasOwnRoute = false
 }
