@@ -63,10 +63,8 @@ receivers:
   - &push
     user_key_file: /etc/amserver/pushover-engineer-1
     token_file: /etc/amserver/pushover-token
-    message: &summaries |-
-      {{ range .Alerts }}{{ if eq .Status "resolved" }}Resolved: {{ end -}}
-      {{ or .Annotations.summary .Labels.alertname }}
-      {{ end }}
+    title: '{{ template "__subject_brief" . }}'
+    message: '{{ template "__alerts_brief" . }}'
     ack_button: true
     notify_handover: true           # also the weekly test of this phone
   twilio_configs:
@@ -90,7 +88,10 @@ receivers:
 - name: chat
   slack_configs:
   - channel: '#alerts'
-    text: *summaries
+    text: |-
+      {{ range .Alerts }}{{ if eq .Status "resolved" }}Resolved: {{ end -}}
+      {{ or .Annotations.summary .Labels.alertname }}
+      {{ end }}
     send_resolved: true
     ack_button: true
     notify_acknowledged: true

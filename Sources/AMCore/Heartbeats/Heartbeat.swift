@@ -31,4 +31,13 @@ package struct Heartbeat: Sendable, Hashable {
             labels.labels.filter { !$0.value.isEmpty }
                 + [Label("alertname", "HeartbeatMissing"), Label("heartbeat", name)])
     }
+
+    /// The annotations of an alert that begins at a time. The time of the last beat is its summary, or ends
+    /// its description if the file has a summary.
+    func annotations(missingFrom start: Timestamp) -> LabelSet {
+        let time = GoTimeLayout("2006-01-02 15:04:05").format(start - timeout, in: .utc)
+        let key = annotations["summary"] == nil ? "summary" : "description"
+        let text = (annotations[key].map { $0 + " " } ?? "") + "No beat from \(name) since \(time) UTC."
+        return LabelSet(annotations.labels + [Label(key, text)])
+    }
 }

@@ -160,7 +160,9 @@ package struct HeartbeatWatch: Sendable {
     private func post(from start: Timestamp, until end: Timestamp) -> HeartbeatAction {
         .post(
             PlainAlert(
-                labels: heartbeat.alertLabels, annotations: heartbeat.annotations, startsAt: start,
+                labels: heartbeat.alertLabels,
+                annotations: start < end ? heartbeat.annotations(missingFrom: start) : heartbeat.annotations,
+                startsAt: start,
                 endsAt: end)
         )
     }

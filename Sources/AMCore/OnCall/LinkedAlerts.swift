@@ -20,6 +20,8 @@ package struct LinkedAlerts: Sendable {
     /// If the group is gone, the labels that the alerts have in common.
     package var groupLabels = LabelSet()
     package var labelSets: [LabelSet] = []
+    /// Those of them that the notification log confirms as sent to the receiver.
+    package var sent: [SentAlert] = []
     /// When the first of them began.
     package var since: Timestamp?
     /// Unmuted alerts of the group that came after the notification. The link does not hold them.
@@ -68,6 +70,7 @@ package struct LinkedAlerts: Sendable {
         alerts = chosen.map(\.alert)
         labelSets = alerts.map { view.labels.set($0.labels) }
         groupLabels = group.map { view.labels.set($0.labels) } ?? LabelSet(commonTo: labelSets)
+        sent = zip(chosen, labelSets).filter(\.0.isOpen).map { SentAlert(labels: $1, alert: $0.alert) }
         since = alerts.map(\.times.beganAt).min()
         newerCount = firing.count { $0.status.isActive } - chosen.count { $0.status.isActive }
         if !chosen.isEmpty {

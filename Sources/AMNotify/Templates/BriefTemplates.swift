@@ -32,8 +32,11 @@ enum BriefTemplates {
         {{ $summary := .CommonAnnotations.summary -}}
         {{ $details := or .CommonAnnotations.description .CommonAnnotations.message -}}
         {{ $shared := .CommonLabels.Names }}{{ $hidden := stringSlice "uid" }}{{ $isFirst := true -}}
+        {{ $keeper := "" }}{{ with .Alerts.Firing }}{{ $keeper = (index . 0).AcknowledgedBy }}{{ end -}}
+        {{ range .Alerts.Firing }}{{ if ne .AcknowledgedBy $keeper }}{{ $keeper = "" }}{{ end }}{{ end -}}
         {{ range $alerts := list .Alerts.Firing .Alerts.Resolved }}{{ if $alerts -}}
-        {{ (index $alerts 0).Status | title }}:
+        {{ if and $isFirst $keeper }}Acknowledged by {{ template "__brief_text" $keeper }}
+        {{- else }}{{ (index $alerts 0).Status | title }}{{ end }}:
         {{- if $isFirst }}{{ $isFirst = false -}}
         {{ with or $summary $details $.CommonLabels.alertname }} {{ template "__brief_text" . }}{{ end -}}
         {{ if and $summary $details (ne $summary $details) }}
@@ -50,7 +53,8 @@ enum BriefTemplates {
         {{ if not (and $isName (match .Value (printf "%.500s" $text))) -}}
         {{ $labels = print $labels (and $labels ", ") .Name "=" .Value -}}
         {{ end }}{{ end -}}
-        {{ $holder := "" }}{{ with .AcknowledgedBy }}{{ $holder = print "Acknowledged by " . }}{{ end -}}
+        {{ $holder := "" }}{{ if and .AcknowledgedBy (not $keeper) -}}
+        {{ $holder = print "Acknowledged by " .AcknowledgedBy }}{{ end -}}
         {{ $before := print $gap (serviceEscape "- ") -}}
         {{ range list $text $labels $holder }}{{ if . -}}
         {{ $before }}{{ template "__brief_text" . }}{{ $before = " · " }}{{ $gap = "\n" -}}
@@ -68,7 +72,10 @@ enum BriefTemplates {
         {{ end -}}
         {{ end }}
 
-        {{ define "__brief_link_text" }}{{ if .AckURL }}Acknowledge{{ else }}Show the alerts{{ end }}{{ end }}
+        {{ define "__brief_link_text" -}}
+        {{ $isFree := false }}{{ range .Alerts.Firing }}{{ if not .AcknowledgedBy }}{{ $isFree = true }}{{ end }}{{ end -}}
+        {{ if not .AckURL }}Show the alerts{{ else if $isFree }}Acknowledge{{ else }}Show or extend{{ end -}}
+        {{ end }}
         {{ define "__brief_link" -}}
         {{ with .AckURL }}{{ . }}{{ else }}{{ template "__alertmanagerURL" . }}{{ end -}}
         {{ end }}

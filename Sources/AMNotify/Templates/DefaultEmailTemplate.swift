@@ -26,15 +26,19 @@ enum DefaultEmailTemplate {
         <table role="presentation" width="100%" cellpadding="0" cellspacing="0" border="0" class="am-inset" bgcolor="#f6f8fa" style="width:100%;border-collapse:separate;background-color:#f6f8fa;border-radius:6px;border-left:4px solid {{ if eq .Status "firing" }}#c8371c{{ else }}#2f7d32{{ end }};">
         <tr>
         <td class="am-text" style="padding:12px 14px;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:14px;line-height:22px;color:#1f2328;word-break:break-word;">
-        {{ template "__email_heading" "Labels" }}
-        {{- template "__email_pairs" .Labels }}
-        {{- if gt (len .Annotations) 0 -}}
-        <div style="height:8px;line-height:8px;font-size:8px;">&nbsp;</div>
+        {{ if gt (len .Annotations) 0 -}}
         {{ template "__email_heading" "Annotations" }}
-        {{- template "__email_pairs" .Annotations }}
-        {{- end -}}
+        {{- template "__email_pairs" .Annotations -}}
+        <div style="height:8px;line-height:8px;font-size:8px;">&nbsp;</div>
+        {{ end -}}
+        {{ template "__email_heading" "Labels" }}
+        {{- template "__email_pairs" .Labels -}}
         {{ with .AcknowledgedBy }}<div style="margin:8px 0 0;font-weight:600;">Acknowledged by {{ . }}</div>{{ end -}}
-        <div style="margin:8px 0 0;"><a class="am-link" href="{{ .GeneratorURL }}" style="color:#0b57d0;text-decoration:underline;">Source</a></div>
+        <div style="margin:8px 0 0;">
+        {{- with .Annotations.runbook_url }}{{ if match "^https?://" . -}}
+        <a class="am-link" href="{{ . }}" style="color:#0b57d0;">Runbook</a> &nbsp; {{ end }}{{ end -}}
+        {{ with .GeneratorURL }}<a class="am-link" href="{{ . }}" style="color:#0b57d0;">Source</a>{{ end -}}
+        </div>
         </td>
         </tr>
         </table>
@@ -106,16 +110,38 @@ enum DefaultEmailTemplate {
         {{ template "__email_button" . -}}
         {{ end }}
 
-        {{ define "__email_button" -}}
+        {{ define "__email_lead" -}}
+        {{ $alerts := or .Alerts.Firing .Alerts.Resolved -}}
+        {{ $summary := .CommonAnnotations.summary -}}
+        {{ $details := or .CommonAnnotations.description .CommonAnnotations.message -}}
+        {{ $lines := list }}{{ with $details }}{{ $lines = list . }}{{ end -}}
+        {{ if not (and $summary $details) }}{{ range $i, $alert := $alerts }}{{ with .Annotations -}}
+        {{ $text := or (and (not $summary) .summary) (and (not $details) (or .description .message)) -}}
+        {{ if and $text (lt $i 5) }}{{ $lines = append $lines $text }}{{ end -}}
+        {{ end }}{{ end }}{{ end -}}
+        {{ if or $summary $lines -}}
         <tr>
-        <td class="am-pad" align="left" style="padding:20px 24px 12px;">
-        <table role="presentation" cellpadding="0" cellspacing="0" border="0">
-        <tr>
-        <td bgcolor="#0b57d0" style="background-color:#0b57d0;border-radius:6px;">
-        <a href="{{ template "__alertmanagerURL" . }}" style="display:inline-block;padding:11px 20px;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:15px;line-height:20px;font-weight:600;color:#ffffff;text-decoration:none;">View in {{ template "__alertmanager" . }}</a>
+        <td class="am-pad am-text" style="padding:20px 24px 0;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:15px;line-height:22px;color:#1f2328;word-break:break-word;">
+        {{ with $summary }}<div style="font-size:18px;line-height:26px;font-weight:700;">{{ . }}</div>{{ end -}}
+        {{ range $lines }}<div style="margin:6px 0 0;">{{ $start := printf "%.500s" . }}{{ $start }}{{ if ne $start . }}…{{ end }}</div>{{ end -}}
+        {{ if and $lines (gt (len $alerts) 5) (not (and $summary $details)) -}}
+        <div class="am-dim" style="margin:6px 0 0;color:#59636e;">All {{ len $alerts }} are listed below.</div>
+        {{ end -}}
         </td>
         </tr>
-        </table>
+        {{ end -}}
+        {{ end }}
+
+        {{ define "__email_button" -}}
+        <tr>
+        <td class="am-pad" align="left" style="padding:20px 24px 4px;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;font-size:15px;line-height:20px;">
+        {{ with .AckURL -}}
+        <a href="{{ . }}" style="display:inline-block;margin:0 8px 8px 0;padding:10px 19px;border:1px solid #0b57d0;border-radius:6px;font-weight:600;text-decoration:none;background-color:#0b57d0;color:#ffffff;">{{ template "__brief_link_text" $ }}</a>
+        {{ end -}}
+        {{ with .CommonAnnotations.runbook_url }}{{ if match "^https?://" . -}}
+        <a href="{{ . }}" style="display:inline-block;margin:0 8px 8px 0;padding:10px 19px;border:1px solid #0b57d0;border-radius:6px;font-weight:600;text-decoration:none;color:#0b57d0;" class="am-link">Runbook</a>
+        {{ end }}{{ end -}}
+        <a href="{{ template "__alertmanagerURL" . }}" style="display:inline-block;margin:0 8px 8px 0;padding:10px 19px;border:1px solid #0b57d0;border-radius:6px;font-weight:600;text-decoration:none;color:#0b57d0;" class="am-link">View in {{ template "__alertmanager" . }}</a>
         </td>
         </tr>
         {{ end }}
@@ -138,6 +164,7 @@ enum DefaultEmailTemplate {
         <table role="presentation" class="am-card" width="600" cellpadding="0" cellspacing="0" border="0" bgcolor="#ffffff" style="width:100%;max-width:600px;background-color:#ffffff;border:1px solid #d6dce2;border-radius:8px;border-collapse:separate;">
         {{ if eq (print .NotificationReason) "handover" }}{{ template "__email_handover" . }}{{ else -}}
         {{ template "__email_banner" . -}}
+        {{ template "__email_lead" . -}}
         {{ template "__email_button" . -}}
         {{ $firing := .Alerts.Firing -}}
         {{ $resolved := .Alerts.Resolved -}}

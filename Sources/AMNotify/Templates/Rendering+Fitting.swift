@@ -22,7 +22,7 @@ extension Rendering {
         return shortened(whole, of: template) { !Truncate.runes($0, limit).isCut }
     }
 
-    /// The text with fewer alerts, and a last line with the number of those left out. If a single alert is
+    /// The text with fewer alerts, and after them the number of those left out. If a single alert is
     /// too long, its text is cut.
     /// - Parameter whole: The text with all alerts.
     func shortened(_ whole: String, of template: MessageTemplate, fits: (String) -> Bool) -> String {
@@ -35,7 +35,9 @@ extension Rendering {
         var tooMany = count
         while tooMany - listed > 1 {
             let middle = (listed + tooMany) / 2
-            let text = listing(middle).mainText(template, "") + remark(leftOut: count - middle)
+            let text = Self.insert(
+                remark(leftOut: count - middle), into: listing(middle).mainText(template, ""),
+                shortenedFrom: whole)
             if fits(text) {
                 (listed, best) = (middle, text)
             } else {
@@ -43,6 +45,17 @@ extension Rendering {
             }
         }
         return listed > 0 ? best : Self.cut(one, before: remark(leftOut: count - 1), fits: fits)
+    }
+
+    /// Puts a remark before the paragraphs with which a text and the whole one both end, such as links.
+    private static func insert(_ remark: String, into text: String, shortenedFrom whole: String) -> String {
+        let bytes = Array(text.trimmingWhiteSpace().utf8)
+        let shared = zip(bytes.reversed(), whole.trimmingWhiteSpace().utf8.reversed()).prefix { $0 == $1 }
+            .count
+        guard let gap = bytes.suffix(shared).firstRange(of: [0x0A, 0x0A])?.lowerBound else {
+            return text + remark
+        }
+        return String(decoding: bytes[..<gap] + remark.utf8 + bytes[gap...], as: UTF8.self)
     }
 
     /// The same message with fewer alerts in its list, firing ones first. Everything else, such as the

@@ -13,21 +13,24 @@ struct AckPage {
     /// The alerts and the form.
     func question(_ status: Int = 200, problem: String? = nil) -> HTTPResponse {
         let holder = linked.acknowledgements.last
-        var body = heading(isHeld: holder != nil)
+        let alerts = alerts
+        var body = heading(alerts, isHeld: holder != nil)
         if let holder { body += held(by: holder.createdBy, until: holder.endsAt) }
         if let problem {
             body += "<p class=\"box bad\" role=\"alert\"><b>Not acknowledged:</b> \(Self.text(problem)).</p>"
         }
-        return Self.response(status, title, body + newer + form(linked.receiver, isHeld: holder != nil))
+        body += alerts.overview + newer + form(linked.receiver, isHeld: holder != nil) + alerts.otherLabels
+        return Self.response(status, title(alerts), body)
     }
 
     /// - Parameter isKept: Whether the acknowledgement is on disk.
     func confirmation(_ draft: SilenceDraft, isKept: Bool = true) -> HTTPResponse {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
-        var body = heading(isHeld: true) + held(by: draft.createdBy, until: end)
+        let alerts = alerts
+        var body = heading(alerts, isHeld: true) + held(by: draft.createdBy, until: end)
         if !isKept { body += "<p class=\"box bad\" role=\"alert\">\(AckNotice.notKept)</p>" }
-        return Self.response(
-            200, "Acknowledged: " + title, body + newer + form(draft.createdBy, isHeld: true))
+        body += alerts.overview + newer + form(draft.createdBy, isHeld: true) + alerts.otherLabels
+        return Self.response(200, "Acknowledged: " + title(alerts), body)
     }
 
     /// Why the link has nothing to acknowledge. Unless its alerts are resolved, pressing it has failed.
@@ -50,17 +53,20 @@ struct AckPage {
         response(status, title, "<h1>\(text(title))</h1><p>\(text(advice))</p>")
     }
 
-    private var title: String { linked.groupLabels["alertname"] ?? "Alerts" }
+    private var alerts: AckPageAlerts { AckPageAlerts(linked.sent, groupLabels: linked.groupLabels) }
 
-    private func heading(isHeld: Bool) -> String {
+    private func title(_ alerts: AckPageAlerts) -> String {
+        linked.groupLabels["alertname"] ?? alerts.name ?? "Alerts"
+    }
+
+    private func heading(_ alerts: AckPageAlerts, isHeld: Bool) -> String {
         let count = linked.labelSets.count
-        let chips = linked.groupLabels.labels.filter { $0.name != "alertname" }
-            .map { "<li>\(Self.text($0.name))=<b>\(Self.text($0.value))</b></li>" }
+        let chips = AckPageAlerts.chips(linked.groupLabels.labels.filter { $0.name != "alertname" })
         return """
             <p class="state"><i\(isHeld ? " class=\"held\"" : "") aria-hidden="true">!</i>
             <b class="bad">\(count) \(count == 1 ? "alert" : "alerts") firing</b>
-            for \(AckNotice.words(now - (linked.since ?? now)))</p>
-            <h1>\(Self.text(title))</h1><ul>\(chips.joined())</ul>
+            for \(AckNotice.words(now - (linked.since ?? now))) \(alerts.severity)</p>
+            <h1>\(Self.text(title(alerts)))</h1>\(chips)
             """
     }
 
@@ -136,7 +142,7 @@ struct AckPage {
         html { font: 100%/1.5 system-ui, "Segoe UI", "Noto Sans", sans-serif; background: var(--sheet);
           color: var(--ink); overflow-wrap: anywhere; }
         main, form { display: grid; gap: 1rem; }
-        main { max-width: 28rem; margin: auto; padding: 2rem 1rem; }
+        main { max-width: 28rem; margin: auto; padding: 1.25rem 1rem 2rem; }
         form { margin-top: .5rem; }
         h1 { font-size: 1.75rem; line-height: 2.125rem; letter-spacing: -.018em; }
         h1, b { font-weight: 600; }
@@ -149,6 +155,11 @@ struct AckPage {
         .bad { color: var(--critical); }
         .good { color: var(--good); }
         .box { padding: .75rem 1rem; border-radius: 10px; background: var(--tint); }
+        .summary { color: var(--ink); font-weight: 600; }
+        .alert { display: grid; gap: .375rem; padding-left: .75rem; border-left: 2px solid var(--edge); }
+        .alert p { color: var(--ink); }
+        details > :not(summary) { margin-top: 1rem; }
+        a, summary { padding: .625rem 0; margin: -.625rem 0; color: inherit; font-weight: 500; cursor: pointer; }
         ul { display: flex; flex-wrap: wrap; gap: .375rem; list-style: none; }
         ul:empty { display: none; }
         li { padding: .25rem .5rem; border-radius: 4px; background: var(--select);
@@ -156,10 +167,10 @@ struct AckPage {
         label, legend { display: grid; gap: .25rem; font-size: .875rem; font-weight: 500; }
         legend { margin-bottom: .25rem; }
         fieldset { display: grid; grid-template-columns: repeat(4, 1fr); gap: .5rem; border: 0; }
-        input, span, button { min-height: 3rem; border: 1px solid var(--edge); border-radius: 5px;
+        input, label span, button { min-height: 3rem; border: 1px solid var(--edge); border-radius: 5px;
           background: var(--raised); color: inherit; font: inherit; font-size: 1rem; }
         input { padding: 0 .75rem; font-weight: 400; }
-        span, button { display: grid; place-content: center; cursor: pointer; font-weight: 500; }
+        label span, button { display: grid; place-content: center; cursor: pointer; font-weight: 500; }
         [type=radio] { position: absolute; opacity: 0; }
         :checked + span { border: 2px solid var(--ink); background: var(--select); font-weight: 600; }
         :focus-visible, :focus-visible + span { outline: 2px solid var(--ink); outline-offset: 2px; }

@@ -34,7 +34,26 @@ struct HeartbeatTests {
         #expect(scene.pages == ["131.0 fires since 130.0", "1001.0 resolved"])
         let alert = try #require(scene.notifications.first?.notification.alerts.first)
         #expect(alert.labels == ["alertname": "HeartbeatMissing", "heartbeat": "job", "team": "db"])
-        #expect(alert.annotations == heartbeat.annotations)
+        #expect(alert.annotations["summary"] == "No backup.")
+    }
+
+    @Test(
+        arguments: [
+            ([:], "summary", ""), (["summary": "S"], "description", ""),
+            (["summary": "S", "description": "Look."], "description", "Look. "),
+        ] as [(LabelSet, String, String)])
+    func `the alert and its end name the time of the last beat`(given: LabelSet, key: String, start: String)
+        throws
+    {
+        var heartbeat = try Self.job()
+        heartbeat.annotations = given
+        var scene = Self.scene(heartbeat)
+        scene.beat(at: 30)
+        scene.beat(at: 1_000)
+        scene.advance(to: 1_090)
+        let time = GoTimeLayout("2006-01-02 15:04:05").format(scene.wall(30), in: .utc)
+        let text = "\(start)No beat from job since \(time) UTC."
+        #expect(scene.notifications.map { $0.notification.alerts.first?.annotations[key] } == [text, text])
     }
 
     @Test func `the alert is posted each minute, and ends four minutes ahead`() throws {

@@ -44,6 +44,17 @@ import Testing
                 """)
     }
 
+    @Test func `a notice names once who has all alerts, and does not ask to acknowledge`() async throws {
+        let chat = try MockChat("matrix")
+        await chat.attempt {
+            $0.alerts = [Self.pod(1, "Down"), Self.pod(2, "Down")]
+            for i in $0.alerts.indices { $0.alerts[i].acknowledgedBy = "shop" }
+            ($0.ackURL, $0.reason) = ("http://am/ack/t", .acknowledged)
+        }
+        #expect(chat.text.ranges(of: "Acknowledged by shop").count == 1)
+        #expect(chat.text.hasSuffix("Show or extend: http://am/ack/t"))
+    }
+
     @Test(arguments: MockChat.chats + ["wecom text"], ["<Restarted> & failed", "容器反复重启，请立即检查"])
     func `a long message lists whole alerts, and keeps title and mentions`(name: String, words: String)
         async throws
@@ -56,7 +67,9 @@ import Testing
         let items = chat.text.split(separator: "\n").filter { $0.hasPrefix("- ") }
         #expect(!items.isEmpty)
         #expect(items.last?.hasSuffix("pod=api-\(items.count)") == true)
-        #expect(chat.text.contains("\(150 - items.count) more alerts are not shown."))
+        #expect(
+            chat.text.contains(
+                "api-\(items.count)\n\n\(150 - items.count) more alerts are not shown.\n\nLabels:"))
         #expect(chat.body.contains("[FIRING:150] A"))
         #expect(chat.body.contains("duty") == (kind != "ntfy"))
     }

@@ -44,6 +44,28 @@ import Testing
         #expect(faults == [])
     }
 
+    @Test(arguments: [1, 7])
+    func `the default mail leads with the summary, the descriptions and the links`(count: Int) throws {
+        var notification = NotificationFixture.notification()
+        notification.ackURL = "https://am/ack/t"
+        notification.alerts = (1...count).map {
+            Attempts.alert(
+                ["host": "h\($0)"],
+                annotations: [
+                    "summary": "Disk <full>", "description": "At h\($0).", "runbook_url": "https://r/1",
+                ])
+        }
+        let page = try NotificationFixture().rendering(notification).text(
+            Self.resources.html(#"{{ template "email.default.html" . }}"#))
+        let parts = [
+            "Disk &lt;full&gt;</div>", "At h1.", #"href="https://am/ack/t""#, #"href="https://r/1""#,
+            "Labels",
+        ]
+        let places = try parts.map { try #require(page.firstRange(of: $0), "\($0)").lowerBound }
+        #expect(places == places.sorted())
+        #expect(page.contains("All 7 are listed below.") == (count == 7))
+    }
+
     @Test func `a template that fails is a failure that is not retried`() {
         let rendering = NotificationFixture().rendering()
         let text =

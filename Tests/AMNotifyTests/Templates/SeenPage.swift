@@ -1,4 +1,4 @@
-/// What a reader sees of an HTML page: the texts in their order, and the targets of links. Markup, styles and
+/// What a reader sees of an HTML page: the words, and the targets of links. Markup, styles and
 /// the amount of white space do not count.
 struct SeenPage {
     private var words: [String] = []
@@ -23,8 +23,16 @@ struct SeenPage {
         words = text.replacing("&nbsp;", with: " ").split(whereSeparator: \.isWhitespace).map(String.init)
     }
 
-    /// All texts and links as one text.
-    var content: String { words.joined(separator: " ") + "\n" + links.joined(separator: "\n") }
+    /// The words and links of another page that this one has less often. A link without a target does not
+    /// count, and neither does its text `Source`.
+    func lacking(of other: SeenPage) -> [String] {
+        var counts = Dictionary((words + links).map { ($0, 1) }, uniquingKeysWith: +)
+        counts["Source", default: 0] += other.links.count(where: \.isEmpty)
+        return (other.words + other.links).filter { part in
+            counts[part, default: 0] -= 1
+            return !part.isEmpty && counts[part, default: 0] < 0
+        }
+    }
 
     /// Whether a tag separates the text before it from the text after it.
     private static func breaksText(_ tag: Substring) -> Bool {

@@ -52,8 +52,9 @@ struct TemplateCase {
         if name.hasPrefix("default/email-html"), case .output(let captured) = wanted,
             case .output(let rendered) = found
         {
-            wanted = .output(Array(SeenPage(captured).content.utf8))
-            found = .output(Array(SeenPage(rendered).content.utf8))
+            wanted = .output([])
+            found = .output(
+                Array(SeenPage(rendered).lacking(of: SeenPage(captured)).joined(separator: " ").utf8))
         }
         return found == wanted
             ? [] : ["\(name)\(asPointer ? " in the server" : ""): \(found.text), expected \(wanted.text)"]

@@ -69,6 +69,39 @@ struct TwilioTests {
         #expect(sent.ending.question?.request.url == "http://far/2010-04-01/Accounts/AC1/Messages/CA1.json")
     }
 
+    @Test(
+        arguments: [
+            ([["instance": "db-1:9100"]], "", "Full. On instance db-1:9100."),
+            (
+                [["instance": "10.0.0.1:80", "pod": "api-1"]], "Pod api-1 is down.",
+                "Full. Pod api-1 is down."
+            ),
+            ([["node": "n1", "job": "a"], ["node": "n2", "job": "b"]], "", "Full. For node n1, n2."),
+            (
+                [["host": "h", "disk": "a"], ["host": "h", "disk": "b"]], "",
+                "Full. On host h. For disk a, b."
+            ),
+            ((1...20).map { ["node": "n\($0)"] }, "", "Full. For node n1, n2, n3, n4, n5 and more."),
+        ] as [([[String: String]], String, String)])
+    func `a text message and a call say where`(all: [[String: String]], description: String, text: String)
+        async throws
+    {
+        let alerts = all.map { labels in
+            Attempts.alert(
+                LabelSet(
+                    labels.map { Label($0, $1) } + [
+                        Label("alertname", "DiskFull"), Label("severity", "critical"),
+                    ]),
+                annotations: ["summary": "Full.", "description": description, "runbook_url": "https://r/1"])
+        }
+        #expect(
+            try await Sent { $0.alerts = alerts }["Body"]
+                == "[FIRING:\(all.count)] DiskFull (critical) \(text) Runbook: https://r/1 Acknowledge: http://am/ack/TOKEN"
+        )
+        let said = try await Sent("call: true") { $0.alerts = alerts }["Twiml"]
+        #expect(said.contains("DiskFull, critical, ") && said.contains(text + "</Say>"), "\(said)")
+    }
+
     @Test func `a call says the message three times, as text and without what XML forbids`() async throws {
         let sent = try await Sent("call: true, language: en-GB", summary: "</Say><Dial>\u{7}\u{FFFF} & more")
         #expect(sent.request.url == "https://api.twilio.com/2010-04-01/Accounts/AC1/Calls.json")
