@@ -433,7 +433,7 @@ paths:
         - name: kind
           in: query
           description: Records of these kinds.
-          schema: {type: array, items: {enum: [notification, alert, silence, config, member]}}
+          schema: {type: array, items: {enum: [notification, alert, silence, config, member, mute, turn]}}
         - name: filter
           in: query
           description: Matchers. They select alerts, and the notifications and silences of such alerts.
@@ -535,6 +535,7 @@ paths:
     get:
       operationId: listOnCall
       summary: List who is on call, now or in a range of at most 90 days
+      description: The past comes from the history. A header `Warning` says why a part of it is not known.
       tags: [On-call]
       x-right: read
       x-feature: oncall
@@ -1453,8 +1454,10 @@ components:
                     after:
                       $ref: "#/components/schemas/Seconds"
                       description: Counted from the first notification, or from the step of its receiver.
+                    medium: {$ref: "#/components/schemas/Medium"}
                     notifyHandover: {type: boolean}
                     ackButton: {type: boolean, description: "Left out unless it has `ack_button`."}
+    Medium: {type: string, description: "`call` or `text message`. Left out for other integrations."}
     Escalation:
       description: An escalation that is running.
       type: object
@@ -1473,6 +1476,7 @@ components:
               receiver: {type: string}
               member: {type: string, description: Who is on call for the receiver then.}
               integration: {type: string, description: "Only for an integration with `after`, such as `webhook[1]`."}
+              medium: {$ref: "#/components/schemas/Medium"}
               at: {$ref: "#/components/schemas/Time"}
               if: {$ref: "#/components/schemas/EscalationCondition"}
     Heartbeat:
@@ -1495,8 +1499,12 @@ components:
           description: Its members who may take over a turn, in the order of the file.
           type: array
           items: {type: string}
+        standIns:
+          description: Only for a caller whose right `silence` is confined, to whom they may give its turns.
+          type: array
+          items: {type: string}
         shifts:
-          description: A time is `null` if no handover is within 90 days of the range.
+          description: A time is `null` if it is more than 90 days from the range, or 15 days in the past.
           type: array
           items:
             type: object
@@ -1506,16 +1514,18 @@ components:
               member: {type: string}
               startsAt: {type: [string, "null"], format: date-time}
               endsAt: {type: [string, "null"], format: date-time}
-              override:
-                description: The silence that gives the turn to this member. Missing where the file decides.
-                type: object
-                additionalProperties: false
-                required: [id, replaces, createdBy, comment]
-                properties:
-                  id: {type: string}
-                  replaces: {type: string, description: The member whom the file names.}
-                  createdBy: {type: string}
-                  comment: {type: string}
+              unknown: {const: true, description: "The time is past and has no record, and `member` is empty."}
+              override: {$ref: "#/components/schemas/TurnOverride"}
+    TurnOverride:
+      description: The silence that gives the turn to this member. Missing where the file decides.
+      type: object
+      additionalProperties: false
+      required: [id, replaces, createdBy, comment]
+      properties:
+        id: {type: string}
+        replaces: {type: string, description: The member whom the file names.}
+        createdBy: {type: string}
+        comment: {type: string}
 
     # History
 
@@ -1540,6 +1550,8 @@ components:
         - $ref: "#/components/schemas/SilenceRecord"
         - $ref: "#/components/schemas/ConfigRecord"
         - $ref: "#/components/schemas/MemberRecord"
+        - $ref: "#/components/schemas/MuteRecord"
+        - $ref: "#/components/schemas/TurnRecord"
     RecordMembers:
       type: object
       required: [time, kind]
@@ -1558,6 +1570,7 @@ components:
         byPeer: {type: boolean, enum: [true], description: Another node has sent it.}
         receiver: {type: string}
         integration: {type: string, description: "Such as `webhook[0]`."}
+        medium: {$ref: "#/components/schemas/Medium"}
         groupKey: {type: string}
         groupLabels: {$ref: "#/components/schemas/Labels"}
         outcome: {enum: [delivered, failed]}
@@ -1628,6 +1641,42 @@ components:
         action: {enum: [joined, left]}
         name: {type: string}
         address: {type: string}
+    MuteRecord:
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      unevaluatedProperties: false
+      required: [action, fingerprint, labels, receiver]
+      properties:
+        kind: {const: mute}
+        action: {enum: [muted, unmuted]}
+        fingerprint: {$ref: "#/components/schemas/Fingerprint"}
+        labels: {$ref: "#/components/schemas/Labels"}
+        receiver: {type: string, description: That of the alert's route.}
+        silence:
+          type: object
+          additionalProperties: false
+          required: [id, createdBy, comment]
+          properties:
+            id: {type: string}
+            createdBy: {type: string}
+            comment: {type: string}
+        inhibitedBy:
+          type: object
+          additionalProperties: false
+          required: [fingerprint, labels]
+          properties:
+            fingerprint: {$ref: "#/components/schemas/Fingerprint"}
+            labels: {$ref: "#/components/schemas/Labels"}
+            rule: {type: string, description: The name of the inhibition rule.}
+        timeIntervals: {$ref: "#/components/schemas/Names"}
+    TurnRecord:
+      allOf: [{$ref: "#/components/schemas/RecordMembers"}]
+      unevaluatedProperties: false
+      required: [receiver, member]
+      properties:
+        kind: {const: turn}
+        receiver: {type: string}
+        member: {type: string}
+        override: {$ref: "#/components/schemas/TurnOverride"}
 
     # Configuration
 
@@ -1940,7 +1989,7 @@ components:
             oldest:
               description: The time of the oldest record in each share.
               type: object
-              propertyNames: {enum: [alerts, failures, others]}
+              propertyNames: {enum: [alerts, failures, others, turns]}
               additionalProperties: {$ref: "#/components/schemas/Time"}
             damaged: {type: integer, minimum: 1, description: The blocks and files that were found damaged.}
             failure: {type: string, description: Only while it cannot be written.}

@@ -6,7 +6,7 @@ public struct APIHistoryQuery: Sendable, Hashable {
     public var start: APITime?
     /// The first time that is left out; nil: no limit.
     public var end: APITime?
-    /// Some of `notification`, `alert`, `silence`, `config` and `member`; empty: all.
+    /// Some of `notification`, `alert`, `silence`, `config`, `member`, `mute` and `turn`; empty: all.
     public var kinds: [String] = []
     /// Matchers such as `alertname="DiskFull"`.
     public var filters: [String]
@@ -65,6 +65,8 @@ public struct APIHistoryRecord: Sendable {
         public var receiver: String
         /// Type and number, such as `webhook[0]`.
         public var integration: String
+        /// `call` or `text message`, if the integration is one of these; otherwise empty.
+        public var medium: String
         public var groupKey: String
         public var groupLabels: APILabels
         /// `delivered` or `failed`.
@@ -97,7 +99,7 @@ public struct APIHistoryRecord: Sendable {
         case config(action: String)
         /// A member `joined` or `left`.
         case member(action: String, name: String, address: String)
-        /// A kind of a later version.
+        /// A kind that came after version 0.2.0. See `mute` and `turn`.
         case other(kind: String)
     }
 
@@ -111,6 +113,10 @@ public struct APIHistoryRecord: Sendable {
     /// Whether the silence ended, changed or came back by its own rules.
     public let isByServer: Bool
     public let content: Content
+    /// The content of a record of the kind `mute`.
+    public let mute: Mute?
+    /// The content of a record of the kind `turn`.
+    public let turn: Turn?
     /// The record as the server sent it.
     package let json: JSONValue
 }
@@ -142,13 +148,16 @@ extension APIHistoryRecord {
         isByPeer = try members.bool("byPeer", absent: false)
         changedBy = try members.text("changedBy")
         isByServer = try members.bool("byServer", absent: false)
-        let action = try members.text("action")
-        switch try members.text("kind") {
+        let (action, kind) = (try members.text("action"), try members.text("kind"))
+        mute = kind == "mute" ? try Mute(members) : nil
+        turn = kind == "turn" ? try Turn(members) : nil
+        switch kind {
         case "notification":
             content = .notification(
                 Notification(
                     receiver: try members.text("receiver"), integration: try members.text("integration"),
-                    groupKey: try members.text("groupKey"), groupLabels: try members.labels("groupLabels"),
+                    medium: try members.text("medium"), groupKey: try members.text("groupKey"),
+                    groupLabels: try members.labels("groupLabels"),
                     outcome: try members.text("outcome"), error: try members.text("error"),
                     unreached: try members.text("unreached"),
                     reason: try members.text("reason"), attempt: try members.count("attempt"),
@@ -164,7 +173,7 @@ extension APIHistoryRecord {
         case "member":
             content = .member(
                 action: action, name: try members.text("name"), address: try members.text("address"))
-        case let kind: content = .other(kind: kind)
+        default: content = .other(kind: kind)
         }
     }
 

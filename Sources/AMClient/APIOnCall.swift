@@ -4,11 +4,11 @@ package import AMText
 public struct APIOnCall: Sendable, Hashable {
     /// A time in which one member is on call.
     public struct Shift: Sendable, Hashable {
-        /// The name of the member's receiver.
+        /// The name of the member's receiver; empty: the time is past, and the server has no record of it.
         public var member: String
-        /// When the member takes over; nil: more than 90 days before the range.
+        /// When the member takes over; nil: further before the range than the server has looked.
         public var startsAt: APITime?
-        /// When the next one does; nil: more than 90 days after the range.
+        /// When the next one does; nil: further after the range than the server has looked.
         public var endsAt: APITime?
         /// nil: the file gives the turn to this member.
         public var override: Override?
@@ -58,6 +58,7 @@ public struct APIOnCall: Sendable, Hashable {
                 out.value("startsAt", shift.startsAt.map { .string($0.description) } ?? .null)
                 out.value("endsAt", shift.endsAt.map { .string($0.description) } ?? .null)
                 if let details = shift.override { out.object("override", details.json) }
+                if shift.member.isEmpty { out.bool("unknown", true) }
                 return out
             })
         out.texts("members", members)
@@ -79,6 +80,8 @@ public struct APIEscalation: Sendable, Hashable {
         public var condition: String
         /// An integration with `after` that is due then, such as `webhook[1]`; empty: it is the whole receiver.
         public var integration = ""
+        /// `call` or `text message`, if the integration is one of these; otherwise empty.
+        public var medium = ""
     }
 
     /// From when the steps are counted.
@@ -91,7 +94,8 @@ public struct APIEscalation: Sendable, Hashable {
         next = try members.objects("next").map { (step) throws(ClientError) in
             Step(
                 receiver: try step.text("receiver"), member: try step.text("member"), at: try step.time("at"),
-                condition: try step.text("if"), integration: try step.text("integration"))
+                condition: try step.text("if"), integration: try step.text("integration"),
+                medium: try step.text("medium"))
         }
     }
 
@@ -105,6 +109,7 @@ public struct APIEscalation: Sendable, Hashable {
                 out.text("receiver", step.receiver)
                 out.textIfAny("member", step.member)
                 out.textIfAny("integration", step.integration)
+                out.textIfAny("medium", step.medium)
                 out.text("at", step.at.description)
                 out.text("if", step.condition)
                 return out

@@ -32,6 +32,8 @@ package protocol IntegrationSection: Sendable {
     var destination: String? { get }
     /// For how long the button of the entry's messages acknowledges; nil: they have none.
     var ackDuration: GoDuration? { get }
+    /// `IntegrationRef.medium`.
+    var medium: String { get }
 
     /// Checks the kind's keys of `global` together.
     static func check(_ global: GlobalSettings) throws(ConfigError)
@@ -57,6 +59,7 @@ extension IntegrationSection {
     package var defaultPause: GoDuration { Self.defaultPause }
     package var destination: String? { nil }
     package var ackDuration: GoDuration? { nil }
+    package var medium: String { "" }
     package static func check(_ global: GlobalSettings) throws(ConfigError) {}
     package mutating func completeForUse() {}
     package func review() -> [ReviewFinding] { [] }
@@ -118,6 +121,7 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
             reference.notifyAcknowledged = written?.notifyAcknowledged ?? false
             reference.notifyResolvedWhenMuted = written?.notifyResolvedWhenMuted ?? false
             reference.notifyHandover = written?.notifyHandover ?? false
+            reference.medium = section.medium
             reference.after = written?.after ?? .zero
             reference.ackDuration = section.ackDuration
             reference.timeout = written?.timeout ?? .zero

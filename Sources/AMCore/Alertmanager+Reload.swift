@@ -15,6 +15,7 @@ extension Alertmanager {
         sharing?.configuration = new.contentHash
         tables.routes = RouteTable(tables.settings)
         counters.forgetReceivers(except: tables.routes.receiverNames)
+        events?.reviewSoon(at: now)
         tellOnCall(.reloaded)
         handovers.reviewSoon(at: now)
         defer { tellPacing(.configured) }

@@ -95,7 +95,7 @@ package struct Alertmanager: Sendable {
         backpressure = Backpressure(options.limits)
         heartbeats = Heartbeats(settings.heartbeats, options.limits, at: now)
         handovers = Handovers(options.limits, at: now)
-        events = EventReporter(options.events)
+        events = EventReporter(options.events, options.limits)
         tracer = Tracer(seededBy: randomSource, alertLimit: options.limits.tracedAlerts)
         nameLimit = AlertnameLimit(limit: options.perAlertnameLimit)
         alertLimit = AlertLimit(options.totalAlertLimit, options.limits.overload)
@@ -133,6 +133,7 @@ package struct Alertmanager: Sendable {
         if !isStopping { runTimers() }
         // After the timers, so that a page at the handover leaves first.
         if !isStopping, let due = handovers.wakeAt, due <= now.steady { reviewHandovers() }
+        events?.reviewIfDue(tables, at: now)
         removeOutdatedTimers()
         _ = tables.labels.recycle()
         endTurn(durableUpTo: durableUpTo)
@@ -160,7 +161,8 @@ package struct Alertmanager: Sendable {
 
     /// When the next turn is due for anything but the cluster.
     private var ownWakeAt: SteadyTime? {
-        let groups = earliest(timers.first, backpressure.wakeAt.map { max($0, now.steady) })
+        let groups = earliest(
+            earliest(timers.first, events?.wakeAt), backpressure.wakeAt.map { max($0, now.steady) })
         let watches = earliest(heartbeats.wakeAt, alertLimit.wakeAt)
         return earliest(earliest(groups, watches), earliest(handovers.wakeAt, sharing?.wakeAt))
     }

@@ -88,7 +88,10 @@ extension OutputFormats {
         for step in group.escalation?.next ?? [] {
             let name = Self.plain(step.receiver + (step.member.isEmpty ? "" : " (\(step.member))"))
             let unless = step.condition == "failed" ? "delivered" : "acknowledged"
-            let owner = step.integration.isEmpty ? "" : Self.plain(step.integration) + " of "
+            let owner =
+                !step.medium.isEmpty
+                ? "a \(Self.plain(step.medium)) to "
+                : step.integration.isEmpty ? "" : Self.plain(step.integration) + " of "
             out.append("escalates to \(owner)\(name) \(date(step.at)) unless \(unless)")
         }
         out.append(group.dueAt.map { "next flush \(date($0))" } ?? "a flush is running")

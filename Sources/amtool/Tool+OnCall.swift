@@ -68,6 +68,9 @@ extension Tool {
             }
         }
         write(formats.text(all), isPainted: true)
+        if readsFile, first < system.now() {
+            warn("Warning: past turns are computed from this file. Only a server knows who was on call.")
+        }
         if all.isEmpty { warn("Warning: no receiver of the configuration has on_call.") }
     }
 
@@ -76,7 +79,7 @@ extension Tool {
         return APITime(local.moment(in: system.zones().local))
     }
 
-    private func onCall(_ client: AlertmanagerClient, from start: APITime?, to end: APITime?)
+    func onCall(_ client: AlertmanagerClient, from start: APITime?, to end: APITime?)
         async throws(ToolError) -> [APIOnCall]
     {
         do throws(ClientError) {
@@ -103,7 +106,8 @@ extension OutputFormats {
         let rows = all.flatMap { one in
             one.shifts.map {
                 [
-                    one.receiver, $0.member, $0.startsAt.map(date) ?? "-", $0.endsAt.map(date) ?? "-",
+                    one.receiver, $0.member.isEmpty ? "(not known)" : $0.member, $0.startsAt.map(date) ?? "-",
+                    $0.endsAt.map(date) ?? "-",
                     $0.override?.replaces ?? "",
                 ]
             }
@@ -143,7 +147,7 @@ extension ToolOptions {
     static var onCall: ToolCommand {
         group(
             "oncall", "Show who is on call, and hand over turns.",
-            [showOnCall, addOverride, listOverrides, calendarURL])
+            [showOnCall, onCallHours, addOverride, listOverrides, calendarURL])
     }
 
     private static var showOnCall: ToolCommand {

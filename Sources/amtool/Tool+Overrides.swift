@@ -91,7 +91,8 @@ extension ToolOptions {
             """,
             flags: [
                 .string("receiver", \.receiver, help: "Take the turns of this on-call receiver.").short("r"),
-                .string("for", \.member, help: "Take the turns that the file gives to this member."),
+                .string(
+                    "for", \.member, help: "Take all turns of this person, also those that they took over."),
                 .string(
                     "start", \.start,
                     help: "From this time, local or RFC 3339: '2006-01-02 15:04'. Default: now."),

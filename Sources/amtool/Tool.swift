@@ -40,6 +40,7 @@ struct Tool: Sendable {
         case "silence preview": try await previewSilence()
         case "ack": try await acknowledge()
         case "oncall show": try await showOnCall()
+        case "oncall hours": try await showOnCallHours()
         case "oncall override": try await addOverride()
         case "oncall overrides": try await listOverrides()
         case "oncall calendar": try await showCalendarURL()

@@ -53,6 +53,7 @@ struct ToolOptions {
 
     // For overrides and calendars.
     var member = ""
+    var month = ""
     var showsOverrides = false
 
     var history = HistoryFlags()

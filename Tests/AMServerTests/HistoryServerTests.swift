@@ -43,6 +43,24 @@ import Testing
         #expect(try await again.metric("amserver_history_bytes") ?? 0 > 0)
     }
 
+    @Test func `past turns outlast a restart with another file`() async throws {
+        func file(_ rotation: String, _ member: String) -> String {
+            "route: {receiver: \(rotation)}\nreceivers: [{name: \(rotation), on_call: [{receivers: [\(member)]}]}, {name: \(member)}]"
+        }
+        let node = try TestNode(file("old", "one"))
+        _ = try await node.post("Up")
+        let start = try #require(try await Self.page(node, "kind=config")["records"]?[0]?["time"]?.string)
+        node.server.stop()
+        let again = try TestNode(file("new", "two"), in: node.folder)
+        defer { again.server.stop() }
+        _ = try await again.post("Up")
+        let answer = try await again.get(
+            "/api/amserver/v1/oncall?member=one&start=\(start)&end=\((try Timestamp.parseAPI(start).moment + .hours(1)).apiText())"
+        )
+        let shifts = try JSONValue(parsing: Array(answer.text.utf8)).array?.map { $0["shifts"]?.array?.count }
+        #expect(shifts == [0, 1], "\(answer)")
+    }
+
     @Test func `pages and the export have the same records`() async throws {
         let node = try TestNode(Self.quiet)
         defer { node.server.stop() }

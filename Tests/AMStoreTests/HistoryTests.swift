@@ -60,6 +60,8 @@ import Testing
                 case .silence(let change): names.append(change.silence.id)
                 case .config(let action, _): names.append(action.rawValue)
                 case .member(let member): names.append(member.name)
+                case .mute(let alert, _, _): names.append("muted " + (alert.labels["n"] ?? ""))
+                case .turn(let turn): names.append(turn.member)
                 }
             }
             guard let next = page.next else { return names }
@@ -279,7 +281,7 @@ import Testing
 
     @Test(arguments: [
         ("storage/history-1", 1_798_241_400), ("storage/history-2", 1_798_254_175),
-        ("storage/history-3", 1_798_266_876),
+        ("storage/history-3", 1_798_266_876), ("storage/history-4", 1_798_300_129),
     ])
     func `a folder of an earlier format opens whole and takes new records`(saved: String, writtenAt: Int64)
         throws
@@ -298,6 +300,8 @@ import Testing
                 case .silence(let change): "\(change.action) by \(change.silence.createdBy)"
                 case .config(let action, _): action.rawValue
                 case .member(let member): member.name
+                case .mute: "mute"
+                case .turn(let turn): turn.member
                 }
             }
         }
@@ -305,21 +309,21 @@ import Testing
             let file = try file()
             #expect(try words(file) == old)
             let failed = notification("new", [["instance": "db1"]], failure: "no")
-            try file.append([EventBatch([failed], at: then)], at: then)
+            try file.append([EventBatch([failed, .turn(turn("one", at: then))], at: then)], at: then)
             try file.close()
         }
         var failures = HistoryQuery()
         failures.isDelivered = false
         failures.matchers = [try Matcher(name: "instance", op: .equal, value: "db1")]
-        #expect(try words(file()) == ["new failed"] + old)
+        #expect(try words(file()) == ["one", "new failed"] + old)
         #expect(try words(file(), failures) == ["new failed", "db failed"])
         #expect(try folder.recovered().silences.count == 1)
     }
 
     @Test func `the file of a newer version is left as it is`() throws {
-        try Database(path: folder.path + "/history.db").run("PRAGMA user_version = 5")
+        try Database(path: folder.path + "/history.db").run("PRAGMA user_version = 6")
         let (bytes, history) = (folder.read("history.db"), history())
-        #expect(throws: HistoryFailure(folder.path + "/history.db: a newer version wrote it, in format 5")) {
+        #expect(throws: HistoryFailure(folder.path + "/history.db: a newer version wrote it, in format 6")) {
             try history.page(HistoryQuery()).get()
         }
         history.close()

@@ -90,7 +90,60 @@ struct OverrideAPITests {
     @Test mutating func `a swap of both turns needs no warning, and an override without a turn gets one`() {
         post("db-2", "on_call=db")
         #expect(post("db-1", "on_call=db-backup").headers["Warning"] == nil)
-        #expect(post("chat", "on_call=db", "member=db-2").headers["Warning"]?.contains("has no turn") == true)
+        #expect(
+            post("chat", "on_call=web", "member=db-2").headers["Warning"]?.contains("has no turn") == true)
+    }
+
+    @Test mutating func `the author is told if a turn goes on to somebody else, or stays where it is`() {
+        post("db-2", "member=db-1")
+        #expect(post("db-1", "member=db-2").headers["Warning"]?.contains("stays on call for") == true)
+        #expect(post("chat", "on_call=web", "member=web-1").headers["Warning"]?.contains("on call") != true)
+        #expect(
+            post("web-1", "on_call=web", from: "12:00").headers["Warning"]?.contains("is on call instead")
+                == true)
+    }
+
+    @Test mutating func `a holiday after a swap has a turn`() {
+        post("web-1", "on_call=db")
+        #expect(post("db-1", "on_call=db", "member=web-1").headers["Warning"] == nil)
+        #expect(text(get(Self.root + "?receiver=db")).contains(#""shifts":[{"member":"db-1""#))
+    }
+
+    @Test mutating func `without a history the past is not known`() {
+        let response = get(Self.root + "?receiver=db&start=2026-11-20T08:00:00Z")
+        #expect(text(response).contains(#""shifts":[{"member":"","startsAt":null,"#))
+        #expect(text(response).contains(#""unknown":true"#))
+        #expect(response.headers["Warning"]?.contains("the history is off") == true)
+    }
+
+    @Test func `a team is offered its own people for its own turns`() throws {
+        let db = SilencePermission(
+            scopes: [[try Matcher(name: "team", op: .equal, value: "db")]], overrides: [])
+        #expect(db.standIns(server.value.settings) == [["db-1", "db-2"], ["db-1", "db-2"], [], []])
+        #expect(SilencePermission.standard.standIns(server.value.settings) == nil)
+    }
+
+    @Test(arguments: [
+        (["ns=~shop-.*"], ["ns=~shop-.*"], true), (["ns=~shop-.*"], ["ns=~shop.*"], false),
+        (["ns=~shop-.*"], ["ns!~shop-.*"], false), (["ns=~shop-.*"], ["other=~shop-.*"], false),
+        (["ns=~shop-.*", "env=prod"], ["ns=~shop-.*"], false), (["ns!~kube-.*"], ["ns!~kube-.*"], false),
+        (["ns!~kube-.*"], ["ns!~kube-.*", "ns=~.+"], true),
+    ])
+    func `the matcher of a grant counts if it requires its label`(
+        grant: [String], posted: [String], isAllowed: Bool
+    ) throws {
+        func matcher(_ text: String) throws -> Matcher {
+            let name = text.prefix(while: \.isLetter)
+            let sign = text.dropFirst(name.count).prefix { "=!~".contains($0) }
+            let op: MatchOperator = sign == "=" ? .equal : sign == "=~" ? .regexp : .notRegexp
+            return try Matcher(name: String(name), op: op, value: String(text[sign.endIndex...]))
+        }
+        let now = server.now.wall
+        let silence = Silence(
+            id: "s", matcherSets: [try posted.map { .matcher(try matcher($0)) }], startsAt: now, endsAt: now,
+            updatedAt: now, expiresAt: now)
+        let permission = SilencePermission(scopes: [try grant.map(matcher)], overrides: [])
+        #expect((permission.refusal(of: silence, isStored: false) == nil) == isAllowed)
     }
 
     @Test mutating func `the author is warned if another override may keep the turn`() {
@@ -115,6 +168,7 @@ struct OverrideAPITests {
         ("team=db", "db-2", "amserver_member=web-1", #"every route to "web""#),
         ("team=db", "db-2", "amserver_on_call=managers", #"every route to "managers""#),
         ("team=db", "web-1", "amserver_on_call=db", #"reaches "web-1""#),
+        ("team=db", "chat", "amserver_on_call=db", #"reaches "chat""#),
         ("amserver_on_call=managers", "chat", "amserver_on_call=managers", ""),
         ("amserver_on_call=managers", "chat", "amserver_on_call=db", #"every route to "db""#),
     ])

@@ -63,7 +63,7 @@ import Testing
         ].map { #"{"time":"2026-01-01T11:00:00.000Z",\#($0)}"# }.joined(separator: ",")
         let machine = FakeMachine { _, _, _ in (200, #"{"records":[\#(records)]}"#) }
         let summary = await machine.run("history", "--summary", "-o", "json").out
-        #expect(summary.contains(#""notifications":3,"escalations":2"#))
+        #expect(summary.contains(#""notifications":2,"escalations":2"#))
         #expect(summary.contains(#""delivered":3,"escalations":2,"failed":1"#))
         #expect(summary.contains(#""acknowledgements":[{"createdBy":"db","count":1}]"#))
         #expect(await machine.run("history").out.contains("from 2026-01-05"))
@@ -82,6 +82,35 @@ import Testing
             """#
         let machine = FakeMachine { _, _, _ in (200, #"{"records":[\#(record)]}"#) }
         #expect(await machine.run("history").out.contains(end))
+    }
+
+    @Test func `a page by two channels counts once, and the watchdog and a handover not at all`() async {
+        let records = [
+            ("Down", "twilio[0]", "not acknowledged"), ("Down", "pushover[0]", "first notification"),
+            ("Watchdog", "webhook[0]", "first notification"), ("OnCallHandover", "pushover[0]", "handover"),
+        ].map { name, integration, reason in
+            #"{"time":"2026-01-01T11:00:00Z","kind":"notification","receiver":"db","groupKey":"\#(name)","#
+                + #""integration":"\#(integration)","reason":"\#(reason)","alerts":[{"labels":{"alertname":"\#(name)"}}]}"#
+        }.joined(separator: ",")
+        let summary = await FakeMachine { _, _, _ in (200, #"{"records":[\#(records)]}"#) }.run(
+            "history", "--summary", "-o", "json"
+        ).out
+        #expect(
+            summary.contains(
+                #""alerts":[{"alertname":"Down","notifications":1,"escalations":0,"fired":0,"resolved":0}]"#))
+    }
+
+    @Test(arguments: [
+        (#""action":"muted","silence":{"createdBy":"db","comment":"work"}"#, "silenced", "by db: work"),
+        (#""action":"muted","inhibitedBy":{"labels":{"alertname":"Off"}}"#, "inhibited", "by Off"),
+        (#""action":"muted","timeIntervals":["night"]"#, "muted", "by the time interval night"),
+        (#""action":"unmuted""#, "no longer muted", "for db"),
+    ])
+    func `a mute names its cause`(members: String, event: String, end: String) async {
+        let record =
+            #"{"time":"2026-01-01T11:00:00Z","kind":"mute","receiver":"db",\#(Self.alert),\#(members)}"#
+        let out = await FakeMachine { _, _, _ in (200, #"{"records":[\#(record)]}"#) }.run("history").out
+        #expect(out.contains(event + "  Down") && out.hasSuffix(end + "\n"), "\(out)")
     }
 
     @Test func `a partial delivery and a damaged history are pointed out`() async {

@@ -78,6 +78,28 @@ struct OnCallCommandTests {
         #expect(outcome.errors.contains(#": only in "memory""#))
     }
 
+    @Test func `hours are cut at the month, and what is not known stands apart`() async {
+        let shifts = [
+            ("", "null", #""2025-12-02T00:00:00Z""#, ""),
+            ("one", #""2025-12-02T00:00:00Z""#, #""2025-12-10T00:00:00Z""#, ""),
+            (
+                "two", #""2025-12-10T00:00:00Z""#, #""2025-12-10T01:30:00Z""#,
+                #","override":{"replaces":"one"}"#
+            ),
+            ("one", #""2025-12-10T01:30:00Z""#, #""2026-01-05T00:00:00Z""#, ""),
+        ].map { #"{"member":"\#($0)","startsAt":\#($1),"endsAt":\#($2)\#($3)}"# }.joined(separator: ",")
+        let machine = FakeMachine { _, _, _ in (200, #"[{"receiver":"rota","shifts":[\#(shifts)]}]"#) }
+        let outcome = await machine.run("oncall", "hours", "--month=2025-12")
+        #expect(
+            outcome.out.split(separator: "\n").dropFirst().map {
+                $0.split(separator: " ").joined(separator: " ")
+            }
+                == ["one rota 718.50 0.00", "two rota 1.50 1.50", "(not known) rota 24.00 -"])
+        #expect(outcome.errors.contains("no record"))
+        #expect(await machine.run("oncall", "hours", "--month=May").errors.contains("like 2026-05"))
+        #expect(await machine.run("oncall", "hours", "--month=2026-02").errors.contains("has not begun"))
+    }
+
     @Test func `without matchers the running acknowledgements are listed`() async {
         let silences = """
             [{"id":"1","status":{"state":"active"}},

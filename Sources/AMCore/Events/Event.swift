@@ -35,6 +35,9 @@ package enum Event: Sendable {
     /// With the user who asked for the reload, if one is known.
     case configuration(ConfigurationEvent, user: String? = nil)
     case member(MemberEvent)
+    /// A flush left out a firing alert for another cause than the flush before it, or no longer did (nil).
+    indirect case muteChanged(EventAlert, receiver: String, MuteCause?)
+    indirect case turn(TurnRecord)
 
     // Only with `EventScope.all`.
 
@@ -116,6 +119,8 @@ package struct NotificationEvent: Sendable {
     package var group: EventGroup
     /// The integration's kind, and its index among those of its kind in the receiver.
     package var integration: (kind: String, index: Int)
+    /// `IntegrationRef.medium`.
+    package var medium = ""
     package var alerts: [NotifiedAlert]
     package var origin: Origin
     /// Only with `EventScope.all`, for what this node delivered.

@@ -11,23 +11,55 @@ struct EventReporter: Sendable {
     private var reportedEnds: [UInt32: Timestamp] = [:]
     /// By index of a group: its number, and how often it was flushed.
     private var flushCounts: [UInt32: (group: UInt64, count: UInt64)] = [:]
+    private var mutes = MuteReporter()
+    private var turns: TurnReporter
+    /// `IntegrationRef.medium` of the integrations that have one; nil: the configuration has changed.
+    private var media: [IntegrationID: String]?
     /// The other members of the cluster.
     var members: [ClusterView.Peer] = []
     /// Built when a peer first reports a notification.
     var groupsByKey: GroupKeyIndex?
 
     /// nil: events are off.
-    init?(_ scope: EventScope) {
+    init?(_ scope: EventScope, _ limits: Limits) {
         guard scope != .off else { return nil }
         reportsAll = scope == .all
+        turns = TurnReporter(limits)
     }
 
-    mutating func add(_ event: Event) { latest.append(event) }
+    mutating func add(_ event: Event) {
+        guard case .notification(var sent) = event, let media, !media.isEmpty else {
+            return latest.append(event)
+        }
+        let (kind, index) = sent.integration
+        sent.medium = media[IntegrationID(receiver: sent.group.receiver, kind: kind, index: index)] ?? ""
+        latest.append(.notification(sent))
+    }
 
     /// Removes and returns the events since the last call; nil: there are none.
     mutating func takeLatest() -> [Event]? {
         defer { latest = [] }
         return latest.isEmpty ? nil : latest
+    }
+
+    // MARK: The configuration and turns
+
+    /// When to call `reviewIfDue`.
+    var wakeAt: SteadyTime? { turns.wakeAt }
+
+    /// The configuration or an override has changed.
+    mutating func reviewSoon(at now: Now) { (turns.wakeAt, media) = (now.steady, nil) }
+
+    mutating func reviewIfDue(_ tables: Tables, at now: Now) {
+        guard let wakeAt, wakeAt <= now.steady else { return }
+        latest += turns.review(tables.settings.rotations, at: now).map(Event.turn)
+        guard media == nil else { return }
+        let all = tables.settings.receivers.flatMap { receiver in
+            receiver.integrations.filter { !$0.medium.isEmpty }.map {
+                (IntegrationID($0, of: receiver), $0.medium)
+            }
+        }
+        media = Dictionary(all) { first, _ in first }
     }
 
     // MARK: Alerts
@@ -102,6 +134,11 @@ struct EventReporter: Sendable {
         }
     }
 
+    /// Call when a flush has passed the stages that remove alerts.
+    mutating func flushPassedMutes(_ flush: Flush, _ tables: Tables) {
+        latest += mutes.changes(in: flush, tables)
+    }
+
     mutating func attemptEnded(_ attempt: Attempt, of flush: Flush, _ i: Int, _ tables: Tables) {
         let (id, own) = (attempt.integration, NotificationAttempt(attempt))
         var event = NotificationEvent(
@@ -131,7 +168,7 @@ extension NotificationAttempt {
 }
 
 extension Tables {
-    fileprivate func eventAlert(_ slot: UInt32, _ times: AlertTimes) -> EventAlert {
+    func eventAlert(_ slot: UInt32, _ times: AlertTimes) -> EventAlert {
         EventAlert(alerts[slot].fingerprint, body(of: slot), times)
     }
 

@@ -1,7 +1,7 @@
 package import AMText
 
 package enum HistoryKind: String, Sendable, CaseIterable {
-    case notification, alert, silence, config, member
+    case notification, alert, silence, config, member, mute, turn
 }
 
 /// What the history keeps of an event.
@@ -27,6 +27,8 @@ package struct HistoryRecord: Sendable, Equatable {
         package var group: EventGroup
         /// Shape: `KIND[INDEX]`.
         package var integration: String
+        /// `IntegrationRef.medium`.
+        package var medium = ""
         /// nil: a peer delivered it.
         package var attempt: NotificationAttempt?
         /// Why a peer sent it; empty: it is not known.
@@ -49,6 +51,9 @@ package struct HistoryRecord: Sendable, Equatable {
         case silence(SilenceEvent)
         case config(ConfigurationEvent, user: String? = nil)
         case member(MemberEvent)
+        /// The cause is nil when it is no longer muted.
+        case mute(Alert, receiver: String, MuteCause?)
+        case turn(TurnRecord)
     }
 
     package var time: Timestamp

@@ -2,11 +2,14 @@ package import AMText
 
 /// The records that have a quota of their own when the history is full.
 package enum HistoryShare: String, Sendable, CaseIterable {
+    /// The starts and ends of alerts, and of their mutes.
     case alerts
     /// Failed attempts to notify.
     case failures
     /// Delivered notifications, and records of silences, the configuration and members.
     case others
+    /// Who was on call.
+    case turns
 }
 
 /// The state of the history, for the metrics and the status.

@@ -101,6 +101,8 @@ package struct EscalationOutlook: Sendable {
         package var integration: IntegrationID?
         package var dueAt: Timestamp
         package var condition: EscalationStep.Condition
+        /// `IntegrationRef.medium` of the integration.
+        package var medium = ""
     }
 
     package var since: Timestamp
@@ -121,7 +123,8 @@ extension AlertmanagerView {
         ) -> EscalationOutlook.Next {
             .init(
                 receiver: name, member: settings.rotation(named: name)?.member(at: dueAt), integration: id,
-                dueAt: dueAt, condition: condition)
+                dueAt: dueAt, condition: condition,
+                medium: id.flatMap { route.recipient(named: $0.receiver).integration($0)?.medium } ?? "")
         }
         let coming =
             steps.filter { $0.dueAt > now }.map { next($0.step.receiver, at: $0.dueAt, $0.step.condition) }

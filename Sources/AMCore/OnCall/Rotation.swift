@@ -100,6 +100,14 @@ package struct Rotation: Sendable {
         return firstBoundary(after: moment, until: limit) { !member(at: $0).sameBytes(as: current) }
     }
 
+    /// The same for the end of a period, which also comes where its `cover` changes.
+    func endOfPeriod(after moment: Timestamp, until limit: Timestamp) -> Timestamp? {
+        let (current, covered) = (member(at: moment), cover(at: moment))
+        return firstBoundary(after: moment, until: limit) {
+            !member(at: $0).sameBytes(as: current) || cover(at: $0) != covered
+        }
+    }
+
     private func firstBoundary(
         after moment: Timestamp, until limit: Timestamp, where isWanted: (Timestamp) -> Bool
     ) -> Timestamp? {
@@ -153,9 +161,7 @@ package struct Rotation: Sendable {
         while true {
             let at = begin ?? start - Self.horizon
             let (current, covered) = (member(at: at), cover(at: at))
-            let next = firstBoundary(after: at, until: end + Self.horizon) {
-                !member(at: $0).sameBytes(as: current) || cover(at: $0) != covered
-            }
+            let next = endOfPeriod(after: at, until: end + Self.horizon)
             if next.map({ $0 > start }) ?? true {
                 periods.append(Period(member: current, startsAt: begin, endsAt: next, cover: covered))
             }

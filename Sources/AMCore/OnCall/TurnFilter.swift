@@ -23,14 +23,18 @@ package struct TurnFilter: Sendable, Equatable {
         return isKnown ? nil : "\(Quote.quote(member)) is not a receiver that can be on call"
     }
 
-    package func includes(_ rotation: Rotation) -> Bool {
-        receiver.isEmpty || receiver.sameBytes(as: rotation.name)
+    /// - Parameter name: That of an on-call receiver.
+    package func includes(_ name: String) -> Bool { receiver.isEmpty || receiver.sameBytes(as: name) }
+
+    /// - Parameter name: nil: it is not known.
+    package func includes(member name: String?) -> Bool {
+        member.isEmpty || name?.sameBytes(as: member) == true
     }
 
     /// The periods of an on-call receiver that touch a range and that it lets through.
     package func periods(of rotation: Rotation, from start: Timestamp, to end: Timestamp) -> [Rotation.Period]
     {
-        rotation.periods(from: start, to: end).filter { member.isEmpty || member.sameBytes(as: $0.member) }
+        rotation.periods(from: start, to: end).filter { includes(member: $0.member) }
     }
 }
 

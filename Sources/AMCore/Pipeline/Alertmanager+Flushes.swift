@@ -76,6 +76,7 @@ extension Alertmanager {
             }
             flush.stage += 1
         }
+        events?.flushPassedMutes(flush, tables)
         tables.groups[flush.group].noteStates(of: flush, unmuted: active)
     }
 

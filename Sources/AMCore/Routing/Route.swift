@@ -53,6 +53,8 @@ package struct IntegrationRef: Sendable, Hashable {
     package var kind: String
     /// Counted from 0 within its kind and receiver.
     package var index: Int
+    /// What people call its messages if the kind does not tell, such as `call`; empty: it does.
+    package var medium = ""
     /// Whether it reports resolved alerts.
     package var sendResolved: Bool
     /// Whether it reports the end of alerts about whose beginning it could not notify.

@@ -21,7 +21,9 @@ package struct RecordedEvent {
                 self = change.action == .created ? .silenceCreated : .silenceUpdated
             case .alertSilenced: self = .silenceMutedAlert
             case .alertInhibited: self = .inhibitionMutedAlert
-            case .alertEnded, .alertFiredAgain, .notification, .silence, .configuration, .member: return nil
+            case .alertEnded, .alertFiredAgain, .notification, .silence, .configuration, .member,
+                .muteChanged, .turn:
+                return nil
             }
         }
 

@@ -15,6 +15,8 @@ package struct HistoryOptions: Sendable {
     var patience = GoDuration.seconds(10)
 
     package init() {}
+
+    var retentionOfTurns: GoDuration { max(retention, TurnRecord.retention) }
 }
 
 /// Keeps events in `history.db` and answers queries about them. One thread of its own touches the file;

@@ -83,7 +83,7 @@ final class HistoryBlock {
             switch content {
             case .notification(let notification): notification.attempt == nil
             case .silence(let change): change.isByPeer
-            case .alert, .config, .member: false
+            case .alert, .config, .member, .mute, .turn: false
             }
         return HistoryRecord(time: position.time, node: isByPeer ? "" : node, content: content)
     }
@@ -104,7 +104,36 @@ final class HistoryBlock {
         case .member:
             return .member(
                 MemberEvent(hasJoined: fields.byte() == 1, name: text(&fields), address: text(&fields)))
+        case .mute: return mute(&fields)
+        case .turn: return .turn(turn(&fields))
         }
+    }
+
+    private func mute(_ fields: inout RowReader) -> HistoryRecord.Content? {
+        let (alert, receiver) = (alert(&fields), text(&fields))
+        guard let code = HistoryBlockWriter.Cause(rawValue: fields.byte()) else { return nil }
+        let cause: MuteCause? =
+            switch code {
+            case .unmuted: nil
+            case .silence: .silence(id: text(&fields), createdBy: text(&fields), comment: text(&fields))
+            case .inhibition:
+                .inhibition(
+                    rule: text(&fields), source: Fingerprint(rawValue: fields.fixed()), labels(&fields))
+            case .timeIntervals: .timeIntervals((0..<fields.count(ofSize: 1)).map { _ in text(&fields) })
+            }
+        return .mute(alert, receiver: receiver, cause)
+    }
+
+    private func turn(_ fields: inout RowReader) -> TurnRecord {
+        let isHandover = fields.byte() == 1
+        var turn = TurnRecord(
+            receiver: text(&fields), member: text(&fields), startsAt: fields.moment(), endsAt: fields.moment()
+        )
+        turn.isHandover = isHandover
+        guard fields.hasMore else { return turn }
+        turn.cover = TurnRecord.Cover(
+            id: text(&fields), replaces: text(&fields), createdBy: text(&fields), comment: text(&fields))
+        return turn
     }
 
     func silence(_ fields: inout RowReader) -> SilenceEvent? {
@@ -135,8 +164,11 @@ final class HistoryBlock {
             record.attempt = NotificationAttempt(
                 number: Int(clamping: fields.number()), reason: text(&fields),
                 seconds: Double(fields.number()) / 1e6, failure: outcome == .failed ? text(&fields) : nil)
-            if fields.hasMore { record.attempt?.unreached = text(&fields) }
+            if fields.hasMore, case let missed = text(&fields), !missed.isEmpty {
+                record.attempt?.unreached = missed
+            }
         }
+        if fields.hasMore { record.medium = text(&fields) }
         return record
     }
 

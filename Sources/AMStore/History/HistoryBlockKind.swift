@@ -5,7 +5,7 @@ import AMText
 enum HistoryBlockKind: String, CaseIterable {
     /// In blocks that format 1 wrote, failed attempts are among them.
     case notification
-    case failure, alert, silence, config, member
+    case failure, alert, silence, config, member, mute, turn
 
     var recordKind: HistoryKind {
         switch self {
@@ -14,10 +14,19 @@ enum HistoryBlockKind: String, CaseIterable {
         case .silence: .silence
         case .config: .config
         case .member: .member
+        case .mute: .mute
+        case .turn: .turn
         }
     }
 
-    var share: HistoryShare { self == .alert ? .alerts : self == .failure ? .failures : .others }
+    var share: HistoryShare {
+        switch self {
+        case .alert, .mute: .alerts
+        case .failure: .failures
+        case .turn: .turns
+        case .notification, .silence, .config, .member: .others
+        }
+    }
 
     /// Whether such a block can have a record that a query selects.
     func isWanted(by query: HistoryQuery) -> Bool {
@@ -42,6 +51,8 @@ extension Event {
         case .silence: .silence
         case .configuration: .config
         case .member: .member
+        case .muteChanged: .mute
+        case .turn: .turn
         case .alertGrouped, .alertReleased, .alertSilenced, .alertInhibited: nil
         }
     }

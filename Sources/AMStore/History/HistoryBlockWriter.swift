@@ -12,6 +12,9 @@ final class HistoryBlockWriter {
     /// Stands for `SilenceEvent.Actor`.
     enum Actor: UInt8 { case user, server }
 
+    /// Stands for `MuteCause`.
+    enum Cause: UInt8 { case unmuted, silence, inhibition, timeIntervals }
+
     let kind: HistoryBlockKind
     /// No record lies outside of these positions. The sequence of the lowest one identifies the block.
     private(set) var lowest: HistoryPosition
@@ -31,7 +34,7 @@ final class HistoryBlockWriter {
     /// A block ends at this size, because it is written again with every new record. Unit: bytes.
     private static let size = 32 * 1024
     /// It also ends after this time, because it is deleted as a whole. Unit: milliseconds.
-    private static let span: Int64 = 3_600_000
+    private var span: Int64 { (kind == .turn ? 24 : 1) * 3_600_000 }
 
     init(_ kind: HistoryBlockKind, from position: HistoryPosition) {
         self.kind = kind
@@ -41,8 +44,8 @@ final class HistoryBlockWriter {
     /// - Parameter room: That of the file. A block and its lists must be a small part of it.
     func hasRoom(at position: HistoryPosition, of room: Int) -> Bool {
         records.count + encoder.texts.bytes.count < Self.size && listBytes < room / 16
-            && position.milliseconds - lowest.milliseconds < Self.span
-            && highest.milliseconds - position.milliseconds < Self.span
+            && position.milliseconds - lowest.milliseconds < span
+            && highest.milliseconds - position.milliseconds < span
     }
 
     /// Shape: call with ascending sequences.
@@ -109,7 +112,7 @@ private struct RecordEncoder {
 
     /// Limit: the alerts of a notification of which only the fingerprint is kept.
     private static let mostFingerprints = 10_000
-    /// Limit: the text of a failure, that of who was not reached, and the name of a user. Unit: bytes.
+    /// Limit: the text of a failure, that of who was not reached, the name of a user, and a comment. Unit: bytes.
     private static let longestText = 500
     /// Whether an annotation says what an alert is about and what to do.
     private static func isKept(_ name: UnsafeRawBufferPointer) -> Bool {
@@ -143,6 +146,11 @@ private struct RecordEncoder {
             fields.byte(member.hasJoined ? 1 : 0)
             add(member.name)
             add(member.address)
+        case .muteChanged(let alert, let receiver, let cause):
+            addIdentity(of: alert, isResolved: false)
+            add(receiver)
+            add(cause)
+        case .turn(let turn): add(turn)
         case .alertGrouped, .alertReleased, .alertSilenced, .alertInhibited:
             preconditionFailure("only events with a kind of record are encoded")
         }
@@ -160,10 +168,44 @@ private struct RecordEncoder {
         }
     }
 
-    private mutating func add(_ alert: EventAlert, isResolved: Bool) {
+    private mutating func add(_ cause: MuteCause?) {
+        switch cause {
+        case nil: fields.byte(HistoryBlockWriter.Cause.unmuted.rawValue)
+        case .silence(let id, let author, let comment):
+            fields.byte(HistoryBlockWriter.Cause.silence.rawValue)
+            for text in [id, author, comment] { add(Truncate.bytes(text, Self.longestText).text) }
+        case .inhibition(let rule, let source, let labels):
+            fields.byte(HistoryBlockWriter.Cause.inhibition.rawValue)
+            add(rule)
+            fields.fixed(source.rawValue)
+            add(labels)
+        case .timeIntervals(let names):
+            fields.byte(HistoryBlockWriter.Cause.timeIntervals.rawValue)
+            fields.number(UInt64(names.count))
+            for name in names { add(name) }
+        }
+    }
+
+    /// Its override ends the record.
+    private mutating func add(_ turn: TurnRecord) {
+        fields.byte(turn.isHandover ? 1 : 0)
+        add(turn.receiver)
+        add(turn.member)
+        fields.moment(turn.startsAt)
+        fields.moment(turn.endsAt)
+        guard let cover = turn.cover else { return }
+        for text in [cover.id, cover.replaces] { add(text) }
+        for text in [cover.createdBy, cover.comment] { add(Truncate.bytes(text, Self.longestText).text) }
+    }
+
+    private mutating func addIdentity(of alert: EventAlert, isResolved: Bool) {
         fields.fixed(alert.fingerprint.rawValue)
         alert.body.bytes.withUnsafeBytes { addLabels(ofBody: $0) }
         fields.byte(isResolved ? 1 : 0)
+    }
+
+    private mutating func add(_ alert: EventAlert, isResolved: Bool) {
+        addIdentity(of: alert, isResolved: isResolved)
         fields.moment(alert.times.startsAt)
         if isResolved { fields.moment(alert.times.endsAt) }
         alert.body.details.withUnsafeBytes { addAnnotations(ofDetails: $0) }
@@ -222,8 +264,11 @@ private struct RecordEncoder {
             add(attempt.reason)
             fields.number(UInt64(exactly: (attempt.seconds * 1e6).rounded()) ?? 0)
             if let failure = attempt.failure { add(Self.kept(of: failure)) }
-            if let unreached = attempt.unreached { add(Self.kept(of: unreached)) }
+            if attempt.unreached != nil || !event.medium.isEmpty {
+                add(Self.kept(of: attempt.unreached ?? ""))
+            }
         }
+        if !event.medium.isEmpty { add(event.medium) }
         return list
     }
 

@@ -5,7 +5,8 @@ import AMText
 ///
 /// A full file loses its oldest blocks. Those of alerts go first while they are more than half of it, and
 /// those of failed attempts while they are more than a quarter. So neither a burst of alerts nor a receiver
-/// that is down displaces the record of who was notified and who silenced what.
+/// that is down displaces the record of who was notified and who silenced what. Turns are kept for
+/// longer, and go only while they are more than an eighth.
 struct HistoryBounds {
     struct Deleted {
         var blocks: Set<Int64> = []
@@ -50,7 +51,10 @@ struct HistoryBounds {
     mutating func enforce(at now: Timestamp) throws(SQLiteFailure) -> Deleted {
         var deleted = Deleted()
         let start = HistoryPosition(now - options.retention).milliseconds
-        _ = try delete(where: "newest < \(start)", noting: &deleted.blocks)
+        let startOfTurns = HistoryPosition(now - options.retentionOfTurns).milliseconds
+        _ = try delete(
+            where: "newest < \(start) AND (kind != 'turn' OR newest < \(startOfTurns))",
+            noting: &deleted.blocks)
         bytes = try usedBytes()
         if bytes > room { try shrink(&deleted) }
         if !deleted.blocks.isEmpty { try findOldestRecords() }
@@ -67,7 +71,7 @@ struct HistoryBounds {
             // Lists are released in the order in which their blocks were written.
             let order = share == .failures ? "+id" : "newest, last"
             let first = """
-                SELECT id FROM blocks INDEXED BY blocks_by_time WHERE \(share?.condition ?? "1")
+                SELECT id FROM blocks INDEXED BY blocks_by_time WHERE \(share?.condition ?? "kind != 'turn'")
                 ORDER BY \(order) LIMIT 1
                 """
             let freed = try delete(where: "id = (\(first))", noting: &deleted.blocks)
@@ -83,9 +87,10 @@ struct HistoryBounds {
 
     /// The share that is furthest above its quota; nil: none is above it.
     private static func excessive(_ sizes: [HistoryShare: Int]) -> HistoryShare? {
-        let (alerts, failures) = (2 * sizes[.alerts, default: 0], 4 * sizes[.failures, default: 0])
-        guard max(alerts, failures) > max(0, sizes.values.reduce(0, +)) else { return nil }
-        return alerts > failures ? .alerts : .failures
+        let parts: [(share: HistoryShare, size: Int)] = [(.failures, 4), (.alerts, 2), (.turns, 8)].map {
+            ($0, $1 * sizes[$0, default: 0])
+        }
+        return parts.filter { $0.size > max(0, sizes.values.reduce(0, +)) }.max { $0.size < $1.size }?.share
     }
 
     /// Deletes blocks, and the lists that only they refer to. Returns: the size of all that.
@@ -131,9 +136,10 @@ extension HistoryShare {
     /// Selects its blocks.
     fileprivate var condition: String {
         switch self {
-        case .alerts: "kind = 'alert'"
+        case .alerts: "kind IN ('alert', 'mute')"
         case .failures: "kind = 'failure'"
-        case .others: "kind NOT IN ('alert', 'failure')"
+        case .others: "kind NOT IN ('alert', 'mute', 'failure', 'turn')"
+        case .turns: "kind = 'turn'"
         }
     }
 }

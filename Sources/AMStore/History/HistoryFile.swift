@@ -50,7 +50,8 @@ final class HistoryFile {
         _ query: HistoryQuery, at now: Timestamp, isOutOfTime: @escaping () -> Bool
     ) throws(SQLiteFailure) -> HistoryPage {
         var query = query
-        query.start = max(query.start, HistoryPosition(now - options.retention))
+        let retention = query.possibleKinds == [.turn] ? options.retentionOfTurns : options.retention
+        query.start = max(query.start, HistoryPosition(now - retention))
         var search = HistorySearch(query, in: database, isOutOfTime: isOutOfTime)
         defer { damaged.formUnion(search.damaged) }
         return try search.run()

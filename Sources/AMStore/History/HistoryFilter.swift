@@ -42,7 +42,7 @@ struct HistoryFilter {
 
     /// Visits the records of a block that the query selects, apart from the lists that they refer to.
     mutating func select(in block: HistoryBlock, _ visit: (HistoryPosition, RowReader) -> Void) {
-        let hasAlerts = block.kind == .alert || block.kind == .notification
+        let hasAlerts = [.alert, .mute, .notification].contains(block.kind)
         if let wanted = query.fingerprint, hasAlerts, !block.mayName(wanted) { return }
         if !conditions.isEmpty, hasAlerts, !matchLabels(in: block.texts) { return }
         if query.receiver != nil { receivers = Array(repeating: .unknown, count: block.texts.count + 1) }
@@ -57,9 +57,10 @@ struct HistoryFilter {
         var fields = fields
         switch block.kind {
         case .notification, .failure: return matchesNotification(&fields, block)
-        case .alert: return matchesAlert(&fields, block)
+        case .alert, .mute: return matchesAlert(&fields, block)
         case .silence:
             return conditions.isEmpty || block.silence(&fields).map { query.concerns($0.silence) } == true
+        case .turn: return query.includesRenewals || fields.byte() == 1
         case .config, .member: return true
         }
     }

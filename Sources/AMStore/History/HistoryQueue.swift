@@ -41,7 +41,7 @@ struct HistoryQueue: Sendable {
             switch share {
             case .alerts: Self.admit(event, to: &bytes.alerts)
             case .failures: Self.admit(event, to: &bytes.failures)
-            case .others: Self.admit(event, to: &bytes.others)
+            case .others, .turns: Self.admit(event, to: &bytes.others)
             }
         if !fits { dropped += 1 }
         return fits
@@ -58,6 +58,7 @@ struct HistoryQueue: Sendable {
         switch event {
         case .alertCreated(let alert), .alertEnded(let alert), .alertFiredAgain(let alert):
             MemoryLayout<Event>.stride + alert.body.bytes.count
+        case .muteChanged(let alert, _, _): 256 + alert.body.bytes.count
         case .notification(let event): 512 * (1 + min(event.alerts.count, 4096))
         default: 512
         }

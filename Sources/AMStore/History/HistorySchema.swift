@@ -5,7 +5,7 @@ import Glibc
 /// The tables of `history.db`, and how it is opened. A change to the tables, or to the bytes of a block,
 /// raises `version`.
 enum HistorySchema {
-    static let version: Int64 = 4
+    static let version: Int64 = 5
     /// SQLite's file layer that takes no locks.
     static let layerWithoutLocks = "unix-none"
 

@@ -36,6 +36,18 @@ extension HistoryRecord {
             out.text("action", member.hasJoined ? "joined" : "left")
             out.text("name", member.name)
             out.text("address", member.address)
+        case .mute(let alert, let receiver, let cause):
+            begin(.mute)
+            out.text("action", cause == nil ? "unmuted" : "muted")
+            out.text("fingerprint", alert.fingerprint.description)
+            out.add("labels", alert.labels)
+            out.text("receiver", receiver)
+            if let cause { out.add(cause) }
+        case .turn(let turn):
+            begin(.turn)
+            out.text("receiver", turn.receiver)
+            out.text("member", turn.member)
+            if let cover = turn.cover { out.object("override", JSONObject(cover)) }
         }
         return out
     }
@@ -46,6 +58,7 @@ extension JSONObject {
         boolIfTrue("byPeer", notification.attempt == nil)
         text("receiver", notification.group.receiver)
         text("integration", notification.integration)
+        textIfAny("medium", notification.medium)
         text("groupKey", notification.group.key)
         add("groupLabels", notification.group.labels)
         text("outcome", notification.attempt?.failure == nil ? "delivered" : "failed")
@@ -68,6 +81,23 @@ extension JSONObject {
         objects("alerts", alerts)
         let truncated = notification.firing + notification.resolved - alerts.count
         if truncated > 0 { integer("truncatedAlerts", truncated) }
+    }
+
+    fileprivate mutating func add(_ cause: MuteCause) {
+        var details = JSONObject()
+        switch cause {
+        case .silence(let id, let author, let comment):
+            details.text("id", id)
+            details.text("createdBy", author)
+            details.text("comment", comment)
+            object("silence", details)
+        case .inhibition(let rule, let source, let labels):
+            details.text("fingerprint", source.description)
+            details.add("labels", labels)
+            details.textIfAny("rule", rule)
+            object("inhibitedBy", details)
+        case .timeIntervals(let names): texts("timeIntervals", names)
+        }
     }
 
     fileprivate mutating func add(_ alert: HistoryRecord.Alert) {

@@ -50,6 +50,7 @@ enum EscalationsEndpoint {
         var out = JSONObject()
         out.text("name", integration.kind)
         out.integer("index", integration.index)
+        out.textIfAny("medium", integration.medium)
         out.number("after", integration.after.inSeconds)
         out.bool("notifyHandover", integration.notifyHandover)
         if integration.ackDuration != nil { out.bool("ackButton", true) }

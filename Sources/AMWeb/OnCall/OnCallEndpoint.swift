@@ -16,45 +16,72 @@ enum OnCallEndpoint {
             }
             return CalendarEndpoint.calendar(filter)
         }
+        let (history, permission) = (call.app.storage.history, call.caller.silences)
         return .read { context in
-            let start = start ?? context.now.wall
-            let end = end ?? start
-            if let text = Rotation.rangeError(from: start, to: end) { return Responses.problem(400, text) }
-            var body = Array("[".utf8)
-            let settings = context.view.settings
-            if let text = filter.unknownName(in: settings) { return Responses.problem(404, text) }
-            for (rotation, members) in zip(settings.rotations, settings.membersWhoMayStandIn)
-            where filter.includes(rotation) {
-                if body.count > 1 { body.append(UInt8(ascii: ",")) }
-                var out = JSONObject()
-                out.text("receiver", rotation.name)
-                out.objects("shifts", filter.periods(of: rotation, from: start, to: end).map(object))
-                out.texts("members", members)
-                out.append(to: &body)
-            }
-            return Responses.json(200, body + "]\n".utf8)
+            let first = start ?? context.now.wall
+            let last = end ?? first
+            if let text = Rotation.rangeError(from: first, to: last) { return Responses.problem(400, text) }
+            let past = RecordedTurns(in: first...last, history, at: context.now.wall)
+            return answer(filter, first...last, past, permission, context)
         }
     }
 
-    private static func object(_ period: Rotation.Period) -> JSONObject {
+    /// - Parameter past: nil: the range needs no records.
+    private static func answer(
+        _ filter: TurnFilter, _ range: ClosedRange<Timestamp>, _ past: RecordedTurns?,
+        _ permission: SilencePermission, _ context: ResponseContext
+    ) -> HTTPResponse {
+        let settings = context.view.settings
+        if let text = filter.unknownName(in: settings), past?.has(filter) != true {
+            return Responses.problem(404, text)
+        }
+        let (members, standIns) = (settings.membersWhoMayStandIn, permission.standIns(settings))
+        let former = past?.receivers.filter { settings.rotation(named: $0) == nil } ?? []
+        var (body, hasGap) = (Array("[".utf8), false)
+        for (i, name) in (settings.rotations.map(\.name) + former).enumerated() where filter.includes(name) {
+            let rotation = i < members.count ? settings.rotations[i] : nil
+            let sheet =
+                past.map { TurnSheet(rotation, $0[name], in: range, at: context.now.wall) }
+                ?? rotation.map { TurnSheet($0, in: range) }
+            guard let rows = sheet?.rows, rotation != nil || rows.contains(where: { $0.member != nil }) else {
+                continue
+            }
+            hasGap = hasGap || rows.contains { $0.member == nil }
+            if body.count > 1 { body.append(UInt8(ascii: ",")) }
+            var out = JSONObject()
+            out.text("receiver", name)
+            out.objects("shifts", rows.filter { filter.includes(member: $0.member) }.map(object))
+            out.texts("members", rotation == nil ? [] : members[i])
+            if let standIns, rotation != nil { out.texts("standIns", standIns[i]) }
+            out.append(to: &body)
+        }
+        let response = Responses.json(200, body + "]\n".utf8)
+        guard hasGap, let past else { return response }
+        return Responses.warning(
+            "Who was on call is not known for all of this time: \(past.gapCause).", beside: response)
+    }
+
+    private static func object(_ row: TurnSheet.Row) -> JSONObject {
         var out = JSONObject()
-        out.text("member", period.member)
-        for (key, time) in [("startsAt", period.startsAt), ("endsAt", period.endsAt)] {
+        out.text("member", row.member ?? "")
+        for (key, time) in [("startsAt", row.startsAt), ("endsAt", row.endsAt)] {
             if let time { out.text(key, time.apiText()) } else { out.null(key) }
         }
-        if let cover = period.cover {
-            var details = JSONObject()
-            details.text("id", cover.override.id)
-            details.text("replaces", cover.replaces)
-            details.text("createdBy", cover.override.createdBy)
-            details.text("comment", cover.override.comment)
-            out.object("override", details)
-        }
+        if let cover = row.cover { out.object("override", JSONObject(cover)) }
+        out.boolIfTrue("unknown", row.member == nil)
         return out
     }
 }
 
 extension JSONObject {
+    init(_ cover: TurnRecord.Cover) {
+        self.init()
+        text("id", cover.id)
+        text("replaces", cover.replaces)
+        text("createdBy", cover.createdBy)
+        text("comment", cover.comment)
+    }
+
     /// Adds who is on call for a group and which escalation steps are to come, where there are such.
     mutating func addOnCall(of group: GroupExplanation) {
         if let member = group.onCall { text("onCall", member) }
@@ -68,6 +95,7 @@ extension JSONObject {
                 out.text("receiver", next.receiver)
                 if let member = next.member { out.text("member", member) }
                 if let id = next.integration { out.text("integration", "\(id.kind)[\(id.index)]") }
+                out.textIfAny("medium", next.medium)
                 out.text("at", next.dueAt.apiText())
                 out.text("if", next.condition.rawValue)
                 return out

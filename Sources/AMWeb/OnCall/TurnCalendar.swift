@@ -20,7 +20,7 @@ struct TurnCalendar {
         add("NAME:" + Self.escaped(title), "X-WR-CALNAME:" + Self.escaped(title))
         add("REFRESH-INTERVAL;VALUE=DURATION:PT1H", "X-PUBLISHED-TTL:PT1H")
         let headLength = bytes.count
-        for rotation in settings.rotations where filter.includes(rotation) {
+        for rotation in settings.rotations where filter.includes(rotation.name) {
             for period in filter.periods(of: rotation, from: now, to: end) { add(period, of: rotation.name) }
         }
         // A calendar needs a component.

@@ -5,7 +5,8 @@ import AMText
 /// Counts records of the history by alert name, by receiver, and by who acknowledged.
 struct HistorySummary {
     struct AlertName {
-        /// Delivered notifications that listed an alert of this name.
+        /// Delivered notifications that listed an alert of this name. Those that reach one receiver through
+        /// several integrations count once, and notices do not count.
         var notifications = 0
         /// Those of them that an escalation step caused.
         var escalations = 0
@@ -22,6 +23,23 @@ struct HistorySummary {
         var failed = 0
     }
 
+    /// What `finish` needs of a delivered notification.
+    private struct Delivery {
+        var time: Timestamp
+        var receiver: String
+        var groupKey: String
+        var integration: String
+        var isEscalation: Bool
+        var names: Set<String>
+    }
+
+    /// Alerts that are meant to fire all the time.
+    private static let alwaysFiring = ["Watchdog", "DeadMansSwitch"]
+    /// The longest time between the deliveries of one notification, unless an integration has `after`.
+    private static let together = GoDuration.minutes(10)
+
+    /// Shape: the newest first.
+    private var deliveries: [Delivery] = []
     private let matchers: [Matcher]
     private var byName: [String: AlertName] = [:]
     private var byReceiver: [String: Receiver] = [:]
@@ -32,7 +50,7 @@ struct HistorySummary {
 
     /// Shape: the noisiest first.
     var alerts: [(key: String, value: AlertName)] {
-        byName.sorted { a, b in
+        byName.filter { !Self.alwaysFiring.contains($0.key) }.sorted { a, b in
             (b.value.notifications, b.value.fired, a.key) < (a.value.notifications, a.value.fired, b.key)
         }
     }
@@ -56,18 +74,42 @@ struct HistorySummary {
             byReceiver[notification.receiver, default: Receiver()].failed += 1
         case .notification(let notification):
             byReceiver[notification.receiver, default: Receiver()].delivered += 1
-            let escalations = NotifyReason(rawValue: notification.reason)?.escalation == nil ? 0 : 1
-            byReceiver[notification.receiver]?.escalations += escalations
+            let reason = NotifyReason(rawValue: notification.reason)
+            guard reason != .acknowledged, reason != .handover else { return }
             let alerts = notification.alerts.filter { alert in
                 matchers.allSatisfy { $0.matches(alert.labels[$0.name] ?? "") }
             }
-            for name in Set(alerts.map(\.name)) {
-                byName[name, default: AlertName()].notifications += 1
-                byName[name]?.escalations += escalations
-            }
+            deliveries.append(
+                Delivery(
+                    time: record.time.moment, receiver: notification.receiver,
+                    groupKey: notification.groupKey,
+                    integration: notification.integration, isEscalation: reason?.escalation != nil,
+                    names: Set(alerts.map(\.name))))
         case .silence("created", let silence) where silence.isAcknowledgement:
             byAuthor[silence.createdBy, default: 0] += 1
         case .silence, .config, .member, .other: break
+        }
+    }
+
+    /// Counts the notifications. Call after the last record. The call that follows a push message to the same
+    /// person is part of that notification, and no escalation.
+    mutating func finish() {
+        var latest: [[String]: (time: Timestamp, integrations: Set<String>)] = [:]
+        while let one = deliveries.popLast() {
+            let key = [one.receiver, one.groupKey]
+            if let last = latest[key], !last.integrations.contains(one.integration),
+                one.isEscalation || one.time - last.time < Self.together
+            {
+                latest[key]?.integrations.insert(one.integration)
+                continue
+            }
+            latest[key] = (one.time, [one.integration])
+            let escalations = one.isEscalation ? 1 : 0
+            byReceiver[one.receiver]?.escalations += escalations
+            for name in one.names {
+                byName[name, default: AlertName()].notifications += 1
+                byName[name]?.escalations += escalations
+            }
         }
     }
 }

@@ -62,8 +62,37 @@ extension OutputFormats {
         case .config("failed"): return (.init("reload failed", .red), "", Self.requester(record))
         case .config(let action): return (.init(action), "", Self.requester(record))
         case .member(let action, let name, let address): return (.init("member " + action), name, [address])
-        case .other(let kind): return (.init(kind), "", [])
+        case .other(let kind):
+            if let mute = record.mute { return describe(mute) }
+            guard let turn = record.turn else { return (.init(kind), "", []) }
+            let cover = turn.override.map { ["for " + $0.replaces, Self.note($0.createdBy, $0.comment)] }
+            return (.init("on call", .blue), turn.member, [turn.receiver] + (cover ?? []))
         }
+    }
+
+    private func describe(_ mute: APIHistoryRecord.Mute) -> (FittedTable.Cell, String, [String]) {
+        let (subject, route) = (Self.subject(mute.labels, name: ""), "for " + mute.receiver)
+        if let silence = mute.silence {
+            let id = output == .extended ? silence.id : ""
+            return (
+                .init("silenced", .blue), subject,
+                [route, "by " + Self.note(silence.createdBy, silence.comment), id]
+            )
+        }
+        if let source = mute.inhibitedBy {
+            let rule = source.rule.isEmpty ? "" : "rule " + source.rule
+            return (
+                .init("inhibited", .blue), subject,
+                [route, "by " + Self.subject(source.labels, name: ""), rule]
+            )
+        }
+        guard mute.isMuted else { return (.init("no longer muted"), subject, [route]) }
+        let intervals = "by the time interval " + mute.timeIntervals.joined(separator: " and ")
+        return (.init("muted", .blue), subject, [route, intervals])
+    }
+
+    private static func note(_ author: String, _ comment: String) -> String {
+        author + (comment.isEmpty ? "" : ": " + comment)
     }
 
     private static func requester(_ record: APIHistoryRecord) -> [String] {
@@ -74,14 +103,16 @@ extension OutputFormats {
     private static func people(
         _ record: APIHistoryRecord, _ action: String, _ silence: PostableSilence
     ) -> [String] {
-        let author = silence.createdBy + (silence.comment.isEmpty ? "" : ": " + silence.comment)
+        let author = note(silence.createdBy, silence.comment)
         let actor = record.isByServer ? "the server" : record.changedBy
         if action != "expired", actor.isEmpty || actor == silence.createdBy { return [author] }
         return [actor.isEmpty ? "" : "by " + actor, "author " + author]
     }
 
     private func details(of sent: APIHistoryRecord.Notification) -> [String] {
-        var details = ["\(sent.receiver)/\(sent.integration)"]
+        var details = [
+            "\(sent.receiver)/\(sent.integration)" + (sent.medium.isEmpty ? "" : " (\(sent.medium))")
+        ]
         if sent.firing > 0 { details.append("\(sent.firing) firing") }
         if sent.resolved > 0 { details.append("\(sent.resolved) resolved") }
         details.append(sent.reason)

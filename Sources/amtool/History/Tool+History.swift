@@ -30,7 +30,8 @@ extension ToolOptions {
             .string("since", \.history.since, default: "24h", help: "Show records from this time on."),
             .string("until", \.history.until, help: "Show records before this time."),
             .strings(
-                "kind", \.history.kinds, help: "Show this kind: notification, alert, silence, config, member."
+                "kind", \.history.kinds,
+                help: "Show this kind: notification, alert, silence, config, member, mute, turn."
             ),
             .string(
                 "receiver", \.receiver,
@@ -82,6 +83,7 @@ extension Tool {
                 for record in records { summary.add(record) }
                 return true
             }
+            summary.finish()
             return write(formats.text(summary, limit: flags.limit), isPainted: true)
         }
         // One more than the limit tells whether there are more.

@@ -9,6 +9,7 @@ extension Alertmanager {
         tables.settings.apply(tables.silences.overrides)
         let changed = zip(before, tables.settings.rotations).filter { $0.overrides != $1.overrides }
         guard !changed.isEmpty else { return }
+        events?.reviewSoon(at: now)
         if changed.contains(where: { $0.membersAndStandIns != $1.membersAndStandIns }) {
             tables.routes = RouteTable(tables.settings)
         }

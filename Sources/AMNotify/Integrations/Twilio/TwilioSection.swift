@@ -69,6 +69,7 @@ extension TwilioSection: IntegrationSection {
 
     var sendResolved: Bool { wantsResolved ?? !isCall }
     var ackDuration: GoDuration? { button.ackDuration }
+    var medium: String { isCall ? "call" : "text message" }
     var token: SecretKey { SecretKey("auth_token", authToken, file: authTokenFile) }
 
     private func check() throws(ConfigError) {

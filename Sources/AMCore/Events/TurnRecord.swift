@@ -1,0 +1,60 @@
+package import AMText
+
+/// Who is on call from some time on. It holds until its end or the next record of its receiver, whichever
+/// comes first, so a time in which the node did not run is not known.
+package struct TurnRecord: Sendable, Equatable {
+    /// What is kept of the override that decides.
+    package struct Cover: Sendable, Equatable {
+        package var id: String
+        /// Whom the file names.
+        package var replaces: String
+        package var createdBy: String
+        package var comment: String
+
+        package init(id: String, replaces: String, createdBy: String, comment: String) {
+            self.id = id
+            self.replaces = replaces
+            self.createdBy = createdBy
+            self.comment = comment
+        }
+
+        package init(_ cover: Rotation.Cover) {
+            let details = cover.override
+            self.init(
+                id: details.id, replaces: cover.replaces, createdBy: details.createdBy,
+                comment: details.comment)
+        }
+    }
+
+    /// How often a turn that goes on is recorded again.
+    package static let renewal = GoDuration.hours(1)
+    /// Limit: how long a record holds.
+    package static let longest = GoDuration.minutes(75)
+    /// Limit: how long the history keeps turns at least, since people are paid and taxed by the year.
+    package static let retention = GoDuration.hours(400 * 24)
+
+    /// The on-call receiver.
+    package var receiver: String
+    package var member: String
+    package var cover: Cover?
+    package var startsAt: Timestamp
+    package var endsAt: Timestamp
+    /// Whether the node has seen another member on call before.
+    package var isHandover = false
+
+    package init(
+        receiver: String, member: String, cover: Cover? = nil, startsAt: Timestamp, endsAt: Timestamp
+    ) {
+        self.receiver = receiver
+        self.member = member
+        self.cover = cover
+        self.startsAt = startsAt
+        self.endsAt = endsAt
+    }
+
+    /// Whether both name the same member for the same reason.
+    package func isSameTurn(as other: TurnRecord) -> Bool {
+        member.sameBytes(as: other.member) && cover?.id == other.cover?.id
+            && cover?.replaces == other.cover?.replaces
+    }
+}

@@ -1,0 +1,75 @@
+package import AMText
+
+/// The turns of one on-call receiver in a range of time: the past as it was recorded, and the rest as the
+/// file and the overrides have it now.
+package struct TurnSheet: Sendable {
+    package struct Row: Sendable, Equatable {
+        /// nil: nothing was recorded.
+        package var member: String?
+        package var cover: TurnRecord.Cover?
+        /// nil: it lies further from the range than was looked at.
+        package var startsAt: Timestamp?
+        package var endsAt: Timestamp?
+    }
+
+    /// Limit: how far beyond a range records are read, for the start of its first turn and the end of its
+    /// last.
+    private static let margin = GoDuration.hours(15 * 24)
+
+    /// Shape: in order, without gaps.
+    package private(set) var rows: [Row] = []
+
+    /// The times whose records a range needs.
+    package static func recordedSpan(for range: ClosedRange<Timestamp>, at now: Timestamp) -> Range<Timestamp>
+    {
+        range.lowerBound - margin..<min(range.upperBound + margin, now)
+    }
+
+    /// A range that does not begin in the past.
+    package init(_ rotation: Rotation, in range: ClosedRange<Timestamp>) {
+        rows = rotation.periods(from: range.lowerBound, to: range.upperBound).map {
+            Row(
+                member: $0.member, cover: $0.cover.map(TurnRecord.Cover.init), startsAt: $0.startsAt,
+                endsAt: $0.endsAt)
+        }
+    }
+
+    /// A range that begins in the past.
+    /// - Parameters:
+    ///   - rotation: nil: the configuration no longer has it.
+    ///   - records: Those of this receiver. Shape: the oldest first.
+    package init(
+        _ rotation: Rotation?, _ records: [TurnRecord], in range: ClosedRange<Timestamp>, at now: Timestamp
+    ) {
+        let span = Self.recordedSpan(for: range, at: now)
+        var reached = span.lowerBound
+        for (i, record) in records.enumerated() {
+            let next = i + 1 < records.count ? records[i + 1].startsAt : span.upperBound
+            let (start, end) = (max(record.startsAt, reached), min(record.endsAt, next, span.upperBound))
+            guard start < end else { continue }
+            if reached < start { append(Row(startsAt: reached, endsAt: start)) }
+            append(Row(member: record.member, cover: record.cover, startsAt: start, endsAt: end))
+            reached = end
+        }
+        if reached < span.upperBound { append(Row(startsAt: reached, endsAt: span.upperBound)) }
+        rows[0].startsAt = nil
+        if span.upperBound < now {
+            rows[rows.count - 1].endsAt = nil
+        } else if let rotation {
+            var planned = TurnSheet(rotation, in: now...max(now, range.upperBound)).rows
+            planned[0].startsAt = now
+            for row in planned { append(row) }
+        }
+        rows.removeAll { row in
+            row.endsAt.map { $0 <= range.lowerBound } == true
+                || row.startsAt.map { $0 > range.upperBound } == true
+        }
+    }
+
+    private mutating func append(_ row: Row) {
+        guard let last = rows.last, last.member.map(ByteKey.init) == row.member.map(ByteKey.init),
+            last.cover?.id == row.cover?.id, last.cover?.replaces == row.cover?.replaces
+        else { return rows.append(row) }
+        (rows[rows.count - 1].cover, rows[rows.count - 1].endsAt) = (row.cover, row.endsAt)
+    }
+}

@@ -1,0 +1,59 @@
+internal import AMCore
+internal import AMText
+
+/// The records of turns that a question about the past needs.
+struct RecordedTurns {
+    /// Without a history, a range that begins at most this long ago counts as the present, because the clock
+    /// of a client may be behind.
+    private static let skew = GoDuration.seconds(2)
+
+    /// Shape: the oldest first.
+    private var byReceiver: [[UInt8]: [TurnRecord]] = [:]
+    /// The on-call receivers that have records. Shape: sorted.
+    private(set) var receivers: [String] = []
+    /// Why a time may have no record. Shape: in small letters, without a full stop.
+    private(set) var gapCause = "this node did not run, or has no record of it"
+
+    /// Waits for the history. nil: the range does not begin in the past.
+    init?(in range: ClosedRange<Timestamp>, _ history: HistorySource?, at now: Timestamp) {
+        guard range.lowerBound < (history == nil ? now - Self.skew : now) else { return nil }
+        guard let history else {
+            gapCause = "the history is off"
+            return
+        }
+        let span = TurnSheet.recordedSpan(for: range, at: now)
+        var query = HistoryQuery()
+        (query.kinds, query.includesRenewals, query.limit) = ([.turn], true, 10_000)
+        query.start = HistoryPosition(span.lowerBound - TurnRecord.longest)
+        query.end = HistoryPosition(span.upperBound + TurnRecord.longest)
+        for turn in read(query, history).reversed() {
+            if byReceiver[Array(turn.receiver.utf8)] == nil { receivers.append(turn.receiver) }
+            byReceiver[Array(turn.receiver.utf8), default: []].append(turn)
+        }
+        receivers.sort { $0.precedesByBytes($1) }
+    }
+
+    subscript(receiver: String) -> [TurnRecord] { byReceiver[Array(receiver.utf8)] ?? [] }
+
+    /// Whether some record has the names of a filter, which the configuration may have lost since.
+    func has(_ filter: TurnFilter) -> Bool {
+        receivers.contains { filter.includes($0) && self[$0].contains { filter.includes(member: $0.member) } }
+    }
+
+    /// Returns: the newest first.
+    private mutating func read(_ first: HistoryQuery, _ history: HistorySource) -> [TurnRecord] {
+        var (query, turns) = (first, [TurnRecord]())
+        while true {
+            switch history(query) {
+            case .failure(let failure):
+                gapCause = "the history cannot be read: " + failure.text
+                return turns
+            case .success(let page):
+                for case .turn(let turn) in page.records.map(\.content) { turns.append(turn) }
+                if page.missing != nil { gapCause = "the history is damaged" }
+                guard let next = page.next else { return turns }
+                query.end = next
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+import AMCore
+import AMText
+import Testing
+
+/// What the engine reports of turns, and what a sheet makes of it. The turn of `two` begins at 300.
+struct TurnRecordTests {
+    private var scene: EngineScene
+
+    init() {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        (options.events, options.retention) = (.changes, .minutes(1))
+        scene = EngineScene(.rotating(), options: options)
+        scene.turn([.wake])
+    }
+
+    private var records: [TurnRecord] {
+        scene.events.compactMap {
+            if case .turn(let turn) = $0, turn.receiver == "rota" { turn } else { nil }
+        }
+    }
+
+    /// Each row as its member and its end.
+    private func rows(_ from: Double, _ to: Double) -> [String] {
+        let rotation = scene.value.settings.rotation(named: "rota")
+        return TurnSheet(rotation, records, in: scene.wall(from)...scene.wall(to), at: scene.now.wall).rows
+            .map {
+                "\($0.member ?? "?") " + ($0.endsAt.map { "\(Int(($0 - scene.wall(0)).inSeconds))" } ?? "-")
+            }
+    }
+
+    @Test mutating func `an override stays after its silence is forgotten`() {
+        scene.set(.override(by: "team", 100...200), at: 50)
+        scene.advance(to: 20_000)
+        #expect(scene.members(at: 150) == ["one"])
+        #expect(rows(-10, 1_000) == ["? 0", "one 100", "team 200", "one 300", "two 605100"])
+        #expect(rows(150, 150) == ["team 200"])
+        #expect(records.filter(\.isHandover).map(\.member) == ["team", "one", "two"])
+        #expect(records.count == 9)
+    }
+
+    @Test mutating func `an early end and a longer override are recorded`() {
+        let id = scene.set(.override(by: "team", 10...50), at: 10)
+        scene.set(.override(by: "team", 10...250, id: id), at: 20)
+        scene.expire(id, at: 100)
+        scene.advance(to: 200)
+        #expect(rows(0, 150) == ["one 10", "team 100", "one 300"])
+    }
+
+    @Test mutating func `a new order of members changes the future alone`() {
+        scene.advance(to: 400)
+        var settings = Settings.rotating()
+        settings.rotations[0].shifts[0].members.reverse()
+        scene.turn([.reload(settings, generation: 1)])
+        scene.advance(to: 500)
+        #expect(rows(0, 605_100) == ["one 300", "two 400", "one 605100", "two 1209900"])
+    }
+
+    @Test mutating func `the turns of a receiver end when it is removed`() {
+        scene.advance(to: 100)
+        var settings = Settings.rotating()
+        settings.rotations.removeFirst()
+        scene.turn([.reload(settings, generation: 1)])
+        scene.advance(to: 200)
+        #expect(rows(0, 150) == ["one 100", "? 200"])
+    }
+
+    @Test(arguments: [(60.0, ["two 605100"]), (10_000.0, ["two 4800", "? 10400", "two 605100"])])
+    mutating func `a long downtime is not known, and a restart leaves no gap`(
+        downtime: Double, expected: [String]
+    ) {
+        scene.advance(to: 400)
+        scene.restart(after: downtime)
+        scene.advance(to: 11_000)
+        #expect(rows(300, 11_000) == expected)
+    }
+}
