@@ -249,6 +249,9 @@ static const unsigned char ui_js_model_labels_js[] = {
 static const unsigned char ui_js_model_lines_js[] = {
 #embed "ui/js/model/lines.js"
 };
+static const unsigned char ui_js_model_paging_js[] = {
+#embed "ui/js/model/paging.js"
+};
 static const unsigned char ui_js_model_peers_js[] = {
 #embed "ui/js/model/peers.js"
 };
@@ -523,6 +526,7 @@ static const am_webui_file files[] = {
     {"js/model/groups.js", "text/javascript; charset=utf-8", ui_js_model_groups_js, sizeof ui_js_model_groups_js},
     {"js/model/labels.js", "text/javascript; charset=utf-8", ui_js_model_labels_js, sizeof ui_js_model_labels_js},
     {"js/model/lines.js", "text/javascript; charset=utf-8", ui_js_model_lines_js, sizeof ui_js_model_lines_js},
+    {"js/model/paging.js", "text/javascript; charset=utf-8", ui_js_model_paging_js, sizeof ui_js_model_paging_js},
     {"js/model/peers.js", "text/javascript; charset=utf-8", ui_js_model_peers_js, sizeof ui_js_model_peers_js},
     {"js/model/permission.js", "text/javascript; charset=utf-8", ui_js_model_permission_js, sizeof ui_js_model_permission_js},
     {"js/model/pins.js", "text/javascript; charset=utf-8", ui_js_model_pins_js, sizeof ui_js_model_pins_js},

@@ -74,7 +74,8 @@ def test_the_shifts_of_four_weeks_and_of_seven_days(page: Page, team: Deployment
     visit(page, team.url, "on-call")
     shows(page, "h1", "eu-1 and eu-2 are on call")
     duty = page.locator(".rotation", has_text="duty")
-    expect(duty.locator(".shift-day")).to_have_text(["eu-1"] * 4)
+    expect(duty.locator(".shift-day > :not(.unknown)")).to_contain_text(["eu-1"] * 4)
+    expect(duty.locator(".unknown")).to_have_text("not known")
     visit(page, team.url, "on-call?view=days&start=2050-01-01T12:00Z")
     expect(duty.locator(".shift-day")).to_have_text(["eu-2"] * 7)
 
@@ -83,6 +84,8 @@ def test_a_colleague_takes_over_and_hands_back(page: Page, team: Deployment) -> 
     visit(page, team.url, "on-call")
     duty = page.locator(".rotation", has_text="duty")
     click(duty, "Take over")
+    expect(page.get_by_label("Who")).to_have_value("")
+    page.get_by_label("Who").select_option("eu-2")
     page.get_by_label("Until").fill("2020-01-01T00:00")
     click(page, "Take over")
     shows(page, "dialog[open] [role=alert]", "in the future")
@@ -100,6 +103,52 @@ def test_a_colleague_takes_over_and_hands_back(page: Page, team: Deployment) -> 
     click(page, "Show who is on call", "End", "End")
     shows(page, "h1", "eu-1 and eu-2 are on call")
     expect(duty.locator(".overrides li")).to_have_count(0)
+
+
+@pytest.mark.failing_requests
+def test_an_absence_covers_all_rotations_and_a_refusal_keeps_the_form(page: Page, team: Deployment) -> None:
+    visit(page, team.url, "on-call")
+    click(page.locator(".rotation", has_text="duty"), "Away")
+    page.get_by_label("Who is away").select_option("eu-2")
+    page.get_by_label("Who stands in").select_option("eu-1")
+    page.route("**/v2/silences", lambda route: route.fulfill(status=403, json="not yours"), times=1)
+    click(page, "Hand over all turns")
+    shows(page, "dialog[open] [role=alert]", "not yours")
+    click(page, "Hand over all turns")
+    shows(page, "h1", "eu-1 is on call")
+
+
+def test_a_confined_team_is_offered_only_its_own_turns(
+    page: Page, cleanup: ExitStack, tmp_path: Path
+) -> None:
+    access = tmp_path / "access.yml"
+    access.write_text(
+        "grants: [{to: [anyone], can: [read]},"
+        " {to: [anyone], can: [silence], matchers: [amserver_on_call=backup]}]"
+    )
+    server = cleanup.enter_context(Deployment(f"--web.access-file={access}", file="on-call.yml"))
+    visit(page, server.url, "on-call")
+    expect(page.locator(".rotation:has(button) h2")).to_have_text(["backup"])
+    click(page, "Take over")
+    expect(page.get_by_label("Who").locator("option")).to_have_text(["Choose…", "eu-2"])
+
+
+def test_a_group_that_may_escalate_stands_apart(page: Page, team: Deployment) -> None:
+    team.post_alerts([alert({"alertname": "db-full", "team": "db", "severity": "critical"})])
+    visit(page, team.url, "alerts?receiver=everyone")
+    expect(page.locator(".sent > .sent-group h2")).to_have_text(["shop-down"])
+    expect(page.locator(".unsent .sent-group")).to_have_count(2)
+    expect(page.locator(".unsent .main")).to_have_count(0)
+
+
+def test_a_host_is_silenced_from_one_of_its_alerts(page: Page, team: Deployment) -> None:
+    team.post_alerts(
+        [alert({"alertname": "Disk", "instance": "db-1:9100", "cluster": "eu", "device": "sda"})]
+    )
+    visit(page, team.url, f"alert/{team.fingerprint(device='sda')}")
+    click(page, "Silence this host")
+    shows(page, ".reach", "Silences every alert with", "instance db-1:9100", "cluster eu")
+    expect(page.get_by_role("button", name="This host", exact=True)).to_have_attribute("aria-pressed", "true")
 
 
 def test_chains_and_heartbeats_are_listed_and_found(page: Page, team: Deployment) -> None:

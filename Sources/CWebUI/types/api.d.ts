@@ -106,8 +106,17 @@ interface ApiGroup {
   integrations: ApiIntegration[];
   escalation?: {
     since: string;
-    next: { receiver: string; member?: string; integration?: string; at: string; if: string }[];
+    next: ApiComingStep[];
   };
+}
+
+interface ApiComingStep {
+  receiver: string;
+  member?: string;
+  integration?: string;
+  medium?: string;
+  at: string;
+  if: string;
 }
 
 interface ApiRoute {
@@ -182,7 +191,7 @@ interface ApiServerStatus {
   reload: { at: string; success: boolean; error?: string; loadedAt: string };
   counts: { groups: number; receivers: number };
   storage: { path: string; sizeBytes: number; retention: number; failure?: string };
-  history?: { failure?: string };
+  history?: { failure?: string; oldest: Record<string, string> };
   /** Only in a cluster. */
   failedPeers?: number;
   flags: Record<string, string>;
@@ -191,7 +200,10 @@ interface ApiServerStatus {
 interface ApiOnCall {
   receiver: string;
   members: string[];
+  /** Only for a confined user: those to whom they may give its turns. */
+  standIns?: string[];
   shifts: {
+    /** Empty if the time is past and has no record. */
     member: string;
     startsAt: string | null;
     endsAt: string | null;
@@ -210,7 +222,7 @@ interface ApiChain {
 interface ApiChainReceiver {
   name: string;
   members?: string[];
-  integrations: { name: string; after: number; ackButton?: boolean }[];
+  integrations: { name: string; medium?: string; after: number; ackButton?: boolean }[];
 }
 
 interface ApiChains {
@@ -230,6 +242,7 @@ interface NotificationRecord {
   time: string;
   receiver: string;
   integration: string;
+  medium?: string;
   groupKey: string;
   groupLabels: Labels;
   firing: number;
@@ -270,4 +283,30 @@ interface ServerRecord {
   changedBy?: string;
 }
 
-type HistoryRecord = NotificationRecord | AlertRecord | SilenceRecord | ServerRecord;
+interface MuteRecord {
+  kind: "mute";
+  time: string;
+  action: "muted" | "unmuted";
+  fingerprint: string;
+  labels: Labels;
+  receiver: string;
+  silence?: { id: string; createdBy: string; comment: string };
+  inhibitedBy?: { fingerprint: string; labels: Labels; rule?: string };
+  timeIntervals?: string[];
+}
+
+interface TurnRecord {
+  kind: "turn";
+  time: string;
+  receiver: string;
+  member: string;
+  override?: { replaces: string; createdBy: string; comment: string };
+}
+
+type HistoryRecord =
+  | NotificationRecord
+  | AlertRecord
+  | SilenceRecord
+  | ServerRecord
+  | MuteRecord
+  | TurnRecord;

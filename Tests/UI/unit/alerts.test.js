@@ -105,14 +105,18 @@ test("the rest of a group is named with the step that comes next", () => {
     integrations: [],
   };
   const calendar = new Calendar("UTC", false, () => NOON);
+  const at = new Date(NOON + 300_000).toISOString();
+  const call = { receiver: "us-1", integration: "twilio[1]", medium: "call", at, if: "unacknowledged" };
   deepEqual(
     [
       describeRest(2, [{ ...group, escalation: { since: "", next } }], calendar),
+      describeRest(2, [{ ...group, escalation: { since: "", next: [call, ...next] } }], calendar),
       describeRest(1, [group], calendar),
       describeRest(0, [group], calendar),
     ],
     [
       "2 other alerts of the group are not acknowledged, so it still escalates to us-2 (backup) at 13:00.",
+      "2 other alerts of the group are not acknowledged, so it still escalates to a call to us-1 at 12:05, then to us-2 (backup) at 13:00.",
       "1 other alert of the group is not acknowledged, so it is still notified.",
       "",
     ],

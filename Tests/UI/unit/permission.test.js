@@ -45,6 +45,13 @@ test("without the right nothing is allowed, and all by a server that knows no ri
   deepEqual(new Permission({ readOnly: false }).overrides(matchers), false);
 });
 
+test("the matcher of a grant counts if the silence requires its label", () => {
+  deepEqual(confined("ns=~shop-.*").allows(parseFilter("ns=~shop-.*")), true);
+  deepEqual(confined("ns=~shop-.*").allows(parseFilter("ns=~shop.*")), false);
+  deepEqual(confined("ns!~kube-.*").allows(parseFilter("ns!~kube-.*")), false);
+  deepEqual(confined("ns!~kube-.*").allows(parseFilter("ns!~kube-.*, ns=~.+")), true);
+});
+
 test("one grant must allow the whole silence", () => {
   const permission = confined('team=~"db|cache"', "team=web, env!=prod");
   const allowed = ["team=db, a=~x.*", 'team=~"db|cache"', "team=web, env=test", 'team=~"d[b]"'];

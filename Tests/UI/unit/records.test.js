@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { lostPeers } from "../../../Sources/CWebUI/ui/js/model/peers.js";
 import { describeRecord, foldFailures } from "../../../Sources/CWebUI/ui/js/model/records.js";
 import { buildReport } from "../../../Sources/CWebUI/ui/js/model/report.js";
-import { byLatestMessage, sentGroups } from "../../../Sources/CWebUI/ui/js/model/sent.js";
+import { byLatestMessage, isUnsent, sentGroups } from "../../../Sources/CWebUI/ui/js/model/sent.js";
 import { storiesOf } from "../../../Sources/CWebUI/ui/js/model/story.js";
 import { Calendar } from "../../../Sources/CWebUI/ui/js/text/calendar.js";
 import { DAY, MINUTE } from "../../../Sources/CWebUI/ui/js/text/duration.js";
@@ -112,11 +112,76 @@ test("the report counts noise, pages by night and the time to acknowledge", () =
   deepEqual(
     report.days.map(({ day, night }) => [day, night]),
     [
-      [2, 1],
+      [1, 1],
       [0, 0],
     ],
   );
   deepEqual([report.waits, report.authors], [[7 * MINUTE], [["eu-1", 1]]]);
+});
+
+/** @type {Partial<NotificationRecord>} */
+const CALL = { integration: "twilio[0]", reason: "not acknowledged" };
+/** @type {[string, NotificationRecord[], number, number][]} */
+const PAGINGS = [
+  ["a second channel", [sentRecord(0, DISK, { integration: "twilio[1]" })], 1, 0],
+  ["the person's own call", [sentRecord(15, DISK, CALL)], 1, 0],
+  ["a notice", [sentRecord(30, DISK, { reason: "acknowledged" })], 1, 0],
+  ["the chat's copy", [sentRecord(0, DISK, { receiver: "chat" })], 1, 0],
+  ["the watchdog", [sentRecord(60, { ...DISK, alertname: "Watchdog" })], 1, 0],
+  ["a second group at once", [sentRecord(1, LOAD)], 1, 0],
+  ["a repeat", [sentRecord(20, DISK)], 2, 0],
+  [
+    "a step by two channels",
+    [
+      sentRecord(15, DISK, { receiver: "all", reason: "not acknowledged" }),
+      sentRecord(20, DISK, { ...CALL, receiver: "all" }),
+    ],
+    2,
+    1,
+  ],
+];
+for (const [name, more, pages, escalations] of PAGINGS) {
+  test(`a page and ${name} are ${pages} in the report`, () => {
+    const calendar = new Calendar("UTC", false, () => NOON + DAY);
+    const period = { from: NOON, to: NOON + DAY };
+    const { days, names } = buildReport([sentRecord(0, DISK), ...more], period, STANDARD_SCALE, calendar, [
+      "pager",
+    ]);
+    deepEqual([days[0].day, names[0].escalations], [pages, escalations]);
+    deepEqual(
+      names.filter((one) => one.name === "Watchdog"),
+      [],
+    );
+  });
+}
+
+test("the story of an alert that nobody was notified of says what muted it, once", () => {
+  const records = firedRecords(0, 10, DISK);
+  /** @type {MuteRecord[]} */
+  const mutes = [5, 1].map((minute) => ({
+    kind: "mute",
+    action: "muted",
+    time: sentRecord(minute, DISK).time,
+    fingerprint: "Disk-page",
+    labels: DISK,
+    receiver: "pager",
+    inhibitedBy: { fingerprint: "f", labels: { alertname: "NodeDown" } },
+  }));
+  const [story] = storiesOf("Disk-page", [...records, ...mutes], STANDARD_SCALE);
+  deepEqual(story.handling, "Inhibited by NodeDown");
+  deepEqual(
+    story.events.map(({ title }) => title),
+    ["Started firing", "Inhibited by NodeDown", "Resolved"],
+  );
+});
+
+test("what a step got of an earlier incident was not sent of this one", () => {
+  const alert = makeAlert(DISK);
+  const state = { key: "", route: 0, receiver: "db", labels: {}, mutedBy: [], waiting: "", integrations: [] };
+  /** @param {number} sentAt */
+  const unsent = (sentAt) =>
+    isUnsent({ key: "", labels: {}, alerts: [alert], stories: [], state, sentAt }, "backup");
+  deepEqual([0, alert.startsAt - DAY, alert.startsAt + MINUTE].map(unsent), [true, true, false]);
 });
 
 for (const [changes, failed, count, addresses] of /** @type {const} */ ([

@@ -6,15 +6,14 @@ import { showToast } from "../components/toast.js";
 import { now } from "../data/clock.js";
 import { connection } from "../data/connection.js";
 import { API_V2, request } from "../data/http.js";
-import { calendar } from "../data/preferences.js";
+import { calendar, settings } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { matcherToApi, oneOf } from "../filter/matcher.js";
-import { unique } from "../model/collections.js";
-import { turnsOf } from "../model/turns.js";
+import { peopleOf, standInsFor, turnsOf } from "../model/turns.js";
 import { isoTime } from "../text/calendar.js";
-import { DAY } from "../text/duration.js";
-import { capitalize, joinPresent, messageOf } from "../text/words.js";
+import { DAY, WEEK } from "../text/duration.js";
+import { capitalize, joinPresent } from "../text/words.js";
 import { applyChanges, deleteSilence, postSilence, undoChanges } from "./write.js";
 
 const MOST_TURNS = 30;
@@ -26,15 +25,8 @@ const MOST_TURNS = 30;
  */
 export function takeOver(rotation, all) {
   const turns = turnsOf(rotation).slice(0, MOST_TURNS);
-  const members = unique([rotation, ...all].flatMap((one) => one.members));
-  const others = members.filter((member) => member !== turns[0].member);
-  const form = {
-    member: others.find((member) => member === store.user) ?? others[0] ?? members[0],
-    turn: "0",
-    from: "",
-    until: "",
-    comment: "",
-  };
+  const members = standInsFor(rotation, all);
+  const form = { member: ownName(members), turn: "0", from: "", until: "", comment: "" };
   /** @param {string} index */
   const chooseTurn = (index) => {
     const { from, to } = turns[Number(index)];
@@ -43,34 +35,85 @@ export function takeOver(rotation, all) {
     Object.assign(form, { turn: index, from: calendar.toField(start), until });
   };
   chooseTurn("0");
-  /** @param {"from" | "until"} key */
-  const timeField = (key) =>
-    h("input.field", { type: "datetime-local", required: true, ...bindText(form, key) });
   openDialog({
     title: `Take over ${rotation.receiver}`,
     action: "Take over",
+    waits: true,
     content: () => [
-      labelled(
-        "Who",
-        dropdown(
-          "Who",
-          members.map((member) => [member]),
-          form.member,
-          (member) => Object.assign(form, { member }),
-        ),
-      ),
+      personField("Who", members, form, "member"),
       turns.length > 1 && labelled("Turn", dropdown("Turn", turns.map(turnOption), form.turn, chooseTurn)),
-      labelled(`From (${calendar.zone} time)`, timeField("from")),
-      labelled("Until", timeField("until")),
-      labelled("Comment (optional)", h("input.field", bindText(form, "comment"))),
+      periodFields(form),
     ],
     submit: () => {
       const turn = turns[Number(form.turn)];
-      const [from, to] = [Math.max(exactTime(form.from, turn.from), now()), exactTime(form.until, turn.to)];
-      if (!(to > from)) throw new Error("Enter an end that is after the start and in the future.");
-      postOverride(rotation.receiver, form.member, { from, to }, form.comment.trim());
+      const period = { from: exactTime(form.from, turn.from), to: exactTime(form.until, turn.to) };
+      return postOverride(oneOf("amserver_on_call", [rotation.receiver]), form, period);
     },
   });
+}
+
+/**
+ * Asks who is away and for what time, and gives all their turns to somebody else.
+ * @param {ApiOnCall} rotation from now on
+ * @param {ApiOnCall[]} all
+ */
+export function reportAbsence(rotation, all) {
+  const [people, members] = [peopleOf(rotation), standInsFor(rotation, all)];
+  const [from, until] = [now(), now() + WEEK].map((time) => calendar.toField(time));
+  const form = { away: ownName(people), member: "", from, until, comment: "" };
+  openDialog({
+    title: "Somebody is away",
+    action: "Hand over all turns",
+    waits: true,
+    content: () => [
+      personField("Who is away", people, form, "away"),
+      personField("Who stands in", members, form, "member"),
+      periodFields(form),
+      h("p.small.soft", "This covers every rotation, and also turns that the person has taken over."),
+    ],
+    submit: () => {
+      if (form.member === form.away) throw new Error("Choose somebody else to stand in.");
+      const period = { from: calendar.fromField(form.from), to: calendar.fromField(form.until) };
+      return postOverride(oneOf("amserver_member", [form.away]), form, period);
+    },
+  });
+}
+
+/**
+ * Empty unless the user is signed in under one of these names: a guess would page somebody else.
+ * @param {string[]} names
+ */
+const ownName = (names) => names.find((name) => name === store.user) ?? "";
+
+/**
+ * @template {string} Key
+ * @param {string} label
+ * @param {string[]} names
+ * @param {Record<NoInfer<Key>, string>} form
+ * @param {Key} key
+ */
+function personField(label, names, form, key) {
+  return labelled(
+    label,
+    h(
+      "select.field",
+      { "aria-label": label, required: true, ...bindText(form, key) },
+      h("option", { value: "" }, "Choose…"),
+      names.map((name) => h("option", { value: name }, name)),
+    ),
+  );
+}
+
+/** @param {{from: string, until: string, comment: string}} form */
+function periodFields(form) {
+  /** @param {"from" | "until"} key */
+  const timeField = (key) =>
+    h("input.field", { type: "datetime-local", required: true, ...bindText(form, key) });
+  return [
+    labelled(`From (${calendar.zone} time)`, timeField("from")),
+    labelled("Until", timeField("until")),
+    labelled("Comment (optional)", h("input.field", bindText(form, "comment"))),
+  ];
 }
 
 /**
@@ -95,35 +138,31 @@ function turnOption({ member, from, to }, index) {
 
 /**
  * The server may accept it with a warning, for example that the backup is now the same person.
- * @param {string} receiver
- * @param {string} member
- * @param {Period} period
- * @param {string} comment
+ * @param {Matcher} turns
+ * @param {{member: string, comment: string}} form
+ * @param {Period} wanted
  */
-async function postOverride(receiver, member, period, comment) {
-  try {
-    const response = await request(`${API_V2}/silences`, {
-      method: "POST",
-      headers: { "Content-Type": "application/json" },
-      body: JSON.stringify({
-        matchers: [matcherToApi(oneOf("amserver_on_call", [receiver]))],
-        startsAt: isoTime(period.from),
-        endsAt: isoTime(period.to),
-        createdBy: store.user || member,
-        comment,
-        annotations: { amserver_override: member },
-      }),
-    });
-    const { silenceID } = await response.json();
-    const warning = /"(.*)"/.exec(response.headers.get("Warning") ?? "")?.[1].replace(/\\(.)/g, "$1") ?? "";
-    await connection.refresh();
-    showToast(
-      joinPresent([`${member} takes over, ${calendar.span(period)}`, capitalize(warning)], ". "),
-      () => undoChanges([() => deleteSilence(silenceID)]),
-    );
-  } catch (error) {
-    showToast(`Failed: ${messageOf(error)}`);
-  }
+async function postOverride(turns, { member, comment }, wanted) {
+  const period = { from: Math.max(wanted.from, now()), to: wanted.to };
+  if (!(period.to > period.from)) throw new Error("Enter an end that is after the start and in the future.");
+  const response = await request(`${API_V2}/silences`, {
+    method: "POST",
+    headers: { "Content-Type": "application/json" },
+    body: JSON.stringify({
+      matchers: [matcherToApi(turns)],
+      startsAt: isoTime(period.from),
+      endsAt: isoTime(period.to),
+      createdBy: store.user || settings.creator || member,
+      comment: comment.trim(),
+      annotations: { amserver_override: member },
+    }),
+  });
+  const { silenceID } = await response.json();
+  const warning = /"(.*)"/.exec(response.headers.get("Warning") ?? "")?.[1].replace(/\\(.)/g, "$1") ?? "";
+  await connection.refresh();
+  showToast(joinPresent([`${member} takes over, ${calendar.span(period)}`, capitalize(warning)], ". "), () =>
+    undoChanges([() => deleteSilence(silenceID)]),
+  );
 }
 
 /** @param {Silence} override */

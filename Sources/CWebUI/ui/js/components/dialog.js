@@ -1,7 +1,7 @@
 // Dialogs and menus. Both are modal `<dialog>` elements, which hold the focus, return it, and close with Escape.
 
 import { h } from "../dom/h.js";
-import { mount } from "../dom/render.js";
+import { mount, redraw } from "../dom/render.js";
 import { clamp } from "../model/collections.js";
 import { messageOf } from "../text/words.js";
 import { bindText, button, icon, labelled } from "./controls.js";
@@ -24,21 +24,27 @@ function showModal(label, className, view) {
 }
 
 /**
- * If `submit` throws, the dialog stays open and shows the error.
- * @param {{title: string, content: () => Child, action?: string, submit?: () => unknown}} options
+ * If `submit` throws, the dialog stays open and shows the error. With `waits` it does so for the promise that
+ * `submit` returns.
+ * @param {{title: string, content: () => Child, action?: string, submit?: () => unknown, waits?: boolean}} options
  */
-export function openDialog({ title, content, action, submit }) {
-  let problem = "";
+export function openDialog({ title, content, action, submit, waits }) {
+  let [problem, isBusy] = ["", false];
   showModal(title, "dialog", (close) => {
     /** @param {Event} event */
-    const onsubmit = (event) => {
+    const onsubmit = async (event) => {
       event.preventDefault();
+      if (isBusy) return;
+      isBusy = true;
       try {
-        submit?.();
+        const result = submit?.();
+        if (waits) await result;
         close();
       } catch (error) {
         problem = messageOf(error);
+        redraw();
       }
+      isBusy = false;
     };
     return h(
       "form.stack",

@@ -39,8 +39,9 @@ async function fetchFacts(fingerprint) {
 async function fetchOwnRecords(fingerprint) {
   if (!/^[0-9a-f]{16}$/.test(fingerprint)) return { records: [] };
   const query = { fingerprint, maxAlerts: 0, start: isoTime(now() - WEEK) };
-  const [changes, ...attempts] = await Promise.all([
+  const [changes, mutes, ...attempts] = await Promise.all([
     fetchRecords({ ...query, kind: "alert" }, 200),
+    fetchRecords({ ...query, kind: "mute" }, 200),
     fetchRecords({ ...query, kind: "notification", outcome: "delivered" }, MOST_NOTIFICATIONS),
     fetchRecords({ ...query, kind: "notification", outcome: "failed" }, MOST_NOTIFICATIONS),
   ]);
@@ -53,7 +54,7 @@ async function fetchOwnRecords(fingerprint) {
     return labels && silence.matches(labels) && !silence.leavesOut(fingerprint);
   });
   return {
-    records: [...changes, ...attempts.flat(), ...own],
+    records: [...changes, ...mutes, ...attempts.flat(), ...own],
     isCut: attempts.some((list) => list.length === MOST_NOTIFICATIONS),
   };
 }

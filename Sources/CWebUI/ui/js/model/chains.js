@@ -31,4 +31,4 @@ export function stagesOf({ receiver, steps }, receivers, onCall) {
 }
 
 /** @param {ApiChainReceiver["integrations"][number]} integration */
-const wayOf = ({ name, ackButton }) => (ackButton ? `${name} with a button` : name);
+const wayOf = ({ name, medium, ackButton }) => medium ?? (ackButton ? `${name} with a button` : name);

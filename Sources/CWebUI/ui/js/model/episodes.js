@@ -50,8 +50,8 @@ export function recordedSilences(records) {
 }
 
 /**
- * The states of one episode in order, up to now, or to the end of a silence that holds it now. Past
- * inhibitions and time intervals are not recorded, so only the present shows them.
+ * The states of one episode in order, up to now, or to the end of a silence that holds it now. It shows
+ * inhibitions and time intervals only while they last.
  * @param {Episode} episode
  * @param {Silence[]} silences those that match it
  * @param {number} now

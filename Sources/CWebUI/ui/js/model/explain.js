@@ -3,7 +3,7 @@
 import { capitalize, formatNumber, joinPresent, listWords, plural } from "../text/words.js";
 import { unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
-import { deliveryTitle, describeRecord } from "./records.js";
+import { deliveryTitle, describeRecord, muteEvents } from "./records.js";
 
 /** @type {Record<string, string>} */
 const WAITING = {
@@ -76,18 +76,29 @@ export function explainGroup(alert, group, calendar, open = 0) {
 }
 
 /**
- * "escalates to phone-1 (backup) at 04:03", or nothing if no step is to come.
+ * "escalates to phone-1 (backup) at 04:03", or nothing if no step is to come. An integration with `after` goes
+ * to somebody who was notified already, so the step after it is named too.
  * @param {(ApiGroup | undefined)[]} groups
  * @param {Calendar} calendar
  */
 export function nextEscalation(groups, calendar) {
-  const [step] = groups
+  const steps = groups
     .flatMap((group) => group?.escalation?.next ?? [])
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
-  if (!step) return "";
-  const who = step.member ? `${step.member} (${step.receiver})` : step.receiver;
-  return `escalates to ${step.integration ? `${step.integration} of ` : ""}${who} at ${calendar.moment(step.at)}`;
+  const named = unique([steps[0], steps.find(({ integration }) => !integration)]).flatMap((step) => {
+    if (!step) return [];
+    const who = step.member ? `${step.member} (${step.receiver})` : step.receiver;
+    return `${wayOfStep(step)}${who} at ${calendar.moment(step.at)}`;
+  });
+  return named.length ? `escalates to ${named.join(", then to ")}` : "";
 }
+
+/**
+ * "a call to ", to stand before a name; empty for a whole receiver.
+ * @param {ApiComingStep} step
+ */
+const wayOfStep = ({ integration, medium }) =>
+  medium ? `a ${medium} to ` : integration ? `${integration} of ` : "";
 
 /**
  * What goes on after some alerts of a group were acknowledged.
@@ -142,6 +153,7 @@ export function pastEvents(alert, { groups, records }, now) {
   });
   const events = [
     ...(attempts.length ? attempts : groups.filter(({ state }) => state === "active").flatMap(lastAttempts)),
+    ...muteEvents(records),
     ...ended.flatMap((silence) => [
       beginning(silence),
       { at: silence.endsAt, title: `${capitalize(silence.noun)} ended` },
@@ -251,7 +263,7 @@ function nextNotification(alert, group) {
 function escalations({ receiver, escalation }) {
   return (escalation?.next ?? []).map((step) => ({
     at: Date.parse(step.at),
-    title: `Escalates to ${step.integration ? `${step.integration} of ` : ""}${step.receiver}`,
+    title: `Escalates to ${wayOfStep(step)}${step.receiver}`,
     note: joinPresent(
       [
         step.if === "failed" ? `if ${receiver} still fails` : "unless acknowledged",

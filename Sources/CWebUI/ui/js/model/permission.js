@@ -4,7 +4,7 @@
 import { labelValue, matcherFromApi, oneOf, writeMatcher } from "../filter/matcher.js";
 import { listWords } from "../text/words.js";
 import { unique } from "./collections.js";
-import { LabelLimit, pinnedValues } from "./pins.js";
+import { LabelLimit } from "./pins.js";
 import { scopesOf } from "./silence-scope.js";
 
 /** @typedef {LabelLimit[]} Grant without limits, it allows every silence */
@@ -110,12 +110,12 @@ export class Permission {
   }
 
   /**
-   * What an empty form begins with. A value stays empty if the grant does not list any.
+   * What an empty form begins with. A value stays empty if the grant's own matcher would not do.
    * @returns {Matcher[]}
    */
   get firstMatchers() {
-    return (this.#grants[0] ?? []).map(({ name, matcher }) =>
-      pinnedValues(matcher) ? matcher : oneOf(name, [""]),
+    return (this.#grants[0] ?? []).map((limit) =>
+      limit.isPinnedBy([limit.matcher]) ? limit.matcher : oneOf(limit.name, [""]),
     );
   }
 

@@ -36,6 +36,15 @@ export function reliableRegex(pattern, anchored) {
   return pattern.includes("[:^") || (needsUnicode && !regex?.unicode) ? null : regex;
 }
 
+/**
+ * Whether a matcher rejects an alert without its label, or only the server can tell.
+ * @param {Matcher} matcher
+ */
+function requiresLabel(matcher) {
+  const matchesEmpty = isRegex(matcher) ? reliableRegex(matcher.value, true)?.test("") : matcher.value === "";
+  return matchesEmpty === undefined || matchesEmpty === isNegative(matcher);
+}
+
 /** One matcher of a grant. */
 export class LabelLimit {
   /** @param {Matcher} matcher */
@@ -56,8 +65,11 @@ export class LabelLimit {
 
   /** @param {Matcher[]} matchers */
   isPinnedBy(matchers) {
-    return matchers.some(
-      (one) => one.name === this.name && pinnedValues(one)?.every((value) => this.accepts(value)),
+    const named = matchers.filter(({ name }) => name === this.name);
+    const { operator, value: own } = this.matcher;
+    return (
+      named.some((one) => pinnedValues(one)?.every((value) => this.accepts(value))) ||
+      (named.some((one) => one.operator === operator && one.value === own) && named.some(requiresLabel))
     );
   }
 }

@@ -1,7 +1,7 @@
 // The records of the history in words, and as something to filter.
 
 import { formatDuration } from "../text/duration.js";
-import { joinPresent } from "../text/words.js";
+import { joinPresent, listWords } from "../text/words.js";
 import { indexBy, unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { labelsText } from "./labels.js";
@@ -23,7 +23,7 @@ export function describeRecord(record) {
     case "notification": {
       const { receiver, error, unreached, reason, byPeer } = record;
       // The index says something only from the second integration of a kind.
-      const integration = record.integration.replace("[0]", "");
+      const integration = record.medium ?? record.integration.replace("[0]", "");
       if (record.outcome === "failed")
         return {
           at,
@@ -40,7 +40,11 @@ export function describeRecord(record) {
         };
       return {
         at,
-        title: record.firing ? deliveryTitle(receiver, reason) : `${receiver} notified of the end`,
+        title: !record.firing
+          ? `${receiver} notified of the end`
+          : record.medium === "call"
+            ? `${receiver} called`
+            : deliveryTitle(receiver, reason),
         note: joinPresent([record.firing && reason, `by ${integration}`, byPeer && "from a peer"]),
       };
     }
@@ -52,8 +56,12 @@ export function describeRecord(record) {
     }
     case "silence": {
       const { amserver_ack: isAcknowledgement, amserver_override: standIn } = record.annotations ?? {};
-      const noun = standIn ? `Override by ${standIn}` : isAcknowledgement ? "Acknowledgement" : "Silence";
-      return { at, title: `${noun} ${record.action}`, note: silenceNote(record) };
+      const noun = standIn ? "Override" : isAcknowledgement ? "Acknowledgement" : "Silence";
+      return {
+        at,
+        title: `${noun} ${record.action}`,
+        note: joinPresent([standIn && `${standIn} stands in`, silenceNote(record)], "; "),
+      };
     }
     case "config":
       return {
@@ -64,7 +72,57 @@ export function describeRecord(record) {
       };
     case "member":
       return { at, title: `Peer ${record.address} ${record.action}` };
+    case "mute":
+      return {
+        at,
+        title: muteTitle(record),
+        note: joinPresent([muteDetail(record), `for ${record.receiver}`], "; "),
+      };
+    case "turn": {
+      const { member, receiver, override } = record;
+      const cover =
+        override && `for ${override.replaces}; ${joinPresent([override.createdBy, override.comment], ": ")}`;
+      return { at, title: `${member} on call`, note: joinPresent([receiver, cover]) };
+    }
   }
+}
+
+/** @param {MuteRecord} record */
+export function muteTitle({ silence, inhibitedBy, timeIntervals }) {
+  if (silence) return `Silenced by ${silence.createdBy}`;
+  if (inhibitedBy) return `Inhibited by ${inhibitedBy.labels.alertname ?? "another alert"}`;
+  return timeIntervals ? `Muted by the time interval ${listWords(timeIntervals)}` : "No longer muted";
+}
+
+/** @param {MuteRecord} record */
+function muteDetail({ silence, inhibitedBy }) {
+  if (!inhibitedBy) return silence?.comment;
+  const { alertname, ...others } = inhibitedBy.labels;
+  return joinPresent([inhibitedBy.rule && `rule ${inhibitedBy.rule}`, labelsText(others)], "; ");
+}
+
+/**
+ * The mutes of one alert, for its time line. A silence with a record of its own stands there already, and a
+ * start of the server repeats the others.
+ * @param {HistoryRecord[]} records the newest first within each kind
+ */
+export function muteEvents(records) {
+  const known = new Set(records.flatMap((record) => (record.kind === "silence" ? record.id : [])));
+  const byReceiver = Map.groupBy(
+    records.filter((record) => record.kind === "mute").toReversed(),
+    ({ receiver }) => receiver,
+  );
+  /** @param {MuteRecord | undefined} record */
+  const isTold = (record) => known.has(record?.silence?.id ?? "");
+  return [...byReceiver.values()].flatMap((all) =>
+    all
+      .filter((record, index) => {
+        const before = all[index - 1];
+        if (record.action === "unmuted") return !isTold(before);
+        return !isTold(record) && !(before && muteTitle(before) === muteTitle(record));
+      })
+      .map(describeRecord),
+  );
 }
 
 /**
@@ -118,7 +176,8 @@ export function foldFailures(records) {
  */
 export function recordKind(record) {
   if (record.kind === "notification") return record.outcome;
-  return record.kind === "config" || record.kind === "member" ? "server" : record.kind;
+  if (record.kind === "mute") return "alert";
+  return ["config", "member", "turn"].includes(record.kind) ? "server" : record.kind;
 }
 
 /**
@@ -131,6 +190,7 @@ export function recordSubjects(record) {
     case "notification":
       return record.alerts.length ? record.alerts : [{ labels: record.groupLabels }];
     case "alert":
+    case "mute":
       return [record];
     case "silence":
       return [{ labels: recordedSilences([record])[0].labels }];

@@ -4,6 +4,7 @@ import { MINUTE } from "../text/duration.js";
 import { compareText } from "../text/words.js";
 import { countBy, indexBy, unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
+import { joinChannels, NO_NOISE, pageTimes } from "./paging.js";
 import { isEscalation } from "./records.js";
 
 /** The hours at which the night begins and ends. */
@@ -22,14 +23,17 @@ export const medianOf = (values) => values.toSorted((a, b) => a - b).at((values.
  * @param {Period} period
  * @param {{of(labels: Labels): Severity}} scale
  * @param {Calendar} calendar
+ * @param {string[]} members of all rotations
  */
-export function buildReport(all, period, scale, calendar) {
+export function buildReport(all, period, scale, calendar, members = []) {
   const records = all.filter(({ time }) => Date.parse(time) >= period.from && Date.parse(time) <= period.to);
   const attempts = records.filter((record) => record.kind === "notification");
-  const sent = attempts.filter(({ outcome }) => outcome === "delivered");
-  const pages = sent.filter(({ alerts }) =>
-    alerts.some(({ labels, status }) => status === "firing" && scale.of(labels).level === "critical"),
-  );
+  const notifications = joinChannels(attempts.filter(({ outcome }) => outcome === "delivered"));
+  const sent = notifications.map(([first]) => first);
+  const isCritical = (/** @type {Labels} */ labels) =>
+    scale.of(labels).level === "critical" && !NO_NOISE.includes(labels.alertname);
+  const pages = pageTimes(notifications, isCritical, members);
+  const sentTo = Map.groupBy(sent, ({ receiver }) => receiver);
   const acks = recordedSilences(
     records.filter((record) => record.kind === "silence" && record.action === "created"),
   ).filter(({ isAcknowledgement }) => isAcknowledgement);
@@ -39,9 +43,10 @@ export function buildReport(all, period, scale, calendar) {
     receivers: Array.from(
       Map.groupBy(attempts, ({ receiver }) => receiver),
       ([name, own]) => {
-        const delivered = own.filter(({ outcome }) => outcome === "delivered");
+        const delivered = sentTo.get(name) ?? [];
+        const failed = own.filter(({ outcome }) => outcome === "failed").length;
         const escalations = delivered.filter(({ reason }) => isEscalation(reason)).length;
-        return { name, delivered: delivered.length, escalations, failed: own.length - delivered.length };
+        return { name, delivered: delivered.length, escalations, failed };
       },
     ).sort((a, b) => b.delivered - a.delivered || compareText(a.name, b.name)),
     days: pagesByDay(pages, period, calendar),
@@ -65,6 +70,7 @@ function noisiest(records, sent) {
   );
   const notified = indexBy(sent, ({ alerts }) => unique(alerts.map(nameOf)));
   return unique([...notified.keys(), ...changes.keys()])
+    .filter((name) => !NO_NOISE.includes(name))
     .map((name) => {
       const [own, notifications] = [changes.get(name) ?? [], notified.get(name) ?? []];
       return {
@@ -82,12 +88,11 @@ function noisiest(records, sent) {
 
 /**
  * A day begins in the morning, so that a night stays whole.
- * @param {NotificationRecord[]} pages
+ * @param {number[]} times
  * @param {Period} period
  * @param {Calendar} calendar
  */
-function pagesByDay(pages, { from, to }, calendar) {
-  const times = pages.map(({ time }) => Date.parse(time));
+function pagesByDay(times, { from, to }, calendar) {
   const days = [];
   let start = calendar.dayAt(from, from < calendar.dayAt(from, 0, NIGHT.to) ? -1 : 0, NIGHT.to);
   while (start <= Math.min(to, calendar.now())) {

@@ -59,6 +59,20 @@ export function sentGroups(receiver, alerts, stateOf, sent, scale) {
 }
 
 /**
+ * Whether the receiver has got nothing about the alerts that fire in a group, and nothing is on its way. What a
+ * step or another member got of an earlier incident does not count.
+ * @param {SentGroup} group
+ * @param {string} receiver
+ */
+export function isUnsent({ alerts, state, sentAt }, receiver) {
+  if (!state || alerts.length === 0) return false;
+  const { failed, place } = recipientIn(state, receiver) ?? {};
+  const isOwn = state.receiver === receiver || state.onCall === receiver;
+  const wasSent = isOwn ? sentAt > 0 : alerts.some(({ startsAt }) => startsAt <= sentAt);
+  return !(wasSent || failed || place);
+}
+
+/**
  * Groups of several routes with the same labels are one to the person who reads them.
  * @param {{labels: Labels}} group
  */

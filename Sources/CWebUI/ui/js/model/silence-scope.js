@@ -4,6 +4,7 @@ import { equalMatchers, labelValue, sortMatchers, writeMatcher } from "../filter
 import { listWords, plural } from "../text/words.js";
 import { unique } from "./collections.js";
 import { leadingGroup } from "./groups.js";
+import { pickLabels } from "./labels.js";
 import { pathMatchers } from "./routes.js";
 
 const MOST_CONDITIONS = 3;
@@ -11,6 +12,17 @@ const MOST_CONDITIONS = 3;
 const PLACES = ["instance", "host", "node", "pod", "container", "namespace", "cluster"];
 /** @type {Record<string, string>} */
 const RELATIONS = { "=": "", "!=": "other than ", "=~": "like ", "!~": "not like " };
+
+/**
+ * The label that names the host of an alert, with its cluster; none if it has no host. The `instance` of
+ * kube-state-metrics is the exporter, which all workloads of a cluster share.
+ * @param {Labels} labels
+ */
+export function hostLabels(labels) {
+  const names = ["node", "host", "hostname", ...(labels.job === "kube-state-metrics" ? [] : ["instance"])];
+  const host = names.find((name) => labelValue(labels, name));
+  return pickLabels(labels, host ? [host, "cluster"] : []);
+}
 
 /**
  * The narrowest first. A choice that would match every alert is left out.
@@ -26,6 +38,7 @@ export function scopesOf(alert, routes) {
   );
   const scopes = [
     { id: "alert", label: "This alert", matchers: equalMatchers(alert.labels) },
+    { id: "host", label: "This host", matchers: equalMatchers(hostLabels(alert.labels)) },
     { id: "group", label: "Its group", matchers: [...equalMatchers(group?.labels ?? {}), ...ofRoute] },
     { id: "name", label: "All of this name", matchers: equalMatchers(alertname ? { alertname } : {}) },
   ];

@@ -3,7 +3,7 @@
 import { clamp } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { condenseEvents } from "./explain.js";
-import { describeRecord } from "./records.js";
+import { describeRecord, muteEvents, muteTitle } from "./records.js";
 
 /** One period in which an alert fired. */
 export class Story {
@@ -11,6 +11,16 @@ export class Story {
   silences = [];
   /** @type {NotificationRecord[]} */
   notifications = [];
+  /**
+   * The newest first.
+   * @type {MuteRecord[]}
+   */
+  mutes = [];
+  /**
+   * Those of the silences that match it.
+   * @type {HistoryRecord[]}
+   */
+  silenceRecords = [];
 
   /**
    * @param {AlertRecord[]} records of its start and its end, as far as they are known; the newest first
@@ -31,17 +41,22 @@ export class Story {
     this.closedAt = last.endsAt ? Math.max(this.to, Date.parse(last.time)) : Infinity;
   }
 
-  /** "Acknowledged by eu-1", or nothing if nobody took it. */
+  /** "Acknowledged by eu-1", or what muted it, or nothing. */
   get handling() {
     const silence = this.silences.find((one) => one.isAcknowledgement) ?? this.silences[0];
-    return silence ? `${verbOf(silence)} by ${silence.raw.createdBy}` : "";
+    if (silence) return `${verbOf(silence)} by ${silence.raw.createdBy}`;
+    const mute = this.mutes.findLast(({ action }) => action === "muted");
+    return mute ? muteTitle(mute) : "";
   }
 
   /** @returns {TimelineEvent[]} */
   get events() {
     return [
       { at: this.from, title: "Started firing", tone: this.severity.level },
-      ...condenseEvents(this.notifications.map(describeRecord)),
+      ...condenseEvents([
+        ...this.notifications.map(describeRecord),
+        ...muteEvents([...this.mutes, ...this.silenceRecords]),
+      ]),
       ...this.silences.map((silence) => ({
         at: clamp(silence.startsAt, this.from, this.to || Infinity),
         title: `${verbOf(silence)} by ${silence.raw.createdBy}`,
@@ -58,7 +73,7 @@ const verbOf = ({ isAcknowledgement }) => (isAcknowledgement ? "Acknowledged" : 
 /**
  * The stories of one alert, the newest first. A notification belongs to the last one that began before it.
  * @param {string} fingerprint
- * @param {HistoryRecord[]} records the newest first within each kind; only its own notifications
+ * @param {HistoryRecord[]} records the newest first within each kind; only its own notifications and mutes
  * @param {{of(labels: Labels): Severity}} scale
  */
 export function storiesOf(fingerprint, records, scale) {
@@ -86,10 +101,16 @@ export function storiesOf(fingerprint, records, scale) {
         (silence.isAcknowledgement ? silence.startsAt : silence.endsAt) >= openedAt(index) &&
         silence.startsAt <= story.closedAt,
     );
+    const ids = new Set(story.silences.map(({ id }) => id));
+    story.silenceRecords = ids.size
+      ? records.filter((record) => record.kind === "silence" && ids.has(record.id))
+      : [];
   }
   for (const record of records) {
-    if (record.kind === "notification")
-      stories.find((_, index) => openedAt(index) <= Date.parse(record.time))?.notifications.push(record);
+    if (record.kind !== "notification" && record.kind !== "mute") continue;
+    const story = stories.find((_, index) => openedAt(index) <= Date.parse(record.time));
+    if (record.kind === "mute") story?.mutes.push(record);
+    else story?.notifications.push(record);
   }
   return stories;
 }

@@ -3,6 +3,7 @@
 import { DAY, HOUR, MINUTE, WEEK } from "./duration.js";
 
 const WEEKDAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
+const MONTH_NAMES = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 
 /** @param {number} time */
 export const isoTime = (time) => new Date(time).toISOString();
@@ -110,6 +111,15 @@ export class Calendar {
    */
   day(time) {
     return `${WEEKDAYS[this.weekday(time)]} ${new Date(this.toWall(time)).getUTCDate()}`;
+  }
+
+  /**
+   * "1 Mar"
+   * @param {number} time
+   */
+  dayAndMonth(time) {
+    const date = new Date(this.toWall(time));
+    return `${date.getUTCDate()} ${MONTH_NAMES[date.getUTCMonth()]}`;
   }
 
   /**

@@ -1,6 +1,6 @@
 // One alert: what is wrong, why it is quiet, who was notified, and what comes next.
 
-import { acknowledge, copyAlertMenu, restOfGroup } from "../../actions/alerts.js";
+import { acknowledge, copyAlertMenu, restOfGroup, silenceLink } from "../../actions/alerts.js";
 import {
   acknowledgeButton,
   linkButtons,
@@ -31,6 +31,7 @@ import { leadingGroup, membersOf, unacknowledged } from "../../model/groups.js";
 import { orderedLabels } from "../../model/labels.js";
 import { textsOf } from "../../model/lines.js";
 import { describeRecord } from "../../model/records.js";
+import { hostLabels } from "../../model/silence-scope.js";
 import { storiesOf } from "../../model/story.js";
 import { formatDuration } from "../../text/duration.js";
 import { joinPresent } from "../../text/words.js";
@@ -185,6 +186,9 @@ function actionButtons(alert) {
           disabled: alert.condition !== "firing",
         }),
       silenceButton([alert]),
+      isOwn &&
+        Object.keys(hostLabels(alert.labels)).length > 0 &&
+        button("Silence this host", () => navigate(silenceLink([alert], "host"))),
       linkButtons(alert.annotations, alert.raw.generatorURL),
     ),
     noteIfForeign(members),

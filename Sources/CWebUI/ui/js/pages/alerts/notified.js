@@ -99,10 +99,10 @@ function escalationLines(group) {
   );
   return [
     ...taken.map((recipient) => ({ receiver: recipient.name, ...lastAttempt(recipient) })),
-    ...next.map(({ receiver, member, integration, at }) => ({
+    ...next.map(({ receiver, member, integration, medium = integration, at }) => ({
       receiver: member ? `${member} (${receiver})` : receiver,
       mark: icon("waiting", "escalates to"),
-      text: `${integration ? `${integration} ` : ""}due ${calendar.moment(at)}`,
+      text: `${medium ? `${medium} ` : ""}due ${calendar.moment(at)}`,
       isStep: true,
     })),
   ];

@@ -68,7 +68,12 @@ export class HistoryLanes {
             "a",
             { href: linkWith({ filter: writeSelector(equalMatchers(labels)), view: "table" }) },
             alert ? alertSign(alert) : severitySign(severity, `${severity.name}, resolved`, "resolved"),
-            h("span.lane-name", h("span.cut-off", title), " ", h("span.small.faint.cut-off", subtitle)),
+            h(
+              "span.lane-name",
+              h("span.cut-off", title),
+              " ",
+              h("span.small.faint.cut-off", isPhone() ? valuesOf(labels, subtitle) : subtitle),
+            ),
           ),
           lane(
             episodes.flatMap(segmentsOf),
@@ -92,6 +97,17 @@ export function laneLegend() {
     h("span", h("u.event"), "start, reload or peer"),
   );
 }
+
+/**
+ * The labels of a subtitle without their names, for which a phone has no room.
+ * @param {Labels} labels
+ * @param {string} subtitle
+ */
+const valuesOf = (labels, subtitle) =>
+  Object.entries(labels)
+    .filter((pair) => subtitle.includes(pair.join(" ")))
+    .map(([, value]) => value)
+    .join(", ");
 
 /** @param {Labels} labels */
 const nameLabel = (labels) => pickLabels(labels, ["alertname"]);

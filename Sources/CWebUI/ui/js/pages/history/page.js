@@ -6,6 +6,7 @@ import { FilterBox } from "../../components/filter-box.js";
 import { filterTerms } from "../../components/filter-chips.js";
 import { now } from "../../data/clock.js";
 import { fetchRecords, MOST_RECORDS } from "../../data/history.js";
+import { API_OWN, getJson } from "../../data/http.js";
 import { address, changeQuery, chosenInQuery, linkWith } from "../../data/navigation.js";
 import { calendar, severityScale } from "../../data/preferences.js";
 import { Query } from "../../data/query.js";
@@ -15,7 +16,9 @@ import { writeMatcher } from "../../filter/matcher.js";
 import { Alert } from "../../model/alert.js";
 import { countBy, memoize, unique } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
+import { NO_NOISE } from "../../model/paging.js";
 import { filterableRecords, recordKind } from "../../model/records.js";
+import { peopleOf } from "../../model/turns.js";
 import { isoTime } from "../../text/calendar.js";
 import { MINUTE, SECOND } from "../../text/duration.js";
 import { plural, splitList } from "../../text/words.js";
@@ -26,6 +29,8 @@ import { TimeRange } from "./time-range.js";
 
 const RANGES = { "1h": "1 h", "6h": "6 h", "24h": "24 h", "7d": "7 d", "30d": "30 d" };
 const LAYOUTS = { groups: "Groups", names: "Names", table: "Table", report: "Report" };
+/** Of each kind. */
+const MOST_REPORTED = 20_000;
 /** By `recordKind`. */
 const KINDS = {
   alert: "Alerts",
@@ -61,11 +66,12 @@ export class HistoryPage {
     if (!store.has("history")) return pageHead("This server keeps no history");
     const { period } = this.#range;
     const layout = chosenInQuery("view", LAYOUTS);
+    this.#query.shortestAge = layout === "report" ? 30 * SECOND : 5 * SECOND;
     const answer = this.#query.read(historyRequest(period, layout)) ?? this.#query.latest;
     if (!answer) return pageHead("History", this.#query.error || "Loading…");
     const entries = this.#entries(answer.records, store.alerts);
     const shown = this.#split(this.#filter.apply(entries));
-    const content = this.#content(layout, shown, answer.records);
+    const content = this.#content(layout, shown, answer);
     const nothing = () =>
       this.#filter.terms.length
         ? this.#filter.nothingFound(entries, "events")
@@ -74,8 +80,10 @@ export class HistoryPage {
       pageHead(
         historyHeading(shown, period),
         [
-          notificationCounts(shown.records, period),
-          answer.isCut && " There are more records than are shown: narrow the period or filter by a label. ",
+          layout !== "report" && notificationCounts(shown.records, period),
+          layout === "report" && "Notices and the watchdog are not counted.",
+          answer.completeFrom > 0 &&
+            " There are more records than are shown: narrow the period or filter by a label. ",
           answer.isDamaged && " The history is damaged, so records may be missing. ",
           this.#query.error,
         ],
@@ -95,14 +103,15 @@ export class HistoryPage {
   /**
    * @param {string} layout
    * @param {ReturnType<typeof splitEntries>} shown
-   * @param {HistoryRecord[]} all
+   * @param {Awaited<ReturnType<typeof fetchHistory>>} answer
    */
-  #content(layout, shown, all) {
+  #content(layout, shown, answer) {
+    const all = answer.records;
     const { period } = this.#range;
     if (layout === "table")
       return this.#table.view(this.#ofKinds(shown.records, address.query.get("kind") ?? ""), period);
     if (layout !== "report") return this.#lanes.view(shown, all, layout);
-    return this.#report.view(this.#withSilences(shown.records, all), period);
+    return this.#report.view(this.#withSilences(shown.records, all), period, answer);
   }
 
   /** An acknowledgement counts for the alerts that it took, also if the filter is about their receiver. */
@@ -206,7 +215,7 @@ function historyRequest({ from, to }, layout) {
     filter: filterTerms()
       .on.filter(({ kind }) => kind === "label")
       .map(writeMatcher),
-    isReport: layout === "report",
+    layout,
   };
 }
 
@@ -214,22 +223,38 @@ function historyRequest({ from, to }, layout) {
  * Asks for each kind by itself, so that one failing receiver cannot push out the alerts.
  * @param {ReturnType<typeof historyRequest>} request
  */
-async function fetchHistory({ start, end, filter, isReport }) {
+async function fetchHistory({ start, end, filter: chosen, layout }) {
+  const isReport = layout === "report";
+  const most = isReport ? MOST_REPORTED : MOST_RECORDS;
+  // A watchdog's notifications would use up the records.
+  const filter = isReport ? [...chosen, `alertname!~"${NO_NOISE.join("|")}"`] : chosen;
   const notifications = { kind: "notification", start, end, filter };
   let isDamaged = false;
   /** @param {QueryValues} query */
   const fetchKind = (query) =>
-    fetchRecords(query, MOST_RECORDS, () => {
+    fetchRecords(query, most, () => {
       isDamaged = true;
     });
-  const lists = await Promise.all([
-    // Without an end: an alert that resolved later may have fired in the period.
-    fetchKind({ kind: "alert", start, filter }),
-    fetchKind({ ...notifications, outcome: "delivered", maxAlerts: filter.length || isReport ? 100 : 10 }),
-    fetchKind({ ...notifications, outcome: "failed", maxAlerts: filter.length ? 100 : 10 }),
-    fetchKind({ kind: "silence,config,member", start }),
+  /** @type {[ApiOnCall[], ApiServerStatus | undefined]} */
+  const [rotations, status] = await Promise.all([
+    isReport && store.has("oncall") ? getJson(`${API_OWN}/oncall`) : [],
+    isReport ? getJson(`${API_OWN}/status`) : undefined,
   ]);
-  return { records: lists.flat(), isDamaged, isCut: lists.some((list) => list.length === MOST_RECORDS) };
+  const lists = await Promise.all([
+    // Lanes need no end: an alert that resolved later may have fired in the period.
+    fetchKind({ kind: "alert", start, end: isReport ? end : null, filter }),
+    fetchKind({ ...notifications, outcome: "delivered", maxAlerts: filter.length ? 100 : 10 }),
+    fetchKind({ ...notifications, outcome: "failed", maxAlerts: chosen.length ? 100 : 10 }),
+    fetchKind({ kind: "silence,config,member,turn", start, end: isReport ? end : null }),
+    layout === "table" ? fetchKind({ kind: "mute", start, end, filter }) : [],
+  ]);
+  return {
+    records: lists.flat(),
+    isDamaged,
+    completeFrom: Math.max(0, ...lists.map((list) => Date.parse(list[most - 1]?.time ?? "") || 0)),
+    keptFrom: Date.parse(status?.history?.oldest.others ?? ""),
+    members: rotations.flatMap(peopleOf),
+  };
 }
 
 /**

@@ -6,6 +6,7 @@ import { calendar, severityScale } from "../../data/preferences.js";
 import { h } from "../../dom/h.js";
 import { oneOf, writeSelector } from "../../filter/matcher.js";
 import { Memo } from "../../model/collections.js";
+import { TOGETHER } from "../../model/paging.js";
 import { ACK_STEPS, buildReport, medianOf, NIGHT } from "../../model/report.js";
 import { formatDuration, MINUTE } from "../../text/duration.js";
 import { formatNumber, plural } from "../../text/words.js";
@@ -22,15 +23,27 @@ export class HistoryReport {
   /**
    * Null if there is nothing to draw.
    * @param {HistoryRecord[]} records
-   * @param {Period} period
+   * @param {Period} wanted
+   * @param {{members: string[], completeFrom: number, keptFrom: number}} source the times from which all records
+   *   are loaded, and from which the server has any
    */
-  view(records, period) {
+  view(records, wanted, { members, completeFrom, keptFrom }) {
+    const period = { from: Math.max(wanted.from, completeFrom), to: wanted.to };
     const minutes = [period.from, period.to].map((time) => Math.floor(time / MINUTE));
     const report = this.#report.get([records, calendar, ...minutes], () =>
-      buildReport(records, period, severityScale, calendar),
+      buildReport(records, period, severityScale, calendar, members),
     );
     if (report.names.length + report.receivers.length === 0) return null;
-    return h("div.report", noiseChart(report), nightChart(report), waitChart(report), receiverChart(report));
+    const gap =
+      completeFrom > wanted.from
+        ? `The period has too many records, so these figures leave out all before ${calendar.moment(completeFrom)}. Filter by a label, or choose a shorter period.`
+        : keptFrom > wanted.from &&
+          `The history has no notifications from before ${calendar.moment(keptFrom)}.`;
+    return h(
+      "div",
+      gap && h("p.report-gap", gap),
+      h("div.report", noiseChart(report), nightChart(report), waitChart(report), receiverChart(report)),
+    );
   }
 }
 
@@ -130,7 +143,10 @@ function nightChart({ days }) {
       "p.key.small.soft",
       h("span", h("i"), "the night after"),
       h("span", h("i.by-day"), "by day"),
-      h("span", "A page is a delivered notification of a critical alert."),
+      h(
+        "span",
+        `A page is one person alerted to something critical, by any number of messages within ${formatDuration(TOGETHER)}.`,
+      ),
     ),
   );
 }

@@ -69,9 +69,9 @@ function subjectLink(record, lines) {
     const text = matchers.map(({ name, operator, value }) => name + operator + value).join(", ");
     return h("a", { href: `#/silences/${record.id}` }, text);
   }
-  if (record.kind !== "alert" && record.kind !== "notification") return null;
+  if (record.kind !== "alert" && record.kind !== "mute" && record.kind !== "notification") return null;
   const [{ fingerprint }] = recordSubjects(record);
-  const { title, subtitle } = shortTitle(record.kind === "alert" ? record.labels : record.groupLabels);
+  const { title, subtitle } = shortTitle(record.kind === "notification" ? record.groupLabels : record.labels);
   return [
     fingerprint ? h("a", { href: `#/alert/${fingerprint}` }, title) : title,
     " ",

@@ -1,6 +1,6 @@
 // One on-call receiver: who has its turn, its overrides, and its calendar.
 
-import { endOverride, takeOver } from "../../actions/overrides.js";
+import { endOverride, reportAbsence, takeOver } from "../../actions/overrides.js";
 import { linkedText, timeText } from "../../components/content.js";
 import { button } from "../../components/controls.js";
 import { percentOf, placeIn } from "../../components/lane.js";
@@ -9,7 +9,7 @@ import { calendar } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { withQuery } from "../../model/address.js";
-import { joinTurns, overridesOf, turnsOf } from "../../model/turns.js";
+import { joinTurns, overridesOf, standInsFor, turnsOf } from "../../model/turns.js";
 import { joinPresent } from "../../text/words.js";
 
 /**
@@ -22,6 +22,7 @@ export function rotationView(rotation, { current, shown, sheet }) {
   /** @param {Turn} turn */
   const until = ({ to }) => Number.isFinite(to) && [" until ", timeText(to)];
   const turns = turnsOf(shown.find((one) => one.receiver === receiver));
+  const mayChange = store.canWrite && standInsFor(rotation, current).length > 0;
   return h(
     "section.rule.rotation",
     { key: receiver },
@@ -36,10 +37,14 @@ export function rotationView(rotation, { current, shown, sheet }) {
       next && h("p.soft", `then ${next.member}`, until(next)),
       h(
         "div.actions",
-        store.canWrite && button("Take over", () => takeOver(rotation, current)),
+        mayChange && button("Take over", () => takeOver(rotation, current)),
+        mayChange && button("Away", () => reportAbsence(rotation, current)),
         h("a.button.bare", { href: withQuery("#/routes", { find: receiver }) }, "Its routes"),
       ),
-      h("ul.overrides", overridesOf(rotation, store.overrides).map(overrideLine)),
+      h(
+        "ul.overrides",
+        overridesOf(rotation, store.overrides).map((one) => overrideLine(one, mayChange)),
+      ),
     ),
     h(
       sheet.daysInRow > 1 ? "div.shift-weeks" : "div.shifts",
@@ -50,8 +55,11 @@ export function rotationView(rotation, { current, shown, sheet }) {
   );
 }
 
-/** @param {Silence} override */
-function overrideLine(override) {
+/**
+ * @param {Silence} override
+ * @param {boolean} mayChange
+ */
+function overrideLine(override, mayChange) {
   const { id, state, startsAt, endsAt, labels, raw, standIn } = override;
   const time =
     state === "active" ? `until ${calendar.moment(endsAt)}` : calendar.span({ from: startsAt, to: endsAt });
@@ -63,7 +71,7 @@ function overrideLine(override) {
       h("p", h("b", standIn), labels.amserver_member ? ` for ${labels.amserver_member}` : "", `, ${time}`),
       h("p.small.faint.text", linkedText(joinPresent([raw.createdBy, raw.comment], ": "))),
     ),
-    store.canWrite && button(state === "active" ? "End" : "Remove", () => endOverride(override)),
+    mayChange && button(state === "active" ? "End" : "Remove", () => endOverride(override)),
   );
 }
 
@@ -77,7 +85,9 @@ function calendarRow(turns, start, dayCount) {
   const row = { from: start, to: calendar.dayAt(start, dayCount) };
   const days = Array.from({ length: dayCount }, (_, index) => {
     const day = calendar.dayAt(start, index);
-    return h(day === calendar.dayAt(now(), 0) ? "b" : "span", calendar.day(day));
+    const date = calendar.dayAndMonth(day);
+    const namesMonth = (index === 0 && dayCount > 1) || date.startsWith("1 ");
+    return h(day === calendar.dayAt(now(), 0) ? "b" : "span", namesMonth ? date : calendar.day(day));
   });
   return [
     h("div.day-names", days),
@@ -94,13 +104,14 @@ function calendarRow(turns, start, dayCount) {
  * @param {Period} row
  */
 function turnBar(turn, row) {
-  const { from, to, member, replaces } = turn;
+  const { from, to, replaces } = turn;
+  const member = turn.member || "not known";
   const note = joinPresent([replaces && `for ${replaces}`, from > row.from && calendar.clock(from)]);
   const time = Number.isFinite(from + to) && calendar.span(turn);
   return h(
     "span.cut-off",
     {
-      class: [from <= now() && now() < to && "current", replaces && "override"],
+      class: [from <= now() && now() < to && "current", replaces && "override", !turn.member && "unknown"],
       style: placeIn(turn, row),
       title: joinPresent([replaces ? `${member} for ${replaces}` : member, time]),
     },

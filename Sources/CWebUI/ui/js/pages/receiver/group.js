@@ -19,7 +19,7 @@ import { unique } from "../../model/collections.js";
 import { describePlace, nextEscalation } from "../../model/explain.js";
 import { unacknowledged } from "../../model/groups.js";
 import { textsOf } from "../../model/lines.js";
-import { recipientIn } from "../../model/sent.js";
+import { isUnsent, recipientIn } from "../../model/sent.js";
 import { capitalize, formatNumber, joinPresent } from "../../text/words.js";
 import { detailsLink } from "../alerts/details.js";
 import { conditionText } from "../alerts/row.js";
@@ -81,7 +81,7 @@ export function sentGroupView(group, receiver, lines) {
     hidden > 0 && alerts.length === 0 && h("p.soft", `and ${formatNumber(hidden)} more`),
     h(
       "div.actions.handle",
-      acknowledgeButton(alerts, { class: [alerts[0]?.isUrgent && "main"] }),
+      acknowledgeButton(alerts, { class: [alerts[0]?.isUrgent && !isUnsent(group, receiver) && "main"] }),
       silenceButton(alerts),
       linkButtons(first.annotations),
     ),
@@ -101,7 +101,8 @@ export function sentGroupView(group, receiver, lines) {
  * @param {string} receiver
  * @returns {Child[][]} marks, texts and tones
  */
-function standingOf({ alerts, stories, state, sentAt }, receiver) {
+function standingOf(group, receiver) {
+  const { alerts, stories, state, sentAt } = group;
   const open = unacknowledged(alerts).length;
   const held = alerts.filter(({ condition }) => condition !== "firing");
   const { failed, place } = (state && recipientIn(state, receiver)) ?? {};
@@ -130,8 +131,8 @@ function standingOf({ alerts, stories, state, sentAt }, receiver) {
       "bad",
     ],
     [icon("waiting"), place && `A message ${describePlace(place, calendar)}.`],
-    sentAt
+    sentAt && !isUnsent(group, receiver)
       ? [icon("done"), ["Last sent ", ageText(sentAt, " ago"), "."]]
-      : [icon("minus"), state && !failed && `Not sent to ${receiver} so far.`],
+      : [icon("minus"), state && !failed && `Not sent so far. It goes to ${state.onCall ?? state.receiver}.`],
   ];
 }

@@ -13,7 +13,7 @@ import { quoteIfNeeded } from "../../filter/terms.js";
 import { linkedReceiver, withQuery } from "../../model/address.js";
 import { Memo } from "../../model/collections.js";
 import { LineWriter } from "../../model/lines.js";
-import { byLatestMessage, sentGroups } from "../../model/sent.js";
+import { byLatestMessage, isUnsent, sentGroups } from "../../model/sent.js";
 import { plural } from "../../text/words.js";
 import { sentGroupView } from "./group.js";
 
@@ -49,6 +49,10 @@ export class ReceiverPage {
       [store.lines, sent],
       () => new LineWriter([...store.alerts, ...groups.flatMap(({ stories }) => stories)], settings),
     );
+    const { own = [], unsent = [] } = Object.groupBy(groups, (group) =>
+      isUnsent(group, name) ? "unsent" : "own",
+    );
+    const apart = unsent.slice(0, Math.max(0, MOST_GROUPS - own.length));
     const hidden = groups.length - MOST_GROUPS;
     return h(
       "div.split",
@@ -56,8 +60,21 @@ export class ReceiverPage {
         "div.sent",
         h("header", h("h1", h("span", "Sent to "), name), h("span.phone-only", freshness())),
         this.#sent.error && h("p.note.bad", `Resolved alerts are missing: ${this.#sent.error}`),
-        groups.slice(0, MOST_GROUPS).map((group) => sentGroupView(group, name, lines)),
+        own.slice(0, MOST_GROUPS).map((group) => sentGroupView(group, name, lines)),
         isKnown && groups.length === 0 && nothingSent(name),
+        own.length === 0 &&
+          apart.length > 0 &&
+          h("p.note.soft", `Nothing that fires now was sent to ${name}.`),
+        apart.length > 0 &&
+          h(
+            "section.unsent",
+            h(
+              "header",
+              h("h2", `Not sent to ${name}`),
+              h("p.soft", "These groups may come here later, for example if they escalate."),
+            ),
+            apart.map((group) => sentGroupView(group, name, lines)),
+          ),
         !isKnown && h("p.note.soft", "Loading…"),
         h(
           "footer",

@@ -90,7 +90,12 @@ function outcome({ matches, silencedBy, onCall, rules }, labels) {
   const inhibitors = unique(inhibitorsOf(labels, rules, store.alerts));
   const held = inhibitors.length ? "inhibited" : silencedBy.length && "silenced";
   const receivers = plural(matches.length, "receiver");
-  const members = new Map(onCall.map(({ receiver, shifts }) => [receiver, `${shifts[0].member} is on call`]));
+  const members = new Map(
+    onCall.map(({ receiver, shifts }) => [
+      receiver,
+      shifts[0].member ? `${shifts[0].member} is on call` : "who was on call is not known",
+    ]),
+  );
   return [
     h("h3", held ? `Would go to ${receivers}, but is ${held} now` : `Goes to ${receivers}`),
     h(

@@ -1,0 +1,73 @@
+// What people have got, as opposed to what was delivered: one notification by several channels counts once, and
+// so does one interruption by several notifications.
+
+import { MINUTE } from "../text/duration.js";
+import { isEscalation } from "./records.js";
+
+/** Alerts that are meant to fire all the time, and the notice of a handover. */
+export const NO_NOISE = ["Watchdog", "DeadMansSwitch", "OnCallHandover"];
+/** What reaches a receiver within this time interrupts it once. */
+export const TOGETHER = 10 * MINUTE;
+/** Integrations that are read and do not ring. */
+const QUIET =
+  /^(dingtalk|discord|email|feishu|googlechat|jira|matrix|mattermost|msteams(v2)?|rocketchat|slack|webex|wecom)\[/;
+
+/**
+ * The deliveries of each notification, the oldest first, without notices. The call that follows a push message to
+ * the same person is part of that notification. `amtool history --summary` counts in the same way.
+ * @param {NotificationRecord[]} delivered
+ */
+export function joinChannels(delivered) {
+  /** @type {Map<string, NotificationRecord[]>} */
+  const latest = new Map();
+  /** @type {NotificationRecord[][]} */
+  const all = [];
+  for (const record of delivered.toSorted((a, b) => Date.parse(a.time) - Date.parse(b.time))) {
+    if (record.reason === "acknowledged" || record.reason === "handover") continue;
+    const key = JSON.stringify([record.receiver, record.groupKey]);
+    const last = latest.get(key);
+    if (
+      last?.every(({ integration }) => integration !== record.integration) &&
+      (isEscalation(record.reason) || Date.parse(record.time) - Date.parse(last[0].time) < TOGETHER)
+    ) {
+      last.push(record);
+    } else {
+      all.push([record]);
+      latest.set(key, all[all.length - 1]);
+    }
+  }
+  return all;
+}
+
+/**
+ * When people were paged. A chat that gets a copy of somebody's page is not paged, and neither is another
+ * receiver that gets a copy of what a member of a rotation gets, unless a step escalates to it.
+ * @param {NotificationRecord[][]} notifications from `joinChannels`
+ * @param {(labels: Labels) => boolean} isCritical
+ * @param {string[]} members of all rotations
+ */
+export function pageTimes(notifications, isCritical, members) {
+  const urgent = notifications.flatMap((channels) => {
+    const [{ receiver, reason = "", time, alerts }] = channels;
+    const ids = alerts.flatMap((one) =>
+      one.status === "firing" && isCritical(one.labels) ? one.fingerprint : [],
+    );
+    const rings = channels.some(({ integration }) => !QUIET.test(integration));
+    const rank = members.includes(receiver) ? 2 : Number(rings);
+    return ids.length
+      ? { receiver, ids, rank, at: Date.parse(time), isStep: rings && isEscalation(reason) }
+      : [];
+  });
+  /** @type {Map<string, number>} */
+  const highest = new Map();
+  for (const { ids, rank } of urgent)
+    for (const id of ids) highest.set(id, Math.max(rank, highest.get(id) ?? 0));
+  /** @type {Map<string, number>} */
+  const pagedAt = new Map();
+  return urgent.flatMap(({ receiver, ids, rank, at, isStep }) => {
+    const isCopy = !isStep && ids.every((id) => (highest.get(id) ?? 0) > rank);
+    if (isCopy || at - (pagedAt.get(receiver) ?? -Infinity) < TOGETHER) return [];
+    pagedAt.set(receiver, at);
+    return at;
+  });
+}
