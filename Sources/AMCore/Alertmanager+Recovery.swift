@@ -113,7 +113,7 @@ extension Alertmanager {
         }
         let matched = store(fingerprint, row.body, times, at: slot).routes
         sharing?.restore(tables.alerts[slot], at: slot)
-        if options.perAlertnameLimit > 0 {
+        if options.perAlertnameLimit > 0, !times.isUnconfirmed {
             let name = tables.labels.texts.value(of: "alertname", in: probe.run)
             _ = nameLimit.admits(
                 tables.alerts[slot].fingerprint, name: name, endsAt: times.endsAt, now: now.wall)

@@ -22,7 +22,7 @@ extension Alertmanager {
         if !keepsInhibition { replaceInhibition(new) }
         guard !tables.routes.routesAlike(old) else {
             // Every alert keeps its route. Only receivers, intervals and templates can have changed.
-            for at in 0..<tables.groups.slots.count { refreshFlush(UInt32(at)) }
+            for at in 0..<tables.groups.slots.count { refreshGroup(UInt32(at)) }
             return
         }
         replaceRouter()
@@ -38,7 +38,7 @@ extension Alertmanager {
             abandon(UInt32(at))
         }
         tables.groups.renumberRoutes { moved[$0] ?? 0 }
-        for at in 0..<tables.groups.slots.count { refreshFlush(UInt32(at)) }
+        for at in 0..<tables.groups.slots.count { refreshGroup(UInt32(at)) }
         regrouping = Regrouping(moves: rerouteAlerts(wasHeld: wasHeld, known: Set(moved.values)))
         regroup()
     }
@@ -82,6 +82,16 @@ extension Alertmanager {
         for slot in tables.groups[at].alerts { tables.alerts[slot].groups.removeAll { $0 == at } }
         tables.groups[at].alerts = []
         dropGroup(at)
+    }
+
+    /// A group waits no longer than its route says now, and not at all if the reload may have mended its receiver.
+    private mutating func refreshGroup(_ at: UInt32) {
+        guard let group = tables.groups.slots[Int(at)] else { return }
+        let route = tables.routes.entries[group.route].route
+        let usual = group.wasFlushed ? route.groupInterval : route.groupWait
+        let longest = group.hasFailed && group.flush == nil ? .zero : usual
+        if group.dueAt - now.steady > longest { schedule(at, in: longest) }
+        refreshFlush(at)
     }
 
     /// Gives a running flush the receiver's new configuration; integrations that were removed are done.

@@ -13,8 +13,8 @@ extension ConfigReview {
             if !heartbeat.matchers.isEmpty, heartbeat.timeout < .minutes(3) {
                 add(
                     .warning, "heartbeat-timeout-short", at: path.key("timeout"),
-                    "Prometheus repeats an alert only every one or two minutes, so this heartbeat may be "
-                        + "missed while all is well", suggestion: "Set a timeout of 3m or more.")
+                    "Prometheus repeats an alert only every two minutes, so this heartbeat may be "
+                        + "missed while all is well", suggestion: "Set a timeout of 5m or more.")
             }
             if !heartbeat.matchers.isEmpty, heartbeat.matchers.allSatisfy({ $0.matches("") }) {
                 add(

@@ -83,7 +83,8 @@ extension Alertmanager {
         let group = tables.groups[at]
         var flush = group.flush.flatMap { tables.flushes[$0]?.row }
         // Places are not stored. A flush that was under way begins again after a start, and takes new ones.
-        if flush == nil, group.isInLine { flush = FlushRow(startedAt: now.wall, done: []) }
+        // So does one that failed, because the start may have mended its receiver.
+        if flush == nil, group.isInLine || group.hasFailed { flush = FlushRow(startedAt: now.wall, done: []) }
         return GroupRow(
             number: group.number, route: tables.routes.entries[group.route].identity,
             labels: texts ?? tables.labels.texts.set(group.labels), dueAt: group.dueWall,

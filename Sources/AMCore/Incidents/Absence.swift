@@ -42,8 +42,9 @@ struct Absence: Sendable {
         // The journal may lack the last refresh, so a timeout just before the absence counts as one in it.
         let lag = isInGroup ? limits.refreshLag : .zero
         guard !stored.isEndedBySender, stored.endsAt + lag > begin else { return times }
-        times.endsAt =
-            end.wall + (stored.isTimeout ? resolveTimeout : max(resolveTimeout, repeatTime(of: stored)))
+        // It inhibits meanwhile, so a long `resolve_timeout` counts only for senders that rely on it.
+        let life = max(stored.endsAt - stored.updatedAt, senderGrace)
+        times.endsAt = end.wall + max(min(life, resolveTimeout), repeatTime(of: stored))
         (times.isTimeout, times.isUnconfirmed) = (true, true)
         return times
     }

@@ -120,13 +120,10 @@ extension Alertmanager {
             retention: options.retention)
     }
 
-    /// Expires a silence.
+    /// Expires a silence, even if the journal cannot write: otherwise nobody could unmute an alert.
     mutating func expireSilence(
         id: String, _ request: RequestID, user: String?, _ permission: SilencePermission
     ) {
-        if let journalFailure, tables.silences[id]?.acknowledgesUpTo == nil {
-            return answer(request, .notWritable(journalFailure))
-        }
         guard let silence = tables.silences[id] else {
             answer(request, .notFound)
             return

@@ -19,7 +19,7 @@ import Testing
         var scene = Self.paged("A")
         scene.restart(after: away)
         for _ in 0..<restarts { scene.restart(after: 1) }
-        scene.advance(to: away + 300)
+        scene.advance(to: away + 290)
         #expect(scene.value.view().alerts[0]?.times.isResolved(at: scene.now.wall) == false)
         #expect(scene.pages(until: away + 2000).map(\.withoutTime) == ["team -A all alerts resolved"])
     }

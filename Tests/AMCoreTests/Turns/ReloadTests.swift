@@ -3,6 +3,23 @@ import AMText
 import Testing
 
 @Suite struct ReloadTests {
+    @Test(arguments: [false, true])
+    func `a notification that was refused is sent at once after a reload or a start`(restarts: Bool) {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.answer = { _ in .refused }
+        scene.advance(to: 20)
+        scene.answer = { _ in .delivered(keep: nil) }
+        if restarts { scene.restart() } else { scene.turn([.reload(.onCall(), generation: 1)]) }
+        #expect(scene.pages(until: 300) == ["20 team +A first notification"])
+    }
+
+    @Test func `a shorter wait counts for groups that are waiting`() {
+        var scene = EngineScene(.simple(wait: 3600), firing: "A")
+        scene.advance(to: 20)
+        scene.turn([.reload(.simple(wait: 5), generation: 1)])
+        #expect(scene.pages(until: 300) == ["25 team +A first notification"])
+    }
+
     private func equal(_ name: String, _ value: String) -> [Matcher] {
         [try? Matcher(name: name, op: .equal, value: value)].compactMap { $0 }
     }
