@@ -15,6 +15,9 @@ struct Absence: Sendable {
 
     var length: GoDuration { end.wall - begin }
 
+    /// The journal's last sign of life may be older than the stop, and that must not make it a long one.
+    func isShort(_ limits: Limits) -> Bool { length <= limits.shortAbsence + limits.aliveInterval }
+
     mutating func advance(to now: SteadyTime) { hadSendersTime = now - end.steady >= senderGrace }
 
     /// How long the sender of an alert may need to repeat it. Senders post again before the end that they gave.
@@ -36,7 +39,7 @@ struct Absence: Sendable {
     {
         var times = stored
         guard stored.isResolved(at: end.wall) else {
-            if length > limits.shortAbsence { times.isUnconfirmed = true }
+            if !isShort(limits) { times.isUnconfirmed = true }
             return times
         }
         // The journal may lack the last refresh, so a timeout just before the absence counts as one in it.

@@ -74,7 +74,7 @@ extension Flush {
     ) -> Bool {
         let alert = tables.alerts[snapshot[position].slot]
         // The age of the post tells of a long absence before the last one.
-        return absence.length <= limits.shortAbsence && now - alert.times.updatedAt <= limits.shortAbsence * 2
+        return absence.isShort(limits) && now - alert.times.updatedAt <= limits.shortAbsence * 2
             && tables.silences.slots.muting(of: alert, at: absence.begin).isFree
             && tables.settings.intervals(muting: tables.route(of: group).route, at: absence.begin).isEmpty
     }

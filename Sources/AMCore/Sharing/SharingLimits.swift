@@ -45,8 +45,8 @@ package struct SharingLimits: Sendable {
     /// While there is such a peer, an expired alert counts as firing for this long.
     package var lapseGrace: GoDuration = .seconds(30)
     /// How long a resolved alert is kept for a peer that is missing, and how long if that peer's copy would still
-    /// fire then. The first must be at least `Limits.shortAbsence`: a peer that was down longer doubts its copy.
-    package var keepsEnded: GoDuration = .hours(1)
+    /// fire then. The first must be longer than `Limits.shortAbsence`: a peer that was down longer doubts its copy.
+    package var keepsEnded: GoDuration = .minutes(65)
     package var keepsEndedEarly: GoDuration = .hours(24)
     /// Operators are warned if clocks differ by more than this.
     package var clockTolerance: GoDuration = .seconds(5)

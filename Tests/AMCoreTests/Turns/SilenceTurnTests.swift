@@ -3,6 +3,14 @@ import AMText
 import Testing
 
 @Suite struct SilenceTurnTests {
+    @Test func `a silence can be expired while the journal cannot write`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        let id = scene.set(SilenceDraft("A", 0...1000), at: 0)
+        scene.turn([.journal(failure: "full")])
+        scene.expire(id, at: 50)
+        #expect(scene.pages(until: 200) == ["110 team +A first notification"])
+    }
+
     private func silence(_ sets: [[SilenceMatcher]]) -> Silence {
         Silence(
             id: "s", matcherSets: sets, startsAt: EngineScene.epoch.wall,
