@@ -37,10 +37,12 @@ def live_a_tenth(events: Events, scale: int) -> float:
     return events.processor_seconds() - before
 
 
-def compare_time(old: Events, new: Events, scale: int) -> tuple[float, float, bool]:
-    """The processor time of a tenth in both, and whether the old one is slower."""
+def compare_time(old: Events, scale: int) -> tuple[float, float, bool]:
+    """The processor time of a tenth in a new cluster and in the old one, and whether that is slower."""
     for _ in range(3):
-        first, last = live_a_tenth(new, scale), live_a_tenth(old, scale)
+        with type(old)(old.program) as new:
+            new.start()
+            first, last = live_a_tenth(new, scale), live_a_tenth(old, scale)
         if last <= MOST_SLOWDOWN * first + NOISE:
             return first, last, False
     return first, last, True
@@ -61,21 +63,18 @@ def live(name: str, program: str, scale: int) -> list[str]:
     """Prints a row of the table. Returns the names of what has grown."""
     with KINDS[name](program) as old:
         old.start()
-        old.happen()
-        # The first scrape adds series about scrapes.
-        old.levels()
-        live_a_tenth(old, scale)
+        first_time = live_a_tenth(old, scale)
         first = old.levels()
-        for _ in range(8):
-            live_a_tenth(old, scale)
-        with KINDS[name](program) as new:
-            new.start()
-            new.happen()
-            first_time, last_time, is_slower = compare_time(old, new, scale)
-        last, grown = rest(old, first)
+        for tenth in range(2, 11):
+            # A life that gets slower with each event would take very long to end.
+            if tenth == 10 or live_a_tenth(old, scale) > 2 * MOST_SLOWDOWN * first_time + NOISE:
+                first_time, last_time, is_slower = compare_time(old, scale)
+                if is_slower:
+                    break
+        last, grown = (old.levels(), []) if is_slower else rest(old, first)
     count = old.tenth * scale
     cells = [f"{first_time / count * 1e6:.0f} → {last_time / count * 1e6:.0f}"]
-    print_row(name, str(10 * count), cells + [f"{first[level]} → {last[level]}" for level in ALLOWED])
+    print_row(name, str(tenth * count), cells + [f"{first[level]} → {last[level]}" for level in ALLOWED])
     return ["processor time"] * is_slower + grown
 
 

@@ -30,6 +30,13 @@ class Events(contextlib.ExitStack):
         self.node = self.enter_context(running(Node(self.program, "a", self.configuration())))
         self.peer = self.enter_context(running(Node(self.program, "b", configuration(), self.node)))
         self.node.wait_for_members(2)
+        self.prepare()
+        # The warm-up. The first scrape adds series about scrapes.
+        self.happen()
+        self.levels()
+
+    def prepare(self) -> None:
+        """What must happen once before the events."""
 
     def configuration(self) -> str:
         return configuration(webhook_configs=[{"url": self.receiver.url}])
@@ -59,7 +66,7 @@ class Events(contextlib.ExitStack):
 class Packets(Events):
     """Pings of the gossip, over UDP."""
 
-    tenth = 2000
+    tenth = 1000
 
     def happen(self) -> None:
         with socket.socket(type=socket.SOCK_DGRAM) as link:
@@ -187,8 +194,7 @@ class Presses(Events):
             telegram_configs=[{**bot, "ack_button": True}],
         )
 
-    def start(self) -> None:
-        super().start()
+    def prepare(self) -> None:
         self.post([{"service": "shop"}], is_firing=True)
         blocks = self.slack.message("chat.postMessage", "Slow")["attachments"][1]["blocks"]
         self.button = blocks[0]["elements"][0]
