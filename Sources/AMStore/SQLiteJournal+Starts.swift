@@ -23,6 +23,10 @@ extension SQLiteJournal {
         if numbers.count == 2, numbers.allSatisfy({ $0 < 1 << 40 }) {
             let hasLasted = state.aliveAt.map { $0 >= Timestamp(seconds: numbers[1]) + lasting } ?? false
             if !hasLasted { short = Int(numbers[0]) }
+            if numbers[0] > 0 {
+                let words = "The last run did not end in order: it crashed, was killed or lost its machine"
+                note(.warn, words, file: Self.startsName)
+            }
         }
         hasCountedStart = true
         writeStarts(short + 1)

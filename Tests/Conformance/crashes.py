@@ -63,6 +63,17 @@ def each_fatal_signal_leaves_a_report() -> None:
             assert re.search(rf"{reason}{version}thread \d+ \(.+\):\n{FRAMES}", report)
 
 
+def the_next_start_says_that_the_last_run_did_not_end_in_order() -> None:
+    with made() as server:
+        for number, said in [(signal.SIGKILL, 0), (signal.SIGTERM, 1), (signal.SIGTERM, 1)]:
+            starts = server.log_text().count("Listening on")
+            server.start()
+            assert until(lambda starts=starts: server.log_text().count("Listening on") > starts, PATIENCE)
+            server.process.send_signal(number)
+            server.process.wait(PATIENCE)
+            assert server.log_text().count("The last run did not end in order") == said
+
+
 def sigquit_lists_all_threads_by_name() -> None:
     with made() as server:
         server.start()
@@ -164,6 +175,7 @@ def main() -> None:
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     checks = [
         each_fatal_signal_leaves_a_report,
+        the_next_start_says_that_the_last_run_did_not_end_in_order,
         sigquit_lists_all_threads_by_name,
         a_reader_that_does_not_read_keeps_no_crashed_server_alive,
     ]

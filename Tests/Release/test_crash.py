@@ -35,7 +35,7 @@ class Crash(Case):
         names = run("env", "--chdir", folder, "sh", "-ec", lines)
         self.assertRegex(names, r"Program\.\w+\(")
         self.assertIn("LogWriter", names)
-        self.assertNotIn("amserver+0x", names)
+        self.assertNotIn("??", names)
 
     def test_the_program_has_the_sentences_of_its_preconditions(self) -> None:
         program = artifact("*/amserver").read_bytes()
