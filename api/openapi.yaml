@@ -1387,7 +1387,7 @@ components:
           additionalProperties: false
           required: [position, since]
           properties:
-            position: {type: integer, minimum: 1, description: Its place in the line.}
+            position: {type: integer, minimum: 1, description: Its position in the queue.}
             since: {$ref: "#/components/schemas/Time"}
     FailingIntegration:
       type: object

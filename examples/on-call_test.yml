@@ -63,7 +63,7 @@ tests:
       - {at: 30s, receiver: engineer-1, integration: twilio}
       - {at: 7m30s, receiver: engineer-2, integration: twilio}
 
-  - name: Friday, mailboxes take the calls, so everyone is paged, and somebody acknowledges in the chat
+  - name: Friday, nobody presses a key, so everyone is paged, and somebody acknowledges in the chat
     start: 2026-01-09 21:00
     beats: *alive
     alerts: [*page]

@@ -26,7 +26,7 @@ public struct APIExplanation: Sendable, Hashable {
 
         /// A notification that waits for the pause of the integration.
         public struct Place: Sendable, Hashable {
-            /// Its place in the line, from 1.
+            /// Its position in the queue, from 1.
             public var position: Int
             /// Since when it waits.
             public var since: APITime

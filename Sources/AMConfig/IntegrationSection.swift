@@ -30,6 +30,10 @@ package protocol IntegrationSection: Sendable {
     var defaultPause: GoDuration { get }
     /// Equal for the entries of a kind that share their pause; nil: it shares it with none. It may be secret.
     var destination: String? { get }
+    /// In a queue, its messages pass those of a lower priority. 0: the usual one.
+    var queuePriority: Int { get }
+    /// Whether one message stands for all groups that wait in its queue.
+    var bundles: Bool { get }
     /// For how long the button of the entry's messages acknowledges; nil: they have none.
     var ackDuration: GoDuration? { get }
     /// `IntegrationRef.medium`.
@@ -58,6 +62,8 @@ extension IntegrationSection {
     package static var defaultPause: GoDuration { .zero }
     package var defaultPause: GoDuration { Self.defaultPause }
     package var destination: String? { nil }
+    package var queuePriority: Int { 0 }
+    package var bundles: Bool { false }
     package var ackDuration: GoDuration? { nil }
     package var medium: String { "" }
     package static func check(_ global: GlobalSettings) throws(ConfigError) {}
@@ -126,6 +132,7 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
             reference.ackDuration = section.ackDuration
             reference.timeout = written?.timeout ?? .zero
             reference.pause = written?.pause ?? section.defaultPause
+            (reference.priority, reference.bundles) = (section.queuePriority, section.bundles)
             if reference.pause > .zero, let destination = section.destination {
                 var digest = ContentDigest()
                 digest.add(destination)

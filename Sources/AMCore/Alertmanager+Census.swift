@@ -35,7 +35,7 @@ extension Alertmanager {
     package var tableSizes: TableSizes {
         TableSizes(
             alerts: tables.alerts.count, groups: tables.groups.count, flushes: tables.flushes.count,
-            deliveries: deliveries.count,
+            deliveries: attempts.underWay.count,
             timers: timers.count, silences: tables.silences.count,
             expiredSilenceIDs: tables.silences.expiredIDs.count, logEntries: tables.notificationLog.count,
             labels: tables.labels.live)
@@ -63,8 +63,8 @@ extension Alertmanager {
         tables.groups.slots.forEach { at, group in
             guard let group else { return }
             if group.alerts.count != group.states.count { faults.append("group \(at) lacks states") }
-            if group.isInLine == pacing.table.places(of: UInt32(at)).isEmpty {
-                faults.append("group \(at) and the lines disagree about its places")
+            if group.queued.contains(where: { queues[group.itemID($0, at: UInt32(at))] == nil }) {
+                faults.append("group \(at) names a queue that does not hold it")
             }
             if let flush = group.flush, tables.flushes[flush] == nil {
                 faults.append("group \(at) names a flush that does not exist")
@@ -82,12 +82,20 @@ extension Alertmanager {
             faults.append("flush \(flush.number) belongs to no group")
         }
         // any order, the faults are sorted at the end
-        for (id, delivery) in deliveries where tables.flushes[delivery.flush] == nil {
+        for (id, attempt) in attempts.underWay {
+            guard case .flush(let number, _) = attempt.owner, tables.flushes[number] == nil else { continue }
             faults.append("delivery \(id.number) belongs to no flush")
         }
-        for (index, line) in pacing.table.lines.enumerated() where !line.tickets.isEmpty && line.dueAt == nil
-        {
-            faults.append("line \(index) has places and no timer")
+        for (index, queue) in queues.all.enumerated() {
+            if !queue.items.isEmpty, queue.dueAt == nil {
+                faults.append("queue \(index) has items and no timer")
+            }
+            for item in queue.items.all {
+                guard let at = item.id.group,
+                    tables.groups.slots[Int(at)]?.queued.contains(item.id.integration) != true
+                else { continue }
+                faults.append("queue \(index) holds a group that does not know it")
+            }
         }
         for slot in tables.flushedSlots.slots where tables.alerts.slots[Int(slot)] == nil {
             faults.append("a flush refers to the free slot \(slot)")

@@ -50,7 +50,7 @@ extension Alertmanager {
     /// Call after all alerts are restored: drops the groups that hold none.
     mutating func endRestoring() {
         tellOnCall(.regrouped)
-        tellPacing(.configured)
+        configureQueues()
         // With the first sign of life, or the next start would take these alerts for ones that timed out.
         writeRefreshes()
         for at in 0..<tables.groups.slots.count where tables.groups.slots[at]?.alerts.isEmpty == true {

@@ -18,7 +18,7 @@ extension Alertmanager {
         events?.reviewSoon(at: now)
         tellOnCall(.reloaded)
         handovers.reviewSoon(at: now)
-        defer { tellPacing(.configured) }
+        defer { configureQueues() }
         if !keepsInhibition { replaceInhibition(new) }
         guard !tables.routes.routesAlike(old) else {
             // Every alert keeps its route. Only receivers, intervals and templates can have changed.

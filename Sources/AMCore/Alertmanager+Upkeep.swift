@@ -65,8 +65,7 @@ extension Alertmanager {
         isStopping = true
         regroup(isWhole: true)
         writeRefreshes()
-        for id in deliveries.keys.sorted() + handovers.stop() { pending.add(.effect(.cancel(id))) }
-        deliveries = [:]
+        for id in attempts.endAll() { pending.add(.effect(.cancel(id))) }
         out.changes.append(.alive(now.wall))
         if options.exportsFiles { pending.add(.effect(.export(snapshot()))) }
         share(.leave)

@@ -22,7 +22,7 @@ package struct Alertmanager: Sendable {
 
     var tables: Tables
     var onCall: OnCall
-    var pacing: Pacing
+    var queues = DeliveryQueues()
     var backpressure: Backpressure
     var heartbeats: Heartbeats
     var handovers: Handovers
@@ -35,10 +35,10 @@ package struct Alertmanager: Sendable {
     /// When the node started, or when a reload last moved alerts to other routes.
     var routedAt: Timestamp
     var timers = TimerQueue()
-    /// Attempts under way: the flush, and the position of its delivery that waits for the outcome.
-    var deliveries: [DeliveryID: (flush: UInt64, position: Int)] = [:]
+    var attempts = AttemptTable()
+    /// Set while a queue sends.
+    var outgoing: OutgoingMessage?
     var nextFlush: UInt64 = 1
-    var nextDelivery: UInt64 = 1
     var nameLimit: AlertnameLimit
     var alertLimit: AlertLimit
     var probe = LabelProbe()
@@ -91,7 +91,6 @@ package struct Alertmanager: Sendable {
         let inhibition = InhibitionRules(settings.inhibitRules, labels: &labels)
         tables = Tables(settings: settings, routes: routes, labels: labels, inhibition: inhibition)
         onCall = OnCall(options, at: now)
-        pacing = Pacing(options.limits, at: now)
         backpressure = Backpressure(options.limits)
         heartbeats = Heartbeats(settings.heartbeats, options.limits, at: now)
         handovers = Handovers(options.limits, at: now)
@@ -208,6 +207,7 @@ package struct Alertmanager: Sendable {
         case .beat(let name, let request): takeBeat(name, request)
         case .delivered(let outcome): take(outcome)
         case .finalStatus(let status): take(status)
+        case .fetching(let source, let hasFailed): noteFetching(source, hasFailed: hasFailed)
         case .reload(let settings, let generation): reload(settings, generation: generation)
         case .journal(let failure): journalChanged(failure)
         case .gossip(let event): pass(.gossip(event))
@@ -233,11 +233,12 @@ package struct Alertmanager: Sendable {
         switch item {
         case .group(let index, let number, let timer):
             tables.groups.slots[Int(index)].map { $0.number == number && $0.timer == timer } ?? false
-        case .retry(let flush, _, _), .deadline(let flush): tables.flushes[flush] != nil
+        case .retry(let flush, _, _), .throttled(let flush, _, _), .deadline(let flush):
+            tables.flushes[flush] != nil
         case .regroup: regrouping != nil
         case .reviewGroup(let index): onCall.awaitsReview(group: index)
         case .reviewSilence(let number): onCall.awaitsReview(silence: number)
-        case .line(let index): pacing.awaitsTimer(line: index)
+        case .queue(let index): queues.awaitsTimer(index)
         case .writeRefreshes, .alive, .collectAlerts, .maintain:
             true
         }
@@ -249,7 +250,7 @@ package struct Alertmanager: Sendable {
             switch item {
             case .group(let index, _, _), .reviewGroup(let index): index
             case .retry(let flush, _, _), .deadline(let flush): tables.flushes[flush]?.group
-            case .line(let index): pacing.nextGroup(line: index)
+            case .queue(let index): queues.awaitsTimer(index) ? queues.all[index].items.first?.group : nil
             default: nil
             }
         guard let group else { return Self.itemWeight }
@@ -270,7 +271,12 @@ package struct Alertmanager: Sendable {
         case .deadline(let flush): deadlinePassed(flush)
         case .reviewGroup(let index): tellOnCall(.groupIsDue(index, isRegrouping: regrouping != nil))
         case .reviewSilence(let number): tellOnCall(.silenceIsDue(number, nodeCondition))
-        case .line(let index): lineIsDue(index)
+        case .queue(let index): queueIsDue(index)
+        case .throttled(let number, let i, let attempt):
+            guard let flush = tables.flushes[number], flush.awaits(attempt, of: i, at: now.steady) else {
+                return
+            }
+            checkThrottled(flush, i)
         case .writeRefreshes: writeRefreshes()
         case .alive: stayAlive()
         case .regroup: regroup()
@@ -288,7 +294,7 @@ package struct Alertmanager: Sendable {
         return AlertmanagerView(
             labels: tables.labels.texts, alerts: tables.alerts.slots, alertCount: tables.alerts.count,
             groups: tables.groups.slots,
-            watches: onCall.watches.slots, places: pacing.table, heartbeats: heartbeats.watches,
+            watches: onCall.watches.slots, queues: queues, heartbeats: heartbeats.watches,
             silences: tables.silences.slots, inhibition: tables.inhibition.table, routeSets: tables.routeSets,
             settings: tables.settings, generation: generation,
             routes: tables.routes, routedAt: routedAt, counters: counters, journalFailure: journalFailure,
@@ -305,7 +311,7 @@ package struct Alertmanager: Sendable {
         view.alertCount = 0
         view.groups = Chunked()
         view.watches = Chunked()
-        view.places = PlaceTable()
+        view.queues = DeliveryQueues()
         view.silences = Chunked()
         view.settings.apply([])
         view.logEntries = Chunked()

@@ -23,6 +23,8 @@ package enum Input: Sendable {
     case delivered(DeliveryOutcome)
     /// A service has said what became of a notification that it had accepted.
     indirect case finalStatus(FinalStatus)
+    /// This node has given up fetching the presses of an integration's buttons, or fetches them again.
+    case fetching(String, hasFailed: Bool)
     /// Use this configuration from now on. Notifications carry its generation.
     indirect case reload(Settings, generation: Int)
     /// The journal cannot write, and `failure` says why; nil: it works again, and gets the whole state anew.

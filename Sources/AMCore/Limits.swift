@@ -117,12 +117,18 @@ package struct Limits: Sendable {
     package var refusedHandoverRetry: GoDuration = .minutes(5)
     /// For how long a node that joins keeps a log entry whose end is still owed, until it knows the alerts.
     package var owedEntryLife: GoDuration = .minutes(15)
-    /// A place in a line with new firing alerts comes before other places that are up to this much older.
-    package var linePrecedence: GoDuration = .minutes(15)
-    /// The longest wait of a line after a failed attempt, unless the service asks for more.
-    package var longestLineRetry: GoDuration = .seconds(15)
-    /// The wait of a line after its service said "too fast" and named no time.
+    /// An item of a queue with new firing alerts passes others that are up to this much older. The step of an
+    /// escalation adds as much, and each level of priority three times as much.
+    package var queuePrecedence: GoDuration = .minutes(15)
+    /// The longest wait of a queue after a failed attempt, unless the service asks for more.
+    package var longestQueueRetry: GoDuration = .seconds(15)
+    /// The wait of a queue after its service said "too fast" and named no time.
     package var rateLimitWait: GoDuration = .seconds(30)
+    /// A notification counts as failed when it has waited this long for a service that has only refused
+    /// messages or said "too fast" meanwhile.
+    package var refusalPatience: GoDuration = .minutes(2)
+    /// The most groups that one call or text message stands for.
+    package var bundle = 200
     package var heartbeats = HeartbeatLimits()
     package var overload = OverloadLimits()
     /// Limits of sharing alerts between AMServer nodes.

@@ -181,7 +181,9 @@ extension TransferLoop {
         var broken: TransportFailure?
         if code != CURLE_OK, transfer.overflow == .none { broken = failure(of: transfer, code, job) }
         if isRedirect(job, transfer.status), follow(job, transfer) { return }
-        finish(job, .success(transfer.takeResponse(bodyFailure: broken)))
+        var response = transfer.takeResponse(bodyFailure: broken)
+        response.followsDroppedBody = !job.hop.carriesBody && !job.request.body.isEmpty
+        finish(job, .success(response))
     }
 
     /// Whether this response may lead to another request.

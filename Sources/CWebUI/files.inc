@@ -78,6 +78,9 @@ static const unsigned char ui_js_actions_silences_js[] = {
 static const unsigned char ui_js_actions_write_js[] = {
 #embed "ui/js/actions/write.js"
 };
+static const unsigned char ui_js_components_acknowledge_all_js[] = {
+#embed "ui/js/components/acknowledge-all.js"
+};
 static const unsigned char ui_js_components_alert_buttons_js[] = {
 #embed "ui/js/components/alert-buttons.js"
 };
@@ -469,6 +472,7 @@ static const am_webui_file files[] = {
     {"js/actions/overrides.js", "text/javascript; charset=utf-8", ui_js_actions_overrides_js, sizeof ui_js_actions_overrides_js},
     {"js/actions/silences.js", "text/javascript; charset=utf-8", ui_js_actions_silences_js, sizeof ui_js_actions_silences_js},
     {"js/actions/write.js", "text/javascript; charset=utf-8", ui_js_actions_write_js, sizeof ui_js_actions_write_js},
+    {"js/components/acknowledge-all.js", "text/javascript; charset=utf-8", ui_js_components_acknowledge_all_js, sizeof ui_js_components_acknowledge_all_js},
     {"js/components/alert-buttons.js", "text/javascript; charset=utf-8", ui_js_components_alert_buttons_js, sizeof ui_js_components_alert_buttons_js},
     {"js/components/content.js", "text/javascript; charset=utf-8", ui_js_components_content_js, sizeof ui_js_components_content_js},
     {"js/components/controls.js", "text/javascript; charset=utf-8", ui_js_components_controls_js, sizeof ui_js_components_controls_js},

@@ -13,6 +13,41 @@ import Testing
                 == "failed, clientError: error response from Pushover: no active devices to send to")
     }
 
+    private static let signInPage = {
+        var page = IncomingResponse(status: 200, body: Array("<html>Sign in</html>".utf8))
+        page.followsDroppedBody = true
+        return page
+    }()
+
+    @Test(arguments: [
+        ("pagerduty", "{routing_key: k}"), ("discord", "{webhook_url: 'http://h/'}"),
+        ("msteamsv2", "{webhook_url: 'http://h/'}"), ("ntfy", "{server_url: 'http://h/', topic: t}"),
+    ])
+    func `a redirect that drops the message is a failure`(kind: String, keys: String) async throws {
+        let attempts = try Attempts(kind, keys) { _ in .success(Self.signInPage) }
+        #expect(await attempts.attempt().hasPrefix("failed, other: a redirect turned the request into a GET"))
+    }
+
+    @Test(arguments: [
+        ("", "delivered", 1), (", success_pattern: Sign", "delivered", 0),
+        (", success_pattern: done", "failed", 0),
+    ])
+    func `a webhook warns of it once, unless a pattern decides`(keys: String, ending: String, warnings: Int)
+        async throws
+    {
+        let attempts = try Attempts("webhook", "{url: 'http://h/'\(keys)}") { _ in .success(Self.signInPage) }
+        for _ in 1...2 { #expect(await (attempts.attempt() == "delivered") == (ending == "delivered")) }
+        #expect(attempts.lines.count == warnings)
+    }
+
+    @Test(arguments: [(400, "clientError"), (403, "authError"), (429, "rateLimited"), (502, "serverError")])
+    func `the refusals of Telegram have their reasons`(code: Int, reason: String) async throws {
+        let attempts = try Attempts("telegram", "{bot_token: t, chat_id: 1}") { _ in
+            Attempts.response(code, #"{"ok":false,"error_code":\#(code),"description":"no"}"#)
+        }
+        #expect(await attempts.attempt().hasPrefix("retry, \(reason):"))
+    }
+
     @Test func `a failure in the response of VictorOps is a failure`() async throws {
         let attempt = try await OneAttempt(
             "victorops", "{api_key: k, routing_key: r, api_url: 'http://h/'}",

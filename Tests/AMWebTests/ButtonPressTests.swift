@@ -89,7 +89,7 @@ struct ButtonPressTests {
         throws
     {
         var view = server.value.view()
-        #expect(view.isFirstNode)
+        #expect(PressFetchers(view, at: server.now.wall).isOwn("r/telegram[0]"))
         let endpoint = AMBytes.Endpoint(try #require(TestServer.address("127.0.0.1")), 1)
         let peers = names.split(separator: " ").map {
             ClusterView.Peer(name: String($0), endpoint: endpoint, isAMServer: $0.lowercased() == $0)
@@ -97,6 +97,6 @@ struct ButtonPressTests {
         view.cluster = ClusterView(
             name: "b", isReady: isReady, peers: peers, position: 0, healthScore: 0, failedPeers: 0,
             queuedUpdates: 0, gossip: GossipCounts(), counters: ClusterCounters(), warnings: [])
-        #expect(view.isFirstNode == isFirst)
+        #expect(PressFetchers(view, at: server.now.wall).isOwn("r/telegram[0]") == isFirst)
     }
 }

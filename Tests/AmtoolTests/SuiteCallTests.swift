@@ -40,6 +40,7 @@ struct SuiteCallTests {
             "undelivered, after: 5s",
             "{at: 1m35s, receiver: backup, reason: 'notification failed: phone/twilio[0]'}, CHAT"
         ),
+        ("mailbox", "{at: 1m50s, receiver: backup, reason: 'notification failed: phone/twilio[1]'}, CHAT"),
         ("key", "{at: 20m50s, receiver: phone, reason: no longer muted}"),
     ])
     func `an answer is played`(answer: String, expected: String) async {

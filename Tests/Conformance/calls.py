@@ -131,10 +131,25 @@ def an_unanswered_call_escalates_across_a_crash(program: str) -> None:
         assert [one.method for one in twilio.requests] == ["POST", "GET"], twilio.requests
 
 
+def one_key_acknowledges_a_storm_after_a_crash(program: str) -> None:
+    twilio = Twilio("ringing")
+    with running(program, configuration(twilio, [{"call": True, "ack_button": True}])) as server:
+        alerts = [{"labels": {"alertname": f"Fault{number}"}} for number in range(20)]
+        assert server.json("POST", "/api/v2/alerts", json.dumps(alerts))[0] == 200
+        said = twilio.awaited("POST").fields["Twiml"]
+        assert ">20 groups are firing. The newest: " in said, said
+        fire(server, "Later")
+        server.kill()
+        server.start()
+        assert "Acknowledged by phone" in press(server, said.split('action="')[1].split('"')[0], "1")
+        left = get(server, "/api/v2/alerts?silenced=false")
+        assert [alert["labels"]["alertname"] for alert in left] == ["Later"], left
+
+
 def a_refusal_that_passes_is_retried(program: str) -> None:
     refusals = ((429, {"code": 20429, "message": "Too many requests"}), (200, {}), (503, {}))
     twilio = Twilio("delivered", refusals)
-    with running(program, configuration(twilio, [{}])) as server:
+    with running(program, configuration(twilio, [{"pause": "0s"}])) as server:
         fire(server)
         twilio.awaited("GET")
         assert [one.method for one in twilio.requests] == ["POST"] * 4 + ["GET"], twilio.requests
@@ -203,6 +218,26 @@ def the_first_node_reads_and_cancels_receipts(program: str) -> None:
         assert sorted(up in node.request("GET", "/metrics")[2] for node in (one, two)) == [False, True]
 
 
+def the_next_node_reads_receipts_if_the_first_cannot(program: str) -> None:
+    pushover, unreachable, ports = Pushover(), Pushover(), (free_port(), free_port())
+    unreachable.is_refusing, pushover.pressed["Pressed"] = True, True
+    flags = [
+        (f"--cluster.listen-address=127.0.0.1:{own}", f"--cluster.peer=127.0.0.1:{other}",
+         "--cluster.gossip-interval=50ms", f"--cluster.peer-name={name}")
+        for name, (own, other) in zip("ab", (ports, ports[::-1]), strict=True)
+    ]
+    with (
+        running(program, pushing(unreachable), *flags[0]) as one,
+        running(program, pushing(pushover), *flags[1]) as two,
+    ):
+        for node in (one, two):
+            until("the cluster", lambda node=node: len(get(node, "/api/v2/status")["cluster"]["peers"]) == 2)
+        fire(one, "Pressed")
+        until("the takeover", lambda: "the next node takes over" in one.log_text())
+        assert not pushover.matching("POST", "messages")
+        until("the press", lambda: acknowledgements(one) == [("phone", "pushover")])
+
+
 def a_broken_way_back_shows_and_delays_nothing(program: str) -> None:
     pushover = Pushover()
     pushover.is_refusing = True
@@ -220,9 +255,11 @@ def a_broken_way_back_shows_and_delays_nothing(program: str) -> None:
 SCENES = [
     requests_equal_those_of_the_package_and_a_key_acknowledges,
     an_unanswered_call_escalates_across_a_crash,
+    one_key_acknowledges_a_storm_after_a_crash,
     a_refusal_that_passes_is_retried,
     the_test_of_a_receiver_shows_the_message_and_its_status,
     the_first_node_reads_and_cancels_receipts,
+    the_next_node_reads_receipts_if_the_first_cannot,
     a_broken_way_back_shows_and_delays_nothing,
 ]
 

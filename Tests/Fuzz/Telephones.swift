@@ -59,7 +59,8 @@ enum Telephones {
         case .failed(let text), .unknown(let text):
             must(text.unicodeScalars.count <= 500, "the text of a failure is bounded")
             must(!text.contains("HUSH-token"), "the text of a failure has no secret")
-        case .pending(let word), .ended(let word): must(word.utf8.count <= 40, "a status is a word")
+        case .pending(let word), .ended(let word), .unanswered(let word):
+            must(word.utf8.count <= 40, "a status is a word")
         case nil: await read(keep ?? [], answer)
         }
     }

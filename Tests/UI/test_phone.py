@@ -41,6 +41,21 @@ def test_a_group_is_acknowledged_with_one_tap_and_keeps_its_story(page: Page, em
     expect(page.locator(".resolved .entry")).to_have_count(3)
 
 
+@pytest.mark.parametrize(
+    ("link", "label"),
+    [("receiver=pager", "Acknowledge all 25 groups"), ("filter=severity=page", "Acknowledge all 25")],
+)
+def test_a_storm_is_acknowledged_with_one_tap(page: Page, empty: Deployment, link: str, label: str) -> None:
+    storm = [alert(CHECKOUT[0]["labels"] | {"alertname": f"Fault{number}"}, -11) for number in range(25)]
+    empty.post_alerts([*storm, alert({"alertname": "Other", "severity": "info"}, -11)])
+    visit(page, empty.url, f"alerts?{link}")
+    button = page.get_by_role("button", name=label, exact=True)
+    expect(button).to_be_in_viewport(ratio=1)
+    button.tap()
+    shows(page, ".toast", "25 alerts acknowledged")
+    assert [one["labels"]["alertname"] for one in empty.api("alerts?silenced=false")] == ["Other"]
+
+
 def test_after_a_part_the_page_says_what_still_escalates(page: Page, empty: Deployment) -> None:
     empty.post_alerts(CHECKOUT)
     visit(page, empty.url, f"alert/{empty.fingerprint(route='/checkout/pay')}")

@@ -113,6 +113,8 @@ package struct IncomingResponse: Sendable {
     /// Why the body is incomplete: the connection broke or the time ran out while it was read. `body` has the
     /// bytes received until then. Nil also if the body was longer than the limit of the request.
     package var bodyFailure: TransportFailure?
+    /// Whether it answers a GET that a redirect has made of a request with a body.
+    package var followsDroppedBody = false
     package init(
         status: Int, headers: HTTPFields = HTTPFields(), body: [UInt8] = [],
         bodyFailure: TransportFailure? = nil

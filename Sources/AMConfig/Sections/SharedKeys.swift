@@ -28,6 +28,8 @@ extension SharedKeys: IntegrationSection {
     var server: String { base.server }
     var defaultPause: GoDuration { base.defaultPause }
     var destination: String? { base.destination }
+    var queuePriority: Int { base.queuePriority }
+    var bundles: Bool { base.bundles }
     var ackDuration: GoDuration? { base.ackDuration }
 
     /// The keys of the kind, then the shared ones.

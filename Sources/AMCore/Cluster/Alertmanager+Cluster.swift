@@ -21,7 +21,7 @@ extension Alertmanager {
             if let cluster { events?.membersChanged(cluster.peers, own: cluster.settings.gossip.name) }
             let peers = cluster?.metadata.filter(\.card.sharesAlerts).map(\.name) ?? []
             share(.peers(peers, makesOffers: cluster?.knowOffers(peers) == true))
-            tellPacing(.membersChanged)
+            for index in queues.all.indices { tellQueue(index, .changed) }
         case .missedAlerts: share(.compare)
         case .resume:
             reviewHeartbeats(all: true)

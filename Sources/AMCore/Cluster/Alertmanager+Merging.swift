@@ -105,11 +105,10 @@ extension Alertmanager {
                 continue
             }
             onCall.carryOpenAlerts(into: &entry, tables)
-            guard tables.notificationLog.put(entry) else { continue }
+            guard write(entry, isShared: false) else { continue }
             tellOnCall(.entryMerged(entry.key))
-            if pacing.hasLines { tellPacing(.entryMerged(entry)) }
+            tellQueue(about: entry)
             heartbeats.entryMerged(entry.key, at: now)
-            out.changes.append(.logEntry(entry))
             events?.entryMerged(entry, tables)
             isChanged = true
         }

@@ -26,7 +26,7 @@ extension EventReporter {
             origin: .peer(
                 at: entry.timestamp, firing: entry.firing.count, resolved: resolved.count,
                 reason: entry.reason))
-        if let notice = HandoverNotice(entry) {
+        if case .handover(let notice, _) = LogRecord(entry) {
             (event.group.labels, event.alerts) = (notice.groupLabels, [notice.alert()])
         } else if let at = findGroup(key: key.groupKey, tables) {
             event.group.labels = tables.groupLabels(of: at)

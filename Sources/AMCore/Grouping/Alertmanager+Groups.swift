@@ -82,9 +82,11 @@ extension Alertmanager {
     func row(of at: UInt32, labels texts: LabelSet? = nil) -> GroupRow {
         let group = tables.groups[at]
         var flush = group.flush.flatMap { tables.flushes[$0]?.row }
-        // Places are not stored. A flush that was under way begins again after a start, and takes new ones.
+        // Queues are not stored. A flush that was under way begins again after a start, and enters them anew.
         // So does one that failed, because the start may have mended its receiver.
-        if flush == nil, group.isInLine || group.hasFailed { flush = FlushRow(startedAt: now.wall, done: []) }
+        if flush == nil, !group.queued.isEmpty || group.hasFailed {
+            flush = FlushRow(startedAt: now.wall, done: [])
+        }
         return GroupRow(
             number: group.number, route: tables.routes.entries[group.route].identity,
             labels: texts ?? tables.labels.texts.set(group.labels), dueAt: group.dueWall,
@@ -106,9 +108,9 @@ extension Alertmanager {
     mutating func dropGroup(_ at: UInt32) {
         tracer.flushEnded(of: at, at: now.wall)
         let group = tables.groups[at]
+        for id in group.queued { queues.forget(group.itemID(id, at: at)) }
         tables.groups.remove(at)
         tellOnCall(.groupDropped(at))
-        if group.isInLine { tellPacing(.groupDropped(at)) }
         tables.labels.release(group.labels)
         out.changes.append(.dropGroup(number: group.number))
     }

@@ -33,8 +33,8 @@ package struct Group: Sendable {
     package var hasFailed = false
     /// Whether its last flush held back alerts that no sender had repeated since this node's absence.
     package var awaitsSenders = false
-    /// Whether a notification of it waits for the pause of an integration.
-    package var isInLine = false
+    /// The integrations in whose queues it waits. Shape: each once.
+    package var queued: [IntegrationID] = []
     /// Distinguishes the current timer from those that it replaced in the queue.
     package var timer: UInt32
     /// The hash of its key, set at its first flush. The notification log keeps the entries of existing

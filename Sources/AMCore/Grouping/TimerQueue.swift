@@ -17,8 +17,10 @@ package struct TimerQueue: Sendable {
         case reviewGroup(index: UInt32)
         /// Look at a silence that ends itself or returns.
         case reviewSilence(number: UInt32)
-        /// Call the next place of a line.
-        case line(index: Int)
+        /// Send the next message of a queue.
+        case queue(index: Int)
+        /// Look at a delivery whose attempt was answered with "too fast".
+        case throttled(flush: UInt64, delivery: Int, attempt: Int)
         /// Write postponed refreshes.
         case writeRefreshes
         /// Write that the node is alive.

@@ -1,85 +1,75 @@
 internal import AMText
 
-/// Performs the actions of `Handovers`. A notice passes no stage: only the turn of the node and the pause of
-/// the integration hold it up.
+/// Performs the actions of `Handovers`. A notice passes no stage, and is then delivered like any notification.
 extension Alertmanager {
     mutating func reviewHandovers() {
         let mayNotify = now.steady >= options.dispatchAt && cluster?.isHoldingNotifications != true
         for action in handovers.review(tables, at: now, turnWait: mayNotify ? turnWait : nil) {
             switch action {
-            case .attempt(let owed): attempt(owed)
+            case .send(let id): sendNotice(id)
+            case .withdraw(let id): tellQueue(of: id.integration, .withdrawn(id))
             case .cancel(let outcome):
-                pending.add(.effect(.cancel(outcome.id)))
-                takeNoticeOutcome(outcome)
+                cancelAttempt(outcome.id)
+                takeOutcomeOfNotice(outcome)
             case .giveUp(let owed):
-                counters[owed.id].failed[owed.failure?.reason ?? .other, default: 0] += 1
-                log(owed.logLine(.error, "Notify for alerts failed", failure: owed.failure?.text ?? ""))
+                counters[owed.delivery.id].failed[owed.delivery.lastReason, default: 0] += 1
+                log(owed.logLine(.error, "Notify for alerts failed", failure: owed.delivery.lastFailure))
             }
         }
     }
 
-    /// Does nothing unless the outcome is that of a notice.
-    mutating func takeNoticeOutcome(_ outcome: DeliveryOutcome) {
-        guard let owed = handovers.owed(by: outcome.id) else { return }
-        var retryAt = now.steady
-        defer { handovers.attemptEnded(for: owed, outcome, retryAt: retryAt, at: now) }
-        guard !outcome.wasTooLate else { return }
-        let attempt = Attempt(
-            integration: owed.id, number: owed.attempts + 1, reason: .handover, alerts: [owed.notice.alert()],
-            outcome: outcome)
-        counters.count(attempt, at: now.wall)
+    /// Makes an attempt, or lets the notice wait in its queue.
+    mutating func sendNotice(_ id: QueueItem.ID) {
+        guard var owed = handovers[id], let rotation = tables.settings.rotation(named: owed.notice.onCall)
+        else { return }
+        guard admit(id, owed.delivery.integration) else {
+            let item = QueueItem(id, owed.delivery, firing: [owed.notice.alertHash])
+            return tellQueue(of: id.integration, .wanted(item))
+        }
+        let (notice, delivery) = (owed.notice, owed.delivery)
+        counters.count(delivery)
+        let summary = HandoverSummary(notice, of: rotation, tables, at: now.wall)
+        var notification = Notification(
+            id: attempts.nextID(), generation: generation, receiver: delivery.receiver.name,
+            receiverLabels: delivery.receiver.labels, integration: delivery.integration,
+            groupKey: notice.groupKey, groupLabels: notice.groupLabels, routeLabels: LabelSet(),
+            alerts: [notice.alert(annotations: ["summary": summary.text], until: summary.end)],
+            reason: .handover, flushedAt: now.wall, deadline: now.steady + options.limits.handoverAttempt,
+            attempt: delivery.attempts + 1, repeatInterval: options.limits.handoverNotice, receiverValues: [])
+        notification.firstFlushedAt = notice.since
+        beginAttempt(of: &owed.delivery, sending: notification, as: id, for: .handover)
+        handovers.update(owed, reviewBy: notification.deadline)
+    }
+
+    mutating func takeOutcomeOfNotice(_ outcome: DeliveryOutcome) {
+        guard var owed = handovers.owed(by: outcome.id) else { return }
+        (owed.dueAt, owed.delivery.state) = (now.steady, .waiting)
+        defer { handovers.update(owed, reviewBy: now.steady) }
+        guard var attempt = endAttempt(of: &owed.delivery, outcome) else { return }
+        attempt.alerts = [owed.notice.alert()]
         events?.attemptEnded(attempt, of: owed.notice)
-        guard case .failed(let text, let mayRetry, _) = outcome.result else { return record(owed) }
-        if owed.failure?.text != text {
+        guard case .failed(let text, let mayRetry, let reason) = outcome.result else {
+            let record = LogRecord.handover(owed.notice, to: attempt.integration)
+            write(
+                tables.notificationLog.entry(
+                    for: record, at: now.wall, life: options.limits.handoverNotice * 2))
+            return
+        }
+        if owed.delivery.lastFailure != text {
             log(owed.logLine(.warn, "Notify attempt failed, will retry later", failure: text))
         }
-        let usual = Backoff.delay(
-            beforeAttempt: attempt.number + 1, fraction: randomSource.fraction(), options.limits)
-        let wait = max(mayRetry ? usual : options.limits.refusedHandoverRetry, outcome.retryAfter)
-        retryAt = ownSlot(from: now.steady + wait, notBefore: now.steady)
-    }
-
-    private mutating func attempt(_ owed: OwedNotice) {
-        guard let rotation = tables.settings.rotation(named: owed.notice.onCall),
-            pacing.isIdle(owed.id, at: now.steady, peerWait: peerWait)
-        else {
-            return handovers.postpone(owed, at: now)
-        }
-        if pacing.paces(owed.id) { tellPacing(.noticeBegins(owed.id)) }
-        if owed.attempts == 0, !owed.wasLate { counters[owed.id].notifications += 1 }
-        let id = DeliveryID(number: nextDelivery)
-        nextDelivery += 1
-        let summary = HandoverSummary(owed.notice, of: rotation, tables, at: now.wall)
-        var notification = Notification(
-            id: id, generation: generation, receiver: owed.receiver.name,
-            receiverLabels: owed.receiver.labels, integration: owed.integration,
-            groupKey: owed.notice.groupKey, groupLabels: owed.notice.groupLabels, routeLabels: LabelSet(),
-            alerts: [owed.notice.alert(annotations: ["summary": summary.text], until: summary.end)],
-            reason: .handover, flushedAt: now.wall, deadline: handovers.attemptBegins(id, for: owed, at: now),
-            attempt: owed.attempts + 1, repeatInterval: options.limits.handoverNotice, receiverValues: [])
-        notification.firstFlushedAt = owed.notice.since
-        if !owed.wasLate { notification.latestDeparture = latestDeparture }
-        pending.add(.effect(.deliver(notification)))
-    }
-
-    private mutating func record(_ owed: OwedNotice) {
-        // It must replace the last entry even if the clock was set back.
-        let last = tables.notificationLog[LogKey(owed.notice.groupKey, owed.id)]?.timestamp ?? .zero
-        let entry = owed.notice.entry(
-            of: owed.id, sentAt: max(now.wall, last + GoDuration(nanoseconds: 1)),
-            expiresAt: now.wall + options.limits.handoverNotice * 2)
-        guard tables.notificationLog.put(entry) else { return }
-        out.changes.append(.logEntry(entry))
-        publishWhenWritten(.entry(entry))
+        owed.delivery.awaitRetry(after: text, reason)
+        // After a refusal a group would wait for its next flush.
+        let wait = max(mayRetry ? .zero : options.limits.refusedHandoverRetry, outcome.retryAfter)
+        let (id, firing) = (owed.id, [owed.notice.alertHash])
+        if !mayRetry, queues.index(of: id.integration) != nil { return owed.dueAt = now.steady + wait }
+        owed.dueAt = arrangeRetry(of: &owed.delivery, as: id, firing: firing, from: now.steady, atLeast: wait)
     }
 }
 
 extension OwedNotice {
     fileprivate func logLine(_ level: LogLevel, _ message: String, failure: String) -> LogLine {
-        let fields = [
-            LogField("receiver", id.receiver), LogField("integration", "\(id.kind)[\(id.index)]"),
-            LogField("aggrGroup", notice.groupKey), LogField("err", failure),
-        ]
+        let fields = delivery.id.logFields(groupKey: notice.groupKey) + [LogField("err", failure)]
         return LogLine(level, message, component: "dispatcher", fields)
     }
 }

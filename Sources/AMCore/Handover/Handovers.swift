@@ -2,43 +2,49 @@ internal import AMText
 
 /// The notice of a handover that one integration has yet to get.
 struct OwedNotice: Sendable {
-    var notice: HandoverNotice
-    var receiver: Receiver
-    var integration: IntegrationRef
-    /// When this node makes its next attempt; nil: it has not begun to wait for its turn.
-    fileprivate var dueAt: SteadyTime?
-    /// The attempt under way.
-    fileprivate var running: (id: DeliveryID, since: SteadyTime)?
-    /// How many attempts have ended, and why the last one failed.
-    fileprivate(set) var attempts = 0
-    fileprivate(set) var failure: (text: String, reason: FailureReason)?
-    /// Whether a notification was not sent in time, so that it was decided again.
-    fileprivate(set) var wasLate = false
+    let notice: HandoverNotice
+    let id: QueueItem.ID
+    var delivery: Delivery
+    /// When this node makes its next attempt; nil: it has not begun to wait for the members before it.
+    var dueAt: SteadyTime?
 
-    var id: IntegrationID { IntegrationID(integration, of: receiver) }
-    fileprivate var key: LogKey { LogKey(notice.groupKey, id) }
+    init(_ notice: HandoverNotice, to integration: IntegrationRef, of receiver: Receiver, at now: Now) {
+        self.notice = notice
+        delivery = Delivery(receiver: receiver, role: .own, integration: integration, startedAt: now.steady)
+        delivery.prepare(FlushPlan.Message(reason: .handover), after: nil)
+        delivery.resume(nil, at: now.wall)
+        id = QueueItem.ID(entry: QueueItem.Entry(LogKey(notice.groupKey, delivery.id)), group: nil)
+    }
 }
 
 /// What the notices of handovers ask the engine to do, in order.
 enum HandoverAction {
-    /// Make an attempt, and answer with `Handovers.attemptBegins` or `Handovers.postpone`.
-    case attempt(OwedNotice)
+    case send(QueueItem.ID)
+    /// A notice that waits in its queue is no longer owed.
+    case withdraw(QueueItem.ID)
     /// Cancel an attempt that has had its time, and pass this outcome on.
     case cancel(DeliveryOutcome)
     /// All attempts of this node have failed, no peer has delivered, and none follows.
     case giveUp(OwedNotice)
 }
 
-/// Tells of turns that have begun. What is owed follows from the shifts and the notification log, so it keeps
-/// only its own attempts, and nothing on disk. Without `notify_handover` it never wakes.
+/// Says which notices of handovers are owed. That follows from the shifts and the notification log, so it keeps
+/// only their deliveries, and nothing on disk. Without `notify_handover` it never wakes.
 struct Handovers: Sendable {
     private let limits: Limits
-    /// Shape: each log key once, in the order of the configuration.
+    /// Shape: each id once, in the order of the configuration.
     private var owed: [OwedNotice] = []
     /// When to call `review`; nil: only after `reviewSoon`.
     private(set) var wakeAt: SteadyTime?
 
     init(_ limits: Limits, at now: Now) { (self.limits, wakeAt) = (limits, now.steady) }
+
+    subscript(id: QueueItem.ID) -> OwedNotice? { owed.first { $0.id == id } }
+
+    /// What an attempt under way is for.
+    func owed(by attempt: DeliveryID) -> OwedNotice? {
+        owed.first { $0.delivery.state == .delivering(attempt) }
+    }
 
     /// The configuration or an override has changed.
     mutating func reviewSoon(at now: Now) { wakeAt = now.steady }
@@ -51,56 +57,35 @@ struct Handovers: Sendable {
         var times = rotations.map { rotation in
             now.steady + min(rotation.boundary(after: now.wall) - now.wall, limits.longestReviewPause)
         }
-        for i in owed.indices {
-            if let (id, since) = owed[i].running {
-                let deadline = since + limits.handoverAttempt
+        for i in owed.indices where owed[i].delivery.state != .queued {
+            if case .delivering(let id) = owed[i].delivery.state {
+                let deadline = owed[i].delivery.startedAt + limits.handoverAttempt
                 if deadline <= now.steady { actions.append(.cancel(timeout(of: id))) }
                 times.append(deadline)
                 continue
             }
             owed[i].dueAt = turnWait.map { owed[i].dueAt ?? now.steady + $0 }
             let due = owed[i].dueAt ?? now.steady + limits.reviewDelay
-            if due <= now.steady { actions.append(.attempt(owed[i])) } else { times.append(due) }
+            if due <= now.steady { actions.append(.send(owed[i].id)) } else { times.append(due) }
         }
         wakeAt = times.min()
         return actions
     }
 
-    /// Returns: the deadline of the attempt.
-    mutating func attemptBegins(_ id: DeliveryID, for one: OwedNotice, at now: Now) -> SteadyTime {
-        change(one.key) { $0.running = (id, now.steady) }
-        return wake(by: now.steady + limits.handoverAttempt)
+    /// Stores a notice whose delivery has gone on.
+    mutating func update(_ one: OwedNotice, reviewBy time: SteadyTime) {
+        if let i = owed.firstIndex(where: { $0.id == one.id }) { owed[i] = one }
+        wakeAt = min(wakeAt ?? time, time)
     }
 
-    /// The integration is busy with alerts, or keeps its pause.
-    mutating func postpone(_ one: OwedNotice, at now: Now) {
-        let due = wake(by: now.steady + limits.reviewDelay)
-        change(one.key) { $0.dueAt = due }
+    /// A notice has entered or left its queue.
+    mutating func setQueued(_ isQueued: Bool, _ id: QueueItem.ID, at now: Now) {
+        guard var one = self[id] else { return }
+        one.delivery.state = isQueued ? .queued : .waiting
+        update(one, reviewBy: now.steady)
     }
 
-    /// What an attempt under way is for; nil: it is no notice of a handover.
-    func owed(by attempt: DeliveryID) -> OwedNotice? { owed.first { $0.running?.id == attempt } }
-
-    /// - Parameter retryAt: The time of the next attempt, if one is needed.
-    mutating func attemptEnded(
-        for one: OwedNotice, _ outcome: DeliveryOutcome, retryAt: SteadyTime, at now: Now
-    ) {
-        reviewSoon(at: now)
-        change(one.key) { owed in
-            (owed.running, owed.dueAt) = (nil, retryAt)
-            guard !outcome.wasTooLate else { return owed.wasLate = true }
-            owed.attempts += 1
-            if case .failed(let text, _, let reason) = outcome.result { owed.failure = (text, reason) }
-        }
-    }
-
-    /// Forgets everything, because the node stops. Returns: the attempts under way.
-    mutating func stop() -> [DeliveryID] {
-        defer { (owed, wakeAt) = ([], nil) }
-        return owed.compactMap(\.running?.id)
-    }
-
-    /// The notices of the present turn that have not arrived, if it began within `Limits.handoverNotice`.
+    /// The notices of the present shift that have not arrived, if it began within `Limits.handoverNotice`.
     private func notices(of rotation: Rotation, to told: [Receiver], _ tables: Tables, _ now: Now)
         -> [OwedNotice]
     {
@@ -111,44 +96,36 @@ struct Handovers: Sendable {
             previous: rotation.member(at: since - GoDuration(nanoseconds: 1)), since: since)
         let names = Set(([notice.member] + rotation.announce).map(ByteKey.init))
         return told.filter { names.contains(ByteKey($0.name)) }.flatMap { receiver in
-            receiver.handoverIntegrations.map {
-                OwedNotice(notice: notice, receiver: receiver, integration: $0)
-            }
-        }.filter { !notice.hasReached($0.id, tables.notificationLog) }
+            receiver.handoverIntegrations.map { OwedNotice(notice, to: $0, of: receiver, at: now) }
+        }.filter { !notice.hasReached($0.id.integration, tables.notificationLog) }
     }
 
     /// Keeps the progress of the notices that are still owed. An attempt under way ends before the notice of
-    /// a later turn follows it, so that they arrive in order.
+    /// a later shift follows it, so that they arrive in order.
     private mutating func replaceOwed(by current: [OwedNotice], _ tables: Tables) -> [HandoverAction] {
         let old = owed
-        var known = Dictionary(uniqueKeysWithValues: old.map { ($0.key, $0) })
+        var known = Dictionary(uniqueKeysWithValues: old.map { ($0.id, $0) })
         owed = current.map { new in
-            guard var same = known[new.key], same.notice == new.notice || same.running != nil else {
+            guard var same = known[new.id], same.notice == new.notice || same.delivery.isDelivering else {
                 return new
             }
-            known[new.key] = nil
-            (same.receiver, same.integration) = (new.receiver, new.integration)
+            known[new.id] = nil
+            same.delivery.reconfigure(new.delivery.receiver)
             return same
         }
-        let rest = old.filter { known[$0.key] != nil }
-        owed += rest.filter { $0.running != nil }
-        return rest.filter {
-            $0.running == nil && $0.failure != nil && !$0.notice.hasReached($0.id, tables.notificationLog)
-        }.map(HandoverAction.giveUp)
+        let rest = old.filter { known[$0.id] != nil }
+        owed += rest.filter(\.delivery.isDelivering)
+        let abandoned = rest.filter {
+            !$0.delivery.isDelivering && !$0.delivery.lastFailure.isEmpty
+                && !$0.notice.hasReached($0.id.integration, tables.notificationLog)
+        }
+        return rest.filter { $0.delivery.state == .queued }.map { .withdraw($0.id) }
+            + abandoned.map { .giveUp($0) }
     }
 
     private func timeout(of id: DeliveryID) -> DeliveryOutcome {
         let result = DeliveryOutcome.Result.failed(
             text: DeliveryOutcome.deadlineExceeded, retry: true, reason: .contextDeadlineExceeded)
         return DeliveryOutcome(id: id, result: result, seconds: limits.handoverAttempt.inSeconds)
-    }
-
-    private mutating func change(_ key: LogKey, _ body: (inout OwedNotice) -> Void) {
-        if let i = owed.firstIndex(where: { $0.key == key }) { body(&owed[i]) }
-    }
-
-    private mutating func wake(by time: SteadyTime) -> SteadyTime {
-        wakeAt = min(wakeAt ?? time, time)
-        return time
     }
 }

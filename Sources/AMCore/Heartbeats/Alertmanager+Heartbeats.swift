@@ -33,10 +33,7 @@ extension Alertmanager {
     private mutating func perform(_ actions: [HeartbeatAction]) {
         for action in actions {
             switch action {
-            case .record(let entry):
-                guard tables.notificationLog.put(entry) else { continue }
-                out.changes.append(.logEntry(entry))
-                publishWhenWritten(.entry(entry))
+            case .record(let entry): write(entry)
             case .post(let alert):
                 var batch = AlertBatch(alerts: [alert], now: now.wall, dialect: options.dialect)
                 batch.isOwn = true

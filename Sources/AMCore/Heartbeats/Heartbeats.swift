@@ -80,7 +80,7 @@ struct Heartbeats: Sendable {
 
     /// Notes that an entry of a peer is in the log now.
     mutating func entryMerged(_ key: LogKey, at now: Now) {
-        guard !watches.isEmpty, let position = Heartbeat.name(in: key).flatMap({ positions[$0] }) else {
+        guard !watches.isEmpty, let position = key.heartbeat.flatMap({ positions[$0] }) else {
             return
         }
         watches[position].reviewAt = now.steady

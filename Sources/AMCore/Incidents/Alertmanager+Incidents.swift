@@ -72,6 +72,6 @@ extension Alertmanager {
     }
 
     private mutating func amend(_ entries: [LogEntry]) {
-        for entry in entries where tables.notificationLog.put(entry) { out.changes.append(.logEntry(entry)) }
+        for entry in entries { write(entry, isShared: false) }
     }
 }

@@ -10,6 +10,7 @@ package struct AckLink: Sendable, Equatable {
     /// Limit: how long a link works, and the longest acknowledgement that it makes.
     package static let lifetime = GoDuration.hours(24)
 
+    /// That of the group's key, or of the key of a `Bundle`.
     var groupHash: UInt64
     var receiverHash: UInt32
     /// The latest start among the firing alerts of the notification.
@@ -32,8 +33,9 @@ extension AckLink {
         else {
             return nil
         }
+        let groupKey = Bundle(notification).map(LogKey.groupKey(of:)) ?? notification.groupKey
         self.init(
-            groupHash: NotificationLog.hash(notification.groupKey),
+            groupHash: NotificationLog.hash(groupKey),
             receiverHash: Self.hash(receiver: notification.receiver), latestStart: latest,
             sentAt: Timestamp(seconds: sentAt.seconds))
     }

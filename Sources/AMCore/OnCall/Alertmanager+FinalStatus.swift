@@ -3,29 +3,34 @@ internal import AMText
 /// A failure that a service reports later counts as a failed attempt. The notification stays in the log, so
 /// it is not sent again before `repeat_interval`.
 extension Alertmanager {
-    mutating func take(_ status: FinalStatus) {
-        if let failure = status.failure { report(failure, of: status) }
-        guard let entry = onCall.entry(for: status, tables, at: now.wall), tables.notificationLog.put(entry)
-        else { return }
-        out.changes.append(.logEntry(entry))
-        publishWhenWritten(.entry(entry))
-        tellOnCall(.entryMerged(entry.key))
+    mutating func take(_ whole: FinalStatus) {
+        for status in whole.ofEachGroup(tables, at: now.wall) {
+            if let failure = status.failure { report(failure, of: status) }
+            guard let entry = onCall.entry(for: status, tables, at: now.wall), write(entry) else { continue }
+            tellOnCall(.entryMerged(entry.key))
+        }
     }
 
     private mutating func report(_ failure: String, of status: FinalStatus) {
-        let (id, keyHash) = (status.integration, NotificationLog.hash(status.group.key))
-        counters[id].failed[.other, default: 0] += 1
+        let sent = status.sent
+        let (id, keyHash) = (IntegrationID(sent), NotificationLog.hash(sent.groupKey))
+        // A person who does not answer is no fault that an alert about this server should report.
+        if case .unanswered = status.result {
+            counters[id].unanswered += 1
+        } else {
+            counters[id].failed[.other, default: 0] += 1
+        }
         for at in 0..<tables.groups.slots.count where tables.groups.slots[at]?.keyHash == keyHash {
             tables.groups[UInt32(at)].noteFailure(of: id, failure, at: now.wall)
         }
+        let attempt = NotificationAttempt(
+            number: sent.attempt, reason: sent.reason.rawValue, seconds: status.wait.inSeconds,
+            failure: failure)
         let event = NotificationEvent(
-            group: status.group, integration: (id.kind, id.index), alerts: status.alerts,
-            origin: .own(status.attempt))
+            group: EventGroup(key: sent.groupKey, labels: sent.groupLabels, receiver: sent.receiver),
+            integration: (id.kind, id.index), alerts: sent.alerts, origin: .own(attempt))
         events?.add(.notification(event))
-        let fields = [
-            LogField("receiver", id.receiver), LogField("integration", "\(id.kind)[\(id.index)]"),
-            LogField("aggrGroup", status.group.key), LogField("err", failure),
-        ]
+        let fields = id.logFields(groupKey: sent.groupKey) + [LogField("err", failure)]
         log(LogLine(.warn, "Notification was accepted, but did not arrive", component: "dispatcher", fields))
     }
 }

@@ -14,7 +14,7 @@ extension Alertmanager {
         case .reviewSilence(let number, let due): timers.add(.reviewSilence(number: number), at: due)
         case .flush(let at): schedule(at, in: .zero)
         case .writeGroup(let at): writeGroup(at)
-        case .record(let entry): if tables.notificationLog.put(entry) { out.changes.append(.logEntry(entry)) }
+        case .record(let entry): write(entry, isShared: false)
         case .create(let silence):
             add(silence)
             publish(silence, .created)

@@ -112,15 +112,3 @@ package struct PressResult: Sendable, Equatable {
         }
     }
 }
-
-extension AlertmanagerView {
-    /// Whether the node runs alone, or its cluster has settled since its start.
-    package var hasSettled: Bool { cluster?.isReady ?? true }
-
-    /// Whether this node does what only one may do: it has settled, and its name sorts first among the
-    /// AMServer members. In a split network each side has one.
-    package var isFirstNode: Bool {
-        guard let cluster else { return true }
-        return cluster.isReady && cluster.peers.first(where: \.isAMServer)?.name == cluster.name
-    }
-}

@@ -39,7 +39,7 @@ struct EscalationReview {
     var rotation: Rotation?
     var sent: [Sent]
     var attempts: [Attempt]
-    /// Hashes of the alerts of the last flush, if the receiver has a failure or the group waits in a line.
+    /// Hashes of the alerts of the last flush, if the receiver has a failure or the group waits in a queue.
     var failedAlerts: [UInt64]
     /// Older notifications that carry no escalation begin none: the route may have had no steps then.
     var configuredAt: Timestamp

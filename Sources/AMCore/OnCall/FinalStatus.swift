@@ -2,64 +2,68 @@ package import AMText
 
 /// What became of a call or a message after its service had accepted it.
 package struct FinalStatus: Sendable {
-    /// Why it did not arrive; nil: nothing says so.
-    package let failure: String?
-    let group: EventGroup
-    let integration: IntegrationID
-    let alerts: [NotifiedAlert]
-    let attempt: NotificationAttempt
-    let flushedAt: Timestamp
-    let repeatInterval: GoDuration
+    package enum Result: Sendable, Equatable {
+        /// It has arrived, or the call was taken.
+        case arrived
+        /// The service or the network has failed, with the reason.
+        case failed(String)
+        /// The telephone rang or was busy, and nobody took the call. With the service's word for that.
+        case unanswered(String)
+    }
+
+    let sent: Notification
+    let result: Result
+    let wait: GoDuration
 
     /// - Parameter wait: The time from the end of the attempt to this status.
-    package init(of sent: Notification, failure: String?, after wait: GoDuration) {
-        self.failure = failure
-        group = EventGroup(key: sent.groupKey, labels: sent.groupLabels, receiver: sent.receiver)
-        integration = IntegrationID(sent)
-        (alerts, flushedAt, repeatInterval) = (sent.alerts, sent.flushedAt, sent.repeatInterval)
-        attempt = NotificationAttempt(
-            number: sent.attempt, reason: sent.reason.rawValue, seconds: wait.inSeconds, failure: failure)
+    package init(of sent: Notification, _ result: Result, after wait: GoDuration) {
+        (self.sent, self.result, self.wait) = (sent, result, wait)
+    }
+
+    /// The status for each group that the message stood for. A mailbox takes a call too, so a call that asks
+    /// for a key has reached nobody while its alerts are as free as they were.
+    func ofEachGroup(_ tables: Tables, at now: Timestamp) -> [FinalStatus] {
+        sent.parts.map { part in
+            let isIgnored =
+                result == .arrived && sent.integration.ackDuration != nil
+                && part.alerts.contains { $0.isStillFree(since: part.flushedAt, tables, at: now) }
+            return FinalStatus(of: part, isIgnored ? .unanswered("no key was pressed") : result, after: wait)
+        }
+    }
+
+    /// Why nobody was reached; nil: somebody was.
+    package var failure: String? {
+        switch result {
+        case .arrived: nil
+        case .failed(let text), .unanswered(let text): text
+        }
     }
 }
 
-/// The latest final status of an integration for a group. It is an entry of the notification log beside that
-/// of the notification, so it is stored, reaches the peers, and outlasts the next accepted message.
+extension NotifiedAlert {
+    /// Whether it fires, and nobody has acknowledged or silenced it from a time on.
+    fileprivate func isStillFree(since: Timestamp, _ tables: Tables, at now: Timestamp) -> Bool {
+        guard !isResolved, acknowledgedBy.isEmpty, let slot = tables.alerts.find(fingerprint),
+            !tables.isResolved(slot, at: now)
+        else { return false }
+        let marks = AlertMarks(of: slot, notifiesUnmuted: true, tables, at: now)
+        return !marks.muting.isSilenced && marks.muting.acknowledgedBy == nil
+            && max(marks.freedAt, marks.returnedAt) <= since
+    }
+}
+
+/// The latest final status of an integration for a group. It is a record of the notification log beside the
+/// entry of the notification, so it outlasts the next accepted message.
 struct LoggedStatus: Sendable, Equatable {
     /// Tells which of two messages is the later one.
     var flushedAt: Timestamp
     var hasFailed: Bool
     /// When the failure began that this status continues or ends; zero: there was none.
     var since: Timestamp
-
-    fileprivate static let suffix = "_status"
-    private static let valueKey = "amserver_status"
-
-    /// The kind of integration is one that no configuration has, such as `twilio_status`.
-    static func key(_ groupKey: String, _ id: IntegrationID) -> LogKey {
-        LogKey(groupKey: groupKey, receiver: id.receiver, integration: id.kind + suffix, index: id.index)
-    }
-
-    /// Shape: `failed` or `ended`, `FLUSHED SINCE`.
-    var values: [LogEntry.ReceiverPair] {
-        let text = "\(hasFailed ? "failed" : "ended") \(flushedAt.rfc3339Nano()) \(since.rfc3339Nano())"
-        return [LogEntry.ReceiverPair(key: Self.valueKey, value: .text(text))]
-    }
 }
 
-extension LoggedStatus {
-    /// nil: there is no entry, or it cannot be read.
-    init?(_ entry: LogEntry?) {
-        guard case .text(let text) = entry?.receiverValues.first(where: { $0.key == Self.valueKey })?.value
-        else { return nil }
-        let words = text.split(separator: " ", maxSplits: 3).map(String.init)
-        guard words.count >= 3, let flushedAt = Timestamp(rfc3339: words[1]),
-            let since = Timestamp(rfc3339: words[2])
-        else { return nil }
-        self.init(flushedAt: flushedAt, hasFailed: words[0] == "failed", since: since)
+extension NotificationLog {
+    func status(of groupKey: String, _ id: IntegrationID) -> LoggedStatus? {
+        if case .status(let status, _, _) = record(.status(groupKey, id)) { status } else { nil }
     }
-}
-
-extension LogKey {
-    /// Whether its entry is a `LoggedStatus`, and stands for no notification.
-    var isOfStatus: Bool { integration.hasSuffix(LoggedStatus.suffix) }
 }

@@ -15,6 +15,18 @@ extension LinkedAlerts {
         by author: String, via channel: AckChannel? = nil, from now: Timestamp, until end: Timestamp,
         sizeLimit: Int = 0
     ) -> SilenceDraft? {
+        let drafts = (parts.isEmpty ? [self] : parts).flatMap {
+            $0.silences(by: author, via: channel, from: now, until: end, sizeLimit: sizeLimit)
+        }
+        guard var first = drafts.first else { return nil }
+        first.furtherParts = Array(drafts.dropFirst())
+        return first
+    }
+
+    /// Those for the alerts of one group; empty: no matchers describe them.
+    private func silences(
+        by author: String, via channel: AckChannel?, from now: Timestamp, until end: Timestamp, sizeLimit: Int
+    ) -> [SilenceDraft] {
         // The engine lowers this to the latest start that it finds.
         let limit = alerts.contains(where: \.times.hasMovingStart) ? end : link.latestStart
         var blank = SilenceDraft(
@@ -28,13 +40,11 @@ extension LinkedAlerts {
             if let roomy = parts.lastIndex(where: { $0.takes(labels) }) {
                 parts[roomy].listed.append(alert.fingerprint)
             } else {
-                guard !blank.matchers.isEmpty else { return nil }
+                guard !blank.matchers.isEmpty else { return [] }
                 parts.append(Part(blank, listed: [alert.fingerprint], sizeLimit: sizeLimit))
             }
         }
-        guard var first = parts.first?.draft else { return nil }
-        first.furtherParts = parts.dropFirst().map(\.draft)
-        return first
+        return parts.map(\.draft)
     }
 
     /// The labels that the alerts have in common, and their names if these differ.

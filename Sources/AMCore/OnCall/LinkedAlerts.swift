@@ -40,15 +40,51 @@ package struct LinkedAlerts: Sendable {
     /// The running acknowledgements of links that hold some of these alerts and no others, by number.
     private(set) var extensible: [(number: UInt32, silence: Silence)] = []
     let link: AckLink
+    /// If the link is that of a `Bundle`: its groups that have alerts to acknowledge.
+    private(set) var parts: [LinkedAlerts] = []
 
     /// - Parameter freeSince: Leaves out the alerts that have not been free ever since this time.
     package init(_ link: AckLink, in view: AlertmanagerView, at now: Timestamp, freeSince: Timestamp? = nil) {
+        let entries = view.logEntries(ofGroups: [link.groupHash])[link.groupHash] ?? []
+        if case .bundle(let bundle) = entries.first.flatMap(LogRecord.init) {
+            self.init(link, of: bundle, in: view, at: now)
+        } else {
+            self.init(link, LoggedAlerts(link, entries), in: view, at: now, freeSince: freeSince)
+        }
+    }
+
+    /// The alerts of all groups of a bundle, each once.
+    private init(_ link: AckLink, of bundle: Bundle, in view: AlertmanagerView, at now: Timestamp) {
         self.link = link
-        let (group, logged) = (view.group(of: link), LoggedAlerts(link, in: view))
-        receiver =
-            logged.receiver
-            ?? view.settings.receivers.first { AckLink.hash(receiver: $0.name) == link.receiverHash }?.name
-            ?? ""
+        receiver = view.settings.receiver(of: link) ?? ""
+        let entries = view.logEntries(ofGroups: Set(bundle.links.map(\.groupHash)))
+        var (claimed, absences) = (Set<Fingerprint>(), Set<Absence>())
+        for var own in bundle.links {
+            own.sentAt = link.sentAt
+            let logged = LoggedAlerts(own, entries[own.groupHash] ?? [])
+            let part = LinkedAlerts(own, logged, in: view, at: now, without: claimed)
+            claimed.formUnion(part.alerts.map(\.fingerprint))
+            if let absence = part.absence { absences.insert(absence) } else { parts.append(part) }
+        }
+        (labelSets, sent) = (parts.flatMap(\.labelSets), parts.flatMap(\.sent))
+        groupLabels = LabelSet(commonTo: parts.map(\.groupLabels))
+        since = parts.compactMap(\.since).min()
+        if parts.allSatisfy({ !$0.acknowledgements.isEmpty }) {
+            acknowledgements = parts.flatMap(\.acknowledgements)
+        }
+        if parts.isEmpty {
+            absence = [.othersFire, .unknown, .resolved].first(where: absences.contains) ?? .unknown
+        }
+    }
+
+    /// - Parameter claimed: Alerts to leave out.
+    private init(
+        _ link: AckLink, _ logged: LoggedAlerts, in view: AlertmanagerView, at now: Timestamp,
+        freeSince: Timestamp? = nil, without claimed: Set<Fingerprint> = []
+    ) {
+        self.link = link
+        let group = view.group(of: link)
+        receiver = logged.receiver ?? view.settings.receiver(of: link) ?? ""
         var reader = StatusReader(view, at: now)
         let known = logged.alerts(of: group, in: view).map { slot, hash in
             Candidate(
@@ -60,7 +96,9 @@ package struct LinkedAlerts: Sendable {
             return one.isOpen && !one.alert.groups.isEmpty && !muting.isSilenced
                 && muting.acknowledgedBy == nil
         }
-        let firing = known.filter { !$0.alert.times.isResolved(at: now) }
+        let firing = known.filter {
+            !$0.alert.times.isResolved(at: now) && !claimed.contains($0.alert.fingerprint)
+        }
         var chosen = Self.choose(firing.filter { !$0.isNewer(than: link) }, isLogged: logged.isCurrent)
         if let freeSince {
             chosen = chosen.filter {
@@ -143,14 +181,10 @@ private struct LoggedAlerts {
     /// Whether it has the link's notification or a later one.
     private(set) var isCurrent = false
 
-    init(_ link: AckLink, in view: AlertmanagerView) {
-        var entries: [LogEntry] = []
-        // any order, they end up in sets
-        view.logEntries.forEach { _, entry in
-            guard let entry, NotificationLog.hash(entry.key.groupKey) == link.groupHash,
-                AckLink.hash(receiver: entry.key.receiver) == link.receiverHash, !entry.key.isOfStatus
-            else { return }
-            entries.append(entry)
+    /// - Parameter ofGroup: The entries of the link's group.
+    init(_ link: AckLink, _ ofGroup: [LogEntry]) {
+        let entries = ofGroup.filter {
+            AckLink.hash(receiver: $0.key.receiver) == link.receiverHash && $0.key.isOfGroup
         }
         receiver = entries.first?.key.receiver
         isCurrent = entries.contains { $0.timestamp >= link.sentAt }
@@ -180,7 +214,25 @@ extension Silence {
     }
 }
 
+extension Settings {
+    fileprivate func receiver(of link: AckLink) -> String? {
+        receivers.first { AckLink.hash(receiver: $0.name) == link.receiverHash }?.name
+    }
+}
+
 extension AlertmanagerView {
+    /// The entries of the notification log, by the hashes of their groups' keys.
+    fileprivate func logEntries(ofGroups hashes: Set<UInt64>) -> [UInt64: [LogEntry]] {
+        var found: [UInt64: [LogEntry]] = [:]
+        // any order, they end up in sets
+        logEntries.forEach { _, entry in
+            guard let entry, case let hash = NotificationLog.hash(entry.key.groupKey), hashes.contains(hash)
+            else { return }
+            found[hash, default: []].append(entry)
+        }
+        return found
+    }
+
     /// Whether the routes may have changed since a notification, and an alert fires that is old enough to
     /// have been in it. The log forgets such an alert when the group that it has left notifies again.
     fileprivate func mayHaveMovedAlerts(of link: AckLink, at now: Timestamp) -> Bool {

@@ -69,7 +69,7 @@ extension OnCall {
             rotation: tables.settings.rotation(named: route.receiver.name),
             sent: sent(about: at, to: receiver, searchesRemoved: !isRunning, tables),
             attempts: flush.map { attempts(of: $0, to: receiver) } ?? [],
-            failedAlerts: watch.escalation.failures.isEmpty && !tables.groups[at].isInLine
+            failedAlerts: watch.escalation.failures.isEmpty && tables.groups[at].queued.isEmpty
                 ? [] : flushedAlerts(of: tables.groups[at], tables),
             configuredAt: watches.configuredAt,
             isFirst: watch.reviewedAt.isZero, now: now.wall)
@@ -110,7 +110,7 @@ extension OnCall {
                 let since = now.wall + (delivery.startedAt - now.steady)
                 unanswered = (since, since + limits.unansweredAttempt)
             case .waiting, .failed: guard delivery.attempts > 0 else { return nil }
-            case .done, .inLine: return nil
+            case .done, .queued: return nil
             }
             return EscalationReview.Attempt(
                 integration: delivery.id, hashes: flush.hashes(i, resolved: false), unanswered: unanswered)

@@ -5,26 +5,22 @@ internal import AMText
 extension OnCall {
     /// The log entry for a final status; nil: no escalation counts it, or that of a later message is known.
     func entry(for status: FinalStatus, _ tables: Tables, at moment: Timestamp) -> LogEntry? {
-        let groups = watches.groups(withKey: status.group.key)
+        let (sent, id) = (status.sent, IntegrationID(status.sent))
+        let groups = watches.groups(withKey: sent.groupKey)
         let running = groups.compactMap { at in watches[at]?.escalation.unacknowledgedSince.map { (at, $0) } }
-        let key = LoggedStatus.key(status.group.key, status.integration)
-        let replaced = tables.notificationLog[key]
-        let known = LoggedStatus(replaced)
+        let known = tables.notificationLog.status(of: sent.groupKey, id)
         // A time ahead of the clock proves nothing: the clock was set back.
-        if let known, status.flushedAt < known.flushedAt, known.flushedAt <= moment { return nil }
+        if let known, sent.flushedAt < known.flushedAt, known.flushedAt <= moment { return nil }
         guard !running.isEmpty || known?.hasFailed == true else { return nil }
         var logged = LoggedStatus(
-            flushedAt: status.flushedAt, hasFailed: status.failure != nil, since: known?.since ?? .zero)
+            flushedAt: sent.flushedAt, hasFailed: status.failure != nil, since: known?.since ?? .zero)
         let goesOn = running.contains { at, begin in
             known.map { counts($0, in: at, since: begin, tables, at: moment) } ?? false
         }
         if logged.hasFailed, !goesOn { logged.since = moment }
-        return LogEntry(
-            key: key, timestamp: max(moment, (replaced?.timestamp ?? .zero) + GoDuration(nanoseconds: 1)),
-            firing: [], resolved: [], receiverValues: logged.values,
-            expiresAt: LogMerge.expiry(
-                writtenAt: moment, retention: retention,
-                repeatInterval: max(status.repeatInterval, Self.shortestStatusLife)))
+        let life = min(retention, max(sent.repeatInterval, Self.shortestStatusLife) * 2)
+        return tables.notificationLog.entry(
+            for: .status(logged, groupKey: sent.groupKey, id), at: moment, life: life)
     }
 
     /// With a pause, repeats may be further apart than `repeat_interval`.
@@ -38,9 +34,7 @@ extension OnCall {
         let groupKey = tables.key(of: at)
         for integration in receiver.integrations {
             let id = IntegrationID(integration, of: receiver)
-            guard let logged = LoggedStatus(tables.notificationLog[LoggedStatus.key(groupKey, id)]) else {
-                continue
-            }
+            guard let logged = tables.notificationLog.status(of: groupKey, id) else { continue }
             if !logged.hasFailed {
                 escalation.failures.removeAll { $0.integration == id && $0.since <= logged.since }
             } else if counts(logged, in: at, since: begin, tables, at: now.wall) {

@@ -12,7 +12,7 @@ extension OnCall {
             entry.reason = flush.deliveries[i].reason
             entry.escalation = watches[flush.group].flatMap { watch in
                 guard let since = watch.escalation.unacknowledgedSince else { return nil }
-                // The failure of a line ends when it delivers for any group, which this entry cannot show. So
+                // The failure of a queue ends when it delivers for any group, which this entry cannot show. So
                 // only the step that it has caused passes it on.
                 let failure = watch.escalation.failures.first {
                     let id = $0.integration

@@ -25,9 +25,9 @@ enum OnCallInput {
 
     /// An attempt begins to notify the route's receiver of alerts that were free when its flush began.
     case pageBegins(group: UInt32, hashes: [UInt64])
-    /// An attempt has failed: that of the delivery, or one on the line in which it waits.
+    /// An attempt has failed: that of the delivery, or one of the queue in which it waits.
     case attemptFailed(Delivery, group: UInt32)
-    /// The failures of an integration from this time on were those of its line, and no longer count.
+    /// The failures of an integration from this time on were those of its destination, and no longer count.
     case failuresVoid(IntegrationID, group: UInt32, since: Timestamp)
     case delivered(IntegrationID, group: UInt32)
 

@@ -1,6 +1,6 @@
 package import AMText
 
-/// What the first node asks about receipts, and when: one request at a time.
+/// What a node asks about receipts, and when: one request at a time.
 ///
 /// A receipt is read until its message is acknowledged or has expired. One that is no longer wanted is
 /// cancelled, so that sirens do not add up, and read once more, so that a late press is not lost.
@@ -56,6 +56,12 @@ package struct ReceiptRounds: Sendable {
     package var integrations: Set<IntegrationID> {
         // any order, they end up in a set
         Set(followed.keys.map(\.integration))
+    }
+
+    /// Leaves the receipts of an integration to another node.
+    package mutating func forget(_ integration: IntegrationID) {
+        // any order, it stays a dictionary
+        followed = followed.filter { $0.key.integration != integration }
     }
 
     /// Compares the receipts with the notification log and the alerts.

@@ -8,7 +8,7 @@ extension Alertmanager {
             switch stage.run(&self, &flush, i) {
             case .pass: continue
             case .drop: flush.deliveries[i].state = .done
-            case .leaveInLine: flush.deliveries[i].state = .inLine
+            case .leaveInQueue: flush.deliveries[i].state = .queued
             case .hold(let until):
                 flush.deliveries[i].state = .waiting
                 let attempt = flush.deliveries[i].attempts
@@ -17,10 +17,9 @@ extension Alertmanager {
                 }
             case .send(var notification):
                 notification.trace = tracer.attemptBegan(notification, flush, i, at: now.wall)
-                flush.deliveries[i].begin(notification.id, at: now.steady)
-                deliveries[notification.id] = (flush.number, i)
-                backpressure.attemptBegan(notification)
-                pending.add(.effect(.deliver(notification)))
+                let item = flush.itemID(of: i, tables)
+                beginAttempt(
+                    of: &flush.deliveries[i], sending: notification, as: item, for: .flush(flush.number, i))
             }
             return
         }
@@ -41,18 +40,13 @@ extension Alertmanager {
     }
 
     /// Handles the outcome of an attempt.
-    mutating func take(_ outcome: DeliveryOutcome) {
-        backpressure.attemptEnded(outcome.id)
-        guard let (number, i) = deliveries.removeValue(forKey: outcome.id),
-            var flush = tables.flushes.removeValue(forKey: number)
-        else { return takeNoticeOutcome(outcome) }
-        if outcome.wasTooLate {
-            paceAfter(outcome, of: flush.deliveries[i])
-            flush.deliveries[i].takeBack()
+    mutating func take(_ outcome: DeliveryOutcome, ofFlush number: UInt64, _ i: Int) {
+        guard var flush = tables.flushes.removeValue(forKey: number) else { return }
+        guard let attempt = endAttempt(of: &flush.deliveries[i], outcome) else {
             tables.flushes[number] = flush
             return retry(number, i, attempt: flush.deliveries[i].attempts)
         }
-        endAttempt(&flush, i, outcome)
+        events?.attemptEnded(attempt, of: flush, i, tables)
         switch outcome.result {
         case .delivered(let keep):
             record(&flush, i, keep: keep)
@@ -70,7 +64,7 @@ extension Alertmanager {
             tables.groups[flush.group].noteMissed(of: flush, i)
             noteFailure(flush, i, text)
             if mayRetry {
-                scheduleRetry(&flush, i, text, reason, notBefore: now.steady + max(.zero, outcome.retryAfter))
+                scheduleRetry(&flush, i, text, reason, atLeast: outcome.retryAfter)
             } else {
                 let attempts = flush.deliveries[i].attempts
                 let cause = "notify retry canceled due to unrecoverable error after \(attempts) attempts"
@@ -102,42 +96,52 @@ extension Alertmanager {
     @discardableResult
     mutating func cancelAttempt(_ flush: inout Flush, _ i: Int, _ reason: FailureReason) -> Bool {
         guard case .delivering(let id) = flush.deliveries[i].state else { return false }
-        deliveries[id] = nil
-        backpressure.attemptEnded(id)
-        // After the notification to be cancelled, which may still wait for the disk.
-        pending.add(.effect(.cancel(id)))
+        cancelAttempt(id)
         let outcome = flush.deliveries[i].cancellation(of: id, reason, at: now.steady)
-        endAttempt(&flush, i, outcome)
+        if let attempt = endAttempt(of: &flush.deliveries[i], outcome) {
+            events?.attemptEnded(attempt, of: flush, i, tables)
+        }
         return true
-    }
-
-    private mutating func endAttempt(_ flush: inout Flush, _ i: Int, _ outcome: DeliveryOutcome) {
-        let attempt = flush.deliveries[i].end(outcome)
-        counters.count(attempt, at: now.wall)
-        events?.attemptEnded(attempt, of: flush, i, tables)
-        paceAfter(outcome, of: flush.deliveries[i])
     }
 
     private mutating func noteFailure(_ flush: Flush, _ i: Int, _ text: String) {
         tables.groups[flush.group].noteFailure(of: flush.deliveries[i].id, text, at: now.wall)
-        tellOnCall(.attemptFailed(flush.deliveries[i], group: flush.group))
+        if flush.deliveries[i].lastFault != .tooFast {
+            tellOnCall(.attemptFailed(flush.deliveries[i], group: flush.group))
+        } else if queues.index(of: flush.deliveries[i].id) == nil {
+            checkThrottled(flush, i)
+        }
     }
 
-    /// - Parameter earliest: The time that the receiver asked for, which counts from its answer.
+    /// "Too fast" is a failure once a delivery has waited for long, and its integration has taken no message in
+    /// that time. A queue decides this for its own items.
+    mutating func checkThrottled(_ flush: Flush, _ i: Int) {
+        let (delivery, patience) = (flush.deliveries[i], options.limits.refusalPatience)
+        let last = tables.groups[flush.group].lastNotifications.first { $0.integration == delivery.id }
+        guard delivery.lastFault == .tooFast, let since = last?.failure?.since else { return }
+        let throttledSince = queues.throttledSince[delivery.id] ?? now.wall
+        queues.throttledSince[delivery.id] = throttledSince
+        let waited = max(.zero, now.wall - max(since, throttledSince))
+        guard waited < patience else { return tellOnCall(.attemptFailed(delivery, group: flush.group)) }
+        let timer = TimerQueue.Item.throttled(flush: flush.number, delivery: i, attempt: delivery.attempts)
+        timers.add(timer, at: now.steady + (patience - waited))
+    }
+
+    /// - Parameter wait: What the receiver has asked for.
     private mutating func scheduleRetry(
-        _ flush: inout Flush, _ i: Int, _ text: String, _ reason: FailureReason,
-        notBefore earliest: SteadyTime
+        _ flush: inout Flush, _ i: Int, _ text: String, _ reason: FailureReason, atLeast wait: GoDuration
     ) {
-        let attempts = flush.deliveries[i].attempts
         if flush.deliveries[i].lastFailure != text { log(flush.retrying(i, after: text)) }
         flush.deliveries[i].awaitRetry(after: text, reason)
-        if pacing.paces(flush.deliveries[i].id) { return retryInLine(&flush, i) }
-        // The pause counts from the start of the attempt, so a slow attempt is followed by the next at once.
-        let pause = Backoff.delay(
-            beforeAttempt: attempts + 1, fraction: randomSource.fraction(), options.limits)
-        let next = max(earliest, flush.deliveries[i].startedAt + pause)
-        let retryAt = ownSlot(from: next, notBefore: flush.deliveries[i].othersFrom)
-        timers.add(.retry(flush: flush.number, delivery: i, attempt: attempts), at: retryAt)
+        var delivery = flush.deliveries[i]
+        // The backoff counts from the start of the attempt, so a slow attempt is followed by the next at once.
+        let retryAt = arrangeRetry(
+            of: &delivery, as: flush.itemID(of: i, tables), firing: flush.hashes(i, resolved: false),
+            from: delivery.startedAt, atLeast: wait)
+        flush.deliveries[i] = delivery
+        if let retryAt {
+            timers.add(.retry(flush: flush.number, delivery: i, attempt: delivery.attempts), at: retryAt)
+        }
     }
 
     private mutating func fail(_ flush: inout Flush, _ i: Int, _ text: String, _ reason: FailureReason) {
@@ -168,11 +172,7 @@ extension Alertmanager {
             receiverValues: keep ?? flush.deliveries[i].receiverValues, expiresAt: expiresAt)
         onCall.complete(&entry, of: flush, i, replacing: replaced, tables, at: now.wall)
         tracer.entryWritten(entry, flush, i, at: now.wall)
-        if tables.notificationLog.put(entry) {
-            out.changes.append(.logEntry(entry))
-            publishWhenWritten(.entry(entry))
-            noteSent(entry, flush, replaced: replaced)
-        }
+        if write(entry) { noteSent(entry, flush, replaced: replaced) }
         tables.groups[flush.group].missed.removeAll { $0 == flush.deliveries[i].id }
         flush.deliveries[i].state = .done
     }
@@ -189,8 +189,4 @@ extension Alertmanager {
         let previous = wasPaused ? delivery.comparedWith : replaced?.timestamp ?? .zero
         return max(sentAt, previous + GoDuration(nanoseconds: 1))
     }
-}
-
-extension DeliveryOutcome {
-    static let deadlineExceeded = "context deadline exceeded"
 }

@@ -15,7 +15,7 @@ extension Alertmanager {
         runFlush(at, route, called: nil)
     }
 
-    /// Starts a flush for the one integration whose place has come. The group's timer stays as it is.
+    /// Starts a flush for the one integration whose queue is sending. The group's timer stays as it is.
     mutating func beginFlush(_ at: UInt32, for integration: IntegrationID) {
         if tables.groups[at].isOverdue { schedule(at, in: .zero) }
         runFlush(at, tables.route(of: at), called: integration)
@@ -115,7 +115,7 @@ extension Alertmanager {
         tables.groups[at].flush = nil
         tables.groups[at].hasFailed = flush.failure != nil
         tracer.flushEnded(of: at, hasFailed: tables.groups[at].hasFailed, at: now.wall)
-        for id in pacing.idleIntegrations(after: flush, tables) { tellPacing(.nothingToSend(id, group: at)) }
+        for id in queues.idleIntegrations(after: flush, tables) { withdraw(id, of: at) }
         let ended = reportedAsResolved(flush).subtracting(flush.deferredEnds)
         var gone = ended
         if let failure = flush.failure {
@@ -123,7 +123,7 @@ extension Alertmanager {
             gone = []
         } else {
             onCall.keepOpenAlerts(of: &gone, after: flush, tables)
-            pacing.keepUnreported(of: &gone, after: flush, tables)
+            queues.keepUnreported(of: &gone, after: flush, tables)
         }
         noteEnds(ended, of: flush)
         releaseAlerts(gone.union(abandonedEnds(among: ended.subtracting(gone), of: flush)), from: at)

@@ -43,10 +43,6 @@ extension Flush {
     }
 
     private func deliveryFields(_ i: Int) -> [LogField] {
-        let id = deliveries[i].id
-        return [
-            LogField("receiver", id.receiver), LogField("integration", "\(id.kind)[\(id.index)]"),
-            LogField("aggrGroup", groupKey), LogField("attempts", .int(deliveries[i].attempts)),
-        ]
+        deliveries[i].id.logFields(groupKey: groupKey) + [LogField("attempts", .int(deliveries[i].attempts))]
     }
 }

@@ -32,7 +32,7 @@ struct Flush: Sendable {
     /// Slots of resolved alerts that it leaves to a later flush.
     var deferredEnds: Set<UInt32> = []
     var plan = FlushPlan.ordinary
-    /// The integration whose place in a line has come; nil: the flush is for all of them.
+    /// The integration whose queue is sending; nil: the flush is for all of them.
     var called: IntegrationID?
     /// Shape: one for each integration of its receivers; empty until the flush reaches them.
     var deliveries: [Delivery] = []
@@ -60,6 +60,10 @@ struct Flush: Sendable {
     /// Hashes of the alerts that a delivery reports as firing, or as resolved.
     func hashes(_ i: Int, resolved: Bool) -> [UInt64] {
         alerts(of: i).hashes(at: positions(of: i), resolved: resolved)
+    }
+
+    func itemID(of i: Int, _ tables: Tables) -> QueueItem.ID {
+        tables.groups[group].itemID(deliveries[i].id, at: group)
     }
 
     func logKey(of i: Int) -> LogKey { LogKey(groupKey, deliveries[i].id) }
@@ -115,7 +119,7 @@ struct Flush: Sendable {
         return receiver.integrations.compactMap { integration in
             let role = recipient.role(of: integration)
             var new = Delivery(receiver: receiver, role: role, integration: integration, startedAt: now)
-            // It had its turn before it took its place.
+            // It had its turn before it entered its queue.
             new.hadTurn = called != nil
             guard let known = earlier.first(where: { deliveries[$0].id == new.id }) else {
                 guard isFor(new.id) else { return nil }

@@ -32,25 +32,39 @@ extension Alertmanager {
         return .pass
     }
 
+    /// Leaves a delivery in the queue of its destination, unless that admits it. What is only logged never waits.
+    mutating func waitInQueue(_ flush: inout Flush, _ i: Int) -> StageResult {
+        guard !queues.all.isEmpty, queues.index(of: flush.deliveries[i].id) != nil,
+            !flush.sentPositions(of: i).isEmpty
+        else { return .pass }
+        let id = flush.itemID(of: i, tables)
+        flush.deliveries[i].resume(queues[id]?.delivery, at: flush.startedAt.wall)
+        if admit(id, flush.deliveries[i].integration) { return .pass }
+        let firing = flush.hashes(i, resolved: false)
+        if flush.deliveries[i].beginsEscalation {
+            tellOnCall(.pageBegins(group: flush.group, hashes: firing))
+        }
+        tellQueue(of: id.integration, .wanted(QueueItem(id, flush.deliveries[i], firing: firing)))
+        return .leaveInQueue
+    }
+
     /// Creates the notification for this attempt. If it has no alerts to send, only the log entry is written.
     mutating func makeNotification(_ flush: inout Flush, _ i: Int) -> StageResult {
         let delivery = flush.deliveries[i]
         if delivery.beginsEscalation {
             tellOnCall(.pageBegins(group: flush.group, hashes: flush.hashes(i, resolved: false)))
         }
-        if delivery.attempts == 0, !delivery.wasLate { counters[delivery.id].notifications += 1 }
+        counters.count(delivery)
         let sent = flush.sentPositions(of: i)
         guard !sent.isEmpty else {
             flush.deliveries[i].startedAt = now.steady
             record(&flush, i, keep: nil)
             return .drop
         }
-        let id = DeliveryID(number: nextDelivery)
-        nextDelivery += 1
         let lists = delivery.sentAlerts(at: sent) ?? flush.currentAlerts(of: i, at: sent, tables)
         flush.deliveries[i].sent = lists
         var notification = Notification(
-            id: id, generation: generation, receiver: delivery.receiver.name,
+            id: attempts.nextID(), generation: generation, receiver: delivery.receiver.name,
             receiverLabels: delivery.receiver.labels, integration: delivery.integration,
             groupKey: flush.groupKey, groupLabels: flush.groupLabels, routeLabels: flush.routeLabels,
             alerts: lists.alerts,
@@ -58,7 +72,6 @@ extension Alertmanager {
             attempt: delivery.attempts + 1, repeatInterval: flush.repeatInterval,
             receiverValues: delivery.receiverValues)
         notification.firstFlushedAt = delivery.firstFlushedAt
-        if !delivery.wasLate { notification.latestDeparture = latestDeparture }
         notification.flushAlerts = lists.flushAlerts
         return .send(notification)
     }

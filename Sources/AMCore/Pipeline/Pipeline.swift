@@ -8,8 +8,8 @@ enum StageResult {
     case hold(until: SteadyTime?)
     /// There is nothing left to send. This counts as a success.
     case drop
-    /// The delivery has a place in a line, and the flush goes on without it.
-    case leaveInLine
+    /// The delivery waits in a queue, and the flush goes on without it.
+    case leaveInQueue
     /// Send this notification.
     case send(Notification)
 }
@@ -55,7 +55,7 @@ enum Pipeline {
         IntegrationStage(name: "ownRoute") { $0.dropIfLeftToOtherRoute($1, $2) },
         IntegrationStage(name: "noticesApart") { $0.pauseBetweenNotices(&$1, $2) },
         IntegrationStage(name: "ownTurnOfStep") { $0.waitForTurnOfStep($1, $2) },
-        IntegrationStage(name: "paced") { $0.waitForPause(&$1, $2) },
+        IntegrationStage(name: "paced") { $0.waitInQueue(&$1, $2) },
         IntegrationStage(name: "deliver") { $0.makeNotification(&$1, $2) },
     ]
 }

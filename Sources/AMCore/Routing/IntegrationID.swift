@@ -24,6 +24,14 @@ package struct IntegrationID: Sendable, Hashable, Comparable {
     /// Shape: `team/webhook[0]`.
     package var name: String { "\(receiver)/\(kind)[\(index)]" }
 
+    /// How the lines of the log name it and a group.
+    package func logFields(groupKey: String) -> [LogField] {
+        [
+            LogField("receiver", receiver), LogField("integration", "\(kind)[\(index)]"),
+            LogField("aggrGroup", groupKey),
+        ]
+    }
+
     package static func == (a: Self, b: Self) -> Bool {
         a.index == b.index && a.receiver.sameBytes(as: b.receiver) && a.kind.sameBytes(as: b.kind)
     }

@@ -77,6 +77,10 @@ package struct IntegrationRef: Sendable, Hashable {
     /// A hash of where it sends. Those of a kind that have a pause and the same hash share the pause; nil: it
     /// shares it with none.
     package var destination: UInt64?
+    /// With a pause: its messages pass those of a lower priority. The service's usual one is 0.
+    package var priority = 0
+    /// With a pause: whether one message stands for all groups that wait.
+    package var bundles = false
     package init(kind: String, index: Int, sendResolved: Bool, notifyMissed: Bool = false) {
         self.kind = kind
         self.index = index

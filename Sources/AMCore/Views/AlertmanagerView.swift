@@ -8,7 +8,7 @@ package struct AlertmanagerView: Sendable {
     package var groups: Chunked<Group?>
     /// By the index of the group; it may be shorter than `groups`.
     package var watches: Chunked<GroupWatch?>
-    var places: PlaceTable
+    var queues: DeliveryQueues
     /// Shape: in the order of the configuration.
     package var heartbeats: [HeartbeatWatch]
     /// Silences by number; nil: the silence was deleted.

@@ -22,6 +22,8 @@ package struct Counters: Sendable {
         package var notifications: UInt64 = 0
         /// Notifications that failed, by reason.
         package var failed: [FailureReason: UInt64] = [:]
+        /// Calls that nobody has answered. They are not among the failed ones.
+        package var unanswered: UInt64 = 0
         /// Attempts, and those that failed.
         package var requests: UInt64 = 0
         package var requestsFailed: UInt64 = 0
@@ -36,6 +38,7 @@ package struct Counters: Sendable {
         package mutating func add(_ other: NotificationCounts) {
             notifications += other.notifications
             failed.merge(other.failed, uniquingKeysWith: +)
+            unanswered += other.unanswered
             requests += other.requests
             requestsFailed += other.requestsFailed
             latency.add(other.latency)
@@ -112,6 +115,11 @@ package struct Counters: Sendable {
         // any order, it is a sum
         limitedEarlier += limited.reduce(0) { $0 + (isKept($1.key) ? 0 : $1.value) }
         limited = limited.filter { isKept($0.key) }
+    }
+
+    /// Counts a notification, unless an earlier attempt has.
+    mutating func count(_ delivery: borrowing Delivery) {
+        if delivery.attempts == 0, !delivery.wasLate { self[delivery.id].notifications += 1 }
     }
 
     mutating func count(_ attempt: Attempt, at now: Timestamp) {

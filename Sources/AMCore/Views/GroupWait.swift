@@ -13,7 +13,7 @@ package enum GroupWait: String, Sendable {
     case clusterPosition = "cluster_position"
     case retry
     case sending
-    /// It has a place in the line of an integration.
+    /// It waits in the queue of an integration.
     case pause
 }
 
@@ -28,7 +28,7 @@ extension AlertmanagerView {
             if let cluster, now < begun + peerTimeout * Int64(cluster.position) { return .clusterPosition }
             return group.lastNotifications.contains { $0.failure != nil } ? .retry : .sending
         }
-        if group.isInLine { return .pause }
+        if !group.queued.isEmpty { return .pause }
         if !isDispatching { return .startDelay }
         if !settings.intervals(muting: route, at: now).isEmpty { return .timeInterval }
         var statuses = StatusReader(self, at: now)

@@ -29,8 +29,7 @@ struct AckButtonKeys: Sendable {
 extension Notification {
     /// Whether its entry has `ack_button`, and something fires that is not acknowledged.
     package var hasButton: Bool {
-        integration.ackDuration != nil && reason != .handover
-            && alerts.contains { !$0.isResolved && $0.acknowledgedBy.isEmpty }
+        integration.ackDuration != nil && reason != .handover && needsAnswer
     }
 
     /// The token for the button of this message; nil: it gets none.

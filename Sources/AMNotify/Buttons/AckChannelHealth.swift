@@ -9,7 +9,10 @@ package struct AckChannelHealth: Sendable {
     /// Limit: the text of a failure. Unit: Unicode scalars.
     package static let longestCause = 300
 
-    private var brokenSince: SteadyTime?
+    /// The first failure since the last success.
+    package private(set) var brokenSince: SteadyTime?
+    /// Whether a request has succeeded since the last failure.
+    package private(set) var hasSucceeded = false
     private var pause = GrowingPause()
     /// The last failure; empty: it works.
     package private(set) var cause = ""
@@ -19,7 +22,10 @@ package struct AckChannelHealth: Sendable {
     /// False from the first failure to the next success.
     package var isUp: Bool { brokenSince == nil }
 
-    package mutating func succeeded() { self = AckChannelHealth() }
+    package mutating func succeeded() {
+        self = AckChannelHealth()
+        hasSucceeded = true
+    }
 
     /// - Parameters:
     ///   - cause: Shape: without secrets.
@@ -28,7 +34,7 @@ package struct AckChannelHealth: Sendable {
     package mutating func failed(_ cause: String, at now: SteadyTime, retryAfter: GoDuration = .zero)
         -> GoDuration
     {
-        brokenSince = brokenSince ?? now
+        (brokenSince, hasSucceeded) = (brokenSince ?? now, false)
         self.cause = VisibleText.line(Truncate.runes(cause, Self.longestCause).text)
         return pause.next(atLeast: retryAfter)
     }

@@ -55,11 +55,11 @@ package struct AckSources: Sendable {
         tokens[path] = token
     }
 
-    /// Every node that has settled holds Slack's sockets. Only the first polls Telegram, which allows one poll.
-    package func wanted(hasSettled: Bool, isFirstNode: Bool) -> [Wanted] {
+    /// Every node that has settled holds Slack's sockets. Only one polls a bot of Telegram, which allows no more.
+    /// - Parameter fetches: Whether this node is the one for the first entry that uses a bot.
+    package func wanted(hasSettled: Bool, fetches: (String) -> Bool) -> [Wanted] {
         var seen: Set<[String]> = []
         return entries.compactMap { name, source in
-            guard source.channel == .slack ? hasSettled : isFirstNode else { return nil }
             var wanted = Wanted(
                 name: name,
                 connection: AckConnection(
@@ -72,7 +72,8 @@ package struct AckSources: Sendable {
                 case nil: return nil
                 }
             }
-            return seen.insert([source.channel.rawValue, wanted.connection.token]).inserted ? wanted : nil
+            guard seen.insert([source.channel.rawValue, wanted.connection.token]).inserted else { return nil }
+            return (source.channel == .slack ? hasSettled : fetches(name)) ? wanted : nil
         }
     }
 }

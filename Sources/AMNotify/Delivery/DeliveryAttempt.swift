@@ -60,6 +60,7 @@ package enum DeliveryAttempt {
         }
         do throws(DeliveryFailure) {
             let receipt = try await integration.deliver(notification, over: observed)
+            if let lost = last.lostBody(of: integration) { throw lost }
             var ending = Ending(result: .delivered(keep: receipt.keep), retryAfter: .zero)
             ending.unreached = receipt.unreached.map { Truncate.bytes(seen.hide($0), longestUnreached).text }
             ending.question = receipt.question
@@ -69,7 +70,9 @@ package enum DeliveryAttempt {
             ending.question?.request.owner = "status of " + owner
             return ending
         } catch {
-            let (failure, answer) = (timeout?.explaining(error) ?? error, last.answer)
+            let (failure, answer) = (
+                last.lostBody(of: integration) ?? timeout?.explaining(error) ?? error, last.answer
+            )
             let text = seen.hide(failure.text)
             let result = DeliveryOutcome.Result.failed(
                 text: failure.longestText.map { Truncate.runes(text, $0).text } ?? text,
@@ -109,6 +112,16 @@ package enum DeliveryAttempt {
 /// The last response during one attempt.
 private final class LastAnswer: Sendable {
     private let kept = Mutex((status: 0, retryAfter: GoDuration.zero))
+    private let hasLostBody = Atomic(false)
+
+    /// The failure of an attempt in which a success came from where a redirect led, as from a sign-in page. The
+    /// endpoint of a webhook may answer in this way, so that decides for itself.
+    func lostBody(of integration: any Integration) -> DeliveryFailure? {
+        guard hasLostBody.load(ordering: .relaxed), !(integration is Webhook) else { return nil }
+        return DeliveryFailure(
+            "a redirect turned the request into a GET without the message, as a sign-in page does",
+            mayRetry: false)
+    }
 
     var answer: (status: Int, retryAfter: GoDuration) { kept.withLock { $0 } }
 
@@ -119,5 +132,8 @@ private final class LastAnswer: Sendable {
             case .failure: (0, GoDuration.zero)
             }
         kept.withLock { $0 = answer }
+        if case .success(let response) = outcome, response.followsDroppedBody, response.status / 100 == 2 {
+            hasLostBody.store(true, ordering: .relaxed)
+        }
     }
 }

@@ -1,4 +1,5 @@
 internal import AMBytes
+package import AMCore
 package import AMText
 
 /// What a service says about a call or a message that it has accepted.
@@ -9,6 +10,8 @@ package enum MessageStatus: Sendable, Equatable {
     case ended(String)
     /// It has not arrived, and why.
     case failed(String)
+    /// Nobody has taken the call. With the service's word for that.
+    case unanswered(String)
     /// The question got no usable answer, and why.
     case unknown(String)
 }
@@ -54,15 +57,27 @@ package struct StatusInquiry: Sendable {
         nextAt = Self.interval <= limit ? acceptedAt + Self.interval : nil
     }
 
-    /// Why the message did not arrive; nil: nothing says so.
-    package var failure: String? { if case .failed(let text) = status { text } else { nil } }
+    /// The statuses of a message that is still with the service, and that of a call that somebody has taken.
+    private static let words = (unsent: ["accepted", "scheduled", "queued", "sending"], taken: "in-progress")
+
+    /// What became of the message, once the inquiry is over; nil: it is not known.
+    package var result: FinalStatus.Result? {
+        switch status {
+        case .ended, .pending(Self.words.taken): .arrived
+        case .failed(let text): .failed(text)
+        case .unanswered(let word): .unanswered(word)
+        case .pending(let word) where Self.words.unsent.contains(word):
+            .failed("still \(word) after \(Self.longest.prometheusText)")
+        case .pending, .unknown: nil
+        }
+    }
 
     package mutating func take(_ answer: MessageStatus, at now: SteadyTime) {
         guard let askedAt = nextAt else { return }
         let next = max(askedAt + Self.interval, now)
         nextAt = next <= end ? next : nil
         switch (answer, status) {
-        case (.ended, _), (.failed, _): (status, nextAt) = (answer, nil)
+        case (.ended, _), (.failed, _), (.unanswered, _): (status, nextAt) = (answer, nil)
         case (.pending, _), (.unknown, .unknown): status = answer
         case (.unknown, _): break
         }

@@ -32,11 +32,23 @@ extension MatrixSection {
 extension NtfySection {
     static let defaultPause = GoDuration.milliseconds(1_000)
     var destination: String? { serverURL?.text }
+    /// Counted from that of firing alerts without the key.
+    var queuePriority: Int { Ntfy.priority(named: priority.trimmingWhiteSpace()).map { $0 - 4 } ?? 0 }
+}
+
+extension PushoverSection {
+    package var destination: String? { userKeyFile.isEmpty ? userKey.revealed : userKeyFile }
+    /// Counted from that of firing alerts without the key.
+    package var queuePriority: Int {
+        Int(priority.trimmingWhiteSpace()).flatMap { (-2...2).contains($0) ? $0 - 2 : nil } ?? 0
+    }
 }
 
 extension TwilioSection {
-    /// A call rings for a minute, and then takes its time to be heard.
-    var defaultPause: GoDuration { isCall ? .minutes(2) : .zero }
+    /// A call rings for a minute, and then takes its time to be heard. Text messages only wait for each other so
+    /// that a storm makes few of them.
+    var defaultPause: GoDuration { isCall ? .minutes(2) : .seconds(15) }
+    var bundles: Bool { true }
     /// A text message does not wait for a call to the same telephone.
     var destination: String? { (isCall ? "call " : "text ") + to }
 }

@@ -67,6 +67,15 @@ final class AckChannelMonitor: Sendable {
         return pause
     }
 
+    /// What the other nodes have to learn about a channel that only one of them may use; nil: nothing.
+    func news(about handle: Handle, for fetchers: PressFetchers) -> Input? {
+        guard let entry = state.withLock({ $0.entries[handle] }), entry.channel != .slack,
+            entry.health.hasSucceeded || !entry.health.isUp
+        else { return nil }
+        return fetchers.news(
+            about: entry.name, brokenFor: entry.health.brokenSince.map { SystemClock.steady() - $0 })
+    }
+
     /// Shape: sentences, sorted.
     var warnings: [String] {
         let now = SystemClock.steady()

@@ -63,10 +63,17 @@ final class AckChannels: Sendable {
             for path in checks.isMultiple(of: Self.checksPerReading) ? sources.files : [] {
                 sources.read(path, await engine.integrationContext.readFile(path))
             }
-            if let (hasSettled, isFirst) = await place() {
-                let wanted = sources.wanted(hasSettled: hasSettled, isFirstNode: isFirst)
+            if let fetchers = await fetchers() {
+                let wanted = sources.wanted(hasSettled: fetchers.hasSettled, fetches: fetchers.isOwn)
                 // It is cancelled under the same lock, so an earlier configuration cannot undo a later one.
-                state.withLock { if !Task.isCancelled { hold(wanted, &$0) } }
+                let handles = state.withLock { state in
+                    if !Task.isCancelled { hold(wanted, &state) }
+                    return wanted.compactMap { state.running[$0.connection]?.handle }
+                }
+                // If the engine is too busy to take it, the next check finds the same news.
+                for news in handles.compactMap({ monitor.news(about: $0, for: fetchers) }) {
+                    _ = engine.inbox.submit(news)
+                }
             }
             checks += 1
             await Tasks.sleep(for: Self.interval)
@@ -74,9 +81,9 @@ final class AckChannels: Sendable {
     }
 
     /// nil: the engine does not answer.
-    private func place() async -> (hasSettled: Bool, isFirst: Bool)? {
-        guard engine.cluster != nil else { return (true, true) }
-        return await acknowledger.view().map { ($0.hasSettled, $0.isFirstNode) }
+    private func fetchers() async -> PressFetchers? {
+        guard engine.cluster != nil else { return PressFetchers() }
+        return await acknowledger.view().map { PressFetchers($0, at: SystemClock.wall()) }
     }
 
     private func hold(_ wanted: [AckSources.Wanted], _ state: inout State) {

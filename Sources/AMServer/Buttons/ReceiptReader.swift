@@ -4,8 +4,8 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Makes the requests of `ReceiptRounds` while this node is the first. Its task begins with the first
-/// configuration in which Pushover has a button.
+/// Makes the requests of `ReceiptRounds` for the integrations whose presses this node fetches. Its task begins
+/// with the first configuration in which Pushover has a button.
 final class ReceiptReader: Sendable {
     /// How often the notification log is compared with the receipts.
     private static let reviewInterval = GoDuration.seconds(2)
@@ -61,11 +61,18 @@ private struct Rounds {
 
     private mutating func review() async {
         guard let view = await acknowledger.view() else { return }
-        guard view.isFirstNode else {
-            rounds = ReceiptRounds()
-            return use([:])
+        let fetchers = PressFetchers(view, at: SystemClock.wall())
+        let configured = engine.configurations.configuration(of: view.generation)?.receiptSources ?? [:]
+        // any order, each is decided by itself
+        for (id, source) in sources {
+            if !fetchers.isOwn(id.name) {
+                rounds.forget(id)
+            } else if let news = monitor.news(about: source.channel, for: fetchers) {
+                // If the engine is too busy to take it, the next review finds the same news.
+                _ = engine.inbox.submit(news)
+            }
         }
-        use(engine.configurations.configuration(of: view.generation)?.receiptSources ?? [:])
+        use(configured.filter { fetchers.isOwn($0.key.name) })
         rounds.review(view, at: SystemClock.now()) { [sources] in sources[$0] != nil }
     }
 

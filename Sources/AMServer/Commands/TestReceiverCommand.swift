@@ -286,6 +286,7 @@ extension TestReceiverCommand {
             }
             guard let status = statuses[run.notification.id] else { continue }
             if case .failed = status { answer.code = 1 }
+            if case .unanswered = status { answer.code = 1 }
             answer.out += Array("\(name): \(Self.words(status))\n".utf8)
         }
         return answer
@@ -295,7 +296,7 @@ extension TestReceiverCommand {
         switch status {
         case .pending(let word): "its status is still \(word)"
         case .ended(let word): "its status is \(word)"
-        case .failed(let cause): "did not arrive: \(cause)"
+        case .failed(let cause), .unanswered(let cause): "did not arrive: \(cause)"
         case .unknown(let cause): "its status is not known: \(cause)"
         }
     }

@@ -73,7 +73,9 @@ final class StatusInquiries: Sendable {
         }
         guard !Task.isCancelled else { return }
         if case .unknown(let cause) = inquiry.status { warn(sent, cause) }
-        report(FinalStatus(of: sent, failure: inquiry.failure, after: SystemClock.steady() - begun))
+        if let result = inquiry.result {
+            report(FinalStatus(of: sent, result, after: SystemClock.steady() - begun))
+        }
     }
 
     private func warn(_ sent: Notification, _ cause: String) {

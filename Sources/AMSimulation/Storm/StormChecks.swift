@@ -85,7 +85,10 @@ struct StormChecks {
             }
             return
         }
-        let due = StormFeature.phases.storm + Self.firstFlush + 20 + StormFeature.fallbackAfter
+        // A refusal is the failure of one message, until the robot has taken none for a while.
+        let patience = run.outages[0].kind == .refuses ? Limits().refusalPatience : Limits().unansweredAttempt
+        let due =
+            StormFeature.phases.storm + Self.firstFlush + patience.inSeconds + StormFeature.fallbackAfter
         // A node that takes over must first fail by itself.
         guard !upsets.touches(from: 0, to: due), !plan.restarts.contains(where: { $0.span.lowerBound < due })
         else { return }

@@ -171,6 +171,8 @@ enum MetricCatalogue {
     static let deliveriesInFlight = gauge("amserver_deliveries_in_flight", "Notifications being sent.")
     static let waiting = gauge(
         "amserver_notifications_waiting", "Notifications that wait for the pause of their integration.")
+    static let unanswered = counter(
+        "amserver_calls_unanswered_total", "Notifications by a call that nobody has answered.")
     static let turns = counter("amserver_turns_total", "Turns of the engine.")
     static let inputs = counter("amserver_inputs_total", "Inputs processed by the engine.")
     static let acknowledged = gauge(

@@ -161,6 +161,9 @@ struct MetricsPage {
         page.add(MetricCatalogue.notifications, sum(\.notifications), labels: labels)
         page.add(MetricCatalogue.requests, sum(\.requests), labels: labels)
         page.add(MetricCatalogue.requestsFailed, sum(\.requestsFailed), labels: labels)
+        if labels.contains(where: { $0.name == "integration" && $0.value == AckChannel.call.integration }) {
+            page.add(MetricCatalogue.unanswered, sum(\.unanswered), labels: labels)
+        }
         for reason in FailureReason.allCases {
             page.add(
                 MetricCatalogue.notificationsFailed, sum { $0.failed[reason] ?? 0 },

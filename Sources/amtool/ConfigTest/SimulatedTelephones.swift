@@ -14,8 +14,16 @@ struct SimulatedTelephones {
         fileprivate var at: Timestamp { sent.at + delay }
 
         var status: FinalStatus {
-            let failure = call.flatMap { $0.answer == .key ? nil : $0.answer.rawValue }
-            return FinalStatus(of: sent.notification, failure: failure, after: delay)
+            var notification = sent.notification
+            switch call?.answer {
+            case .noAnswer?, .busy?:
+                return FinalStatus(of: notification, .unanswered(call?.answer.rawValue ?? ""), after: delay)
+            case .mailbox?: break
+            // A person has taken it.
+            case .key?, nil: notification.integration.ackDuration = nil
+            case let failure?: return FinalStatus(of: notification, .failed(failure.rawValue), after: delay)
+            }
+            return FinalStatus(of: notification, .arrived, after: delay)
         }
 
         /// What the key acknowledges, with its place in the suite; nil: none is pressed, or to no effect.

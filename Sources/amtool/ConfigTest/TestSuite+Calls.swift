@@ -5,15 +5,15 @@ import AMText
 extension TestSuite {
     /// What becomes of the calls and text messages that a receiver gets in a period.
     struct Call: Sendable {
-        /// The key that acknowledges, or a status of Twilio.
+        /// The key that acknowledges, a status of Twilio, or a call that is taken without a key.
         enum Answer: String, Sendable, CaseIterable {
             case key
             case noAnswer = "no-answer"
-            case busy, undelivered, failed, canceled
+            case busy, undelivered, failed, canceled, mailbox
 
             func isPossible(inCall isCall: Bool) -> Bool {
                 switch self {
-                case .key, .noAnswer, .busy: isCall
+                case .key, .noAnswer, .busy, .mailbox: isCall
                 case .undelivered: !isCall
                 case .failed, .canceled: true
                 }

@@ -356,7 +356,7 @@ extension EngineScene {
 
     /// Takes the entries of a peer's heartbeats, through the format that members and the file `nflog` have.
     fileprivate mutating func merge(_ peer: EngineScene) {
-        let entries = peer.value.tables.notificationLog.all.filter { Heartbeat.name(in: $0.key) != nil }
+        let entries = peer.value.tables.notificationLog.all.filter { $0.key.heartbeat != nil }
         let bytes = ClusterSnapshot(silences: [], entries: entries).encoded()
         turn([.mesh(PeerState(decoding: bytes), isJoin: false)])
     }

@@ -4,7 +4,7 @@ import Testing
 
 extension Notification {
     fileprivate func ends(_ failure: String?) -> [Input] {
-        [.finalStatus(FinalStatus(of: self, failure: failure, after: .seconds(60)))]
+        [.finalStatus(FinalStatus(of: self, failure.map { .failed($0) } ?? .arrived, after: .seconds(60)))]
     }
 }
 

@@ -100,7 +100,8 @@ import Testing
         let client = HTTPClient()
         var trail: [String] = []
         for path in ["/302", "/307", "/nowhere"] {
-            _ = try await client.send(Self.post(server.url(path), "b"))
+            let response = try await client.send(Self.post(server.url(path), "b"))
+            #expect(response.followsDroppedBody == (path == "/302"))
         }
         for got in server.received {
             let type = got.headers["Content-Type"] ?? "-"

@@ -76,7 +76,7 @@ import Testing
             """
         ).ackSources
         func names(_ hasSettled: Bool, _ isFirst: Bool) -> [String] {
-            sources.wanted(hasSettled: hasSettled, isFirstNode: isFirst).map { $0.obstacle ?? $0.name }
+            sources.wanted(hasSettled: hasSettled, fetches: { _ in isFirst }).map { $0.obstacle ?? $0.name }
         }
         #expect(sources.files == ["f"])
         sources.read("f", .success([]))

@@ -184,6 +184,8 @@ import Testing
         ),
         ("dingtalk", 502, #"{"errcode":0}"#, "retry serverError 0s: unexpected status code 502"),
         ("feishu", 400, #"{"code":11232}"#, "retry rateLimited 30s"), ("feishu", 200, "{}", "retry other 0s"),
+        ("feishu", 400, #"{"code":9499,"msg":"too many request"}"#, "retry rateLimited 30s"),
+        ("feishu", 400, #"{"code":9499,"msg":"Bad Request"}"#, "failed clientError"),
         ("wecom", 200, "<html>", "retry other 0s: status code 200 without the confirmation of WeCom: <html>"),
         ("googlechat", 404, "", "failed clientError: unexpected status code 404"),
         ("matrix", 429, #"{"retry_after_ms":1500}"#, "retry rateLimited 1.5s"),

@@ -48,6 +48,16 @@ import Testing
         #expect(faults == [])
     }
 
+    @Test(arguments: [(404, "partial"), (405, "partial"), (429, "retry"), (500, "retry")])
+    func `an update that is refused after the alert was created is no failure`(status: Int, ending: String)
+        async throws
+    {
+        let attempts = try Attempts("opsgenie", "{api_key: k, update_alerts: true}") {
+            Attempts.response($0.method == "PUT" ? status : 202, "x")
+        }
+        #expect(await attempts.attempt().hasPrefix(ending))
+    }
+
     @Test func `a key in a file is read at each attempt, rendered and trimmed`() async throws {
         let attempts = try Attempts(
             "opsgenie", "{api_key_file: /k}", files: ["/k": " k-{{ .Status }} \n"])

@@ -182,7 +182,8 @@ extension ReplayCase {
 
     /// A metric with the reason of the newer version.
     private func newerName(_ name: String) -> String {
-        for (old, new) in json["delta_0_34"]?["failed_reason"]?.object ?? [] {
+        let delta = json["delta_0_34"] ?? json["delta_after_0_34"]
+        for (old, new) in delta?["failed_reason"]?.object ?? [] {
             if name == "notifications_failed_total{reason=\(old)}" {
                 return "notifications_failed_total{reason=\(new.string ?? "")}"
             }

@@ -102,6 +102,18 @@ struct TwilioTests {
         #expect(said.contains("DiskFull, critical, ") && said.contains(text + "</Say>"), "\(said)")
     }
 
+    @Test func `a message for several groups counts them first`() async throws {
+        let sent = try await Sent { newest in
+            var resolved = newest
+            resolved.alerts[0].isResolved = true
+            newest.bundled = [newest, newest, resolved]
+        }
+        #expect(
+            sent["Body"].hasPrefix(
+                "2 groups are firing, 1 group is resolved. The newest: [FIRING:1] DiskFull"))
+        #expect(sent["Body"].hasSuffix(" http://am/ack/TOKEN"))
+    }
+
     @Test func `a call says the message three times, as text and without what XML forbids`() async throws {
         let sent = try await Sent("call: true, language: en-GB", summary: "</Say><Dial>\u{7}\u{FFFF} & more")
         #expect(sent.request.url == "https://api.twilio.com/2010-04-01/Accounts/AC1/Calls.json")
@@ -187,7 +199,8 @@ struct TwilioTests {
         }
         add("accepted queued sending sent ringing in-progress partially_delivered", MessageStatus.pending)
         add("completed delivered read", MessageStatus.ended)
-        add("failed undelivered busy no-answer canceled", MessageStatus.failed)
+        add("failed undelivered canceled", MessageStatus.failed)
+        add("busy no-answer", MessageStatus.unanswered)
         for (code, body, status) in table {
             #expect(await question.ask(over: Sent.context((code, body))) == status)
         }
@@ -213,6 +226,21 @@ struct TwilioTests {
         #expect(Self.inquire(taking: 50, [down]) == ([5, 55, 105], down))
     }
 
+    @Test(
+        arguments: [
+            (MessageStatus.pending("queued"), FinalStatus.Result.failed("still queued after 2m")),
+            (.pending("accepted"), .failed("still accepted after 2m")), (.pending("in-progress"), .arrived),
+            (.pending("sent"), nil), (.pending("ringing"), nil), (.unknown("down"), nil),
+            (.unanswered("busy"), .unanswered("busy")), (.ended("delivered"), .arrived),
+        ] as [(MessageStatus, FinalStatus.Result?)])
+    func `what never leaves Twilio has failed, and what is not known has no result`(
+        status: MessageStatus, result: FinalStatus.Result?
+    ) {
+        var inquiry = StatusInquiry(acceptedAt: SteadyTime(nanoseconds: 0))
+        while let due = inquiry.nextAt { inquiry.take(status, at: due) }
+        #expect(inquiry.result == result)
+    }
+
     private static func load(_ entries: String, global: String = "") throws(ConfigError) -> Configuration<
         any Integration
     > {
@@ -231,7 +259,8 @@ struct TwilioTests {
             {to: '+4930124', call: true}, {to: '+4930123', pause: 1s}, {to: '+4930123'}
             """, global: "twilio_account_sid: AC1, twilio_auth_token: HUSH, twilio_from: '+4930100'")
         let all = loaded.settings.receivers[0].integrations
-        #expect(all.map(\.pause) == [.minutes(2), .minutes(1), .minutes(2), .seconds(1), .zero])
+        #expect(all.map(\.pause) == [.minutes(2), .minutes(1), .minutes(2), .seconds(1), .seconds(15)])
+        #expect(all.allSatisfy { $0.bundles })
         #expect(all.map(\.sendResolved) == [false, true, false, true, true])
         #expect(all.map { $0.destination == all[0].destination } == [true, true, false, false, false])
         #expect(!loaded.original.contains("HUSH"))

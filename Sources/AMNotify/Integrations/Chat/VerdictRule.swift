@@ -21,6 +21,8 @@ struct VerdictRule: Sendable {
     let keys: (code: String, words: String)
     let proof: Proof
     var tooFast: Set<String> = []
+    /// Codes that have several meanings, each with the words by which it says "too fast", in small letters.
+    var tooFastIfSaying: [String: String] = [:]
     /// Codes for a wrong token, or a request that the robot's security settings refuse.
     var denied: Set<String> = []
     /// Codes for a fault of the service that passes.
@@ -41,7 +43,11 @@ struct VerdictRule: Sendable {
         if let code, code != "0" {
             let words = refusal[keys.words]?.string.map { ": " + $0 } ?? ""
             failure.text = "\(service) refused the message with status \(status), code \(code)\(words)"
-            if tooFast.contains(code) { failure.reason = .rateLimited }
+            if tooFast.contains(code)
+                || tooFastIfSaying[code].map({ words.lowercased().contains($0) }) == true
+            {
+                failure.reason = .rateLimited
+            }
             if denied.contains(code) { failure.reason = .authError }
             if busy.contains(code) { (failure.mayRetry, failure.reason) = (true, .serverError) }
         } else if isAccepted {

@@ -10,6 +10,7 @@ struct Feishu: Integration {
     private static let largest = 20_000
     private static let verdict = VerdictRule(
         service: "Feishu", keys: ("code", "msg"), proof: .codeZero, tooFast: ["11232"],
+        tooFastIfSaying: ["9499": "too many request"],
         denied: ["19001", "19021", "19022", "19024"])
     /// In the words of the refusal of a card that mentions an unknown id.
     private static let unknownUser = "ErrCode: 100290"

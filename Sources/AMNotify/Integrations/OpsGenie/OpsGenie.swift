@@ -81,9 +81,15 @@ package struct OpsGenie: Integration {
             throw error.prefixed("templating error: ")
         }
         let sender = AttemptHTTPClient(notification, over: context, by: client)
-        for step in steps {
+        for (position, step) in steps.enumerated() {
             let authorization = HTTPFields.Field("Authorization", "GenieKey \(key)")
             switch await sender.send(step.method, step.url, step.body, [authorization]) {
+            case .success(let answer) where position > 0 && answer.status / 100 == 4 && answer.status != 429:
+                // The alert exists. As a failure it would be created again and again, and never be closed.
+                let words =
+                    "the alert was created, but update_alerts was refused with status \(answer.status)"
+                rendering.warn(words, [LogField("receiver", notification.receiver)])
+                return Receipt(unreached: words + ": " + String(decoding: answer.body, as: UTF8.self))
             case .success(let answer):
                 try StatusRule.check(
                     answer, details: String(decoding: answer.body, as: UTF8.self), alsoRetried: [429])

@@ -48,7 +48,9 @@ enum TelegramResponse {
         }
         let description = json["description"]?.string ?? ""
         let code = json["error_code"]?.integer ?? 0
-        throw DeliveryFailure("telegram: \(words(description, code)) (\(code))", mayRetry: true)
+        throw DeliveryFailure(
+            "telegram: \(words(description, code)) (\(code))", mayRetry: true, reason: StatusRule.reason(code)
+        )
     }
 
     /// The description without the part before its only colon, if telebot knows the error.

@@ -58,8 +58,22 @@ struct Twilio: Integration {
         return receipt
     }
 
+    /// What a message for several groups says before the text of the newest; empty: it is for one.
+    private static func introduction(of groups: [Notification]) -> String {
+        guard !groups.isEmpty else { return "" }
+        let firing = groups.count(where: \.needsAnswer)
+        let resolved = groups.count { $0.alerts.allSatisfy(\.isResolved) }
+        let counts = [
+            (firing, "firing"), (groups.count - firing - resolved, "acknowledged"), (resolved, "resolved"),
+        ]
+        let words = counts.filter { $0.0 > 0 }.map { "\($0) \($0 == 1 ? "group is" : "groups are") \($1)" }
+        return words.joined(separator: ", ") + ". The newest: "
+    }
+
     private func content(_ rendering: Rendering) -> [(String, String)] {
-        let whole = rendering.mainText(message, "message").trimmingWhiteSpace()
+        let whole =
+            Self.introduction(of: rendering.notification.bundled)
+            + rendering.mainText(message, "message").trimmingWhiteSpace()
         let fitted: TwilioText
         if var call {
             call.action = rendering.notification.buttonToken.map {

@@ -41,7 +41,8 @@ struct TwilioResponse {
         else { return .unknown(refusal) }
         switch word {
         case "completed", "delivered", "read": return .ended(word)
-        case "failed", "undelivered", "busy", "no-answer", "canceled":
+        case "busy", "no-answer": return .unanswered(word)
+        case "failed", "undelivered", "canceled":
             let code = json["error_code"]?.code.map { ", code \($0)" } ?? ""
             return .failed(word + code + (json["error_message"]?.string.map { ": " + $0 } ?? ""))
         default: return .pending(word)

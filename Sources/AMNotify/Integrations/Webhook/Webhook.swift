@@ -65,6 +65,12 @@ package struct Webhook: Integration {
         try StatusRule.check(answer)
         if let successPattern {
             try WebhookVerdict.check(answer, matches: successPattern)
+        } else if answer.followsDroppedBody, warned.isFirst("redirect") {
+            // Google Apps Script answers a success in this way.
+            context.log(
+                .warn,
+                "A redirect turned the request into a GET, which counts as a success; set success_pattern",
+                notification, notification.entryFields)
         } else if let refusal = WebhookVerdict.refusal(in: answer), warned.isFirst("success_pattern") {
             context.log(
                 .warn,

@@ -3,6 +3,7 @@
 import { acknowledge, alertUrl, silenceLink } from "../../actions/alerts.js";
 import { copyText } from "../../actions/clipboard.js";
 import { extendSilences } from "../../actions/silences.js";
+import { acknowledgeFoundButton } from "../../components/acknowledge-all.js";
 import { noteIfForeign } from "../../components/alert-buttons.js";
 import { emptyState } from "../../components/content.js";
 import { button, selectionBar, textButton } from "../../components/controls.js";
@@ -81,6 +82,7 @@ export class AlertsPage {
       h(
         "div.tools",
         this.#filter.view(store.alerts),
+        acknowledgeFoundButton(shown),
         silenceTheseButton(this.#filter.text, shown),
         stateSwitches(matching, states),
         layoutChoice(list),

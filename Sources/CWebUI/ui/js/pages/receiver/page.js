@@ -1,5 +1,6 @@
 // Where the link in a notification leads: what this receiver was sent, who has it, and what can be done.
 
+import { acknowledgeSentButton } from "../../components/acknowledge-all.js";
 import { emptyState } from "../../components/content.js";
 import { freshness } from "../../components/freshness.js";
 import { areGroupsKnown, serverGroup } from "../../data/groups.js";
@@ -60,6 +61,7 @@ export class ReceiverPage {
         "div.sent",
         h("header", h("h1", h("span", "Sent to "), name), h("span.phone-only", freshness())),
         this.#sent.error && h("p.note.bad", `Resolved alerts are missing: ${this.#sent.error}`),
+        acknowledgeSentButton(own),
         own.slice(0, MOST_GROUPS).map((group) => sentGroupView(group, name, lines)),
         isKnown && groups.length === 0 && nothingSent(name),
         own.length === 0 &&

@@ -20,7 +20,7 @@ struct PauseTests {
     }
 
     @Test(arguments: [nil, .outage] as [DeliveryOutcome.Result?])
-    func `an integration that hangs or fails does not hold up the line`(mail: DeliveryOutcome.Result?) {
+    func `an integration that hangs or fails does not hold up the queue`(mail: DeliveryOutcome.Result?) {
         var scene = EngineScene(.paced().withMail, firing: "A", "B", "C")
         scene.answer = { $0.integration.kind == "email" ? mail : .delivered(keep: nil) }
         #expect(scene.attempts(until: 400) == ["10 +A", "30 +B", "50 +C"])
@@ -80,7 +80,7 @@ struct PauseTests {
     @Test(
         arguments: [(20, .outage, 25), (5, .outage, 15), (5, .tooFast, 40)]
             as [(Int64, DeliveryOutcome.Result, Int64)])
-    func `a failure slows the line and takes the last place`(
+    func `a failure slows the queue and goes last`(
         pause: Int64, result: DeliveryOutcome.Result, next: Int64
     ) {
         var scene = EngineScene(.paced(pause), firing: "A", "B")
@@ -89,7 +89,7 @@ struct PauseTests {
         #expect(scene.notifications.last?.notification.firstFlushedAt == scene.wall(10))
     }
 
-    @Test func `the line waits as long as the service asks`() throws {
+    @Test func `the queue waits as long as the service asks`() throws {
         var scene = EngineScene(.paced(5), firing: "A", "B")
         scene.answer = { $0.names == "+A" && $0.attempt == 1 ? nil : .delivered(keep: nil) }
         scene.advance(to: 11)
@@ -107,7 +107,7 @@ struct PauseTests {
         #expect(scene.value.counters.notifications.values.map(\.failed) == [[.serverError: 2]])
     }
 
-    @Test func `after a restart the groups take places at once, and the pause goes on`() {
+    @Test func `after a restart the groups enter the queue at once, and the pause goes on`() {
         var scene = EngineScene(.paced(), firing: "A", "B", "C")
         scene.resolve("C", at: 15)
         scene.restart(after: 2)
@@ -115,7 +115,7 @@ struct PauseTests {
     }
 
     @Test(arguments: [(30, ["40 +B", "70 +C"]), (0, ["15 +B", "15 +C"])] as [(Int64, [String])])
-    func `a reload keeps the places, or sends at once`(pause: Int64, expected: [String]) {
+    func `a reload keeps the order, or sends at once`(pause: Int64, expected: [String]) {
         var scene = EngineScene(.paced(), firing: "A", "B", "C")
         scene.advance(to: 15)
         scene.turn([.reload(.paced(pause), generation: 1)])
@@ -131,7 +131,7 @@ struct PauseTests {
         #expect(scene.attempts(until: 300) == ["10 +A", "30 +A+B+C"])
     }
 
-    @Test func `readers see the places`() {
+    @Test func `readers see the positions`() {
         var scene = EngineScene(.paced(400), firing: "A", "B", "C")
         scene.advance(to: 300)
         let view = scene.value.view()

@@ -9,18 +9,18 @@ struct PauseEscalationTests {
         scene.attempts(until: 400, of: "backup/webhook[0]").sorted()
     }
 
-    @Test func `a step counts from taking the place`() {
+    @Test func `a step counts from entering the queue`() {
         var scene = EngineScene(.paced(70, steps: [.to("backup", after: 40)]), firing: "A", "B", "C")
         #expect(Self.steps(&scene) == ["50 +A", "50 +B", "50 +C"])
     }
 
-    @Test func `a step that is due when the place comes is on time`() {
+    @Test func `a step that is due when the queue sends is on time`() {
         var scene = EngineScene(.paced(40, steps: [.to("backup", after: 40)]), firing: "A", "B")
         #expect(Self.steps(&scene) == ["50 +A", "50 +B"])
     }
 
     @Test(arguments: [DeliveryOutcome.Result.outage, .tooFast], [false, true])
-    func `a busy line escalates nothing, even after a failure`(result: DeliveryOutcome.Result, mails: Bool) {
+    func `a busy queue escalates nothing, even after a failure`(result: DeliveryOutcome.Result, mails: Bool) {
         var scene = EngineScene(
             mails ? Self.fallback.withMail : Self.fallback, firing: "A", "B", "C", "D", "E")
         scene.failOnce("A", with: result)
@@ -28,7 +28,7 @@ struct PauseEscalationTests {
     }
 
     @Test(arguments: [(.outage, 50), (nil, 70)] as [(DeliveryOutcome.Result?, Int)])
-    func `a dead line escalates all`(result: DeliveryOutcome.Result?, second: Int) {
+    func `a dead queue escalates all`(result: DeliveryOutcome.Result?, second: Int) {
         var scene = EngineScene(Self.fallback, firing: "A", "B", "C", "D", "E")
         scene.answer = { $0.receiver == "team" ? result : .delivered(keep: nil) }
         #expect(Self.steps(&scene) == ["A", "B", "C", "D", "E"].map { "\(second) +\($0)" })

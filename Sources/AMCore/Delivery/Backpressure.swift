@@ -26,7 +26,6 @@ struct Backpressure: Sendable {
 
     private let backlog: Int
     private let longestWait: GoDuration
-    private var attempts: [DeliveryID: (integration: IntegrationID, weight: Int)] = [:]
     /// The sum of `Notification.weight` of the attempts under way.
     private var loads: [IntegrationID: Int] = [:]
     /// Shape: none is empty.
@@ -39,17 +38,14 @@ struct Backpressure: Sendable {
         queues.lazy.compactMap { $0.isOpen ? SteadyTime(nanoseconds: 0) : $0.groups.first?.until }.min()
     }
 
-    mutating func attemptBegan(_ notification: Notification) {
-        let integration = IntegrationID(notification)
-        attempts[notification.id] = (integration, notification.weight)
-        loads[integration, default: 0] += notification.weight
+    mutating func attemptBegan(of integration: IntegrationID, weight: Int) {
+        loads[integration, default: 0] += weight
         for i in queues.indices where queues[i].isOpen && queues[i].integrations.contains(integration) {
             queues[i].isOpen = !hasBacklog(queues[i].integrations)
         }
     }
 
-    mutating func attemptEnded(_ id: DeliveryID) {
-        guard let (integration, weight) = attempts.removeValue(forKey: id) else { return }
+    mutating func attemptEnded(of integration: IntegrationID, weight: Int) {
         let load = loads[integration, default: 0] - weight
         loads[integration] = load > 0 ? load : nil
         guard load <= backlog / 2 else { return }

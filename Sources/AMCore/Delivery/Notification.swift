@@ -46,6 +46,8 @@ package struct Notification: Sendable {
     package var repeatInterval: GoDuration
     /// What the integration stored at the last success; empty for a first notification.
     package var receiverValues: [LogEntry.ReceiverPair]
+    /// If it stands for several groups: the notifications of all of them, the one whose content it has included.
+    package var bundled: [Notification] = []
 
     package init(
         id: DeliveryID, generation: Int, receiver: String, receiverLabels: LabelSet,
@@ -89,6 +91,32 @@ extension Notification {
 
 package enum FailureReason: String, Sendable, Hashable, CaseIterable {
     case other, clientError, serverError, contextCanceled, contextDeadlineExceeded, authError, rateLimited
+}
+
+/// Whose failure a failed attempt is.
+enum DeliveryFault: Sendable {
+    /// There was no connection or no answer, or the service has reported a fault of its own.
+    case destination
+    /// The service has refused this message, topic or key, or the message could not be made.
+    case message
+    /// Nobody's, as long as the destination keeps taking messages.
+    case tooFast
+}
+
+extension DeliveryOutcome {
+    static let deadlineExceeded = "context deadline exceeded"
+
+    /// nil: it was delivered, or says nothing about the message and its destination.
+    var fault: DeliveryFault? {
+        guard !wasTooLate, case .failed(_, let mayRetry, let reason) = result else { return nil }
+        switch reason {
+        case .contextCanceled: return nil
+        case .rateLimited: return .tooFast
+        case .clientError, .authError: return .message
+        case .serverError, .contextDeadlineExceeded: return .destination
+        case .other: return mayRetry ? .destination : .message
+        }
+    }
 }
 
 package struct DeliveryOutcome: Sendable {

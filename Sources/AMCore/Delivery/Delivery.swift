@@ -1,6 +1,6 @@
 internal import AMText
 
-/// The progress of one integration in a flush.
+/// The progress of one notification to one integration: that of a flush, or the notice of a handover.
 struct Delivery: Sendable {
     /// Why its receiver takes part.
     enum Role: Sendable, Equatable {
@@ -33,8 +33,8 @@ struct Delivery: Sendable {
         /// It notified, or had nothing to send.
         case done
         case failed(String)
-        /// It waits for the pause of its integration, and another flush will send it.
-        case inLine
+        /// It waits in the queue of its destination, and another flush will send it.
+        case queued
     }
 
     private(set) var receiver: Receiver
@@ -48,6 +48,8 @@ struct Delivery: Sendable {
     /// The text of the last failure.
     private(set) var lastFailure = ""
     private(set) var lastReason = FailureReason.contextDeadlineExceeded
+    /// Whose failure the last attempt was; nil: none has failed.
+    private(set) var lastFault: DeliveryFault?
     /// Whether it has waited for its turn among the members of the cluster.
     var hadTurn = false
     /// Whether a notification was not sent in time, so that the stages run again for it.
@@ -89,7 +91,7 @@ struct Delivery: Sendable {
 
     var isOver: Bool {
         switch state {
-        case .done, .failed, .inLine: true
+        case .done, .failed, .queued: true
         case .waiting, .delivering: false
         }
     }
@@ -103,12 +105,12 @@ struct Delivery: Sendable {
         receiverValues = isFirst ? [] : previous?.receiverValues ?? []
     }
 
-    /// Continues the notification that has a place in a line; nil: it begins with this flush.
+    /// Continues the notification that waits in a queue; nil: it begins with this flush.
     mutating func resume(_ earlier: Delivery?, at flushedAt: Timestamp) {
         firstFlushedAt = earlier?.firstFlushedAt ?? firstFlushedAt ?? flushedAt
         guard let earlier else { return }
         (attempts, wasLate) = (earlier.attempts, earlier.wasLate)
-        (lastFailure, lastReason) = (earlier.lastFailure, earlier.lastReason)
+        (lastFailure, lastReason, lastFault) = (earlier.lastFailure, earlier.lastReason, earlier.lastFault)
     }
 
     /// The alerts of the attempt before, if they are the same. Unless the delivery has looked at its alerts
@@ -122,6 +124,7 @@ struct Delivery: Sendable {
     /// Counts the attempt under way. The caller decides what follows it.
     mutating func end(_ outcome: DeliveryOutcome) -> Attempt {
         attempts += 1
+        lastFault = outcome.fault
         return Attempt(
             integration: id, number: attempts, reason: reason, alerts: sent?.alerts ?? [], outcome: outcome)
     }
@@ -148,7 +151,7 @@ struct Delivery: Sendable {
     /// Takes the receiver of a new configuration. If that lacks the integration, no attempt follows.
     mutating func reconfigure(_ new: Receiver) {
         receiver = new
-        guard state == .waiting else { return }
+        guard state == .waiting || reason == .handover else { return }
         if let same = new.integration(id) { integration = same } else { state = .done }
     }
 

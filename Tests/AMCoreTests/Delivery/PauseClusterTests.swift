@@ -11,7 +11,7 @@ struct PauseClusterTests {
         return scene
     }
 
-    @Test func `the peers keep still while one node works through the line`() {
+    @Test func `the peers keep still while one node works through the queue`() {
         var scene = Self.scene()
         scene.run(to: 100)
         #expect(scene.nodes.map { $0.value.view().waitingCounts.map(\.count) } == [[0], [0], [0]])

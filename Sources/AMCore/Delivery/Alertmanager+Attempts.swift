@@ -1,0 +1,118 @@
+internal import AMText
+
+/// Attempts begin, end and are repeated in one way, for the groups and for the notices of handovers.
+extension Alertmanager {
+    /// Sends a notification, or adds it to the message that its queue is sending.
+    mutating func beginAttempt(
+        of delivery: inout Delivery, sending notification: Notification, as item: QueueItem.ID,
+        for owner: AttemptTable.Owner
+    ) {
+        delivery.begin(notification.id, at: now.steady)
+        attempts.begin(notification, for: owner)
+        backpressure.attemptBegan(of: item.integration, weight: notification.weight)
+        var notification = notification
+        if !delivery.wasLate { notification.latestDeparture = latestDeparture }
+        if outgoing?.unmade.remove(item) != nil {
+            outgoing?.notifications.append(notification)
+        } else {
+            pending.add(.effect(.deliver(notification)))
+        }
+    }
+
+    /// Sends notifications as one message. The record that its token names is on disk before it leaves.
+    mutating func sendTogether(_ parts: [Notification]) {
+        guard parts.count > 1, var message = Notification(bundling: parts) else {
+            for one in parts { pending.add(.effect(.deliver(one))) }
+            return
+        }
+        message.id = attempts.bundle(parts.map(\.id))
+        if tables.settings.ackKeys != nil, let bundle = Bundle(message) {
+            write(tables.notificationLog.entry(for: .bundle(bundle), at: now.wall, life: Bundle.life))
+        }
+        pending.add(.effect(.deliver(message)))
+    }
+
+    /// Passes the outcome of a message to all that it stood for.
+    mutating func take(_ outcome: DeliveryOutcome) {
+        guard let parts = attempts.parts(of: outcome.id) else { return takeOutcome(outcome) }
+        var own = outcome
+        for part in parts {
+            own.id = part
+            takeOutcome(own)
+        }
+    }
+
+    private mutating func takeOutcome(_ outcome: DeliveryOutcome) {
+        switch forgetAttempt(outcome.id)?.owner {
+        case .flush(let number, let i): take(outcome, ofFlush: number, i)
+        case .handover: takeOutcomeOfNotice(outcome)
+        case nil: break
+        }
+    }
+
+    /// Gives up an attempt. A bundle is cancelled with the last one that it stands for.
+    mutating func cancelAttempt(_ id: DeliveryID) {
+        guard let message = forgetAttempt(id)?.sentAs, attempts.parts(of: message) == nil else { return }
+        // After the notification to be cancelled, which may still wait for the disk.
+        pending.add(.effect(.cancel(message)))
+    }
+
+    private mutating func forgetAttempt(_ id: DeliveryID) -> AttemptTable.Running? {
+        guard let ended = attempts.end(id) else { return nil }
+        backpressure.attemptEnded(of: ended.integration, weight: ended.weight)
+        return ended
+    }
+
+    /// Counts an attempt, and tells its queue. Returns: nil if the notification did not leave in time, so that
+    /// it was no attempt.
+    mutating func endAttempt(of delivery: inout Delivery, _ outcome: DeliveryOutcome) -> Attempt? {
+        let id = delivery.id
+        if let index = queues.index(of: id) {
+            let event = event(of: outcome, startedAt: delivery.startedAt, inQueue: index)
+            tellQueue(index, event)
+        } else if outcome.fault == .tooFast {
+            queues.throttledSince[id] = queues.throttledSince[id] ?? now.wall
+        } else if !queues.throttledSince.isEmpty, case .delivered = outcome.result {
+            queues.throttledSince[id] = nil
+        }
+        guard !outcome.wasTooLate else {
+            delivery.takeBack()
+            return nil
+        }
+        let attempt = delivery.end(outcome)
+        counters.count(attempt, at: now.wall)
+        return attempt
+    }
+
+    private mutating func event(of outcome: DeliveryOutcome, startedAt: SteadyTime, inQueue index: Int)
+        -> DeliveryQueue.Event
+    {
+        if case .delivered = outcome.result { return .delivered }
+        guard let fault = outcome.fault else { return .cancelled }
+        let wait = queues.all[index].wait(after: outcome, members: cluster?.peers.count ?? 1)
+        return .failed(
+            fault, startedAt: startedAt, retryAt: ownSlot(from: now.steady + wait, notBefore: now.steady))
+    }
+
+    /// Arranges another attempt after a failure.
+    /// - Parameters:
+    ///   - begin: The backoff counts from this time.
+    ///   - wait: What the service has asked for, which counts from its answer.
+    /// Returns: when to make it; nil: the delivery waits in its queue.
+    mutating func arrangeRetry(
+        of delivery: inout Delivery, as id: QueueItem.ID, firing: @autoclosure () -> [UInt64],
+        from begin: SteadyTime, atLeast wait: GoDuration
+    ) -> SteadyTime? {
+        if let index = queues.index(of: id.integration) {
+            delivery.state = .queued
+            var item = QueueItem(id, delivery, firing: firing())
+            item.followsFailure = true
+            tellQueue(index, .wanted(item))
+            return nil
+        }
+        let backoff = Backoff.delay(
+            beforeAttempt: delivery.attempts + 1, fraction: randomSource.fraction(), options.limits)
+        let next = max(now.steady + max(.zero, wait), begin + backoff)
+        return ownSlot(from: next, notBefore: delivery.othersFrom)
+    }
+}

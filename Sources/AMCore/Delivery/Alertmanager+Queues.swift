@@ -1,0 +1,126 @@
+internal import AMText
+
+/// Passes events to the queues and performs their actions. No action begins a flush; only a timer does.
+extension Alertmanager {
+    /// Does nothing if the integration has no queue.
+    mutating func tellQueue(of id: IntegrationID, _ event: DeliveryQueue.Event) {
+        if let index = queues.index(of: id) { tellQueue(index, event) }
+    }
+
+    /// Call when an entry of a peer is in the log.
+    mutating func tellQueue(about entry: LogEntry) {
+        guard !queues.all.isEmpty || !queues.throttledSince.isEmpty else { return }
+        queues.throttledSince[entry.key.integrationID] = nil
+        tellQueue(of: entry.key.integrationID, .logged(entry, wasSent: queues.wasSent(entry)))
+    }
+
+    mutating func tellQueue(_ index: Int, _ event: DeliveryQueue.Event) {
+        for action in queues.all[index].handle(event, at: now, peerWait: peerWait) {
+            perform(action, ofQueue: index)
+        }
+    }
+
+    private mutating func perform(_ action: DeliveryQueue.Action, ofQueue index: Int) {
+        switch action {
+        case .wakeAt(let due): timers.add(.queue(index: index), at: due)
+        case .added(let item):
+            let (delivery, fires) = (item.delivery, !item.firing.isEmpty)
+            if fires, delivery.integration.sendResolved, delivery.role != .former {
+                setOwesEnd(true, item.id)
+            }
+            setQueued(true, item.id)
+        case .removed(let id): setQueued(false, id)
+        case .sentByPeer(let id): setOwesEnd(false, id)
+        case .failing(let item):
+            if let at = item.id.group { tellOnCall(.attemptFailed(item.delivery, group: at)) }
+        case .recovered(let id, let since):
+            if let at = id.group { tellOnCall(.failuresVoid(id.integration, group: at, since: since)) }
+        case .expired(let item):
+            counters[item.id.integration].failed[item.delivery.lastReason, default: 0] += 1
+            counters[item.id.integration].notifications += 1
+        }
+    }
+
+    private mutating func setQueued(_ isQueued: Bool, _ id: QueueItem.ID) {
+        guard let at = id.group else { return handovers.setQueued(isQueued, id, at: now) }
+        tables.groups[at].queued.removeAll { $0 == id.integration }
+        if isQueued { tables.groups[at].queued.append(id.integration) }
+        writeGroup(at)
+    }
+
+    /// Whether an integration must report that a group's alerts are resolved even if it never reported them.
+    private mutating func setOwesEnd(_ owes: Bool, _ id: QueueItem.ID) {
+        guard let at = id.group else { return }
+        tables.groups[at].missed.removeAll { $0 == id.integration }
+        if owes { tables.groups[at].missed.append(id.integration) }
+    }
+
+    /// Call at the start, and with a new configuration.
+    mutating func configureQueues() {
+        for id in queues.configure(tables, options.limits, at: now) {
+            if let at = id.group { schedule(at, in: .zero) }
+            setQueued(false, id)
+        }
+        for index in queues.all.indices { tellQueue(index, .changed) }
+    }
+
+    /// Forgets that a group waited for an integration. After a start only its resolved alerts may be owed.
+    mutating func withdraw(_ integration: IntegrationID, of at: UInt32) {
+        let id = tables.groups[at].itemID(integration, at: at)
+        tellQueue(of: integration, .withdrawn(id))
+        let receiver = tables.route(of: at).recipient(named: integration.receiver)
+        if receiver.integration(integration)?.notifyMissed != true { setOwesEnd(false, id) }
+    }
+
+    /// Whether a notification may leave now. If so, its attempt counts for the queue.
+    /// Those for a telephone always wait for the timer, so that all that are due at once leave together.
+    mutating func admit(_ id: QueueItem.ID, _ integration: IntegrationRef) -> Bool {
+        guard let index = queues.index(of: id.integration) else { return true }
+        let mayLead = id.group == nil || !integration.bundles
+        let isFirst = queues.all[index].items.first.map { $0 == id } ?? true
+        guard
+            outgoing?.unmade.contains(id) == true
+                || mayLead && isFirst && queues.all[index].isReady(at: now.steady, peerWait: peerWait)
+        else { return false }
+        tellQueue(index, .attemptBegan(id))
+        return true
+    }
+
+    /// Sends the next message of a queue, made from the alerts as they are now. Nothing leaves while alerts
+    /// change groups, or the node does not know what its peers have sent.
+    mutating func queueIsDue(_ index: Int) {
+        guard regrouping == nil, cluster?.isHoldingNotifications != true else {
+            return timers.add(.queue(index: index), at: now.steady + options.limits.reviewDelay)
+        }
+        guard queues.awaitsTimer(index), queues.all[index].dueAt.map({ $0 <= now.steady }) == true else {
+            return
+        }
+        tellQueue(index, .wake)
+        guard queues.all[index].isReady(at: now.steady, peerWait: peerWait) else { return }
+        let items = queues.all[index].next
+        outgoing = OutgoingMessage(unmade: Set(items.map(\.id)))
+        for item in items {
+            if let at = item.id.group {
+                beginFlush(at, for: item.id.integration)
+            } else {
+                sendNotice(item.id)
+            }
+            // If no attempt began, it costs no interval.
+            if queues[item.id]?.rank == item.rank { tellQueue(index, .withdrawn(item.id)) }
+        }
+        sendTogether(outgoing.take()?.notifications ?? [])
+    }
+
+    /// How much longer than its interval a queue waits after another node has delivered.
+    private var peerWait: GoDuration {
+        guard let cluster, cluster.peers.count > 1 else { return .zero }
+        return turnWait + cluster.settings.peerTimeout
+    }
+}
+
+/// The message that a queue is sending, while the notifications that it stands for are made.
+struct OutgoingMessage: Sendable {
+    /// Those whose notifications have yet to be made.
+    var unmade: Set<QueueItem.ID>
+    var notifications: [Notification] = []
+}

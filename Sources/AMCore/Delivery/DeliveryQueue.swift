@@ -1,0 +1,268 @@
+internal import AMText
+
+/// Decides when the notifications for one destination are sent: in which order, how far apart, and how soon
+/// after a failure. It also says which of those that wait count as failed.
+struct DeliveryQueue: Sendable {
+    /// What a service limits or a person hears. It identifies a queue across reloads.
+    enum Destination: Sendable, Hashable {
+        case shared(kind: String, UInt64)
+        case integration(IntegrationID)
+
+        init(_ integration: IntegrationRef, of receiver: Receiver) {
+            self =
+                integration.destination.map { .shared(kind: integration.kind, $0) }
+                ?? .integration(IntegrationID(integration, of: receiver))
+        }
+
+        /// The kind of its integrations.
+        var kind: String {
+            switch self {
+            case .shared(let kind, _): kind
+            case .integration(let id): id.kind
+            }
+        }
+    }
+
+    enum Event {
+        /// A notification has to wait, or still has to.
+        case wanted(QueueItem)
+        /// There is nothing left to send.
+        case withdrawn(QueueItem.ID)
+        case attemptBegan(QueueItem.ID)
+        case delivered
+        case failed(DeliveryFault, startedAt: SteadyTime, retryAt: SteadyTime)
+        /// An attempt has ended in a way that says nothing about the destination.
+        case cancelled
+        /// An entry of a peer is in the notification log. Without `wasSent` it only logs resolved alerts.
+        case logged(LogEntry, wasSent: Bool)
+        /// The time of `Action.wakeAt` has come.
+        case wake
+        /// The configuration or the members of the cluster have changed.
+        case changed
+    }
+
+    enum Action {
+        case wakeAt(SteadyTime)
+        case added(QueueItem)
+        case removed(QueueItem.ID)
+        /// A peer has sent what the item was for.
+        case sentByPeer(QueueItem.ID)
+        /// The item counts as failed for escalations.
+        case failing(QueueItem)
+        /// Its failures from this time on were those of the destination, and no longer count.
+        case recovered(QueueItem.ID, since: Timestamp)
+        /// A notification has failed from one flush of its group to the next, and another replaces it.
+        case expired(QueueItem)
+    }
+
+    let destination: Destination
+    /// The least time between the starts of two attempts: the longest `pause` of its integrations.
+    var interval = GoDuration.zero
+    private(set) var items = QueueItems()
+    private(set) var health = DestinationHealth()
+    /// When its timer fires.
+    private(set) var dueAt: SteadyTime?
+
+    /// When the last attempt of this node began.
+    private var startedAt: SteadyTime?
+    /// When the wait after a failed attempt ends. It replaces the interval after that attempt.
+    private var retryAt: SteadyTime?
+    /// The time of the newest log entry that this process did not write.
+    private var peerSentAt: SteadyTime?
+    /// When the next item has waited too long for a destination that takes nothing.
+    private var overdueAt: SteadyTime?
+    private var nextNumber: UInt64 = 0
+    private let limits: Limits
+    /// What the current call returns so far.
+    private var actions: [Action] = []
+
+    init(_ destination: Destination, _ limits: Limits) {
+        (self.destination, self.limits) = (destination, limits)
+    }
+
+    /// Whether an attempt may begin.
+    /// - Parameter peerWait: How much longer than the interval this node waits after another one has delivered.
+    func isReady(at now: SteadyTime, peerWait: GoDuration) -> Bool { readyAt(peerWait: peerWait) <= now }
+
+    /// What the next message stands for: the first item, and for a telephone also the other groups.
+    var next: [QueueItem] {
+        guard let first = items.first.flatMap({ items[$0] }) else { return [] }
+        return first.isBundled ? Array(items.all.lazy.filter(\.isBundled).prefix(limits.bundle)) : [first]
+    }
+
+    /// How long the queue waits after a failed attempt. The other members do not see the attempt, and try too.
+    func wait(after outcome: DeliveryOutcome, members: Int) -> GoDuration {
+        guard outcome.retryAfter > .zero || outcome.fault != .tooFast else { return limits.rateLimitWait }
+        return max(min(interval * Int64(members), limits.longestQueueRetry), outcome.retryAfter)
+    }
+
+    mutating func handle(_ event: Event, at now: Now, peerWait: GoDuration) -> [Action] {
+        switch event {
+        case .wanted(let item): add(item, at: now)
+        case .withdrawn(let id): withdraw(id)
+        case .attemptBegan(let id):
+            (startedAt, retryAt) = (now.steady, nil)
+            health.unansweredSince = health.unansweredSince ?? now.steady
+            if items.remove(id) != nil { actions.append(.removed(id)) }
+        case .delivered: noteSuccess(at: now.wall, now)
+        case .failed(let fault, let begin, let next): noteFailure(fault, begin: begin, retryAt: next, now)
+        case .cancelled: health.unansweredSince = nil
+        case .logged(let entry, let wasSent): merge(entry, wasSent: wasSent, now)
+        case .wake: wake(at: now)
+        case .changed: break
+        }
+        setTimer(now.steady, peerWait: peerWait)
+        defer { actions = [] }
+        return actions
+    }
+
+    mutating func forget(_ id: QueueItem.ID) { items.remove(id) }
+
+    /// Empties it for a new configuration. Its times stay.
+    mutating func reset() { (items, interval, dueAt) = (QueueItems(), .zero, nil) }
+
+    /// Takes an item from a queue of the last configuration.
+    mutating func adopt(_ moved: QueueItem) {
+        var item = moved
+        nextNumber += 1
+        item.rank.number = nextNumber
+        items.put(item)
+    }
+
+    mutating func notePeer(sentAt: Timestamp, _ now: Now) {
+        // The peer's clock may be ahead.
+        let moment = now.steady + min(sentAt - now.wall, .zero)
+        peerSentAt = max(peerSentAt ?? moment, moment)
+    }
+
+    // MARK: Items
+
+    private mutating func add(_ wanted: QueueItem, at now: Now) {
+        var item = wanted
+        let old = items[item.id]
+        nextNumber += 1
+        let time = now.steady + (.zero - item.precedence(replacing: old, limits))
+        item.rank = QueueItem.Rank(time: time, number: nextNumber)
+        if let old {
+            item.rank = min(item.rank, old.rank)
+            let hasFailed = old.delivery.lastFault != .tooFast || health.failingSince != nil
+            if old.followsFailure, hasFailed { actions.append(.expired(old)) }
+        }
+        items.put(item)
+        actions.append(.added(item))
+        if health.isDown { actions.append(.failing(item)) } else { checkWait(of: item, now) }
+    }
+
+    /// Removes an item from which no attempt began.
+    private mutating func withdraw(_ id: QueueItem.ID) {
+        guard let item = items.remove(id) else { return }
+        actions.append(.removed(id))
+        recover(item)
+    }
+
+    private mutating func merge(_ entry: LogEntry, wasSent: Bool, _ now: Now) {
+        let reported = Set(entry.firing + entry.resolved)
+        for item in items.writing(QueueItem.Entry(entry.key)) where reported.isSuperset(of: item.firing) {
+            withdraw(item.id)
+            actions.append(.sentByPeer(item.id))
+        }
+        guard wasSent else { return }
+        notePeer(sentAt: entry.timestamp, now)
+        noteSuccess(at: entry.timestamp, now)
+    }
+
+    // MARK: Failures
+
+    private mutating func noteSuccess(at moment: Timestamp, _ now: Now) {
+        health.unansweredSince = nil
+        guard let since = health.failingSince ?? health.refusingSince, min(since, now.wall) <= moment else {
+            return
+        }
+        if health.failingSince != nil { for item in items.all { recover(item) } }
+        (health, overdueAt) = (DestinationHealth(), nil)
+    }
+
+    private mutating func noteFailure(
+        _ fault: DeliveryFault, begin: SteadyTime, retryAt next: SteadyTime, _ now: Now
+    ) {
+        // The interval after a later attempt, and a longer wait, still hold.
+        let intervalEnd = startedAt.flatMap { $0 > begin ? $0 + interval : nil }
+        retryAt = max(next, retryAt ?? intervalEnd ?? next)
+        health.unansweredSince = nil
+        if fault == .destination {
+            goDown(now)
+        } else if health.refusingSince == nil {
+            (health.refusingSince, overdueAt) = (now.wall, now.steady + limits.refusalPatience)
+        }
+    }
+
+    private mutating func goDown(_ now: Now) {
+        guard !health.isDown else { return }
+        (health.isDown, health.failingSince) = (true, health.failingSince ?? now.wall)
+        actions += items.all.map(Action.failing)
+    }
+
+    /// An item fails when it has waited for long, and the destination has only refused messages in that time.
+    private mutating func checkWait(of item: QueueItem, _ now: Now) {
+        guard let since = health.refusingSince else { return }
+        let waited = now.wall - max(since, item.delivery.firstFlushedAt ?? since)
+        guard waited >= limits.refusalPatience else {
+            let due = now.steady + (limits.refusalPatience - max(waited, .zero))
+            return overdueAt = min(overdueAt ?? due, due)
+        }
+        health.failingSince = health.failingSince ?? now.wall
+        actions.append(.failing(item))
+    }
+
+    /// Takes back the failure that an item has from its destination.
+    private mutating func recover(_ item: QueueItem) {
+        guard let since = health.failingSince, !item.hasOwnFailure else { return }
+        actions.append(.recovered(item.id, since: since))
+    }
+
+    // MARK: Time
+
+    private func readyAt(peerWait: GoDuration) -> SteadyTime {
+        let always = SteadyTime(nanoseconds: .min)
+        let own = retryAt ?? startedAt.map { $0 + interval } ?? always
+        return max(own, peerSentAt.map { $0 + interval + peerWait } ?? always)
+    }
+
+    /// When an attempt without an answer shows that the destination is down.
+    private var downAt: SteadyTime? {
+        health.isDown ? nil : health.unansweredSince.map { $0 + limits.unansweredAttempt }
+    }
+
+    private mutating func wake(at now: Now) {
+        dueAt = nil
+        if let downAt, downAt <= now.steady { goDown(now) }
+        guard let overdueAt, overdueAt <= now.steady else { return }
+        self.overdueAt = nil
+        for item in items.all { checkWait(of: item, now) }
+    }
+
+    private mutating func setTimer(_ now: SteadyTime, peerWait: GoDuration) {
+        guard !items.isEmpty else { return }
+        let ready = readyAt(peerWait: peerWait)
+        let due = max(now, min(ready, downAt ?? ready, overdueAt ?? ready))
+        guard dueAt.map({ due < $0 }) ?? true else { return }
+        dueAt = due
+        actions.append(.wakeAt(due))
+    }
+}
+
+/// What a destination has answered since it last took a message.
+struct DestinationHealth: Sendable {
+    /// The start of the first attempt since the last answer.
+    var unansweredSince: SteadyTime?
+    /// Whether it could not be reached, gave no answer, or reported a fault of its own.
+    var isDown = false
+    /// When it first refused a message, or said "too fast".
+    var refusingSince: Timestamp?
+    /// When the first of the items that wait counted as failed.
+    var failingSince: Timestamp?
+}
+
+extension QueueItem {
+    fileprivate var isBundled: Bool { id.group != nil && delivery.integration.bundles }
+}

@@ -1,0 +1,105 @@
+internal import AMText
+
+/// The queues of the destinations that have a `pause`. Notifications for any other integration leave at once,
+/// and wait for a retry where they were made. Views copy it.
+struct DeliveryQueues: Sendable {
+    /// Shape: in the order of the configuration.
+    var all: [DeliveryQueue] = []
+    private var byIntegration: [IntegrationID: (index: Int, sendsResolved: Bool)] = [:]
+    /// The integrations without a queue that have said "too fast" since they last took a message, and when
+    /// they first did.
+    var throttledSince: [IntegrationID: Timestamp] = [:]
+
+    /// The queue of an integration; nil: it has none.
+    func index(of id: IntegrationID) -> Int? { all.isEmpty ? nil : byIntegration[id]?.index }
+
+    subscript(id: QueueItem.ID) -> QueueItem? { index(of: id.integration).flatMap { all[$0].items[id] } }
+
+    /// Removes the item of a group that is gone.
+    mutating func forget(_ id: QueueItem.ID) {
+        if let index = index(of: id.integration) { all[index].forget(id) }
+    }
+
+    func awaitsTimer(_ index: Int) -> Bool { index < all.count && all[index].dueAt != nil }
+
+    /// Whether a log entry stands for a message. Resolved alerts may have been only logged.
+    func wasSent(_ entry: LogEntry) -> Bool {
+        !entry.firing.isEmpty
+            || !entry.resolved.isEmpty && byIntegration[entry.key.integrationID]?.sendsResolved != false
+    }
+
+    /// Makes the queues of the configuration. Items keep their order, also if they change queues.
+    /// Returns: the items whose integrations have no queue any more.
+    mutating func configure(_ tables: Tables, _ limits: Limits, at now: Now) -> [QueueItem.ID] {
+        let old = all
+        let known = Dictionary(uniqueKeysWithValues: old.map { ($0.destination, $0) })
+        var indexByDestination: [DeliveryQueue.Destination: Int] = [:]
+        (all, byIntegration, throttledSince) = ([], [:], [:])
+        for receiver in tables.settings.receivers {
+            for integration in receiver.integrations where integration.pause > .zero {
+                let destination = DeliveryQueue.Destination(integration, of: receiver)
+                let index = indexByDestination[destination] ?? all.count
+                if index == all.count {
+                    indexByDestination[destination] = index
+                    all.append(known[destination] ?? DeliveryQueue(destination, limits))
+                    all[index].reset()
+                }
+                all[index].interval = max(all[index].interval, integration.pause)
+                byIntegration[IntegrationID(integration, of: receiver)] = (index, integration.sendResolved)
+            }
+        }
+        if all.contains(where: { known[$0.destination] == nil }) {
+            tables.notificationLog.slots.forEach { _, entry in
+                guard let entry, let index = index(of: entry.key.integrationID),
+                    known[all[index].destination] == nil, wasSent(entry)
+                else { return }
+                all[index].notePeer(sentAt: entry.timestamp, now)
+            }
+        }
+        var homeless: [QueueItem.ID] = []
+        for item in old.flatMap(\.items.all) {
+            if let index = index(of: item.id.integration) {
+                all[index].adopt(item)
+            } else {
+                homeless.append(item.id)
+            }
+        }
+        return homeless
+    }
+}
+
+/// What the end of a flush means for the notifications of its group that wait.
+extension DeliveryQueues {
+    /// The integrations with a queue for which the flush found nothing to send.
+    func idleIntegrations(after flush: Flush, _ tables: Tables) -> [IntegrationID] {
+        guard !all.isEmpty, flush.heldFailure == nil else { return [] }
+        let waiting = tables.groups[flush.group].queued
+        let owing = tables.groups[flush.group].missed.filter { index(of: $0) != nil && !waiting.contains($0) }
+        return (waiting + owing).filter { id in
+            flush.isFor(id) && flush.deliveries.allSatisfy { $0.id != id || $0.state == .done }
+        }
+    }
+
+    /// Takes those out of the alerts that a group would release whose end an integration has yet to report,
+    /// because it waits, or because the flush was for another one.
+    func keepUnreported(of gone: inout Set<UInt32>, after flush: Flush, _ tables: Tables) {
+        guard !all.isEmpty || flush.called != nil, !gone.isEmpty else { return }
+        func logged(_ id: IntegrationID) -> [UInt64] {
+            tables.notificationLog[LogKey(flush.groupKey, id)]?.resolved ?? []
+        }
+        var awaited = Set<UInt64>()
+        for (i, delivery) in flush.deliveries.enumerated()
+        where delivery.state == .queued && delivery.integration.sendResolved {
+            awaited.formUnion(Set(flush.hashes(i, resolved: true)).subtracting(logged(delivery.id)))
+        }
+        if flush.called != nil {
+            let ended = Set(flush.snapshot.filter(\.isResolved).map(\.hash))
+            for receiver in tables.route(of: flush.group).recipients {
+                for integration in receiver.integrations {
+                    awaited.formUnion(ended.subtracting(logged(IntegrationID(integration, of: receiver))))
+                }
+            }
+        }
+        gone.subtract(flush.snapshot.filter { awaited.contains($0.hash) }.map(\.slot))
+    }
+}

@@ -1,0 +1,88 @@
+internal import AMText
+
+/// A notification that waits in the queue of its destination. It has no message: that is made when it is sent.
+struct QueueItem: Sendable {
+    /// The entry of the notification log that an item is going to write.
+    struct Entry: Sendable, Hashable {
+        /// The hash of the group's key.
+        var keyHash: UInt64
+        var integration: IntegrationID
+    }
+
+    struct ID: Sendable, Hashable {
+        var entry: Entry
+        /// Routes with equal matchers share their entries. nil: it is the notice of a handover.
+        var group: UInt32?
+
+        var integration: IntegrationID { entry.integration }
+    }
+
+    /// Orders the items of a queue.
+    struct Rank: Sendable, Comparable {
+        /// When the item was added, less its precedence.
+        var time = SteadyTime(nanoseconds: 0)
+        /// Unique in its queue, and increasing.
+        var number: UInt64 = 0
+
+        static func < (a: Rank, b: Rank) -> Bool { (a.time, a.number) < (b.time, b.number) }
+    }
+
+    let id: ID
+    /// The delivery that has added the item, or that last confirmed it.
+    private(set) var delivery: Delivery
+    /// Hashes of the alerts that it would have reported as firing.
+    let firing: [UInt64]
+    /// Whether it was added after a failed attempt, and no flush has confirmed it since.
+    var followsFailure = false
+    var rank = Rank()
+
+    init(_ id: ID, _ delivery: Delivery, firing: [UInt64]) {
+        (self.id, self.delivery, self.firing) = (id, delivery, firing)
+        self.delivery.forgetAlerts()
+    }
+
+    /// Whether its own attempts show that the destination may take all messages but this one.
+    var hasOwnFailure: Bool {
+        switch delivery.lastFault {
+        case .message: true
+        case .destination: delivery.attempts >= 2
+        case .tooFast, nil: false
+        }
+    }
+
+    /// For how much older items it passes. Because this is a time, no item waits for ever.
+    /// - Parameter old: The item that it replaces.
+    func precedence(replacing old: QueueItem?, _ limits: Limits) -> GoDuration {
+        let isKnown = old.map { $0.delivery.reason.announcesFiring && Set($0.firing).isSuperset(of: firing) }
+        let isNews = !followsFailure && delivery.reason.announcesFiring && isKnown != true
+        let isStep = delivery.reason.escalation != nil
+        // A level of priority outweighs the other two together.
+        let levels = 3 * delivery.integration.priority + (isStep ? 1 : 0) + (isNews ? 1 : 0)
+        return limits.queuePrecedence * Int64(followsFailure && hasOwnFailure ? min(levels, 0) : levels)
+    }
+}
+
+extension QueueItem.Entry {
+    init(_ key: LogKey) {
+        self.init(keyHash: NotificationLog.hash(key.groupKey), integration: key.integrationID)
+    }
+}
+
+extension Group {
+    /// - Parameter at: The group's index.
+    func itemID(_ integration: IntegrationID, at: UInt32) -> QueueItem.ID {
+        QueueItem.ID(entry: QueueItem.Entry(keyHash: keyHash, integration: integration), group: at)
+    }
+}
+
+extension NotifyReason {
+    /// Whether the notification has firing alerts that are news to its receiver.
+    fileprivate var announcesFiring: Bool {
+        switch self {
+        case .firstNotification, .newAlertsAdded, .noLongerMuted, .notAcknowledged, .notificationFailed: true
+        case .allAlertsResolved, .someAlertsResolved, .repeatIntervalElapsed, .acknowledged, .handover,
+            .unknown:
+            false
+        }
+    }
+}

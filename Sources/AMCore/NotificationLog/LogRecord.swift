@@ -1,0 +1,177 @@
+internal import AMText
+
+/// What the notification log holds beside the notifications of groups. As entries of the log these records are
+/// stored, reach the peers and pass through an Alertmanager. This file alone knows their keys and values.
+enum LogRecord: Sendable, Equatable {
+    /// The timestamp of its entry is the last beat.
+    case beat(heartbeat: String)
+    /// Since when the first beat has been awaited. Of two entries the later one wins, but of two starts the
+    /// earlier one must, so this is a value.
+    case awaited(heartbeat: String, since: Timestamp)
+    /// It says which shift it is about. The timestamp would not do: the next one may begin while a notice is
+    /// under way.
+    case handover(HandoverNotice, to: IntegrationID)
+    case status(LoggedStatus, groupKey: String, IntegrationID)
+    case bundle(Bundle)
+    /// Whether a node has given up fetching the presses of an integration's buttons.
+    case fetching(hasFailed: Bool, source: String, node: String)
+}
+
+/// The key of a real group never begins with one of these prefixes, and no kind of integration has the suffix.
+private enum Name {
+    static let heartbeat = "heartbeat/"
+    static let handover = "oncall/"
+    static let bundle = "bundle/"
+    static let fetching = "presses/"
+    static let statusSuffix = "_status"
+}
+
+private enum Value {
+    static let since = "amserver_since"
+    static let handover = ["amserver_member", "amserver_previous", "amserver_turn"]
+    static let status = "amserver_status"
+    static let groups = "amserver_groups"
+    static let fetching = "amserver_fetching"
+}
+
+extension LogKey {
+    /// The receiver of all records `fetching`.
+    static let fetchingReceiver = "presses"
+
+    static func groupKey(ofHeartbeat name: String) -> String { Name.heartbeat + name }
+    static func groupKey(ofHandover onCall: String) -> String { Name.handover + onCall }
+    static func groupKey(of bundle: Bundle) -> String { Name.bundle + bundle.name }
+
+    static func beat(of name: String) -> LogKey {
+        LogKey(groupKey: groupKey(ofHeartbeat: name), receiver: "heartbeat", integration: "beat", index: 0)
+    }
+
+    static func awaited(_ name: String) -> LogKey {
+        LogKey(groupKey: groupKey(ofHeartbeat: name), receiver: "heartbeat", integration: "start", index: 0)
+    }
+
+    static func status(_ groupKey: String, _ id: IntegrationID) -> LogKey {
+        LogKey(
+            groupKey: groupKey, receiver: id.receiver, integration: id.kind + Name.statusSuffix,
+            index: id.index)
+    }
+
+    /// The name of the heartbeat that its entry belongs to.
+    var heartbeat: String? { rest(after: Name.heartbeat) }
+
+    /// Whether its entry is the last notification about a group, and no `LogRecord`.
+    var isOfGroup: Bool {
+        !integration.hasSuffix(Name.statusSuffix)
+            && ![Name.heartbeat, Name.handover, Name.bundle, Name.fetching].contains {
+                groupKey.utf8.starts(with: $0.utf8)
+            }
+    }
+
+    fileprivate func rest(after prefix: String) -> String? {
+        guard groupKey.utf8.starts(with: prefix.utf8) else { return nil }
+        return String(decoding: groupKey.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
+    }
+}
+
+extension LogRecord {
+    var key: LogKey {
+        switch self {
+        case .beat(let name): .beat(of: name)
+        case .awaited(let name, _): .awaited(name)
+        case .handover(let notice, let id): LogKey(notice.groupKey, id)
+        case .status(_, let groupKey, let id): .status(groupKey, id)
+        case .bundle(let bundle):
+            LogKey(groupKey: LogKey.groupKey(of: bundle), receiver: "bundle", integration: "groups", index: 0)
+        case .fetching(_, let source, let node):
+            LogKey(
+                groupKey: Name.fetching + source + "/" + node, receiver: LogKey.fetchingReceiver,
+                integration: "node", index: 0)
+        }
+    }
+
+    /// nil: it is the notification of a group, or cannot be read.
+    init?(_ entry: LogEntry) {
+        let key = entry.key
+        if let name = key.heartbeat {
+            if case .int(let since) = entry.receiverValues.first(where: { $0.key == Value.since })?.value {
+                self = .awaited(heartbeat: name, since: .epoch + GoDuration(nanoseconds: since))
+            } else {
+                self = .beat(heartbeat: name)
+            }
+        } else if key.integration.hasSuffix(Name.statusSuffix) {
+            let words = entry[text: Value.status]?.split(separator: " ", maxSplits: 3).map(String.init) ?? []
+            guard words.count >= 3, let flushedAt = Timestamp(rfc3339: words[1]),
+                let since = Timestamp(rfc3339: words[2])
+            else { return nil }
+            var id = key.integrationID
+            id.kind.removeLast(Name.statusSuffix.count)
+            let status = LoggedStatus(flushedAt: flushedAt, hasFailed: words[0] == "failed", since: since)
+            self = .status(status, groupKey: key.groupKey, id)
+        } else if let name = key.rest(after: Name.handover) {
+            let texts = Value.handover.compactMap { entry[text: $0] }
+            guard texts.count == 3, let since = Timestamp(rfc3339: texts[2]) else { return nil }
+            let notice = HandoverNotice(onCall: name, member: texts[0], previous: texts[1], since: since)
+            self = .handover(notice, to: key.integrationID)
+        } else if key.rest(after: Name.bundle) != nil, let text = entry[text: Value.groups] {
+            self = .bundle(Bundle(text: text))
+        } else if let rest = key.rest(after: Name.fetching), let text = entry[text: Value.fetching] {
+            let words = text.split(separator: " ", maxSplits: 1).map(String.init)
+            guard words.count == 2, rest.hasSuffix("/" + words[1]) else { return nil }
+            self = .fetching(
+                hasFailed: words[0] == "failed", source: String(rest.dropLast(words[1].count + 1)),
+                node: words[1])
+        } else {
+            return nil
+        }
+    }
+
+    /// Only a handover lists an alert, so no member takes another record for a notification.
+    fileprivate func write(into entry: inout LogEntry) {
+        switch self {
+        case .beat: break
+        case .awaited(_, let since):
+            entry.receiverValues = [.init(key: Value.since, value: .int((since - .epoch).nanoseconds))]
+        case .handover(let notice, _):
+            // What the integration would keep is left out, so that no later notice updates this message.
+            (entry.firing, entry.reason) = ([notice.alertHash], .handover)
+            for (key, text) in zip(
+                Value.handover, [notice.member, notice.previous, notice.since.rfc3339Nano()])
+            {
+                entry[text: key] = text
+            }
+        case .status(let status, _, _):
+            let times = "\(status.flushedAt.rfc3339Nano()) \(status.since.rfc3339Nano())"
+            entry[text: Value.status] = (status.hasFailed ? "failed " : "ended ") + times
+        case .bundle(let bundle): entry[text: Value.groups] = bundle.text
+        case .fetching(let hasFailed, _, let node):
+            entry[text: Value.fetching] = (hasFailed ? "failed " : "works ") + node
+        }
+    }
+}
+
+extension NotificationLog {
+    func record(_ key: LogKey) -> LogRecord? { self[key].flatMap(LogRecord.init) }
+
+    /// The entry of a record. It replaces the known one, even if a wrong clock has dated that in the future.
+    func entry(for record: LogRecord, at moment: Timestamp, life: GoDuration) -> LogEntry {
+        let key = record.key
+        let next = self[key].map { $0.timestamp + GoDuration(nanoseconds: 1) }
+        var entry = LogEntry(
+            key: key, timestamp: max(moment, next ?? moment), firing: [], resolved: [],
+            expiresAt: moment + life)
+        record.write(into: &entry)
+        return entry
+    }
+}
+
+extension Alertmanager {
+    /// Puts an entry into the notification log and the journal, unless a newer one is known.
+    /// - Parameter isShared: Whether it is sent to the peers.
+    @discardableResult
+    mutating func write(_ entry: LogEntry, isShared: Bool = true) -> Bool {
+        guard tables.notificationLog.put(entry) else { return false }
+        out.changes.append(.logEntry(entry))
+        if isShared { publishWhenWritten(.entry(entry)) }
+        return true
+    }
+}

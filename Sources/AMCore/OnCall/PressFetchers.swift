@@ -1,0 +1,65 @@
+internal import AMGossip
+package import AMText
+
+/// Says which node fetches the presses of an integration's buttons, where only one may.
+///
+/// It is the AMServer member whose name sorts first among those that have not given up. A node gives up when
+/// it cannot reach the service, and says so in the notification log. If all have, all try.
+package struct PressFetchers: Sendable {
+    /// For how long a node fails before it gives up. Telegram keeps a press for 150 seconds.
+    package static let patience = GoDuration.seconds(30)
+    /// After this time a node that has given up tries again.
+    static let rest = GoDuration.minutes(10)
+
+    /// Whether the node runs alone, or its cluster has settled since its start.
+    package let hasSettled: Bool
+    private let own: String
+    /// Shape: sorted.
+    private let nodes: [String]
+    /// By source, the nodes that have given up.
+    private var givenUp: [String: Set<String>] = [:]
+
+    /// Those of a node that runs alone.
+    package init() { (hasSettled, own, nodes) = (true, "", []) }
+
+    package init(_ view: AlertmanagerView, at now: Timestamp) {
+        (hasSettled, own) = (view.cluster?.isReady ?? true, view.cluster?.name ?? "")
+        nodes = view.cluster?.peers.filter(\.isAMServer).map(\.name) ?? []
+        guard nodes.count > 1 else { return }
+        // any order, they end up in sets
+        view.logEntries.forEach { _, entry in
+            guard let entry, entry.key.receiver == LogKey.fetchingReceiver, now < entry.expiresAt,
+                case .fetching(true, let source, let node) = LogRecord(entry)
+            else { return }
+            givenUp[source, default: []].insert(node)
+        }
+    }
+
+    /// Whether this node fetches.
+    /// - Parameter source: The name of an integration, such as `team/telegram[0]`.
+    package func isOwn(_ source: String) -> Bool {
+        let able = nodes.first { givenUp[source]?.contains($0) != true }
+        return hasSettled && (able == nil || able == own)
+    }
+
+    /// What this node has to tell the others; nil: nothing.
+    /// - Parameter brokenFor: For how long its requests have failed; nil: the last one has succeeded.
+    package func news(about source: String, brokenFor: GoDuration?) -> Input? {
+        let hasGivenUp = givenUp[source]?.contains(own) == true
+        guard let brokenFor else { return hasGivenUp ? .fetching(source, hasFailed: false) : nil }
+        return nodes.count > 1 && !hasGivenUp && brokenFor >= Self.patience
+            ? .fetching(source, hasFailed: true) : nil
+    }
+}
+
+extension Alertmanager {
+    /// Tells the peers whether this node has given up fetching presses.
+    mutating func noteFetching(_ source: String, hasFailed: Bool) {
+        guard let node = cluster?.settings.gossip.name.description else { return }
+        let record = LogRecord.fetching(hasFailed: hasFailed, source: source, node: node)
+        write(tables.notificationLog.entry(for: record, at: now.wall, life: PressFetchers.rest))
+        guard hasFailed else { return }
+        let fields = [LogField("integration", source)]
+        log(LogLine(.warn, "Presses of buttons cannot be fetched, the next node takes over", fields))
+    }
+}
