@@ -15,6 +15,8 @@ struct HeartbeatChecks {
     /// By heartbeat: when a beat reached a node. Shape: ascending.
     var beats: [String: [Double]] = [:]
     var sightings: [Sighting] = []
+    /// When the first node of AMServer started.
+    var awaitedSince = 0.0
     private let plan: HeartbeatPlan
     /// When a node may have missed beats that no peer can give it, and for a timeout after that.
     private let doubtful: RangeSet<Double>
@@ -57,9 +59,9 @@ struct HeartbeatChecks {
         }
     }
 
-    /// The times in which a heartbeat is missing. The first beat is awaited from the start of the run.
+    /// The times in which a heartbeat is missing.
     private func gaps(of heartbeat: Heartbeat) -> [Range<Double>] {
-        let times = [0] + beats[heartbeat.name, default: []] + [.infinity]
+        let times = [awaitedSince] + beats[heartbeat.name, default: []] + [.infinity]
         return zip(times, times.dropFirst()).compactMap { last, next in
             let deadline = last + heartbeat.timeout.inSeconds
             return deadline - Self.precision < next ? min(deadline, next)..<next : nil

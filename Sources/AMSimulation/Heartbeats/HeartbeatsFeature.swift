@@ -30,7 +30,11 @@ final class HeartbeatsFeature: Feature {
         }
     }
 
-    func faults(in site: Site) -> [String] { checks.faults(own(site.world.notifications)) }
+    func faults(in site: Site) -> [String] {
+        checks.awaitedSince =
+            site.plan.ours.compactMap { site.world.machines[$0].positions.first?.second }.min() ?? 0
+        return checks.faults(own(site.world.notifications))
+    }
 
     private func perform(_ action: HeartbeatPlan.Action, _ site: Site) {
         let (now, reachable) = (site.second, site.world.clusterNodes.filter(site.answers))

@@ -24,7 +24,9 @@ struct MuteChecks {
         checkEnds()
         checkSeries()
         // A backup has taken silences with it, so the truth is not known for the time before it either.
-        guard plan.cluster.nodes > 1 || !plan.switches.contains(.backups) else { return }
+        guard !plan.hasWrongClocks, plan.cluster.nodes > 1 || !plan.switches.contains(.backups) else {
+            return
+        }
         for name in run.alertNames {
             let group = GroupTruth(name, of: run, in: site)
             for i in group.messages.indices { checkCause(ofMessage: i, group) }

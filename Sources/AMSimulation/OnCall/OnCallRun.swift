@@ -43,7 +43,8 @@ package struct OnCallRun {
         for feature in features { feature.begin(in: site) }
         site.run(until: site.plan.end)
         if isTraced { traceTruth() }
-        for feature in features {
+        // With wrong clocks only the checks of `World` apply, and those of `MuteChecks` that need no times.
+        for feature in features where !site.plan.hasWrongClocks || feature is MutesFeature {
             for fault in ReceiverChecks(feature, site).faults + feature.faults(in: site) {
                 site.world.reportFault(fault)
             }

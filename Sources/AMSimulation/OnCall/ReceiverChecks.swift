@@ -66,7 +66,8 @@ struct ReceiverChecks {
         }
         guard !missing.isEmpty || plan.unknown.contains(end) else { return true }
         let earlier = messages[alert.fingerprint, default: []].dropLast().filter {
-            $0.notification.receiver == message.notification.receiver && period.lowerBound < $0.second
+            IntegrationID($0.notification) == IntegrationID(message.notification)
+                && period.lowerBound < $0.second
                 && !plan.wasUnderWay($0)
         }
         let hasGotEnd = earlier.contains {

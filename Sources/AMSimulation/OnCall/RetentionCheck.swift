@@ -27,20 +27,30 @@ struct RetentionCheck {
         return site.world.checkers.faults.dropFirst(known) + site.plan.ours.flatMap(leftovers)
     }
 
+    /// The labels that the matchers of the configuration hold.
+    private var configuredLabels: Int {
+        let (world, now) = (site.world, site.world.now(0))
+        return Alertmanager(
+            options: EngineOptions(dispatchAt: now.steady),
+            settings: world.workload.settings[world.generation],
+            randomSource: SeededRandom(seed: 1), now: now
+        ).tableSizes.labels
+    }
+
     private func leftovers(on machine: Int) -> [String] {
         guard let sizes = site.world.tableSizes(machine) else {
             return ["node \(machine) is down at the end"]
         }
         let disk = site.world.disk(machine)
-        // A repeating silence goes on, and the last beat of a heartbeat is kept for a year.
+        // A repeating silence goes on, and the first and last times of a heartbeat are kept for a year.
         let silences = disk.silences.values.count { !$0.comment.contains(SilenceAnnotation.repetition) }
-        let beats = site.world.workload.settings[0].heartbeats.count
+        let beats = 2 * site.world.workload.settings[0].heartbeats.count
         let counts = [
             ("alerts", max(sizes.alerts, disk.alerts.count)),
             ("groups", max(sizes.groups, disk.groups.count)),
             ("flushes", sizes.flushes), ("deliveries", sizes.deliveries), ("silences", silences),
             ("log entries", max(sizes.logEntries, disk.logEntries.count) - beats),
-            ("labels", disk.silences.isEmpty ? sizes.labels : 0),
+            ("labels", disk.silences.isEmpty ? sizes.labels - configuredLabels : 0),
         ]
         return counts.filter { $1 > 0 }.map { "node \(machine) keeps \($1) \($0) after the retention" }
     }

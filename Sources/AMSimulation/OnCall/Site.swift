@@ -77,8 +77,10 @@ final class Site {
             case .silence(let id), .inMemory(let id, _): id
             default: nil
             }
-        let end = max(start, (posted.endsAt - World.start).inSeconds)
-        postedSilences.append(PostedSilence(id: id, matchers: draft.matchers, span: start..<end))
+        for part in [posted] + posted.furtherParts {
+            let end = max(start, (part.endsAt - World.start).inSeconds)
+            postedSilences.append(PostedSilence(id: id, matchers: part.matchers, span: start..<end))
+        }
         return id
     }
 

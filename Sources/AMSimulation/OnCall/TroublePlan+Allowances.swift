@@ -27,13 +27,15 @@ extension TroublePlan {
         }
     }
 
+    var hasWrongClocks: Bool {
+        faultPlan.clockJumps > 0 || network.clockSkew > 0
+            || faultPlan.standstills * faultPlan.frozenClocks > 0
+    }
+
     /// The time of the random faults, of which no record says what they did. Wrong clocks leave times in the
     /// tables that last for the whole run.
     var unknown: Range<Double> {
         guard switches.contains(.faults) else { return 0..<0 }
-        let hasWrongClocks =
-            faultPlan.clockJumps > 0 || network.clockSkew > 0
-            || faultPlan.standstills * faultPlan.frozenClocks > 0
         return 0..<(hasWrongClocks ? .infinity : Self.phases.calm + 200 + Self.recovery)
     }
 

@@ -126,13 +126,15 @@ struct OverrideChecks {
             ? ["the last step had not come at \(latest)"] : []
     }
 
-    /// Whoever was paged gets the end, unless a crash has lost the log entry.
+    /// Whoever was paged gets the end, unless the log entry is lost, or the override of a guest is past its
+    /// retention.
     private func missedEnds(_ messages: [ReceivedNotification]) -> [String] {
         var seen = Set<String>()
         return messages.reversed().filter { last in
             seen.insert(last.notification.receiver).inserted
                 && last.notification.alerts.contains(where: \.isFree)
                 && !plan.troubles.mayForget(last)
+                && (last.notification.receiver != OverridePlan.guest || plan.troubles.backAfterDays == nil)
         }.map { "\($0.notification.receiver) never got the end after \($0.second)" }
     }
 }

@@ -116,7 +116,8 @@ struct CallChecks {
         let knownFrom = (told?.second ?? .infinity) + record.troubles.race + PagingRecord.travel
         // Until a delivery, each node counts from its own first attempt.
         if record.troubles.restarts.contains(where: {
-            $0.span.overlaps(first.second - PagingRecord.travel..<min(knownFrom, free.span.upperBound + 1))
+            first.second - PagingRecord.travel < $0.span.upperBound
+                && $0.span.lowerBound < min(knownFrom, free.span.upperBound + 1)
         }), record.troubles.cluster.nodes > 1 {
             return nil
         }
