@@ -12,14 +12,11 @@ struct AckEndpoint {
     private let options: WebOptions
     private let request: HTTPRequest
     private let token: String
-    /// The person whom a proxy has named.
-    private let user: String?
 
     private init(_ call: EndpointCall) {
         options = call.options
         request = call.request
         token = call.parameter
-        user = call.caller.author
     }
 
     static func get(_ call: inout EndpointCall) -> WebAction {
@@ -43,7 +40,7 @@ struct AckEndpoint {
         }
         return .inspect { context in
             let now = context.now.wall
-            let page = AckPage(linked: LinkedAlerts(link, in: context.view, at: now), user: user, now: now)
+            let page = AckPage(linked: LinkedAlerts(link, in: context.view, at: now), now: now)
             if let absence = page.linked.absence {
                 return .answer(page.nothing(absence, isPressed: isPressed))
             }
@@ -84,19 +81,17 @@ struct AckEndpoint {
         guard let duration = try? GoDuration.parsePrometheus(form.last("duration") ?? "1h"), duration > .zero,
             duration <= AckLink.lifetime
         else { throw APIError(text: "the duration must be like 30m or 4h, and at most 24h") }
-        let name = page.user == nil ? form.last("createdBy")?.trimmingWhiteSpace() ?? "" : ""
+        let name = form.last("createdBy")?.trimmingWhiteSpace() ?? ""
         guard name.unicodeScalars.count <= Self.longestName || name == page.linked.receiver else {
             throw APIError(text: "the name must have at most \(Self.longestName) characters")
         }
-        let author = page.user ?? (name.isEmpty ? page.linked.receiver : name)
+        let author = name.isEmpty ? page.linked.receiver : name
         if author.isEmpty { throw APIError(text: "the name is missing") }
         guard
             let draft = page.linked.draft(
                 by: author, from: page.now, until: page.now + duration,
                 sizeLimit: options.interface.maxSilenceBytes)
         else { throw APIError(text: AckNotice.noMatchers) }
-        var named = draft
-        named.user = user
-        return named
+        return draft
     }
 }

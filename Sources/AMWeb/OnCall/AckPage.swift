@@ -6,8 +6,6 @@ internal import AMText
 /// access to nothing else. Times are relative, since the reader's time zone is not known.
 struct AckPage {
     let linked: LinkedAlerts
-    /// The person whom a proxy has named; nil: the form asks for a name.
-    let user: String?
     let now: Timestamp
 
     /// The alerts and the form.
@@ -98,7 +96,7 @@ struct AckPage {
             """
         return """
             <form method="post">
-            \(user.map { "<p>Signed in as <b>\(Self.text($0))</b></p>" } ?? nameField)
+            \(nameField)
             <fieldset><legend>\(isHeld ? "From now, for" : "For")</legend>\(choices.joined())</fieldset>
             \(isHeld ? "<button>Extend</button>" : "<button class=\"main\">Acknowledge</button>")
             <p>Stops repeats and escalation. New alerts are still notified.</p>
