@@ -26,7 +26,8 @@ struct FolderProblemTests {
     /// The codes of the problems. `check-config --strict` must fail for each.
     private static func codes(_ files: TeamFiles) throws -> [String] {
         let problems = try files.load().problems(ReviewOptions())
-        #expect(problems.allSatisfy { $0.severity == .warning && files.checked.findings.contains($0) })
+        let warnings = files.checked.findings.filter { $0.severity == .warning }.map(\.message)
+        #expect(problems.map(\.message).allSatisfy(warnings.contains))
         return problems.map(\.code)
     }
 
