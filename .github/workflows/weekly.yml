@@ -37,6 +37,7 @@ jobs:
           make sim SEED=$first HOURS=2 COUNT=3000
           make sim SEED=$first HOURS=on-call COUNT=10000
           make sim SEED=$first HOURS=storm COUNT=300
+          make sim SEED=$first HOURS=calls COUNT=300
 
       - name: Build all targets, the benchmark included
         if: matrix.check == 'simulation'

@@ -32,8 +32,8 @@ package protocol IntegrationSection: Sendable {
     var destination: String? { get }
     /// In a queue, its messages pass those of a lower priority. 0: the usual one.
     var queuePriority: Int { get }
-    /// Whether one message stands for all groups that wait in its queue.
-    var bundles: Bool { get }
+    /// Equal for the entries whose groups one message may stand for; nil: it stands for one. It may be secret.
+    var sender: String? { get }
     /// For how long the button of the entry's messages acknowledges; nil: they have none.
     var ackDuration: GoDuration? { get }
     /// `IntegrationRef.medium`.
@@ -63,7 +63,7 @@ extension IntegrationSection {
     package var defaultPause: GoDuration { Self.defaultPause }
     package var destination: String? { nil }
     package var queuePriority: Int { 0 }
-    package var bundles: Bool { false }
+    package var sender: String? { nil }
     package var ackDuration: GoDuration? { nil }
     package var medium: String { "" }
     package static func check(_ global: GlobalSettings) throws(ConfigError) {}
@@ -132,12 +132,16 @@ package struct IntegrationKind<Integration: Sendable>: Sendable {
             reference.ackDuration = section.ackDuration
             reference.timeout = written?.timeout ?? .zero
             reference.pause = written?.pause ?? section.defaultPause
-            (reference.priority, reference.bundles) = (section.queuePriority, section.bundles)
-            if reference.pause > .zero, let destination = section.destination {
+            guard reference.pause > .zero else { return reference }
+            func hash(_ text: String) -> UInt64 {
                 var digest = ContentDigest()
-                digest.add(destination)
-                reference.destination = digest.value
+                digest.add(text)
+                return digest.value
             }
+            (reference.destination, reference.sender) = (
+                section.destination.map(hash), section.sender.map(hash)
+            )
+            reference.priority = section.queuePriority
             return reference
         }
         list = .deferred(declared.value.list)

@@ -70,9 +70,14 @@ struct OnCallCheckTests {
         "escalated without a failure": { $0.route.escalation[0].condition = .unacknowledged },
     ]
 
+    private static let calls: [String: Spoil] = [
+        "two calls in one pause": { $0.receivers[0].integrations[0].pause = .seconds(100) },
+        "the backup was woken": { $0.receivers[0].integrations[0].sender = nil },
+    ]
+
     private static let cases: [(switches: Set<Switch>, spoils: [String: Spoil])] = [
         ([.plain], plain), ([.teams, .outages], teams), ([.mutes], mutes), ([.paging], paging),
-        ([.overrides], overrides), ([.heartbeats], heartbeats), ([.storm], storm),
+        ([.overrides], overrides), ([.heartbeats], heartbeats), ([.storm], storm), ([.calls], calls),
         ([.storm, .outages], ["not escalated": { $0.route.escalation = [] }]),
     ]
 

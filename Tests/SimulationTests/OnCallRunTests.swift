@@ -12,7 +12,7 @@ struct OnCallRunTests {
 
     @Test(arguments: Switch.allCases.filter { !Switch.features.contains($0) }, [1, 2])
     func `all features meet each trouble`(trouble: Switch, nodes: Int) {
-        let switches = Set(Switch.features + [.links, trouble]).subtracting([.storm])
+        let switches = Set(Switch.features + [.links, trouble]).subtracting([.storm, .calls])
         #expect(OnCallRun(seed: 1, nodes: nodes, switches: switches).run().report.faults == [])
     }
 
@@ -21,8 +21,13 @@ struct OnCallRunTests {
         #expect(OnCallRun(seed: 1, nodes: nodes, switches: [.storm, trouble]).run().report.faults == [])
     }
 
+    @Test(arguments: [Switch.crashes, .rollouts], [1, 3])
+    func `30 groups ring one telephone`(trouble: Switch, nodes: Int) {
+        #expect(OnCallRun(seed: 1, nodes: nodes, switches: [.calls, trouble]).run().report.faults == [])
+    }
+
     @Test func `equal seeds give equal runs`() {
-        let switches = Set(Switch.allCases).subtracting([.storm, .faults])
+        let switches = Set(Switch.allCases).subtracting([.storm, .calls, .faults])
         let reports = (0..<2).map { _ in OnCallRun(seed: 1, nodes: 2, switches: switches).run().report }
         #expect(reports[0] == reports[1])
     }

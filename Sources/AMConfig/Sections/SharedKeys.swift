@@ -29,7 +29,7 @@ extension SharedKeys: IntegrationSection {
     var defaultPause: GoDuration { base.defaultPause }
     var destination: String? { base.destination }
     var queuePriority: Int { base.queuePriority }
-    var bundles: Bool { base.bundles }
+    var sender: String? { base.sender }
     var ackDuration: GoDuration? { base.ackDuration }
 
     /// The keys of the kind, then the shared ones.

@@ -76,7 +76,7 @@ extension Alertmanager {
     /// Those for a telephone always wait for the timer, so that all that are due at once leave together.
     mutating func admit(_ id: QueueItem.ID, _ integration: IntegrationRef) -> Bool {
         guard let index = queues.index(of: id.integration) else { return true }
-        let mayLead = id.group == nil || !integration.bundles
+        let mayLead = id.group == nil || integration.sender == nil
         let isFirst = queues.all[index].items.first.map { $0 == id } ?? true
         guard
             outgoing?.unmade.contains(id) == true

@@ -87,7 +87,8 @@ struct DeliveryQueue: Sendable {
     /// What the next message stands for: the first item, and for a telephone also the other groups.
     var next: [QueueItem] {
         guard let first = items.first.flatMap({ items[$0] }) else { return [] }
-        return first.isBundled ? Array(items.all.lazy.filter(\.isBundled).prefix(limits.bundle)) : [first]
+        guard let sender = first.sender else { return [first] }
+        return Array(items.all.lazy.filter { $0.sender == sender }.prefix(limits.bundle))
     }
 
     /// How long the queue waits after a failed attempt. The other members do not see the attempt, and try too.
@@ -264,5 +265,6 @@ struct DestinationHealth: Sendable {
 }
 
 extension QueueItem {
-    fileprivate var isBundled: Bool { id.group != nil && delivery.integration.bundles }
+    /// nil: it is sent by itself.
+    fileprivate var sender: UInt64? { id.group == nil ? nil : delivery.integration.sender }
 }

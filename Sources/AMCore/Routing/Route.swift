@@ -79,8 +79,8 @@ package struct IntegrationRef: Sendable, Hashable {
     package var destination: UInt64?
     /// With a pause: its messages pass those of a lower priority. The service's usual one is 0.
     package var priority = 0
-    /// With a pause: whether one message stands for all groups that wait.
-    package var bundles = false
+    /// With a pause: one message stands for all groups that wait with the same sender; nil: each has its own.
+    package var sender: UInt64?
     package init(kind: String, index: Int, sendResolved: Bool, notifyMissed: Bool = false) {
         self.kind = kind
         self.index = index

@@ -48,7 +48,11 @@ extension TwilioSection {
     /// A call rings for a minute, and then takes its time to be heard. Text messages only wait for each other so
     /// that a storm makes few of them.
     var defaultPause: GoDuration { isCall ? .minutes(2) : .seconds(15) }
-    var bundles: Bool { true }
+    /// An entry with another account or sender may be there in case this one fails.
+    var sender: String? {
+        [apiURL?.text ?? "", accountSID, apiKeySID, authToken.revealed, authTokenFile, from].joined(
+            separator: "\n")
+    }
     /// A text message does not wait for a call to the same telephone.
     var destination: String? { (isCall ? "call " : "text ") + to }
 }

@@ -66,6 +66,7 @@ package struct OnCallRun {
         case .paging: PagingFeature(plan, random: random)
         case .overrides: OverridesFeature(plan, random: random)
         case .heartbeats: HeartbeatsFeature(plan, random: random)
+        case .calls: CallsFeature(random: random)
         case .storm: StormFeature(plan, random: random)
         default: PlainFeature(plan, random: random)
         }
@@ -86,6 +87,7 @@ package struct OnCallRun {
             all.rotations += part.rotations
             all.inhibitRules += part.inhibitRules
             all.heartbeats += part.heartbeats
+            all.ackKeys = all.ackKeys ?? part.ackKeys
         }
         return all
     }

@@ -20,7 +20,7 @@ struct ReceiverChecks {
         let seconds = plan.switches.contains(.senders) ? feature.secondTimelines : feature.timelines
         let all = zip(feature.timelines, seconds).map { AlertTruth($0, second: $1, in: site) }
         for truth in all { truths[truth.fingerprint] = truth }
-        for message in site.world.notifications {
+        for message in site.world.notifications.flatMap(\.parts) {
             let known = message.notification.alerts.filter { truths[$0.fingerprint] != nil }
             for alert in known { messages[alert.fingerprint, default: []].append(message) }
             guard !known.isEmpty, !plan.unknown.contains(message.second) else { continue }

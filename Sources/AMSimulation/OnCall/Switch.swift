@@ -67,14 +67,19 @@ package enum Switch: String, Sendable, CaseIterable {
     /// At the end the retention passes, and the tables must be empty.
     case retention
 
+    // MARK: Features whose place keeps the switches of earlier seeds
+
+    /// 30 groups fire at once, and ring one telephone.
+    case calls
+
     package static let features: [Switch] = [
-        .plain, .teams, .mutes, .paging, .overrides, .heartbeats, .storm,
+        .plain, .teams, .mutes, .paging, .overrides, .heartbeats, .storm, .calls,
     ]
 
     /// In how many runs it is on. A trouble that is always present would hide what happens without it.
     private var share: Double {
         switch self {
-        case .storm: 0.03
+        case .storm, .calls: 0.03
         case .faults: 0.08
         case .days, .backups, .absences, .stops, .partitions, .standstills: 0.13
         case .mutes, .paging, .overrides, .heartbeats, .mixed, .disks, .retention: 0.25

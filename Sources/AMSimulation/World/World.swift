@@ -305,6 +305,11 @@ package struct ReceivedNotification: Sendable {
     package var machine: Int
     package var notification: Notification
 
+    /// One for each group that it stands for.
+    var parts: [ReceivedNotification] {
+        notification.parts.map { ReceivedNotification(second: second, machine: machine, notification: $0) }
+    }
+
     /// When its flush began. Unit: seconds of the run.
     var flushSecond: Double { (notification.flushedAt - World.start).inSeconds }
 }

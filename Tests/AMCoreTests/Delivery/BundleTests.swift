@@ -6,7 +6,7 @@ extension Settings {
     /// `team` is a telephone with a key, and `backup` follows after 300 seconds or a failure.
     fileprivate static func telephone(_ change: (inout IntegrationRef) -> Void = { _ in }) -> Settings {
         var settings = paced(120, steps: [.to("backup", after: 300), .to("all", after: 30, if: .failed)]) {
-            ($0.kind, $0.bundles, $0.sendResolved, $0.ackDuration) = ("twilio", true, false, .hours(1))
+            ($0.kind, $0.sender, $0.sendResolved, $0.ackDuration) = ("twilio", 1, false, .hours(1))
             change(&$0)
         }
         settings.ackKeys = .simulated
@@ -116,6 +116,16 @@ struct BundleTests {
         #expect(!scene.cancelled.isEmpty)
         #expect(calls.starts(with: scene.cancelled))
         #expect(scene.value.brokenInvariants() == [])
+    }
+
+    @Test func `a second account for the same number makes a call of its own`() {
+        var settings = Settings.telephone { $0.destination = 1 }
+        var second = settings.receivers[0].integrations[0]
+        (second.index, second.sender) = (1, 2)
+        settings.receivers[0].integrations.append(second)
+        var scene = EngineScene(settings, firing: "A", "B")
+        #expect(scene.calls(until: 200) == ["10 +A+B", "130 +A+B"])
+        #expect(scene.notifications.map(\.notification.integration.index) == [0, 1])
     }
 
     @Test func `a call stands for at most so many groups`() {

@@ -104,9 +104,10 @@ struct TwilioTests {
 
     @Test func `a message for several groups counts them first`() async throws {
         let sent = try await Sent { newest in
-            var resolved = newest
+            var (other, resolved) = (newest, newest)
+            (other.groupKey, resolved.groupKey) = ("other", "resolved")
             resolved.alerts[0].isResolved = true
-            newest.bundled = [newest, newest, resolved]
+            newest.bundled = [newest, newest, other, resolved]
         }
         #expect(
             sent["Body"].hasPrefix(
@@ -260,7 +261,7 @@ struct TwilioTests {
             """, global: "twilio_account_sid: AC1, twilio_auth_token: HUSH, twilio_from: '+4930100'")
         let all = loaded.settings.receivers[0].integrations
         #expect(all.map(\.pause) == [.minutes(2), .minutes(1), .minutes(2), .seconds(1), .seconds(15)])
-        #expect(all.allSatisfy { $0.bundles })
+        #expect(all.allSatisfy { $0.sender != nil && $0.sender == all[0].sender })
         #expect(all.map(\.sendResolved) == [false, true, false, true, true])
         #expect(all.map { $0.destination == all[0].destination } == [true, true, false, false, false])
         #expect(!loaded.original.contains("HUSH"))

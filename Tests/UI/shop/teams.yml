@@ -1,4 +1,4 @@
-# Teams that share their groups, under a policy. The second group waits in the line of the chat.
+# Teams that share their groups, under a policy. The second group waits in the queue of the chat.
 route: {receiver: chat, group_by: [alertname], group_wait: 0s}
 receivers:
   - {name: chat, webhook_configs: [{url: 'RECEIVER/200', pause: 10m}]}

@@ -59,8 +59,11 @@ struct Twilio: Integration {
     }
 
     /// What a message for several groups says before the text of the newest; empty: it is for one.
-    private static func introduction(of groups: [Notification]) -> String {
-        guard !groups.isEmpty else { return "" }
+    private static func introduction(of parts: [Notification]) -> String {
+        // Several receivers may have the number.
+        var listed = Set<String>()
+        let groups = parts.filter { listed.insert($0.groupKey).inserted }
+        guard groups.count > 1 else { return "" }
         let firing = groups.count(where: \.needsAnswer)
         let resolved = groups.count { $0.alerts.allSatisfy(\.isResolved) }
         let counts = [

@@ -14,12 +14,12 @@ const WAITING = {
   cluster_position: "it is a peer's turn to send first",
   retry: "an attempt is being repeated",
   sending: "the notification is being sent",
-  pause: "its group waits in a line (pause)",
+  pause: "its group waits in a queue (pause)",
 };
 
 /**
  * The state of the group's receiver or its member on call; then that of each escalation step and former
- * member with a place in a line, or with an attempt since a time.
+ * member that waits in a queue, or with an attempt since a time.
  * @param {ApiGroup} group
  */
 export function recipientsOf({ receiver, onCall = receiver, integrations }, since = 0) {
@@ -42,12 +42,12 @@ export function recipientsOf({ receiver, onCall = receiver, integrations }, sinc
 /** @typedef {ReturnType<typeof recipientsOf>["own"]} Recipient */
 
 /**
- * "waits in the line for dingtalk (pause), at place 3, since 04:03"
+ * "waits in the queue for dingtalk (pause), at position 3, since 04:03"
  * @param {NonNullable<Recipient["place"]>} place
  * @param {Calendar} calendar
  */
 export const describePlace = ({ by, position, since }, calendar) =>
-  `waits in the line for ${by} (pause), at place ${formatNumber(position)}, since ${calendar.moment(since)}`;
+  `waits in the queue for ${by} (pause), at position ${formatNumber(position)}, since ${calendar.moment(since)}`;
 
 /**
  * One sentence for each recipient of one of the alert's groups.
@@ -250,7 +250,7 @@ function nextNotification(alert, group) {
   const due = group.dueAt ? Date.parse(group.dueAt) : Infinity;
   if (integrations.length === 0) return [];
   if (failed) return [{ at: due, title: `Next attempt to notify ${name}` }];
-  if (place) return [{ at: Infinity, title: `${name} is notified`, note: "when its turn in the line comes" }];
+  if (place) return [{ at: Infinity, title: `${name} is notified`, note: "when it is first in the queue" }];
   if (!wasIncluded(alert, group, toldAt)) return [{ at: due, title: `${name} is notified` }];
   if (group.onCall && repeatAt === Infinity)
     return [

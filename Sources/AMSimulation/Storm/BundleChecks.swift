@@ -1,0 +1,50 @@
+internal import AMCore
+internal import AMText
+
+/// A storm is one page: there is at most one call in each pause, its key acknowledges what it stood for and
+/// nothing else, and then no backup is woken. Unit of all times: seconds of the run.
+struct BundleChecks {
+    private(set) var faults: [String] = []
+    private let run: CallsFeature
+    private let plan: TroublePlan
+    private let upsets: RangeSet<Double>
+
+    init(_ run: CallsFeature, _ site: Site) {
+        (self.run, plan, upsets) = (run, site.plan, site.plan.upsets(of: run.timelines))
+        let messages = run.own(site.world.notifications)
+        checkPace(messages.filter { $0.notification.receiver == CallsFeature.telephone })
+        for press in run.presses where !upsets.touches(from: 0, to: press.span.lowerBound) { check(press) }
+        for step in messages where step.notification.receiver == CallsFeature.backup { check(step: step) }
+    }
+
+    private mutating func checkPace(_ calls: [ReceivedNotification]) {
+        for (first, second) in zip(calls, calls.dropFirst())
+        where second.second - first.second < CallsFeature.pause - 0.5 && !plan.wasUnderWay(first)
+            && !plan.forgetful.touches(from: first.second, to: second.second)
+        {
+            faults.append("two calls in one pause, at \(first.second.shown) and \(second.second.shown)")
+        }
+    }
+
+    private mutating func check(_ press: CallsFeature.Press) {
+        let (at, alerts) = (press.span.lowerBound, press.call.notification.parts.flatMap(\.alerts))
+        for timeline in run.timelines where timeline.holds(at: at) && timeline.holds(at: at + 1) {
+            let fingerprint = Fingerprint(of: timeline.labels)
+            let wasCalled = alerts.contains { $0.fingerprint == fingerprint }
+            guard wasCalled != press.listed.contains(fingerprint) else { continue }
+            let fault = wasCalled ? "left out" : "acknowledged what the call did not stand for"
+            faults.append("the key at \(at.shown) \(fault): \(timeline.labels)")
+        }
+    }
+
+    private mutating func check(step: ReceivedNotification) {
+        guard !upsets.touches(from: 0, to: step.second) else { return }
+        let free = step.notification.alerts.filter(\.isFree).map(\.fingerprint)
+        let wasAnswered = run.presses.contains {
+            $0.span.lowerBound + plan.race + 1 < step.flushSecond && step.flushSecond < $0.span.upperBound - 1
+                && !$0.listed.isDisjoint(with: free)
+        }
+        guard wasAnswered || !run.hasMissedCall else { return }
+        faults.append("the backup was woken at \(step.second.shown) for \(step.notification.groupKey)")
+    }
+}
