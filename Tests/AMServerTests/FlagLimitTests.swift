@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test func `zero means no limit or the default, or is refused with the name of the flag`() async throws {
-        #expect(Self.names.count == 25)
+        #expect(Self.names.count == 26)
         var allowed: [String] = []
         var failures: [String] = []
         for flag in Self.names {
@@ -53,7 +53,8 @@ import Testing
             allowed == [
                 "--silences.max-silences=0", "--silences.max-silence-size-bytes=0",
                 "--silences.max-per-silence-bytes=0", "--alerts.per-alertname-limit=0",
-                "--dispatch.start-delay=0", "--history.retention=0", "--web.get-concurrency=0",
+                "--alerts.total-limit=0", "--dispatch.start-delay=0", "--history.retention=0",
+                "--web.get-concurrency=0",
                 "--web.timeout=0", "--web.max-body-bytes=0", "--web.max-streams=0",
                 "--cluster.settle-timeout=0", "--auto-gomemlimit.ratio=0",
             ])

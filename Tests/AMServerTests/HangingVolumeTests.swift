@@ -23,7 +23,7 @@ import Testing
     {
         try TestNode(TestNode.configuration(receiver), flags, in: folder) { options in
             options.journalProbe = .milliseconds(20)
-            options.journal.deadline = .seconds(1)
+            options.journal.deadline = .seconds(2)
             options.journal.fileLayer = FreezingLayer.name
             options.history.fileLayer = FreezingLayer.name
             options.journal.calls.synchronize = { file in
@@ -68,7 +68,7 @@ import Testing
         #expect(try await node.silence("Refused").status == 503)
         #expect(try await node.metric("amserver_journal_healthy") == 0)
         #expect(try await node.metric("amserver_journal_failures_total") ?? 0 >= 1)
-        #expect(try await node.get("/api/v2/status").text.contains("no answer within 1s; the volume hangs"))
+        #expect(try await node.get("/api/v2/status").text.contains("no answer within 2s; the volume hangs"))
         #expect(node.log.messages.contains { $0.hasPrefix("ERROR \"The journal cannot be written") })
         FreezingLayer.thaw()
         try await keepSilence("Kept", node)
@@ -77,7 +77,7 @@ import Testing
         try await awaitLog(4, node)
         node.server.stop()
 
-        let again = try start()
+        let again = try start { $0.journal.deadline = .minutes(1) }
         try await page("Restarted", again)
         let alerts = try await again.get("/api/v2/alerts").text
         #expect(["Before", "During", "Reloaded", "After"].allSatisfy { alerts.contains($0) })
