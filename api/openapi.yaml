@@ -1514,7 +1514,7 @@ components:
               member: {type: string}
               startsAt: {type: [string, "null"], format: date-time}
               endsAt: {type: [string, "null"], format: date-time}
-              unknown: {const: true, description: "The time is past and has no record, and `member` is empty."}
+              unknown: {type: boolean, enum: [true], description: "The time is past and has no record, and `member` is empty."}
               override: {$ref: "#/components/schemas/TurnOverride"}
     TurnOverride:
       description: The silence that gives the turn to this member. Missing where the file decides.

@@ -111,8 +111,12 @@ struct AccessFileTests {
 
     @Test func `the examples of the manual load`() throws {
         let blocks = try VectorFile.text("../../docs/access.md").split(separator: "```")
-        let examples = blocks.filter { $0.hasPrefix("yaml\n# access.yml") }.map { String($0.dropFirst(4)) }
-        #expect(examples.map { Self.problem($0) } == ["none", "none"])
+        let examples = blocks.filter { $0.hasPrefix("yaml\n# /etc/amserver/access.yml") }.map { block in
+            ["PROMETHEUS", "JOBS"].reduce(String(block.dropFirst(4))) {
+                $0.replacing("sha256:HASH_OF_" + $1, with: AccessFile.hash(of: $1))
+            }
+        }
+        #expect(examples.map { Self.problem($0) } == ["none"])
     }
 
     private static func load(policy: String) throws(ConfigError) -> Configuration<any Integration> {

@@ -32,7 +32,7 @@ UNKNOWN_ID = "0fe17737-81ec-487d-92c0-77a077b71815"
 UNSEEN = {
     # These need a disk that fails or is damaged, or an overloaded server.
     *("postAlerts 503", "postSilence 503", "expireSilence 500", "expireSilence 503", "acknowledgeByLink 503"),
-    "postBeat 503",
+    *("postBeat 503", "getBeat 503"),
     *("Status.journal", "Status.warnings", "HistoryPage.warning", "ExportError.error"),
     *("ServerDetails.storage.failure", "ServerDetails.history.damaged", "ServerDetails.history.failure"),
     # A silence with several sets of matchers, which only a peer can send.
