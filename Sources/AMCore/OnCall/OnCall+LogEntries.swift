@@ -24,7 +24,7 @@ extension OnCall {
                     route: route.escalationNumber, deliveredAt: moment, since: since, failure: failure)
             }
         }
-        carryOpenAlerts(into: &entry, tables)
+        carryOpenAlerts(into: &entry, keepsAll: now.steady < mayLackAlertsUntil, tables)
         entry.publishedOpen = entry.stillOpen
         if route.sharedReceivers.contains(ByteKey(entry.key.receiver)) {
             entry.stepSentAt = replaced?.stepSentAt
@@ -33,14 +33,15 @@ extension OnCall {
 
     /// Completes a new log entry, of this node or of a peer, with the alerts that stay open although it does
     /// not name them. Limit: no others than its author lists and its watched groups hold.
-    func carryOpenAlerts(into entry: inout LogEntry, _ tables: Tables) {
+    /// - Parameter keepsAll: Whether those stay open too that the groups do not hold.
+    func carryOpenAlerts(into entry: inout LogEntry, keepsAll: Bool = false, _ tables: Tables) {
         entry.stillOpen = entry.publishedOpen
         let watched = watches.groups(withKey: entry.key.groupKey)
         guard !watched.isEmpty, let previous = tables.notificationLog[entry.key] else { return }
         let unnamed = Set(previous.openAlerts).subtracting(entry.firing).subtracting(entry.resolved)
         guard !unnamed.isEmpty else { return }
         let held = unnamed.intersection(watched.flatMap { tables.groups[$0].alerts.map(tables.hash) })
-        entry.stillOpen = held.union(entry.stillOpen).sorted()
+        entry.stillOpen = (keepsAll ? unnamed : held).union(entry.stillOpen).sorted()
     }
 
     /// The notification log for other nodes. They take no expired entry, but a group may be acknowledged for

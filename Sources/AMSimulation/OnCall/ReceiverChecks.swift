@@ -124,9 +124,14 @@ struct ReceiverChecks {
             receivers.contains($0.notification.receiver) && truth.alert(in: $0)?.isResolved == false
         }
         // An alert that fires anew before a flush has seen its end is the same incident for the receiver.
+        // An empty node learns of an end only from the sender.
+        let unaware = plan.troubles.filter(\.isEmpty).map {
+            $0.span.lowerBound..<$0.span.upperBound + Prometheus.resend
+        }
+        let seeing = working.subtracting(RangeSet(unaware))
         var (incident, lastEnd) = (0.0, 0.0)
         for period in truth.timeline.firing {
-            if flushed(in: working.intersection(RangeSet(lastEnd..<period.lowerBound))) != nil {
+            if flushed(in: seeing.intersection(RangeSet(lastEnd..<period.lowerBound))) != nil {
                 incident = period.lowerBound
             }
             lastEnd = period.upperBound

@@ -95,11 +95,12 @@ extension TroublePlan {
             }
     }
 
-    /// Whether the node of a message stopped before it could record it or tell the others.
+    /// Whether the node of a message gave it up, or stopped, before it could record it or tell the others.
     func wasUnderWay(_ message: ReceivedNotification) -> Bool {
-        restarts.contains {
-            $0.machine == message.machine && abs($0.span.lowerBound - message.second) < race + 0.3
-        }
+        !message.isAnswered
+            || restarts.contains {
+                $0.machine == message.machine && abs($0.span.lowerBound - message.second) < race + 0.3
+            }
     }
 
     /// Whether the nodes may have lost the log entry of a message, and so do not know that its end is owed.

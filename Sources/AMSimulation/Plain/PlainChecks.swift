@@ -19,9 +19,9 @@ struct PlainChecks {
     init(_ feature: PlainFeature, _ site: Site) {
         (self.feature, plan) = (feature, site.plan)
         messages = feature.own(site.world.notifications).filter { $0.notification.integration.index == 0 }
-        var last: [String: ReceivedNotification] = [:]
+        var lastOfGroup: [String: ReceivedNotification] = [:]
         for message in messages {
-            if let before = last.updateValue(message, forKey: message.notification.groupKey) {
+            if let before = lastOfGroup.updateValue(message, forKey: message.notification.groupKey) {
                 checkOnce(before, message)
             }
         }

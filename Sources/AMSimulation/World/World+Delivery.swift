@@ -96,7 +96,9 @@ extension World {
         )
         if keepsNotifications {
             notifications.append(
-                ReceivedNotification(second: second, machine: process.machine, notification: notification))
+                ReceivedNotification(
+                    second: second, machine: process.machine, notification: notification,
+                    isAnswered: ownsAnswer && !isCancelled))
         }
         if isStrict, !checkers.followsOnCall { checkTruth(notification, from: process.machine) }
         // A paused node cannot inform the others, and may give the attempt up before it reads the answer.

@@ -260,7 +260,13 @@ package struct World {
         switch effect {
         case .reply(let id, let reply): answered(id, reply)
         case .deliver(let notification): deliver(notification, process)
-        case .cancel(let id): cancelled[process, default: []].insert(id)
+        case .cancel(let id):
+            cancelled[process, default: []].insert(id)
+            let recent = notifications.indices.reversed().prefix { second - notifications[$0].second < 1 }
+            for i in recent
+            where notifications[i].machine == process.machine && notifications[i].notification.id == id {
+                notifications[i].isAnswered = false
+            }
         case .gossip(let action): perform(action, process)
         case .lookUp(let question): lookUp(question, process)
         case .encodeState(let snapshot): encode(snapshot, process)
@@ -304,6 +310,8 @@ package struct ReceivedNotification: Sendable {
     package var second: Double
     package var machine: Int
     package var notification: Notification
+    /// Whether its node was still waiting when the answer came.
+    var isAnswered = true
 
     /// One for each group that it stands for.
     var parts: [ReceivedNotification] {

@@ -39,6 +39,15 @@ struct OnCallClusterTests {
         #expect(scene.nodes[0].disk.silences.count == 1)
     }
 
+    @Test func `an alert stays open that a new node has yet to get from its sender`() {
+        var scene = Self.scene()
+        scene.replace(0)
+        scene.run(to: 80)
+        scene.post(["alertname": "B"], until: 9_000, to: [0])
+        #expect(Self.pages(&scene, until: 120).map { $0.contains("a team +B") } == [true])
+        #expect(scene.nodes[0].disk.logEntries.values.map(\.openAlerts.count) == [2])
+    }
+
     @Test func `a peer escalates at the same time if the notifying node dies`() {
         var scene = Self.scene()
         scene.kill(0)
