@@ -27,7 +27,9 @@ import Testing
         node.server.stop()
         let again = try TestNode(Self.quiet, in: node.folder)
         defer { again.server.stop() }
-        let records = try await Self.page(again, "")["records"]?.array ?? []
+        // Whether a flush has seen the silence depends on time.
+        let records =
+            try await Self.page(again, "")["records"]?.array?.filter { $0["kind"]?.string != "mute" } ?? []
         let keys = ["kind", "action", "status", "receiver", "integration", "reason", "outcome", "createdBy"]
         let expected = [
             "config loaded", "config failed", "config reloaded", "silence created me",

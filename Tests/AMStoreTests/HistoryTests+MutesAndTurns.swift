@@ -52,9 +52,13 @@ extension HistoryTests {
             let time = now - .hours(24 * days)
             try file.append([EventBatch([.turn(turn("\(days)", at: time))], at: time)], at: now)
         }
-        let padding = String.noise(10_000, seed: 1)
         try file.append(
-            [EventBatch((0..<300).map { notification("\($0)", [["p": "\($0)\(padding)"]]) }, at: now)],
+            [
+                EventBatch(
+                    (0..<300).map {
+                        notification("\($0)", [["p": String.noise(10_000, seed: UInt64($0 + 1))]])
+                    }, at: now)
+            ],
             at: now)
         #expect(try !names(file).contains("0"))
         #expect(try names(file) { $0.kinds = [.turn] } == ["40", "399"])

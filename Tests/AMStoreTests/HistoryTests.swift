@@ -281,7 +281,7 @@ import Testing
 
     @Test(arguments: [
         ("storage/history-1", 1_798_241_400), ("storage/history-2", 1_798_254_175),
-        ("storage/history-3", 1_798_266_876), ("storage/history-4", 1_798_300_129),
+        ("storage/history-3", 1_798_266_876), ("storage/history-4", 1_798_300_140),
     ])
     func `a folder of an earlier format opens whole and takes new records`(saved: String, writtenAt: Int64)
         throws

@@ -17,6 +17,23 @@ import Testing
         - {name: unused}
         """
 
+    @Test func `a call is called a call`() throws {
+        var server = try TestServer(
+            file: """
+                global: {twilio_account_sid: AC1, twilio_auth_token: t, twilio_from: '+12125550100'}
+                route: {receiver: phone, group_wait: 1s}
+                receivers:
+                - name: phone
+                  twilio_configs: [{to: '+12125550101'}, {to: '+12125550101', call: true, after: 5m}]
+                """)
+        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
+        server.pass(.seconds(2))
+        let chains = text(server.answer(HTTPRequest("GET", "/api/amserver/v1/escalations")))
+        #expect(chains.contains(#""index":0,"medium":"text message""#))
+        let explained = text(server.answer(HTTPRequest("GET", "/api/amserver/v1/explain")))
+        #expect(explained.contains(#""integration":"twilio[1]","medium":"call""#))
+    }
+
     @Test(arguments: [
         #""routes":[{"id":2,"matchers":[{"#, #""name":"team""#, #""name":"severity""#,
         #""steps":[{"receiver":"chat","after":900,"if":"unacknowledged"}]}],"#,

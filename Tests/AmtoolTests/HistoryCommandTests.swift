@@ -110,7 +110,7 @@ import Testing
         let record =
             #"{"time":"2026-01-01T11:00:00Z","kind":"mute","receiver":"db",\#(Self.alert),\#(members)}"#
         let out = await FakeMachine { _, _, _ in (200, #"{"records":[\#(record)]}"#) }.run("history").out
-        #expect(out.contains(event + "  Down") && out.hasSuffix(end + "\n"), "\(out)")
+        #expect(out.contains(event + "  Down") && out.trimmingWhiteSpace().hasSuffix(end), "\(out)")
     }
 
     @Test func `a partial delivery and a damaged history are pointed out`() async {

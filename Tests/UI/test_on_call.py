@@ -146,7 +146,7 @@ def test_a_host_is_silenced_from_one_of_its_alerts(page: Page, team: Deployment)
         [alert({"alertname": "Disk", "instance": "db-1:9100", "cluster": "eu", "device": "sda"})]
     )
     visit(page, team.url, f"alert/{team.fingerprint(device='sda')}")
-    click(page, "Silence this host")
+    click(page, "Silence host")
     shows(page, ".reach", "Silences every alert with", "instance db-1:9100", "cluster eu")
     expect(page.get_by_role("button", name="This host", exact=True)).to_have_attribute("aria-pressed", "true")
 

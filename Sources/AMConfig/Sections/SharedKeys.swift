@@ -31,6 +31,7 @@ extension SharedKeys: IntegrationSection {
     var queuePriority: Int { base.queuePriority }
     var sender: String? { base.sender }
     var ackDuration: GoDuration? { base.ackDuration }
+    var medium: String { base.medium }
 
     /// The keys of the kind, then the shared ones.
     static var section: Section<SharedKeys> {

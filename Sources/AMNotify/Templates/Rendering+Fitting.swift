@@ -47,14 +47,14 @@ extension Rendering {
         return listed > 0 ? best : Self.cut(one, before: remark(leftOut: count - 1), fits: fits)
     }
 
-    /// Puts a remark before the paragraphs with which a text and the whole one both end, such as links.
+    /// Puts a remark before the paragraphs with which a text and the whole one both end, such as links. Those
+    /// that the whole one has more than once belong to each alert.
     private static func insert(_ remark: String, into text: String, shortenedFrom whole: String) -> String {
-        let bytes = Array(text.trimmingWhiteSpace().utf8)
-        let shared = zip(bytes.reversed(), whole.trimmingWhiteSpace().utf8.reversed()).prefix { $0 == $1 }
-            .count
-        guard let gap = bytes.suffix(shared).firstRange(of: [0x0A, 0x0A])?.lowerBound else {
-            return text + remark
-        }
+        let (bytes, all) = (Array(text.trimmingWhiteSpace().utf8), Array(whole.trimmingWhiteSpace().utf8))
+        let shared = zip(bytes.reversed(), all.reversed()).prefix { $0 == $1 }.count
+        guard let gap = bytes.suffix(shared).firstRange(of: [0x0A, 0x0A])?.lowerBound,
+            all.dropLast(bytes.count - gap).firstRange(of: bytes[gap...]) == nil
+        else { return text + remark }
         return String(decoding: bytes[..<gap] + remark.utf8 + bytes[gap...], as: UTF8.self)
     }
 

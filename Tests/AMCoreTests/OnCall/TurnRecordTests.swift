@@ -35,7 +35,7 @@ struct TurnRecordTests {
         #expect(rows(-10, 1_000) == ["? 0", "one 100", "team 200", "one 300", "two 605100"])
         #expect(rows(150, 150) == ["team 200"])
         #expect(records.filter(\.isHandover).map(\.member) == ["team", "one", "two"])
-        #expect(records.count == 9)
+        #expect(records.count == 10)
     }
 
     @Test mutating func `an early end and a longer override are recorded`() {
@@ -69,7 +69,9 @@ struct TurnRecordTests {
         downtime: Double, expected: [String]
     ) {
         scene.advance(to: 400)
+        let options = scene.value.options
         scene.restart(after: downtime)
+        scene.restart(options)
         scene.advance(to: 11_000)
         #expect(rows(300, 11_000) == expected)
     }

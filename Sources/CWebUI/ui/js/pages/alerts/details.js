@@ -188,7 +188,7 @@ function actionButtons(alert) {
       silenceButton([alert]),
       isOwn &&
         Object.keys(hostLabels(alert.labels)).length > 0 &&
-        button("Silence this host", () => navigate(silenceLink([alert], "host"))),
+        button("Silence host", () => navigate(silenceLink([alert], "host"))),
       linkButtons(alert.annotations, alert.raw.generatorURL),
     ),
     noteIfForeign(members),
