@@ -46,7 +46,7 @@ struct Absence: Sendable {
         let lag = isInGroup ? limits.refreshLag : .zero
         guard !stored.isEndedBySender, stored.endsAt + lag > begin else { return times }
         // It inhibits meanwhile, so a long `resolve_timeout` counts only for senders that rely on it.
-        let life = max(stored.endsAt - stored.updatedAt, senderGrace)
+        let life = max(stored.endsAt - stored.updatedAt, limits.unconfirmedLife)
         times.endsAt = end.wall + max(min(life, resolveTimeout), repeatTime(of: stored))
         (times.isTimeout, times.isUnconfirmed) = (true, true)
         return times

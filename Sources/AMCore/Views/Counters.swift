@@ -114,6 +114,7 @@ package struct Counters: Sendable {
     mutating func forgetLimitedNames(except isKept: (String) -> Bool) {
         // any order, it is a sum
         limitedEarlier += limited.reduce(0) { $0 + (isKept($1.key) ? 0 : $1.value) }
+        // any order, it stays a dictionary
         limited = limited.filter { isKept($0.key) }
     }
 

@@ -47,6 +47,7 @@ extension Membership {
         members.shuffle(using: &step.randomSource)
         indexes.removeAll(keepingCapacity: true)
         for (index, member) in members.enumerated() { indexes[member.name] = index }
+        // any order, it stays a dictionary
         counts.aliveMessages = counts.aliveMessages.filter { [indexes] in indexes[$0.key] != nil }
     }
 

@@ -127,7 +127,7 @@ struct HeartbeatTests {
         scene.advance(to: 20)
         scene.restart()
         scene.advance(to: 900)
-        #expect(scene.pages == ["101.0 fires since 100.0"])
+        #expect(scene.pages == ["120.0 fires since 100.0"])
     }
 
     @Test func `at most one beat is written in a second`() throws {
@@ -187,7 +187,7 @@ struct HeartbeatTests {
         if hasBeat { scene.beat(at: 4_799) }
         scene.advance(to: 4_815)
         #expect(scene.missing?.startsAt == (hasBeat ? nil : scene.wall(4_300)))
-        #expect(scene.pages.filter { $0.hasSuffix("resolved") } == (hasBeat ? ["4800.0 resolved"] : []))
+        #expect(scene.pages.dropFirst() == (hasBeat ? [] : ["4800.0 fires since 4300.0"]))
     }
 
     @Test func `an end that a crash held back is sent, so that the next alert pages anew`() throws {
@@ -321,7 +321,7 @@ struct HeartbeatTests {
         scene.advance(to: 150)
         scene.post(try Self.job().alertLabels, from: 100, until: 150)
         scene.advance(to: 300)
-        #expect(scene.pages == ["101.0 fires since 100.0", "151.0 resolved", "235.0 fires since 100.0"])
+        #expect(scene.pages == ["101.0 fires since 100.0", "151.0 resolved", "260.0 fires since 100.0"])
     }
 
     @Test(arguments: [false, true])

@@ -50,7 +50,7 @@ import Testing
             scene.turn([.reload(settings, generation: number)])
         }
         let counts = scene.value.counters.notifications
-        #expect(counts.count == 1)
+        #expect(counts.keys.map(\.receiver).sorted() == ["", "team-20"])
         #expect(counts.values.reduce(0) { $0 + Int($1.requests) } == scene.notifications.count)
     }
 

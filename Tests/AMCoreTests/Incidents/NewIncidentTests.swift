@@ -86,7 +86,7 @@ import Testing
         }
         #expect(
             scene.pages(until: 1200) == [
-                "110 team +B new alerts added", "410 team -A+B some alerts resolved",
+                "110 team +B new alerts added", "310 team -A+B some alerts resolved",
             ])
     }
 

@@ -8,7 +8,7 @@ struct AcknowledgementTests {
         let id = scene.acknowledge("A", 50...5_000)
         scene.resolve("A", at: 950)
         #expect(scene.pages(until: 6_000) == ["1010 team -A all alerts resolved"])
-        #expect(scene.disk.silences[id]?.endsAt == scene.wall(1_026))
+        #expect(scene.disk.silences[id]?.endsAt == scene.wall(1_086))
         #expect(scene.disk.silences[id]?.acknowledgesUpTo == scene.wall(0))
     }
 
