@@ -68,9 +68,12 @@ struct Flush: Sendable {
 
     func logKey(of i: Int) -> LogKey { LogKey(groupKey, deliveries[i].id) }
 
-    /// Whether a condition holds for the alerts as every delivery sees them.
+    /// Whether a condition holds for the alerts as every delivery sees them. One that was cancelled with the alerts of
+    /// an earlier flush has seen none of these.
     func everyView(_ holds: ([FlushAlert]) -> Bool) -> Bool {
-        deliveries.isEmpty ? holds(snapshot) : deliveries.allSatisfy { holds($0.seen ?? snapshot) }
+        deliveries.isEmpty
+            ? holds(snapshot)
+            : deliveries.allSatisfy { holds($0.isOutdated ? snapshot : $0.seen ?? snapshot) }
     }
 
     var row: FlushRow {

@@ -117,6 +117,14 @@ import Testing
         #expect(scene.pages(until: 600) == ["210 team +A+B new alerts added"])
     }
 
+    @Test func `an end is noted by a flush that took over an attempt which never ends`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 50)]), firing: "A")
+        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.fire("B", at: 20)
+        scene.resolve("B", at: 30)
+        #expect(scene.pages(until: 170).contains("160 team +A-B first notification"))
+    }
+
     @Test func `a later start without an end is no new incident`() {
         var scene = EngineScene(.onCall(), firing: "A")
         scene.set(SilenceDraft("A", 50...130), at: 50)
