@@ -3,8 +3,8 @@ internal import AMText
 /// The limit on all alerts, which keeps a storm from using up the memory.
 ///
 /// Below the limit every alert is taken. Above it lies a reserve of a quarter, from which a name gets more
-/// only while it holds less than a quarter of what is left. So the names that have most are refused first,
-/// and however many of them there are, they leave room for the one alert that is different.
+/// only while it holds less than a quarter of what is left. So the names that have most are refused first.
+/// Many storms in turn would still use it up, so its last quarter is for names that have no alert yet.
 struct AlertLimit: Sendable {
     /// An alert counts once more for each of these. Unit: bytes of labels, annotations and URL.
     static let largeAlert = 2048
@@ -50,8 +50,9 @@ struct AlertLimit: Sendable {
         let used = isFromPeer && lowered != nil ? max(total, limit) : total
         guard limit > 0, used >= limit else { return true }
         let hash = body.withAlertname(Self.hash)
-        let left = (limit - 1) / 4 + 1 - (used - limit)
-        if 4 * weights[hash, default: 0] < left { return true }
+        let reserve = (limit - 1) / 4 + 1
+        let (held, left) = (weights[hash, default: 0], reserve - (used - limit))
+        if held == 0 ? left > 0 : 4 * held < left - reserve / 4 { return true }
         refused += 1
         refusedAt = now
         wakeAt = min(wakeAt ?? now + limits.reviewInterval, max(now, logged.next))

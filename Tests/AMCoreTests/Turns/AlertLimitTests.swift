@@ -16,7 +16,7 @@ import Testing
     }
 
     @Test(arguments: [1, 3, 30], [true, false])
-    func `however many names storm, together or in turn, the one different alert pages`(
+    func `when names storm, together or in turn, the one different alert pages`(
         names: Int, isTogether: Bool
     ) {
         var scene = Self.scene(limit: 1000)
@@ -155,8 +155,8 @@ import Testing
         }
         network.run(to: 90)
         let names = network.names(1)
-        #expect(names.contains("DatabaseDown"))
-        #expect(names.count == (isSafeStart ? 8 : 101))
+        #expect(names.contains("DatabaseDown {}"))
+        #expect(names.count == (isSafeStart ? 6 : 101))
         #expect(network.names(0).count == 401)
     }
 
