@@ -5,8 +5,9 @@ extension Alertmanager {
     /// Writes that the node is alive, so that the next start knows how long it was down. Only alerts need
     /// that, and the commit of the first one has the time.
     mutating func stayAlive() {
-        timers.add(.alive, at: now.steady + options.limits.aliveInterval)
-        guard tables.alerts.count > 0 else { return }
+        let next = now.steady + options.limits.aliveInterval
+        timers.add(.alive, at: next)
+        guard tables.alerts.count > 0, next > signOfLifeDue else { return }
         if out.changes.allSatisfy(\.isSilence) { out.changes.append(.alive(now.wall)) }
     }
 

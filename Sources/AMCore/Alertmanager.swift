@@ -61,6 +61,8 @@ package struct Alertmanager: Sendable {
     var regrouping: Regrouping?
     /// The slot at which the search for alerts to drop continues.
     var collectFrom = 0
+    /// When the journal needs the next sign of life.
+    var signOfLifeDue = SteadyTime(nanoseconds: 0)
     var isStopping = false
     /// The time of this turn, as the cluster agrees on it.
     var now: Now
@@ -178,7 +180,9 @@ package struct Alertmanager: Sendable {
             pending.endTurn(out.number, hasChanges: !out.changes.isEmpty)
         } while release(durableUpTo: durableUpTo)
         // The time tells a start which alerts ended while the node ran. Silences do not need it.
-        if !out.changes.allSatisfy(\.isSilence) { out.changes.append(.alive(now.wall)) }
+        guard !out.changes.allSatisfy(\.isSilence) else { return }
+        out.changes.append(.alive(now.wall))
+        signOfLifeDue = now.steady + options.limits.signOfLifeAge
     }
 
     /// Performs what no longer waits for the disk. Returns whether there was anything.

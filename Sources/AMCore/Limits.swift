@@ -5,8 +5,10 @@ package struct Limits: Sendable {
     /// Refreshes of known alerts are written to the journal with at most this delay. If a crash loses some,
     /// alerts that expired while the node was down get extra time.
     package var refreshLag: GoDuration = .seconds(2)
-    /// How often a node with alerts writes that it is running, so that a start knows how long it was down.
-    package var aliveInterval: GoDuration = .minutes(1)
+    /// The longest time without a turn, so that a standstill is noticed.
+    package var aliveInterval: GoDuration = .seconds(10)
+    /// How old the journal's sign of life may get, from which a start knows how long the node was down.
+    package var signOfLifeAge: GoDuration = .minutes(1)
     /// The shortest deadline of a flush.
     /// Source: dispatch.go, the minimum of the notify timeout.
     package var shortestFlush: GoDuration = .seconds(10)
