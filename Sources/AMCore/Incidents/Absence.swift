@@ -16,7 +16,7 @@ struct Absence: Sendable {
     var length: GoDuration { end.wall - begin }
 
     /// The journal's last sign of life may be older than the stop, and that must not make it a long one.
-    func isShort(_ limits: Limits) -> Bool { length <= limits.shortAbsence + limits.aliveInterval }
+    func isShort(_ limits: Limits) -> Bool { length <= limits.shortAbsence + limits.signOfLifeAge }
 
     mutating func advance(to now: SteadyTime) { hadSendersTime = now - end.steady >= senderGrace }
 
