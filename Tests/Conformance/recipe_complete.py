@@ -72,11 +72,15 @@ def prometheus_pages_and_the_button_acknowledges(site: Site) -> None:
     page = eventually("the page", lambda: site.pushed("The replica is 12 minutes behind."))[0]
     [button] = page["actions"]
     assert button["url"].startswith(site.link_url + "/ack/"), button
-    headers = button.get("headers", {}) | FORGED
+    # As the web app of ntfy presses it.
+    headers = (
+        button.get("headers", {}) | FORGED | {"Origin": "https://ntfy.test", "Sec-Fetch-Site": "cross-site"}
+    )
     pressed = site.machine.client().request(
         button["method"], button["url"], data=button["body"], headers=headers
     )
     assert pressed.status_code == 200 and not pressed.history, pressed.text
+    assert pressed.headers["Access-Control-Allow-Origin"] == "*"
     reader = site.machine.client(site.tokens["prometheus"])
     [held] = reader.get(site.url + V2 + "alerts?filter=alertname=ReplicaLags").json()
     [acknowledgement] = held["status"]["silencedBy"]
@@ -97,6 +101,17 @@ def prometheus_evaluates_the_rules_and_its_watchdog_gets_outside(site: Site) -> 
 
     eventually("all rules have been evaluated", lambda: "unknown" not in health())
     assert health() == {"ok"}
+
+
+def a_sender_with_a_wrong_token_shows_in_the_status(site: Site) -> None:
+    reader = site.machine.client(site.tokens["prometheus"])
+
+    def warns() -> bool:
+        return "refused" in str(reader.get(site.url + V2 + "status").json().get("warnings"))
+
+    assert not warns()
+    assert site.machine.client("outdated").post(site.url + V2 + "alerts", json=[]).status_code == 401
+    eventually("the warning", warns)
 
 
 def a_job_beats_with_its_token(site: Site) -> None:
@@ -141,7 +156,8 @@ def a_dead_prometheus_pages(site: Site) -> None:
 
 
 def the_files_have_no_finding(site: Site) -> None:
-    site.machine.run(site.amserver, "check-config", "--strict", site.configuration)
+    access = f"--web.access-file={site.access_file}"
+    site.machine.run(site.amserver, "check-config", "--strict", access, site.configuration)
 
 
 STEPS = [
@@ -151,6 +167,7 @@ STEPS = [
     the_name_for_links_serves_calendars_and_no_api,
     prometheus_pages_and_the_button_acknowledges,
     prometheus_evaluates_the_rules_and_its_watchdog_gets_outside,
+    a_sender_with_a_wrong_token_shows_in_the_status,
     a_job_beats_with_its_token,
     a_large_post_becomes_a_mail_while_nobody_can_sign_in,
     anyone_reads_once_the_two_lines_are_switched_on,
