@@ -554,6 +554,8 @@ paths:
       responses:
         "200":
           description: The on-call receivers with their turns.
+          headers:
+            Warning: {description: Why a part of the past is unknown., schema: {type: string}}
           content:
             application/json:
               schema: {type: array, items: {$ref: "#/components/schemas/OnCall"}}

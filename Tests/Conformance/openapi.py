@@ -64,14 +64,19 @@ receivers:
 - name: duty
   on_call: [{receivers: [phone-1, phone-2], start: 2026-01-05 09:00, location: Europe/Berlin}]
 - {name: backup, on_call: [{receivers: [phone-2]}]}
-- {name: phone-1, webhook_configs: [{url: 'HOOK/page'}]}
+- name: phone-1
+  webhook_configs: [{url: 'HOOK/page'}]
+  twilio_configs:
+  - &call {api_url: 'HOOK', account_sid: AC1, auth_token: secret, from: '+15005550006', to: '+15005550001',
+     call: true, after: 10m, ack_button: true}
 - name: phone-2
   webhook_configs: [{url: 'HOOK/page'}, {url: 'HOOK/page', after: 5m}]
-  twilio_configs:
-  - {api_url: 'HOOK', account_sid: AC1, auth_token: secret, from: '+15005550006', to: '+15005550001',
-     call: true, after: 10m, ack_button: true}
+  twilio_configs: [*call]
 - {name: chat, labels: {kind: chat}, webhook_configs: [{url: 'HOOK/chat'}]}
-- {name: tickets, webhook_configs: [{url: 'HOOK/refuse'}]}
+- name: tickets
+  webhook_configs: [{url: 'HOOK/refuse'}]
+  twilio_configs:
+  - {api_url: 'HOOK/refuse', account_sid: AC1, auth_token: secret, from: '+15005550006', to: '+15005550002'}
 - {name: robot, webhook_configs: [{url: 'HOOK/chat', pause: 1h}]}
 heartbeats: [{name: backup, timeout: 25h}, {name: prometheus, matchers: [alertname=Watchdog], timeout: 1h}]
 inhibit_rules:
@@ -127,10 +132,10 @@ class Hook(BaseHTTPRequestHandler):
     links: queue.Queue[str] = queue.Queue()
 
     def do_POST(self) -> None:
-        message = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        body = self.rfile.read(int(self.headers["Content-Length"]))
         if self.path == "/page":
-            self.links.put(urlsplit(message["ackURL"]).path)
-        self.send_response(400 if self.path == "/refuse" else 200)
+            self.links.put(urlsplit(json.loads(body)["ackURL"]).path)
+        self.send_response(400 if self.path.startswith("/refuse") else 200)
         self.end_headers()
 
     def log_message(self, *_: Any) -> None:
@@ -214,6 +219,7 @@ def fill(node: Client) -> None:
     node.wait(OWN + "groups", lambda groups: any(group["waiting"] == "pause" for group in groups))
     for selection in ("receiver=phone-.", "outcome=failed", "kind=alert&status=resolved"):
         node.wait(OWN + "history?" + selection, lambda page: page["records"])
+    node.wait(OWN + "history?receiver=tickets", lambda page: "twilio" in str(page["records"]))
     node.get(f"{OWN}alerts?since={revision}&until={revision}x")
 
 
@@ -308,6 +314,7 @@ def hand_over(node: Client) -> None:
     override = silence(matchers=matchers, annotations={"amserver_override": "phone-2"})
     node.post(V2 + "silences", override)
     node.get(OWN + "oncall?receiver=duty&member=phone-2")
+    node.get(f"{OWN}oncall?start={moment(days=-1)}")
     node.send("GET", OWN + "oncall?format=ics")
     for path in ("oncall", "oncall/calendar-url"):
         node.send("GET", OWN + path + "?member=nobody", 404)
@@ -362,6 +369,7 @@ def use_rights(member: Client) -> None:
     member.send("POST", V2 + "silences", 403, silence("NodeDown"))
     member.send("POST", V2 + "silences", 403, silence("DiskFull"), Sec_Fetch_Site="cross-site")
     member.get(OWN + "bootstrap")
+    member.get(OWN + "oncall")
     member.send("GET", "/sign-in", 302)
 
 
