@@ -555,7 +555,7 @@ paths:
         "200":
           description: The on-call receivers with their turns.
           headers:
-            Warning: {description: Why a part of the past is unknown., schema: {type: string}}
+            Warning: {$ref: "#/components/headers/Warning"}
           content:
             application/json:
               schema: {type: array, items: {$ref: "#/components/schemas/OnCall"}}
