@@ -1,17 +1,19 @@
 internal import AMText
 
-/// An escalation that stopped when its free alerts were resolved. Of two senders, the other may yet repeat
+/// An escalation that stopped when its free alerts were resolved or unconfirmed. A sender may yet repeat
 /// one of them, and then it goes on. Shape: in memory only.
 struct SuspendedEscalation: Sendable {
     let escalation: Escalation
     private let stoppedAt: Timestamp
-    /// The ends of the group's resolved alerts, by hash.
+    /// The ends of the group's resolved and unconfirmed alerts, by hash.
     private var ends: [UInt64: Timestamp] = [:]
 
     init(_ escalation: Escalation, of group: UInt32, _ tables: Tables, at now: Timestamp) {
         (self.escalation, stoppedAt) = (escalation, now)
-        for slot in tables.groups[group].alerts where tables.isResolved(slot, at: now) {
-            ends[tables.hash(of: slot)] = tables.alerts[slot].times.endsAt
+        for slot in tables.groups[group].alerts {
+            let times = tables.alerts[slot].times
+            guard tables.isResolved(slot, at: now) || tables.isUnconfirmed(times, at: now) else { continue }
+            ends[tables.hash(of: slot)] = min(times.endsAt, now)
         }
     }
 

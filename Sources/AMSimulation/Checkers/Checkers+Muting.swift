@@ -5,7 +5,8 @@ internal import AMText
 extension Checkers {
     /// No notification has an alert with a silence that its node knew at the flush.
     mutating func check(
-        _ notification: Notification, from machine: Int, at second: Double, silences: [Silence]
+        _ notification: Notification, from machine: Int, at second: Double, silences: [Silence],
+        _ view: AlertmanagerView
     ) {
         for alert in notification.alerts where !alert.isResolved {
             for silence in silences
@@ -24,6 +25,10 @@ extension Checkers {
                 if let limit = silence.acknowledgesUpTo,
                     alert.startsAt > limit || !alert.acknowledgedBy.isEmpty
                 {
+                    continue
+                }
+                // A post during the wait for the node's turn may have moved the start under the limit.
+                if silence.acknowledgesUpTo != nil, view.wasPosted(alert, since: notification.flushedAt) {
                     continue
                 }
                 let listed = silence.annotations["amserver_ack_alerts"]?.split(separator: ",")
@@ -77,5 +82,17 @@ extension Checkers {
 
     private static func matches(_ matchers: [Matcher], _ labels: LabelSet) -> Bool {
         matchers.allSatisfy { $0.matches(labels[$0.name] ?? "") }
+    }
+}
+
+extension AlertmanagerView {
+    /// Whether a post of an alert has reached this node since a moment, perhaps by way of a peer.
+    fileprivate func wasPosted(_ alert: NotifiedAlert, since moment: Timestamp) -> Bool {
+        cluster != nil
+            && (0..<alerts.count).contains { slot in
+                alerts[slot].map {
+                    $0.fingerprint == alert.fingerprint && $0.times.updatedAt + .seconds(1) > moment
+                } ?? false
+            }
     }
 }

@@ -57,7 +57,14 @@ struct ReceiverChecks {
 
     private func isOver(_ alert: NotifiedAlert, in message: ReceivedNotification) -> Bool {
         guard let truth = truths[alert.fingerprint] else { return false }
-        guard let period = truth.period(at: message.second) else { return true }
+        // A node that was away may mean an earlier period than the last.
+        return [message.second, (alert.startsAt - World.start).inSeconds + 0.001].compactMap(truth.period)
+            .allSatisfy { isOver($0, of: truth, in: message) }
+    }
+
+    private func isOver(_ period: ClosedRange<Double>, of truth: AlertTruth, in message: ReceivedNotification)
+        -> Bool
+    {
         let (end, decided) = (period.upperBound + plan.lag, message.flushSecond)
         if decided < end + plan.race + 0.1 { return false }
         let missing = plan.troubles.filter {
@@ -65,7 +72,7 @@ struct ReceiverChecks {
                 && period.upperBound < $0.span.upperBound + TroublePlan.joining
         }
         guard !missing.isEmpty || plan.unknown.contains(end) else { return true }
-        let earlier = messages[alert.fingerprint, default: []].dropLast().filter {
+        let earlier = messages[truth.fingerprint, default: []].dropLast().filter {
             IntegrationID($0.notification) == IntegrationID(message.notification)
                 && period.lowerBound < $0.second
                 && !plan.wasUnderWay($0)

@@ -73,7 +73,13 @@ extension TroublePlan {
         for restart in restarts where !sharesAlerts || cluster.senderRoute == .anyNode {
             let (start, end) = (restart.span.lowerBound, restart.span.upperBound)
             let missed = (start - lag - 1)...(end + (sharesAlerts ? Self.joining : 0.1))
-            guard restart.isEmpty && !sharesAlerts || edges.contains(where: missed.contains) else { continue }
+            // Two restarts in a row may miss two posts, and then the alerts time out.
+            let isSecond = restarts.contains {
+                $0.machine == restart.machine
+                    && (start - Prometheus.alertLife..<start).contains($0.span.upperBound)
+            }
+            let missesNews = edges.contains(where: missed.contains) || isSecond || times.contains(start)
+            guard restart.isEmpty && !sharesAlerts || missesNews else { continue }
             times.insert(contentsOf: missed.lowerBound..<end + Prometheus.resend + turns + 5)
         }
         // Without the end in between, the later start looks like a restart of Prometheus.

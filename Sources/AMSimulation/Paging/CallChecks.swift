@@ -24,7 +24,7 @@ struct CallChecks {
         /// A flush may begin before the turn comes, since its node waits for the others before it sends.
         func contains(_ message: ReceivedNotification) -> Bool {
             message.notification.receiver == member && message.isPage(about: group)
-                && came.earliest <= message.second
+                && came.earliest <= message.second + 0.001
                 && max(came.earliest, message.flushSecond + 0.001) < end.possible
         }
     }

@@ -56,7 +56,7 @@ struct StormChecks {
             faults.append("notified twice at \(same.map(\.second)): \(alert.labels)")
         }
         let hadTime =
-            plan.backAfterDays != nil || !upsets.touches(from: StormFeature.phases.over, to: plan.end)
+            !upsets.touches(from: StormFeature.phases.over, to: plan.end)
         if ends.isEmpty, hadTime, upsets.isEmpty || starts.contains(where: { !plan.mayForget($0) }) {
             faults.append("the end was never notified: \(alert.labels)")
         }

@@ -47,7 +47,11 @@ struct EscalationChecks {
                 if free.upperBound > end { return max(end, free.lowerBound)..<free.upperBound }
                 let delivered = group.deliveredPages(in: free.lowerBound...free.upperBound)
                 let isKnown = delivered.contains { firing.alert(in: $0)?.isFree == true }
-                return isKnown ? nil : (free.upperBound - 0.001)..<free.upperBound
+                // An attempt for the waiting alerts may be held up by one that hangs.
+                let isFailing = group.plan.outages.contains {
+                    $0.receivers == group.team.firstLine && $0.span.contains(free.upperBound)
+                }
+                return isKnown && !isFailing ? nil : (free.upperBound - 0.001)..<free.upperBound
             }
         }
         for exit in exits.sorted(by: { $0.lowerBound < $1.lowerBound })

@@ -128,11 +128,12 @@ extension World {
         if Set(listed).count > 1 { checkers.fault("nodes list \(listed.map(\.count)) alerts") }
     }
 
-    /// Removes the expiry and the open alerts, which each node sets itself.
+    /// Removes the expiry and what each node derives from the ends that it has seen.
     private static func withoutExpiry(_ entry: LogEntry) -> LogEntry {
         var entry = entry
         entry.expiresAt = .zero
-        entry.stillOpen = []
+        (entry.firing, entry.stillOpen) = ([], [])
+        entry.receiverValues.removeAll { $0.key == "amserver_open" }
         return entry
     }
 

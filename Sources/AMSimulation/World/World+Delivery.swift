@@ -14,7 +14,7 @@ extension World {
         }
         let notification = withBug(original, view)
         note(UInt64(time) ^ notification.id.number)
-        checkers.check(notification, from: process.machine, at: second, silences: silences(view))
+        checkers.check(notification, from: process.machine, at: second, silences: silences(view), view)
         checkers.check(notification, at: second, pausesIn: settings)
         let now = now(process.machine)
         if now.steady < dispatchAt { checkers.fault("notified before the start delay was over at \(second)") }

@@ -247,6 +247,18 @@ struct EscalationContinuityTests {
         #expect(steps == ["260 backup +A+B not acknowledged", "530 all +B not acknowledged"])
     }
 
+    @Test func `it goes on when the sender confirms an alert that timed out during a restart`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 350)]))
+        scene.answer = { $0.receiver == "team" ? Self.failure : .delivered(keep: nil) }
+        scene.post(["alertname": "A"], from: 0, until: 240)
+        scene.advance(to: 100)
+        scene.restart(after: 200)
+        scene.advance(to: 330)
+        scene.post(["alertname": "A"], from: 0, until: 570)
+        #expect(
+            scene.pages(until: 500).filter { $0.contains("backup") } == ["360 backup +A not acknowledged"])
+    }
+
     @Test func `a step that came due while a late sender repeated the last end is sent at once`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 20)]))
         scene.advance(to: 100)
