@@ -33,9 +33,8 @@ class Crash(Case):
         section = (ROOT / "docs/troubleshooting.md").read_text().split("## The server has crashed\n")[1]
         lines = section.split("```sh\n")[1].split("```")[0]
         names = run("env", "--chdir", folder, "sh", "-ec", lines)
-        self.assertRegex(names, r"Program\.\w+\(")
-        self.assertIn("LogWriter", names)
-        self.assertNotIn("??", names)
+        self.assertRegex(names, r"amserver\+0x\w+\t.*Program\.\w+\(")
+        self.assertNotRegex(names, r"amserver\+0x\w+\t\n")
 
     def test_the_program_has_the_sentences_of_its_preconditions(self) -> None:
         program = artifact("*/amserver").read_bytes()
