@@ -91,14 +91,17 @@ def main() -> int:
     if arguments.scale < 1 or not set(arguments.kinds) <= set(KINDS):
         parser.error("the scale is at least 1, and the kinds are " + ", ".join(KINDS))
     print_row("first → last", "events", ["µs an event", *ALLOWED])
-    faults = []
+    count = 0
     for name in arguments.kinds or KINDS:
         try:
-            faults += [f"{name}: {what} grows" for what in live(name, arguments.server, arguments.scale)]
+            faults = [f"{what} grows" for what in live(name, arguments.server, arguments.scale)]
         except (AssertionError, OSError, TestError, http.client.HTTPException) as error:
-            faults.append(f"{name}: {error!r}")
-    print("\n".join(f"FAULT {fault}" for fault in faults) or "nothing wears")
-    return bool(faults)
+            faults = [repr(error)]
+        for fault in faults:
+            print(f"FAULT {name}: {fault}", flush=True)
+        count += len(faults)
+    print(f"{count} faults")
+    return count > 0
 
 
 if __name__ == "__main__":

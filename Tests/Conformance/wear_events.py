@@ -49,10 +49,11 @@ class Events(contextlib.ExitStack):
         """A name for each event, none of which was used before."""
         return [f"name_{number:08}" for number in itertools.islice(self.numbers, self.tenth)]
 
-    def post(self, label_sets: list[Json], is_firing: bool) -> None:
+    def post(self, label_sets: list[Json], is_firing: bool, seconds: int = 60) -> None:
+        """They end by themselves too: a busy node may forget an end before it has told the other."""
         now = time.time()
         common = {"alertname": "Slow", "severity": "page", **{f"label_{n}": f"value {n}" for n in range(8)}}
-        rest = {"annotations": {"description": f"as of {now}"}, "endsAt": stamp(now + 3600 * is_firing)}
+        rest = {"annotations": {"description": f"as of {now}"}, "endsAt": stamp(now + seconds * is_firing)}
         alerts = [{"labels": common | labels, **rest} for labels in label_sets]
         self.node.ask("POST", "/api/v2/alerts", alerts)
 
@@ -127,9 +128,12 @@ class Labels(Events):
     def happen(self) -> None:
         labels = [{"pod": name, name: "new"} for name in self.names()]
         self.post(labels, is_firing=True)
+        eventually("alerts at the peer", self.peer_has_alerts, PATIENCE)
         self.post(labels, is_firing=False)
-        gauge = b'alertmanager_alerts{state="active"} 0\n'
-        eventually("no alerts", lambda: gauge in self.peer.ask("GET", "/metrics"), PATIENCE)
+        eventually("no alerts at the peer", lambda: not self.peer_has_alerts(), PATIENCE)
+
+    def peer_has_alerts(self) -> bool:
+        return b'alertmanager_alerts{state="active"} 0\n' not in self.peer.ask("GET", "/metrics")
 
 
 class Notifications(Events):
@@ -195,7 +199,7 @@ class Presses(Events):
         )
 
     def prepare(self) -> None:
-        self.post([{"service": "shop"}], is_firing=True)
+        self.post([{"service": "shop"}], is_firing=True, seconds=86_400)
         blocks = self.slack.message("chat.postMessage", "Slow")["attachments"][1]["blocks"]
         self.button = blocks[0]["elements"][0]
         keys = self.telegram.message("sendMessage", "Slow")["reply_markup"]["inline_keyboard"]
