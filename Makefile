@@ -7,6 +7,7 @@
 #   make soak SCALE=30            an accelerated life of a cluster: does anything grow with its events?
 #   make soak-receivers MINUTES=10           notify 10,000 groups while one receiver hangs and one fails
 #   make conform ARGS=mesh        compare with Alertmanager: clusters of both; without ARGS: everything
+#   make conform ARGS="stories --seed 7 --count 1"      one random story against both programs
 #   make bench                    measure one server beside Alertmanager
 #   make bench-mesh               measure clusters of three nodes beside Alertmanager's
 #   make fuzz TARGET=matcher SECONDS=60      fuzz one decoder (make fuzz: the list)

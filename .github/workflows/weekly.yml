@@ -14,6 +14,24 @@ defaults:
     shell: bash
 
 jobs:
+  conformance:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    container:
+      image: swift:6.3-bookworm
+      # Some scenes for clusters have networks of their own.
+      options: --privileged
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends iproute2 make python3
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Compare the API, notifications, amtool and clusters with Alertmanager's
+        run: make conform ARGS="api notify amtool mesh"
+      - name: Play 1,000 new stories against both programs
+        if: ${{ !cancelled() }}
+        run: make conform ARGS="stories --seed $((GITHUB_RUN_NUMBER * 1000)) --count 1000"
+
   long:
     name: ${{ matrix.check }}
     runs-on: ubuntu-24.04

@@ -17,6 +17,7 @@ import threading
 import time
 import traceback
 
+import mesh_exchange
 import mesh_keys as keys
 import mesh_on_call
 import mesh_scenes as scenes
@@ -28,6 +29,7 @@ from server_process import TestError
 PLAN = [
     ("rolling", scenes.rolling, ["AAAO", "OOOA"], False),
     ("talk", scenes.talk, ["OAA", "AOA", "AAO", "OOA", "OAO", "AOO", "OOO"], False),
+    ("exchange", mesh_exchange.exchange, ["OA", "AO"], False),
     ("on-call", mesh_on_call.on_call, ["AOA", "OOA", "OOO"], False),
     ("names", worlds.names, ["OAA", "AOO", "OOO"], False),
     ("company", worlds.company, ["AAO", "AOO", "OAA"], False),
@@ -47,7 +49,7 @@ PLAN = [
     ("late", worlds.late, ["OOO", "AAO", "OOA"], True),
 ]
 # The mixes of --baseline. Scenes that Alertmanager cannot pass have none.
-ALONE = {"rolling": ["AAAA"], "balancer": [], "on-call": []}
+ALONE = {"rolling": ["AAAA"], "exchange": ["AA"], "balancer": [], "on-call": []}
 
 
 class Run:

@@ -1,13 +1,19 @@
 #!/usr/bin/env bash
 # Compares AMServer with Alertmanager, then runs the tests that only AMServer can pass.
-#   run.sh [api] [notify] [amtool] [import] [kill9] [disk] [openapi] [tracing] [signatures] [calls] [buttons] [calendar] [mesh]     default: all except import
+#   run.sh [api] [notify] [amtool] [import] [kill9] [disk] [openapi] [tracing] [signatures] [calls] [buttons] [calendar] [stories] [mesh]     default: all except import
 #   run.sh [recipes] [tenants] [tenants-cost] [matrix] [kubernetes]     the examples against real programs; default: the first two
+#   run.sh stories|mesh [--OPTION…]     the options are those of stories.py or mesh.py
 # AMSERVER, AMTOOL, ORIGINAL and ORIGINAL_AMTOOL are paths of alertmanager programs; the last two are for Alertmanager. Exit code 1:
 # a test failed, or there is a difference that differences.tsv does not list.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/setup.sh"
 here=$root/Tests/Conformance
-[ $# -gt 0 ] || set -- api notify amtool kill9 disk openapi tracing signatures calls buttons calendar mesh recipes tenants
+[ $# -gt 0 ] || set -- api notify amtool kill9 disk openapi tracing signatures calls buttons calendar stories mesh recipes tenants
+options=()
+if [[ ${2:-} == --* ]]; then
+    options=("${@:2}")
+    set -- "$1"
+fi
 
 need_programs
 amserver=${AMSERVER:-}
@@ -25,11 +31,15 @@ case " $* " in *" amtool "* | *" import "* | *" recipes "*)
     ;;
 esac
 alertmanager_client=${ORIGINAL_AMTOOL:-}
-case " $* " in *" api "* | *" notify "* | *" amtool "* | *" import "* | *" mesh "*)
+case " $* " in *" api "* | *" notify "* | *" amtool "* | *" import "* | *" stories "* | *" mesh "*)
     [ -n "$alertmanager" ] || {
         fetch_original && alertmanager=$original/usr/bin/prometheus-alertmanager ||
             echo "Alertmanager cannot be fetched: the parts that need it are skipped" >&2
     }
+    if [ -z "$alertmanager" ] && [ -n "${CI:-}" ]; then
+        echo "in CI, no part may be skipped" >&2
+        exit 1
+    fi
     [ -n "$alertmanager_client" ] || alertmanager_client=$(dirname "$alertmanager")/amtool
     ;;
 esac
@@ -51,7 +61,7 @@ part() {
 }
 
 for name in "$@"; do
-    case $name in api | notify | amtool | import) [ -n "$alertmanager" ] || {
+    case $name in api | notify | amtool | import | stories) [ -n "$alertmanager" ] || {
         printf '\n== %s: skipped, there is no Alertmanager\n' "$name"
         continue
     } ;; esac
@@ -112,9 +122,10 @@ for name in "$@"; do
         use_conda_programs "$root/.build-conform-kubernetes" etcd kubernetes-{client,server}=1.34 kubernetes-helm
         part "examples/kubernetes" "$here/recipe_kubernetes.py"
         ;;
-    mesh) part "clusters" "$here/mesh.py" "$amserver" "${alertmanager:--}" ;;
+    stories) part "random stories" "$here/stories.py" "$amserver" "$alertmanager" "${options[@]}" ;;
+    mesh) part "clusters" "$here/mesh.py" "$amserver" "${alertmanager:--}" "${options[@]}" ;;
     *)
-        echo "there is no part $name; there are api, notify, amtool, import, kill9, disk, openapi, tracing, signatures, calls, buttons, calendar, mesh, recipes, tenants, tenants-cost, matrix and kubernetes" >&2
+        echo "there is no part $name; there are api, notify, amtool, import, kill9, disk, openapi, tracing, signatures, calls, buttons, calendar, stories, mesh, recipes, tenants, tenants-cost, matrix and kubernetes" >&2
         exit 2
         ;;
     esac

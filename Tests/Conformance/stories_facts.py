@@ -1,0 +1,142 @@
+"""What really happened in a story, and when.
+
+A request takes effect at some time between its sending and its answer. So all questions are about a span
+of time, and are answered with what may have been the case in it. A slow machine widens the spans.
+"""
+
+import math
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from enum import Enum, auto
+
+from stories_script import LIFETIME, SOURCE, Settings
+
+# After a crash, a server cannot tell whether an alert was repeated in its last seconds.
+UNWRITTEN = 3.0
+
+
+@dataclass(frozen=True)
+class Span:
+    begin: float
+    end: float = math.inf
+
+    def overlaps(self, other: "Span") -> bool:
+        return max(self.begin, other.begin) <= min(self.end, other.end)
+
+    def contains(self, other: "Span") -> bool:
+        return self.begin <= other.begin and other.end <= self.end
+
+
+class State(Enum):
+    FIRING = auto()
+    # Resolved by its sender, expired, or never posted.
+    RESOLVED = auto()
+    # Expired, but a server that was down or stood still cannot know whether its sender still repeats it.
+    UNCONFIRMED = auto()
+
+
+@dataclass(frozen=True)
+class Post:
+    request: Span
+    # The earliest and the latest time at which the alert expires; None for a resolved one.
+    expires: Span | None
+    description: str
+    # Whether the servers were down.
+    is_lost: bool
+
+
+@dataclass
+class Silence:
+    alert: str
+    creation: Span
+    ending: Span
+
+
+@dataclass
+class Facts:
+    posts: dict[str, list[Post]]
+    # Each with the reload that brought it.
+    settings: list[tuple[Span, Settings]]
+    # From the signal until both programs answer again. The stories of a batch share this list and the next.
+    outages: list[Span]
+    # When AMServer may have stood still, because the machine was busy.
+    standstills: list[Span]
+    silences: list[Silence] = field(default_factory=list)
+
+    def possibilities(self, alert: str, span: Span) -> Iterator[tuple[State, str | None]]:
+        """Each state that an alert may have had, with its description."""
+        posts = self.posts[alert]
+        taken = [post for post in posts if not post.is_lost]
+        if not taken or span.begin <= taken[0].request.end:
+            yield State.RESOLVED, None
+        for post, following in zip(taken, [*taken[1:], None], strict=False):
+            if following and following.request.end < span.begin:
+                continue
+            if post.request.begin > span.end:
+                return
+            valid = Span(
+                max(span.begin, post.request.begin),
+                min(span.end, following.request.end if following else math.inf),
+            )
+            until = following.request.begin if following else math.inf
+            lost = [one for one in posts if one.is_lost and post.request.end <= one.request.begin <= until]
+            for state, lasts in self.course(post, lost):
+                if lasts.overlaps(valid):
+                    yield state, post.description
+
+    def course(self, post: Post, lost: list[Post]) -> Iterator[tuple[State, Span]]:
+        """What becomes of a post if no other one arrives."""
+        if post.expires is None:
+            yield State.RESOLVED, Span(-math.inf)
+            return
+        yield State.FIRING, Span(-math.inf, post.expires.end)
+        resolved, remembered = post.expires.begin, post.expires.end
+        # The sender's word counts even if it found the servers down.
+        if lost and lost[0].request.begin < resolved and all(one.expires for one in lost):
+            resolved = max(one.expires.begin for one in lost if one.expires)
+        yield State.RESOLVED, Span(resolved)
+        for outage in self.outages:
+            if post.request.begin < outage.begin < remembered + UNWRITTEN:
+                remembered = max(remembered, outage.end + LIFETIME)
+        # After a standstill, a sender gets as much time again as the alert had.
+        waits = [one for one in self.standstills if one.overlaps(Span(post.request.begin, remembered))]
+        if waits:
+            remembered += waits[-1].end - post.request.begin
+        if remembered > post.expires.end:
+            yield State.UNCONFIRMED, Span(post.expires.begin, remembered)
+
+    def states(self, alert: str, span: Span) -> set[State]:
+        return {state for state, _ in self.possibilities(alert, span)}
+
+    def possible_settings(self, span: Span) -> list[Settings]:
+        ends = [reload.end for reload, _ in self.settings[1:]] + [math.inf]
+        return [
+            settings for (reload, settings), end in zip(self.settings, ends, strict=True)
+            if Span(reload.begin, end).overlaps(span)
+        ]
+
+    def inhibition(self, alert: str, span: Span) -> set[bool]:
+        """Whether an alert was inhibited: one answer, or both."""
+        if alert == SOURCE or SOURCE not in self.posts:
+            return {False}
+        return {
+            settings.inhibits and state is not State.RESOLVED
+            for settings in self.possible_settings(span) for state in self.states(SOURCE, span)
+        }
+
+    def muting(self, alert: str, span: Span) -> set[bool]:
+        """Whether an alert was silenced or inhibited: one answer, or both."""
+        silences = [one for one in self.silences if one.alert == alert]
+        if any(Span(one.creation.end, one.ending.begin).contains(span) for one in silences):
+            return {True}
+        if any(Span(one.creation.begin, one.ending.end).overlaps(span) for one in silences):
+            return {True} | self.inhibition(alert, span)
+        return self.inhibition(alert, span)
+
+    def is_steady(self, span: Span) -> bool:
+        """Whether the servers were up, and nothing changed that decides about notifications."""
+        return (
+            not any(outage.overlaps(span) for outage in self.outages)
+            and len(self.possible_settings(span)) == 1
+            and all(len(self.states(one, span)) == len(self.muting(one, span)) == 1 for one in self.posts)
+        )
