@@ -164,8 +164,7 @@ package struct Alertmanager: Sendable {
     private var ownWakeAt: SteadyTime? {
         let groups = earliest(
             earliest(timers.first, events?.wakeAt), backpressure.wakeAt.map { max($0, now.steady) })
-        let watches = earliest(
-            earliest(heartbeats.wakeAt, alertLimit.wakeAt), now.steady + options.limits.longestSleep)
+        let watches = earliest(heartbeats.wakeAt, alertLimit.wakeAt)
         return earliest(earliest(groups, watches), earliest(handovers.wakeAt, sharing?.wakeAt))
     }
 

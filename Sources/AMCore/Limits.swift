@@ -87,8 +87,6 @@ package struct Limits: Sendable {
     package var senderCheckInterval: GoDuration = .seconds(5)
     /// How long an alert that ran out during a stop stays at least, unless `resolve_timeout` is shorter.
     package var unconfirmedLife: GoDuration = .minutes(5)
-    /// The longest time without a turn. Only a turn that is late shows that the process stood still.
-    package var longestSleep: GoDuration = .seconds(10)
     /// After a longer absence of the node, all its alerts are unconfirmed, and none of them is notified.
     package var shortAbsence: GoDuration = .hours(1)
     /// How many ids of expired silences a node of a cluster keeps after their retention, and for how long.

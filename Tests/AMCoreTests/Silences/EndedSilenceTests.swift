@@ -64,7 +64,7 @@ struct EndedSilenceTests {
         #expect(scene.value.view().silences.count == 5)
         #expect(Self.silencedBy(scene) == lasting)
         scene.resolve("A", at: 300)
-        scene.advance(to: 450)
+        scene.advance(to: 440)
         #expect(
             lasting.map { scene.disk.silences[$0]?.endsAt } == Array(repeating: scene.wall(436), count: 5))
     }
