@@ -119,7 +119,9 @@ struct ReceiverChecks {
             else { continue }
             working.remove(contentsOf: outage.span.lowerBound..<outage.span.upperBound + plan.turns + 1)
         }
-        let wait = max(route.groupWait, route.groupInterval).inSeconds + plan.lag + plan.turns
+        // A new name of the receiver makes a new group.
+        let regrouping = plan.switches.contains(.renames) ? route.groupWait.inSeconds + plan.turns : 0
+        let wait = max(route.groupWait, route.groupInterval).inSeconds + plan.lag + plan.turns + regrouping
         /// By when the first of some times has had a whole flush; nil: none is long enough.
         func flushed(in times: RangeSet<Double>) -> Double? {
             times.ranges.compactMap { span in

@@ -57,7 +57,9 @@ struct StormChecks {
         }
         let hadTime =
             !upsets.touches(from: StormFeature.phases.over, to: plan.end)
-        if ends.isEmpty, hadTime, upsets.isEmpty || starts.contains(where: { !plan.mayForget($0) }) {
+        // Only the nodes that tried know of a start that was missed.
+        let knowsMissed = upsets.isEmpty && !plan.troubles.contains(where: \.isEmpty)
+        if ends.isEmpty, hadTime, knowsMissed || starts.contains(where: { !plan.mayForget($0) }) {
             faults.append("the end was never notified: \(alert.labels)")
         }
         guard alert.holds(at: StormFeature.phases.over),

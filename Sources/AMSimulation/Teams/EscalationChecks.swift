@@ -24,7 +24,8 @@ struct EscalationChecks {
             possiblyCounted.formUnion(firing.possiblyFree.intersection(paged))
             for free in firing.surelyFree.ranges {
                 guard let page = pages(for: firing, in: free).first else { continue }
-                surelyCounted.insert(contentsOf: page.second..<free.upperBound)
+                // Without a disk to wait for, a page leaves at the very moment of the event that causes it.
+                surelyCounted.insert(contentsOf: min(page.second + 0.001, free.upperBound)..<free.upperBound)
             }
         }
         continueCounts()
@@ -115,6 +116,10 @@ struct EscalationChecks {
         for outage in group.plan.outages where outage.receivers.contains(where: receivers.contains) {
             let recovered = outage.span.upperBound + interval + 2 * group.turns + 10
             if outage.span.lowerBound < latest { latest = max(latest, recovered) }
+        }
+        // A reload that replaces the group begins the wait for the node's turn again.
+        for reload in group.plan.troubles.reloads.sorted() where (due - 3..<latest).contains(reload) {
+            if group.plan.troubles.switches.contains(.renames) { latest += group.turns }
         }
         for restart in group.restarts where restart.span.lowerBound < latest {
             let joined = restart.span.upperBound + TroublePlan.joining + cluster.peerTimeout
