@@ -28,7 +28,11 @@ export async function fetchRecords(query, most = MOST_RECORDS, onDamage) {
   /** @type {string | undefined} */
   let cursor;
   do {
-    const page = await getJson(`${API_OWN}/history`, { ...query, limit: Math.min(most, MOST_RECORDS), cursor });
+    const page = await getJson(`${API_OWN}/history`, {
+      ...query,
+      limit: Math.min(most, MOST_RECORDS),
+      cursor,
+    });
     records.push(...page.records);
     if (page.warning) onDamage?.();
     cursor = page.cursor;
