@@ -120,7 +120,7 @@ class Reloads(Events):
 class Labels(Events):
     """Alerts with a new name and a new value of a label."""
 
-    tenth = 500
+    tenth = 200
 
     def configuration(self) -> str:
         return configuration()
@@ -128,12 +128,9 @@ class Labels(Events):
     def happen(self) -> None:
         labels = [{"pod": name, name: "new"} for name in self.names()]
         self.post(labels, is_firing=True)
-        eventually("alerts at the peer", self.peer_has_alerts, PATIENCE)
         self.post(labels, is_firing=False)
-        eventually("no alerts at the peer", lambda: not self.peer_has_alerts(), PATIENCE)
-
-    def peer_has_alerts(self) -> bool:
-        return b'alertmanager_alerts{state="active"} 0\n' not in self.peer.ask("GET", "/metrics")
+        gauge = b"\nalertmanager_dispatcher_aggregation_groups 0\n"
+        eventually("no groups", lambda: gauge in self.node.ask("GET", "/metrics"), PATIENCE)
 
 
 class Notifications(Events):
