@@ -100,25 +100,25 @@ import Testing
             (#"{"ok":true,"result":{"chat":{"id":1}}}"#, "delivered"), (#"{"ok":true}"#, "delivered"),
             (#"{"ok":true,"result":true}"#, "retry, other: telebot: result is True"),
             ("", "retry, other: telebot: unexpected end of JSON input"),
-            (bad + #"chat not found"}"#, "retry, other: telegram: chat not found (400)"),
+            (bad + #"chat not found"}"#, "retry, clientError: telegram: chat not found (400)"),
             (
                 bad + #"IMAGE_PROCESS_FAILED"}"#,
-                "retry, other: telegram: Image process failed (400)"
+                "retry, clientError: telegram: Image process failed (400)"
             ),
             (
                 bad + #"wrong remote file id specified: Wrong string length"}"#,
-                "retry, other: telegram: Bad Request: wrong remote file id specified: Wrong string length (400)"
+                "retry, clientError: telegram: Bad Request: wrong remote file id specified: Wrong string length (400)"
             ),
             (
-                bad + #"something new"}"#, "retry, other: telegram: Bad Request: something new (400)"
+                bad + #"something new"}"#, "retry, clientError: telegram: Bad Request: something new (400)"
             ),
             (
                 #"{"ok":false,"error_code":403,"description":"Forbidden: user is deactivated"}"#,
-                "retry, other: telegram: user is deactivated (403)"
+                "retry, authError: telegram: user is deactivated (403)"
             ),
             (
                 #"{"ok":false,"error_code":404,"description":"Not Found"}"#,
-                "retry, other: telegram: Not Found (404)"
+                "retry, clientError: telegram: Not Found (404)"
             ),
         ]
         var faults: [String] = []

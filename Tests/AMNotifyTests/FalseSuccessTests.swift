@@ -1,5 +1,8 @@
 import AMBytes
+import AMConfig
+import AMCore
 import AMNotify
+import AMText
 import Testing
 
 /// Responses with status 200 that say that the notification reached nobody, or not everybody.
@@ -20,12 +23,23 @@ import Testing
     }()
 
     @Test(arguments: [
-        ("pagerduty", "{routing_key: k}"), ("discord", "{webhook_url: 'http://h/'}"),
-        ("msteamsv2", "{webhook_url: 'http://h/'}"), ("ntfy", "{server_url: 'http://h/', topic: t}"),
+        ("pagerduty", "routing_key: k"), ("discord", "webhook_url: 'http://h/'"),
+        ("msteamsv2", "webhook_url: 'http://h/'"), ("ntfy", "server_url: 'http://h/', topic: t"),
     ])
     func `a redirect that drops the message is a failure`(kind: String, keys: String) async throws {
-        let attempts = try Attempts(kind, keys) { _ in .success(Self.signInPage) }
-        #expect(await attempts.attempt().hasPrefix("failed, other: a redirect turned the request into a GET"))
+        let configuration = try SecretEchoTests.load(kind, keys)
+        let files = FileAccess(read: { _ in [] }, glob: { _ in [] })
+        let ready = try configuration.receivers[0].build(IntegrationResources(files: files))[0]
+        let alert = TestAlert(labels: [], annotations: [], isResolved: false, source: "", at: .epoch)
+        let notification = alert.notification(
+            to: Receiver(name: "r"), ready.reference, number: 1, until: SteadyTime(nanoseconds: 1))
+        let context = IntegrationContext(
+            http: { _ in .success(Self.signInPage) }, readFile: { _ in .success([]) }, externalURL: "",
+            userAgent: "", millisecondsLeft: { _ in 9_000 })
+        let ending = await DeliveryAttempt.make(notification, by: ready.integration, over: context)
+        var refusal = ""
+        if case .failed(let text, false, _) = ending.result { refusal = text }
+        #expect(refusal.hasPrefix("a redirect turned the request into a GET"))
     }
 
     @Test(arguments: [

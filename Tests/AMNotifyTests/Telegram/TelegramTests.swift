@@ -40,7 +40,8 @@ import Testing
         let attempts = try Attempts("telegram", Self.entry()) { _ in
             Attempts.response(400, Self.refusal("can't parse entities: x"))
         }
-        #expect(await attempts.attempt().hasPrefix("retry, other: telegram:") && attempts.sent.count == 2)
+        #expect(await attempts.attempt().hasPrefix("retry, clientError: telegram:"))
+        #expect(attempts.sent.count == 2)
     }
 
     @Test func `a chat that was migrated is followed`() async throws {
