@@ -118,7 +118,7 @@ class Reloads(Events):
 
 
 class Labels(Events):
-    """Alerts with a new name and a new value of a label."""
+    """Alerts with a new name and a new value of a label, which run out."""
 
     tenth = 200
 
@@ -127,8 +127,7 @@ class Labels(Events):
 
     def happen(self) -> None:
         labels = [{"pod": name, name: "new"} for name in self.names()]
-        self.post(labels, is_firing=True)
-        self.post(labels, is_firing=False)
+        self.post(labels, is_firing=True, seconds=1)
         gauge = b"\nalertmanager_dispatcher_aggregation_groups 0\n"
         eventually("no groups", lambda: gauge in self.node.ask("GET", "/metrics"), PATIENCE)
 
