@@ -54,8 +54,8 @@ struct HeartbeatChecks {
                 }
             }
             let gaps = gaps(of: heartbeat)
-            let faults = untrue(messages, gaps) + late(messages, gaps) + wronglyListed(fingerprint, gaps)
-            return faults.prefix(3).map { "\($0): \(heartbeat.name)" }
+            let faults = [untrue(messages, gaps), late(messages, gaps), wronglyListed(fingerprint, gaps)]
+            return faults.flatMap { $0.prefix(2) }.map { "\($0): \(heartbeat.name)" }
         }
     }
 
