@@ -72,7 +72,7 @@ export class HistoryLanes {
               "span.lane-name",
               h("span.cut-off", title),
               " ",
-              h("span.small.faint.cut-off", isPhone() ? valuesOf(labels, subtitle) : subtitle),
+              h("span.small.faint.cut-off", isPhone() ? bareValues(labels, subtitle) : subtitle),
             ),
           ),
           lane(
@@ -103,7 +103,7 @@ export function laneLegend() {
  * @param {Labels} labels
  * @param {string} subtitle
  */
-const valuesOf = (labels, subtitle) =>
+const bareValues = (labels, subtitle) =>
   Object.entries(labels)
     .filter((pair) => subtitle.includes(pair.join(" ")))
     .map(([, value]) => value)
