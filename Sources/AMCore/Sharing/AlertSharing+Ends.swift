@@ -9,8 +9,9 @@ extension AlertSharing {
         if former > now.wall + limits.keepsEnded { endedEarly.insert(slot) } else { endedEarly.remove(slot) }
     }
 
-    /// Whether a resolved alert must be kept. None is kept for longer than the retention.
+    /// Whether a resolved alert must be kept. Once its end is sent, none is kept for longer than the retention.
     func isNeeded(_ slot: UInt32, _ times: AlertTimes, retention: GoDuration) -> Bool {
+        if entry(slot)?.isQueued == true { return true }
         let firesAtPeer = entry(slot)?.registers.all.contains { $0.times.endsAt > now.wall } == true
         let span = min(
             firesAtPeer || endedEarly.contains(slot) ? limits.keepsEndedEarly : limits.keepsEnded, retention)

@@ -102,6 +102,24 @@ import Testing
         #expect(network.names(1) == ["A {}"])
     }
 
+    @Test func `an end is not collected before it is sent`() {
+        var network = SharingNetwork(settings: .simple(wait: 0, interval: 1))
+        network.add(
+            "alpha",
+            options: {
+                $0.limits.sharing.batchInterval = .seconds(5); $0.alertGCInterval = .seconds(1)
+            })
+        network.add("bravo", options: { $0.limits.sharing.batchInterval = .seconds(5) })
+        network.run(to: 20)
+        for node in 0..<2 { network.post("Earlier \(node)", to: node, from: 20, until: 21) }
+        network.run(to: 20.5)
+        network.post("A", to: 1, from: 20, until: 1000)
+        network.run(to: 20.6)
+        network.post("A", to: 0, from: 20, until: 20.6)
+        network.run(to: 60)
+        #expect((0..<2).map { network.listed($0) } == [[], []])
+    }
+
     @Test func `an alert of several megabytes and its end reach all`() {
         var network = Self.nodes(2)
         let annotations: LabelSet = ["text": String(repeating: "x", count: 5 << 20)]
