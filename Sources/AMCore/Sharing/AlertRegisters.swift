@@ -62,7 +62,8 @@ package struct AlertRegisters: Sendable, Hashable {
             var newer = register.times
             newer.updatedAt = max(newer.updatedAt, before.times.updatedAt)
             var merged = AlertMerge.received(newer, over: before.times, now: register.times.updatedAt).times
-            if register.followsEnd {
+            // A register that had run out before the post may be that of an earlier incident.
+            if register.followsEnd || before.times.isResolved(at: register.times.updatedAt) {
                 (merged.startsAt, merged.startOffset) = (newer.startsAt, newer.startOffset)
             }
             result = (merged, register.details)

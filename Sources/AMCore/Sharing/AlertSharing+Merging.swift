@@ -158,6 +158,7 @@ extension AlertSharing {
         {
             entry.pending = nil
         }
+        entry.endSupersededPost()
         let held = entry.registers.effective(pending: entry.pending, origins)
         let isAdopted = held.map { mergeDetails(of: record, newest: $0.details, into: &entry) } ?? false
         entry.settle(origins, makesOffers: makesOffers)
@@ -169,7 +170,9 @@ extension AlertSharing {
             sendSoon(slot, until: held.times.endsAt, isNews: false, hasNewDetails: true)
         } else if isNew, let held, entry.pending != nil {
             // The last post to this node may have been no news until this record came.
-            let isNews = (held.times.endsAt > now.wall) != (entry.sharedEnd > now.wall)
+            let isNews =
+                (held.times.endsAt > now.wall) != (entry.sharedEnd > now.wall)
+                || hasUnsharedStart(held.times, entry)
             if isNews || !entry.isDelayed && !entry.isQueued {
                 sendRefresh(slot, until: held.times.endsAt, isNews: isNews)
             }
@@ -184,6 +187,12 @@ extension AlertSharing {
             let shared = entry.registers.effective(pending: nil, origins)?.times
         else { return false }
         return min(own.endsAt, shared.endsAt) > now.wall && shared.startsAt <= own.startsAt
+    }
+
+    /// Whether the others have another start of a firing alert, by which they decide what acknowledgements hold.
+    private func hasUnsharedStart(_ held: AlertTimes, _ entry: borrowing SharedAlert) -> Bool {
+        guard held.endsAt > now.wall, !held.hasMovingStart else { return false }
+        return entry.registers.effective(pending: nil, origins)?.times.startsAt != held.startsAt
     }
 
     /// Returns: whether the details of a record replace those that this node holds.

@@ -87,6 +87,15 @@ struct SharedAlert: Sendable {
         settle(origins, makesOffers: makesOffers)
     }
 
+    /// Gives an unsent post the end that a sender has since posted to a peer. The peers do not know that post,
+    /// so they could not keep its start from passing to the next incident.
+    mutating func endSupersededPost() {
+        guard let own = pending, let last = registers.all.last, own.stamp < last.stamp,
+            last.times.isEndedBySender, own.times.startsAt < last.times.endsAt
+        else { return }
+        pending?.times.endsAt = min(own.times.endsAt, last.times.endsAt)
+    }
+
     // MARK: Details
 
     /// Whether no register is newer than its details.

@@ -102,6 +102,63 @@ import Testing
         #expect(network.names(1) == ["A {}"])
     }
 
+    /// The starts of a second incident on two nodes that have both restarted. A third node left during the first.
+    /// - Parameter firstEnd: The end that the sender had given the first incident on that node.
+    private static func startsAfterRestarts(firstEnd: Double, order: [Int]) -> [Substring] {
+        var network = nodes()
+        network.post("A", to: 2, from: 20, until: firstEnd)
+        network.run(to: 30)
+        network.kill(2)
+        for node in order { network.post("A", to: node, from: 20, until: 30) }
+        for at in stride(from: 100.0, through: 940, by: 120) {
+            network.run(to: at)
+            for node in order {
+                network.post("A", to: node, from: 100, until: at + 240)
+                network.run(to: network.seconds + 0.001)
+            }
+            guard let restarted = [340: 1, 460: 0][at] else { continue }
+            network.run(to: at + 70)
+            network.kill(restarted)
+            network.start(restarted)
+        }
+        network.run(to: 1000)
+        return order.flatMap(network.listed).map { $0.split(separator: " ")[1] }
+    }
+
+    @Test(arguments: [[0, 1], [1, 0]])
+    func `restarts do not give an incident the start of the one before`(order: [Int]) {
+        #expect(Self.startsAfterRestarts(firstEnd: 260, order: order) == ["100.0", "100.0"])
+    }
+
+    @Test(arguments: [[0, 1], [1, 0]])
+    func `nodes that get the same posts agree on the start`(order: [Int]) {
+        let starts = Self.startsAfterRestarts(firstEnd: 560, order: order)
+        #expect(starts.count == 2 && starts[0] == starts[1])
+    }
+
+    /// The starts on two nodes after an alert has ended and begun anew at the second. The first has a post that it
+    /// had no need to send.
+    /// - Parameter isDisputed: Whether another sender then repeats the first start.
+    private static func startsAfterUnsentPost(isDisputed: Bool) -> [Substring] {
+        var network = nodes(2)
+        network.post("A", to: 1, from: 20, until: 500)
+        network.run(to: 30)
+        network.post("A", to: 0, from: 20, until: 510)
+        network.run(to: 40)
+        network.post("A", to: 1, from: 20, until: 40)
+        network.run(to: 42)
+        network.post("A", to: 1, from: 42, until: 520)
+        network.run(to: 44)
+        if isDisputed { network.post("A", to: 0, from: 20, until: 525) }
+        network.run(to: 46)
+        return [0, 1].flatMap(network.listed).map { $0.split(separator: " ")[1] }
+    }
+
+    @Test func `behind a load balancer, an unsent post does not give its start to the next incident`() {
+        #expect(Self.startsAfterUnsentPost(isDisputed: false) == ["42.0", "42.0"])
+        #expect(Self.startsAfterUnsentPost(isDisputed: true) == ["20.0", "20.0"])
+    }
+
     @Test func `an end is not collected before it is sent`() {
         var network = SharingNetwork(settings: .simple(wait: 0, interval: 1))
         network.add(
