@@ -41,9 +41,12 @@ extension Checkers {
             case .alert(let slot, let row):
                 let wasFiring = machines[machine].rows[slot].map { $0.endsAt > wall } ?? false
                 if !wasFiring { machines[machine].firingSince[row.body.fingerprint] = wall }
+                if machines[machine].dropped.remove(row.body.fingerprint) != nil {
+                    machines[machine].firedAgainAt[row.body.fingerprint] = second
+                }
                 machines[machine].rows[slot] = (row.body.fingerprint, row.times.endsAt)
-            case .details(let slot, _, let times): moved(slot, to: times, machine, wall)
-            case .refresh(let all): for one in all { moved(one.slot, to: one.times, machine, wall) }
+            case .details(let slot, _, let times): moved(slot, to: times, machine, wall, second)
+            case .refresh(let all): for one in all { moved(one.slot, to: one.times, machine, wall, second) }
             case .dropAlert(let slot): dropped(slot, machine, wall, second)
             case .silence(let silence): changed(silence, machine, wall, second)
             case .dropSilence(let id):
@@ -59,9 +62,14 @@ extension Checkers {
         }
     }
 
-    private mutating func moved(_ slot: UInt32, to times: AlertTimes, _ machine: Int, _ wall: Timestamp) {
+    private mutating func moved(
+        _ slot: UInt32, to times: AlertTimes, _ machine: Int, _ wall: Timestamp, _ second: Double
+    ) {
         guard let known = machines[machine].rows[slot] else { return }
         if known.endsAt <= wall { machines[machine].firingSince[known.fingerprint] = wall }
+        if known.endsAt <= wall, times.endsAt > wall, !times.isUnconfirmed {
+            machines[machine].firedAgainAt[known.fingerprint] = second
+        }
         machines[machine].rows[slot]?.endsAt = times.endsAt
     }
 
@@ -85,6 +93,7 @@ extension Checkers {
         guard let row = machines[machine].rows.removeValue(forKey: slot) else {
             return fault("an alert was dropped that was never written at \(second)")
         }
+        machines[machine].dropped.insert(row.fingerprint)
         // A node whose clock is behind may follow the clocks of the others.
         let trueWall = World.start + GoDuration(nanoseconds: Int64(second * 1e9) + 1_000_000)
         // If two others are ahead, it cannot tell that from being behind.

@@ -70,7 +70,7 @@ extension Checkers {
         _ strictly: Double?
     ) -> Bool {
         func mayRepeat(_ before: MessageSummary) -> Bool {
-            summary.hasChanges(after: before)
+            summary.hasChanges(after: before) || hasNewIncident(notification, since: before.at, machine)
                 || summary.at - before.at >= notification.repeatInterval.inSeconds - 30
         }
         if mayRepeat(history.last) || history.excused.contains(machine) { return true }
@@ -88,6 +88,16 @@ extension Checkers {
             return sender != machine && summary.at - history.last.at < strictly
         }
         return history.byMachine[machine].map(mayRepeat) ?? true
+    }
+
+    /// Whether an alert has ended and fired again, by its sender's word or because it timed out on the node. It
+    /// is then notified even if the receiver did not get its end.
+    private func hasNewIncident(_ notification: Notification, since second: Double, _ machine: Int) -> Bool {
+        [.firstNotification, .newAlertsAdded].contains(notification.reason)
+            && notification.alerts.contains { alert in
+                let firedAgainAt = machines[machine].firedAgainAt[alert.fingerprint] ?? 0
+                return !alert.isResolved && (alert.startsAt > World.moment(second) || firedAgainAt > second)
+            }
     }
 
     /// A node logged a notification that it sent. If the receiver last got something else from another node,

@@ -53,6 +53,10 @@ package struct Checkers: Sendable {
         var rows: [UInt32: (fingerprint: Fingerprint, endsAt: Timestamp)] = [:]
         /// Since when each alert has fired for the node, by its own clock.
         var firingSince: [Fingerprint: Timestamp] = [:]
+        /// The alerts that it has dropped as resolved.
+        var dropped: Set<Fingerprint> = []
+        /// The second of the run at which an alert that was over for the node last fired again.
+        var firedAgainAt: [Fingerprint: Double] = [:]
         var hasStarted = false
         /// Its clock at its last turn, and how far that was from the correct time.
         var clock: (wall: Timestamp, error: GoDuration) = (.zero, .zero)

@@ -52,9 +52,26 @@ struct PlainChecks {
     private mutating func checkEnd(_ truth: AlertTruth) {
         guard let last = messages.last(where: { truth.alert(in: $0) != nil }),
             truth.alert(in: last)?.isResolved == false, !plan.mayForget(last),
-            !truth.muted.touches(from: last.flushSecond, to: .infinity)
+            !truth.muted.touches(from: last.flushSecond, to: .infinity),
+            !wasClosedByEmptyNode(after: last, truth)
         else { return }
         faults.append("the end was never sent: \(truth.timeline.labels), last sent at \(last.second.shown)")
+    }
+
+    /// Whether a node that had missed the end of an alert, and came back empty, reported the whole group as
+    /// resolved before the sender repeated that end.
+    private func wasClosedByEmptyNode(after last: ReceivedNotification, _ truth: AlertTruth) -> Bool {
+        let next = messages.first {
+            $0.second > last.second && $0.notification.groupKey == last.notification.groupKey
+        }
+        guard let next, next.notification.reason == .allAlertsResolved,
+            let end = truth.period(at: next.flushSecond)?.upperBound
+        else { return false }
+        return plan.restarts.contains {
+            let back = $0.span.upperBound
+            return $0.isEmpty && $0.machine == next.machine && end < back
+                && (back..<back + Prometheus.resend + 1).contains(next.flushSecond)
+        }
     }
 
     private mutating func checkValues(_ truth: AlertTruth, _ values: [(second: Double, text: String)]) {

@@ -1,5 +1,6 @@
 internal import AMCore
 internal import AMGossip
+internal import AMText
 
 /// Short texts of events and effects for the trace of a run.
 extension World {
@@ -45,7 +46,8 @@ extension World {
     }
 
     private static func summary(_ alert: NotifiedAlert) -> String {
-        "\(alert.fingerprint) \(alert.isResolved ? "resolved" : alert.isFree ? "firing" : "held")"
+        "\(alert.fingerprint) \(alert.isResolved ? "resolved" : alert.isFree ? "firing" : "held"), "
+            + "began at \((alert.startsAt - World.start).inSeconds.shown)"
     }
 
     static func summary(_ effect: Effect) -> String {
