@@ -51,6 +51,7 @@ extension Alertmanager {
     mutating func endRestoring() {
         tellOnCall(.regrouped)
         configureQueues()
+        restoreMutedEnds()
         // With the first sign of life, or the next start would take these alerts for ones that timed out.
         writeRefreshes()
         for at in 0..<tables.groups.slots.count where tables.groups.slots[at]?.alerts.isEmpty == true {

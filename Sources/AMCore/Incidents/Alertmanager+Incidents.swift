@@ -46,6 +46,19 @@ extension Alertmanager {
         }
     }
 
+    /// Call after all alerts are restored. The journal does not say which ends were muted, so those count that were
+    /// muted at the stop, or so shortly before it that no sender may have repeated them since.
+    mutating func restoreMutedEnds() {
+        guard let absence = tables.absence else { return }
+        let moments = [absence.begin, absence.begin - absence.senderGrace]
+        for slot in 0..<UInt32(tables.alerts.slots.count)
+        where tables.alerts.slots[Int(slot)]?.times.isResolved(at: absence.begin) == true {
+            let end = tables.alerts[slot].times.endsAt
+            owedEnds.noteRelease(
+                of: slot, wasMuted: moments.contains { tables.isMuted(slot, at: max($0, end)) })
+        }
+    }
+
     /// Those of the resolved alerts that have waited for their notification for the whole retention.
     mutating func abandonedEnds(among ended: Set<UInt32>, of flush: Flush) -> Set<UInt32> {
         let oldest = now.wall - options.retention
@@ -73,5 +86,16 @@ extension Alertmanager {
 
     private mutating func amend(_ entries: [LogEntry]) {
         for entry in entries { write(entry, isShared: false) }
+    }
+}
+
+extension Tables {
+    /// Whether a silence, another alert, or a time interval of one of its routes mutes an alert.
+    fileprivate func isMuted(_ slot: UInt32, at moment: Timestamp) -> Bool {
+        if silences.slots.muting(of: alerts[slot], at: moment).isSilenced { return true }
+        if inhibitor(of: slot, at: moment) != nil { return true }
+        return routeSets.lists[Int(alerts[slot].routeSet)].contains {
+            !settings.intervals(muting: routes.entries[$0].route, at: moment).isEmpty
+        }
     }
 }

@@ -77,11 +77,14 @@ import Testing
         #expect(scene.pages(until: 600) == ["210 team +A first notification"])
     }
 
-    @Test func `a muted end is notified although a later notification left the alert out`() {
+    @Test(arguments: [false, true])
+    func `a muted end is notified although a later notification left the alert out`(restarts: Bool) {
         var scene = EngineScene(.onCall(), firing: "A")
         scene.set(SilenceDraft("A", 50...300), at: 50)
         scene.fire("B", at: 60)
         for second in stride(from: 150.0, through: 990, by: 120) {
+            scene.advance(to: second)
+            if restarts { scene.restart() }
             scene.repeatEnd(of: "A", 0...150, at: second)
         }
         #expect(
