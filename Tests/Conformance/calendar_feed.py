@@ -78,7 +78,7 @@ def compare(server: Server, target: str, receiver: str = "", member: str = "") -
             moment(shift["startsAt"], now),
             moment(shift["endsAt"], end),
         )
-        for one in get(server, ON_CALL, start=now.isoformat(), end=end.isoformat())
+        for one in get(server, ON_CALL, end=end.isoformat())
         for shift in one["shifts"]
         if receiver in ("", one["receiver"]) and member in ("", shift["member"])
     ]

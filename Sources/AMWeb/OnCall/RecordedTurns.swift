@@ -3,8 +3,8 @@ internal import AMText
 
 /// The records of turns that a question about the past needs.
 struct RecordedTurns {
-    /// A range that begins at most this long ago begins in the present, because the clock of a client may be
-    /// behind. The history still answers for one that has ended.
+    /// Without a history, a range that begins at most this long ago counts as the present, because the clock
+    /// of a client may be behind.
     private static let skew = GoDuration.seconds(2)
 
     /// Shape: the oldest first.
@@ -16,8 +16,7 @@ struct RecordedTurns {
 
     /// Waits for the history. nil: the range does not begin in the past.
     init?(in range: ClosedRange<Timestamp>, _ history: HistorySource?, at now: Timestamp) {
-        let allowsSkew = history == nil || range.upperBound >= now
-        guard range.lowerBound < (allowsSkew ? now - Self.skew : now) else { return nil }
+        guard range.lowerBound < (history == nil ? now - Self.skew : now) else { return nil }
         guard let history else {
             gapCause = "the history is off"
             return
