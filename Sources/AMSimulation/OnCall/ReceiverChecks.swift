@@ -85,9 +85,12 @@ struct ReceiverChecks {
         if decided < end + Prometheus.alertLife { return false }
         return !missing.contains { stop in
             let knownUntil = stop.backupAt ?? stop.span.lowerBound
+            // If a sender resolved it by mistake and the receiver got that, it is owed a page again.
+            let isOwed = earlier.last { stop.backupAt == nil || $0.second < knownUntil - 1 }.map {
+                $0.flushSecond < period.upperBound && truth.alert(in: $0)?.isResolved == true
+            }
             return stop.span.upperBound - knownUntil <= Self.longestOwedStop
-                && decided < stop.span.upperBound + TroublePlan.recovery
-                && !earlier.contains { stop.backupAt == nil || $0.second < knownUntil - 1 }
+                && decided < stop.span.upperBound + TroublePlan.recovery && isOwed ?? true
         }
     }
 

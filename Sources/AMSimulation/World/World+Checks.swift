@@ -70,7 +70,9 @@ extension World {
         if sizes.alerts > alerts { checkers.fault("more alerts than were posted: \(sizes.alerts)") }
         if sizes.groups > 3 * alerts { checkers.fault("groups pile up: \(sizes.groups)") }
         if sizes.flushes > sizes.groups { checkers.fault("flushes pile up: \(sizes.flushes)") }
-        if sizes.deliveries > 4 * sizes.groups {
+        // The notices of a handover belong to no group.
+        let rotations = machines[machine].node?.value.settings.rotations.count ?? 0
+        if sizes.deliveries > 4 * (sizes.groups + rotations) {
             checkers.fault("deliveries pile up: \(sizes.deliveries)")
         }
         if sizes.timers > 20 * (sizes.groups + 10) {
