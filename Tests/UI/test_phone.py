@@ -74,7 +74,7 @@ def test_after_a_part_the_page_says_what_still_escalates(page: Page, empty: Depl
 def test_silence_on_one_host_silences_that_host(page: Page, own_shop: Deployment) -> None:
     visit(page, own_shop.url, "alerts?receiver=mail-platform")
     page.get_by_role("link", name="10.0.5.87:9100").tap()
-    page.locator("#details").get_by_role("button", name="Silence").tap()
+    page.locator("#details").get_by_role("button", name="Silence", exact=True).tap()
     shows(page, ".reach", "Silences only this alert")
     for control in (page.get_by_role("button", name="4 h"), page.get_by_label("Comment")):
         expect(control).to_be_in_viewport(ratio=1)
