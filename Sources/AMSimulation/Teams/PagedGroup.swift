@@ -106,7 +106,12 @@ struct PagedGroup {
         // The late sender may repeat the last end. After a doubt, it posts a later start than the other.
         if lag > 0 { disputed.insert(contentsOf: begin..<posted(after: begin + lag)) }
         for doubt in doubts {
-            disputed.insert(contentsOf: doubt..<posted(after: doubt + TeamsPlan.doubt + Prometheus.resend))
+            var repeated = doubt + TeamsPlan.doubt + Prometheus.resend
+            // A node that restarts may miss the first sender's repeat.
+            if restarts.contains(where: { $0.span.overlaps(doubt..<repeated) }) {
+                repeated += Prometheus.resend
+            }
+            disputed.insert(contentsOf: doubt..<posted(after: repeated))
         }
         firing.undisputed = RangeSet(firing.span).subtracting(disputed)
         firing.surelyFree = firing.undisputed
