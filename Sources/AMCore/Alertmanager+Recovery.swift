@@ -21,7 +21,8 @@ extension Alertmanager {
 
     /// Notes when the node last ran. Call before alerts are restored.
     mutating func restore(aliveAt: Timestamp) {
-        tables.absence = Absence(from: aliveAt, to: now, options.limits)
+        tables.absence = Absence(
+            from: aliveAt, to: now, resolveTimeout: tables.settings.resolveTimeout, options.limits)
     }
 
     /// Restores all silences, given in any order.
@@ -98,7 +99,7 @@ extension Alertmanager {
     mutating func restore(_ row: AlertRow, slot: UInt32) {
         let times =
             tables.absence?.restored(
-                row.times, isInGroup: !row.groups.isEmpty, resolveTimeout: tables.settings.resolveTimeout,
+                row.times, isInGroup: !row.groups.isEmpty,
                 options.limits) ?? row.times
         let fingerprint = row.body.fingerprint
         if let known = tables.alerts.find(fingerprint) {

@@ -8,7 +8,9 @@ extension Alertmanager {
         let tolerance = cluster?.standstillTolerance ?? usual
         let found = standstill.begin(moment, tolerance: tolerance, usual: usual)
         if let gap = standstill.gap, gap.noticedAt == moment.steady, found != .none {
-            tables.absence = Absence(from: gap.begin + (now.wall - moment.wall), to: now, options.limits)
+            tables.absence = Absence(
+                from: gap.begin + (now.wall - moment.wall), to: now,
+                resolveTimeout: tables.settings.resolveTimeout, options.limits)
         }
         tables.absence?.advance(to: now.steady)
         if found != .none { pass(.standstill(found)) }

@@ -6,11 +6,14 @@ struct Absence: Sendable {
     let end: Now
     /// The longest time that a sender needs to repeat an alert.
     let senderGrace: GoDuration
-    /// Whether that time has passed since the end, by the steady clock.
+    private let resolveTimeout: GoDuration
+    /// Whether the senders' time has passed since the end, by the steady clock.
     private(set) var hadSendersTime = false
 
-    init(from begin: Timestamp, to end: Now, _ limits: Limits) {
-        (self.begin, self.end, senderGrace) = (begin, end, limits.senderGrace)
+    init(from begin: Timestamp, to end: Now, resolveTimeout: GoDuration, _ limits: Limits) {
+        (self.begin, self.end, self.resolveTimeout, senderGrace) = (
+            begin, end, resolveTimeout, limits.senderGrace
+        )
     }
 
     var length: GoDuration { end.wall - begin }
@@ -21,7 +24,11 @@ struct Absence: Sendable {
     mutating func advance(to now: SteadyTime) { hadSendersTime = now - end.steady >= senderGrace }
 
     /// How long the sender of an alert may need to repeat it. Senders post again before the end that they gave.
-    func repeatTime(of times: AlertTimes) -> GoDuration { min(times.endsAt - times.updatedAt, senderGrace) }
+    /// The end of an alert that a start has kept is not the sender's.
+    func repeatTime(of times: AlertTimes) -> GoDuration {
+        let life = times.isUnconfirmed && times.isTimeout ? resolveTimeout : times.endsAt - times.updatedAt
+        return min(life, senderGrace)
+    }
 
     /// Whether an alert that has timed out may have done so only because this node missed a post.
     func explainsTimeout(_ times: AlertTimes, at moment: Timestamp) -> Bool {
@@ -34,7 +41,7 @@ struct Absence: Sendable {
     /// One that timed out during the absence stays, unconfirmed, until its sender has had time to repeat it.
     /// After a long absence every firing alert is unconfirmed, because its end may have been posted meanwhile.
     /// - Parameter isInGroup: Whether a group holds it. If none does, its end has been reported.
-    func restored(_ stored: AlertTimes, isInGroup: Bool, resolveTimeout: GoDuration, _ limits: Limits)
+    func restored(_ stored: AlertTimes, isInGroup: Bool, _ limits: Limits)
         -> AlertTimes
     {
         var times = stored

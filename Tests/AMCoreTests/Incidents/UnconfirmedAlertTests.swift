@@ -24,6 +24,16 @@ import Testing
         #expect(scene.pages(until: away + 2000).map(\.withoutTime) == ["team -A all alerts resolved"])
     }
 
+    @Test func `a short resolve_timeout is not prolonged by the length of the stop`() {
+        var settings = Settings.simple(interval: 1)
+        settings.resolveTimeout = .seconds(8)
+        var scene = EngineScene(settings)
+        scene.post(["alertname": "A"], until: 8)
+        scene.advance(to: 3)
+        scene.restart(after: 97)
+        #expect(scene.pages(until: 300) == ["108 team -A all alerts resolved"])
+    }
+
     @Test func `what was due is sent as soon as a sender confirms the alert`() {
         var scene = Self.paged("A")
         scene.restart(after: 1000)
