@@ -109,8 +109,7 @@ extension Alertmanager {
         {
             received.settleStart(after: old, now: now.wall)
         }
-        // What was last heard long ago says nothing about when this incident began.
-        let isForgotten = old.isUnconfirmed && now.wall - old.updatedAt > options.limits.shortAbsence
+        let isForgotten = old.isUnconfirmed && beginsAnew(posted.times, after: old)
         var (times, keepsNewDetails) =
             isForgotten ? (received, true) : AlertMerge.received(received, over: old, now: now.wall)
         let details = batch.bytes[(posted.bodyStart + posted.detailsOffset)..<posted.bodyEnd]

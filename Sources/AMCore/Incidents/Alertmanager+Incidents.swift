@@ -19,6 +19,14 @@ extension Alertmanager {
         return found.remaining == nil ? .drop : .pass
     }
 
+    /// Whether a post keeps its own start, instead of that of an unconfirmed alert. What was last heard long ago says
+    /// nothing about this incident, and neither does an end that a start has put off.
+    func beginsAnew(_ posted: AlertTimes, after unconfirmed: AlertTimes) -> Bool {
+        now.wall - unconfirmed.updatedAt > options.limits.shortAbsence
+            || unconfirmed.isTimeout && !posted.hasMadeUpStart
+                && posted.startsAt > unconfirmed.updatedAt + options.limits.senderGrace
+    }
+
     /// Flushes the groups that have waited for news of an alert. The other alerts of the post arrive meanwhile.
     mutating func flushGroups(awaiting slot: UInt32) {
         let delay = options.limits.reviewDelay

@@ -110,6 +110,14 @@ import Testing
         #expect(scene.pages(until: 600) == ["565 team +A+B new alerts added"])
     }
 
+    @Test func `an acknowledgement does not hold an incident that began after its alert ran out`() {
+        var scene = Self.paged("A")
+        scene.acknowledge("A", 60...10_000)
+        scene.restart(after: 600)
+        scene.fire("A", at: 700)
+        #expect(scene.pages(until: 900).count { $0.contains("team +A") } == 1)
+    }
+
     @Test func `an incident that begins after a long absence has its own start`() {
         var scene = Self.paged("A")
         scene.restart(after: 300_000)
