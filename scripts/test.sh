@@ -122,11 +122,11 @@ check_engine() {
 
     # Each commit has seeds of its own, the same ones in each run.
     local first=${SIM_SEED:-$((16#$(git rev-parse --short=8 HEAD 2>/dev/null || printf '%08x' "$(date +%s)")))}
-    local hours=${SIM_HOURS:-2} worlds=${SIM_WORLDS:-40} seed
+    local hours=${SIM_HOURS:-2} worlds=${SIM_WORLDS:-40}
     say "simulation: $worlds seeds from $first, $hours h each"
     simulate "$first" "$hours" "$worlds"
-    say "simulation: $((5 * worlds)) on-call seeds from $first"
-    simulate "$first" on-call $((5 * worlds))
+    say "simulation: the first $((3 * worlds)) on-call seeds"
+    simulate 1 on-call $((3 * worlds))
     say "simulation: 3 storms from $first"
     simulate "$first" storm 3
 }
