@@ -97,6 +97,8 @@ class Judge:
             return None
         if not (their_word and alert in their_word.resolved):
             return None
+        if any(not one.firing for one in ours if one.time > our_word.time):
+            return "missing resolved notification after that of its whole group"
         # A flush drops a resolved alert that is muted, and only the next post brings it back.
         last_post = next(post for post in reversed(self.facts.posts[alert]) if not post.is_lost)
         since = Span((last_post.expires or last_post.request).begin, span.end)
