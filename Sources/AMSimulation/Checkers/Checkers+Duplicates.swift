@@ -71,6 +71,7 @@ extension Checkers {
     ) -> Bool {
         func mayRepeat(_ before: MessageSummary) -> Bool {
             summary.hasChanges(after: before) || hasNewIncident(notification, since: before.at, machine)
+                || hasStartAhead(notification, secondsAgo: summary.at - before.at)
                 || summary.at - before.at >= notification.repeatInterval.inSeconds - 30
         }
         if mayRepeat(history.last) || history.excused.contains(machine) { return true }
@@ -97,6 +98,16 @@ extension Checkers {
             && notification.alerts.contains { alert in
                 let firedAgainAt = machines[machine].firedAgainAt[alert.fingerprint] ?? 0
                 return !alert.isResolved && (alert.startsAt > World.moment(second) || firedAgainAt > second)
+            }
+    }
+
+    /// Whether an alert had yet to start some time ago, by the node's clock. It then passes for a new incident
+    /// once, if a silence has ended since.
+    private func hasStartAhead(_ notification: Notification, secondsAgo: Double) -> Bool {
+        let then = notification.flushedAt - GoDuration(nanoseconds: Int64(secondsAgo * 1e9))
+        return [.firstNotification, .newAlertsAdded].contains(notification.reason)
+            && notification.alerts.contains {
+                !$0.isResolved && then < $0.startsAt && $0.startsAt <= notification.flushedAt
             }
     }
 
