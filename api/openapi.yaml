@@ -4,7 +4,7 @@ info:
   version: "1"
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
-    The routes of AMServer: version 2 of Alertmanager's API, and AMServer's own. `docs/api.md` explains them
+    The routes of AMServer: version 2 of Alertmanager's API, and AMServer's own. `docs/reference/api.md` explains them
     with examples. With `--web.route-prefix`, all paths are below that prefix.
 
     Times are RFC 3339, and durations are seconds. The schemas list every member that this version sends.
@@ -1256,7 +1256,7 @@ components:
         annotations:
           $ref: "#/components/schemas/Labels"
           description: >-
-            `amserver_ack: "true"` makes an acknowledgement; `docs/on-call.md` has the other annotations that
+            `amserver_ack: "true"` makes an acknowledgement; `docs/guides/on-call.md` has the other annotations that
             begin with `amserver_`. A change without this member keeps those.
     SilenceMembers:
       type: object

@@ -1,4 +1,4 @@
-# On-call for a team of five, without a paging service (docs/on-call.md, docs/paging.md).
+# On-call for a team of five, without a paging service (docs/guides/on-call.md, docs/guides/paging.md).
 # on-call_test.yml tests it. The server needs --web.ack-key-file for the buttons, and Twilio must reach
 # --web.ack-url for the key in a call.
 #

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Writes the reference pages that follow from declarations: docs/flags.md from the server's help, docs/integrations.md
+# Writes the reference pages that follow from declarations: docs/reference/flags.md from the server's help, docs/reference/integrations.md
 # from the integrations' keys, and the manual page from amtool's help.
 set -eu -o pipefail
 cd "$(dirname "$0")/.."
@@ -7,7 +7,7 @@ scripts/swift.sh debug build --product amserver >/dev/null
 scripts/swift.sh debug build --product amtool >/dev/null
 
 # Prints a page up to the line that marks its generated part.
-kept() { sed '/^<!-- generated/q' "docs/$1.md"; }
+kept() { sed '/^<!-- generated/q' "docs/reference/$1.md"; }
 
 mkdir -p docs/man
 .build/debug/amtool --help-man >docs/man/amtool.1
@@ -27,6 +27,6 @@ mkdir -p docs/man
     kept integrations
     python3 scripts/integration_tables.py
 } >docs/integrations.new
-for page in flags integrations; do mv "docs/$page.new" "docs/$page.md"; done
+for page in flags integrations; do mv "docs/$page.new" "docs/reference/$page.md"; done
 python3 scripts/include_examples.py
-echo "docs: docs/flags.md, docs/integrations.md and docs/man/amtool.1 are written"
+echo "docs: docs/reference/flags.md, docs/reference/integrations.md and docs/man/amtool.1 are written"

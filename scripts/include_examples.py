@@ -15,7 +15,7 @@ BLOCK = re.compile(r"^(<!-- include (\S+) -->\n```\w*\n).*?^```$", re.MULTILINE 
 
 def main(only_checks: bool) -> int:
     status = 0
-    for page in sorted(ROOT.glob("docs/*.md")):
+    for page in sorted(ROOT.glob("docs/**/*.md")):
         old = page.read_text()
         new = BLOCK.sub(lambda block: block[1] + (ROOT / block[2]).read_text() + "```", old)
         if new != old and only_checks:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the tables of docs/integrations.md to standard output.
+"""Writes the tables of docs/reference/integrations.md to standard output.
 
 Keys, types and defaults come from the declarations of the sections, their meaning from the doc comments of
 the properties, the title, description and example from examples/integrations/. In a doc comment,
@@ -171,6 +171,12 @@ def shown_type(kind, inner, heading):
     return PLAIN.get(name) or sys.exit(f"unknown type {kind}")
 
 
+def with_folders(text):
+    """A link in a comment names a page of the manual without its folder."""
+    guides = "|".join(re.escape(page.name) for page in (ROOT / "docs/guides").glob("*.md"))
+    return re.sub(rf"\]\(({guides})", r"](../guides/\1", text)
+
+
 def shown_default(value):
     """A standard value as it is written in a configuration."""
     if call := re.fullmatch(r'(?:BuiltIn\.call|JiraText)\((?:standard: )?"(.*)"\)', value):
@@ -207,7 +213,7 @@ class Page:
             if type_name and type_name not in SHARED:
                 inner[type_name] = anchor
             shown = shown_type(kind, type_name, anchor.replace(".", ""))
-            rows.append(f"| `{key}` | {shown} | {default} | {text} |")
+            rows.append(f"| `{key}` | {shown} | {default} | {with_folders(text)} |")
         if heading not in SHARED.values() and "." not in heading:
             if not any(row.startswith("| `timeout` ") for row in rows):
                 rows.append("| `timeout` | duration | `0s` | [See above](#timeouts). |")
@@ -227,7 +233,7 @@ class Page:
         example = (ROOT / f"examples/integrations/{kind}.yml").read_text().split("\n")
         comment = [line[2:] for line in example if line.startswith("#")]
         code = "\n".join(line for line in example if not line.startswith("#")).strip()
-        description = "\n".join(comment[2:])
+        description = with_folders("\n".join(comment[2:]))
         print(f"\n## {comment[0]}\n\n{description}\n\n```yaml\n{code}\n```")
         self.table(self.declarations.kinds[kind], f"{kind}_configs")
 

@@ -98,6 +98,7 @@ check_modules() {
         failed=$((failed + 1))
     fi
     must "lint of Python" scripts/lint-python.sh && passed=$((passed + 1))
+    must "links of the manual" python3 Tests/Manual/links.py && passed=$((passed + 1))
     # The tests of the engine are left to the other half. Those of the server also start amsim.
     AM_TESTS=$(basename --multiple Tests/*Tests | grep -vxE 'AMCoreTests|AMGossipTests|SimulationTests' | paste -sd,)
     export AM_TESTS+=,amsim

@@ -110,7 +110,7 @@ struct AccessFileTests {
     }
 
     @Test func `the examples of the manual load`() throws {
-        let blocks = try VectorFile.text("../../docs/access.md").split(separator: "```")
+        let blocks = try VectorFile.text("../../docs/guides/access.md").split(separator: "```")
         let examples = blocks.filter { $0.hasPrefix("yaml\n# /etc/amserver/access.yml") }.map { block in
             ["PROMETHEUS", "JOBS"].reduce(String(block.dropFirst(4))) {
                 $0.replacing("sha256:HASH_OF_" + $1, with: AccessFile.hash(of: $1))

@@ -4,10 +4,10 @@ import Testing
 
 @testable import AMConfig
 
-/// The page `docs/configuration.md`.
+/// The page `docs/reference/configuration.md`.
 struct ConfigurationPageTests {
     @Test func `the page names every key`() throws {
-        let page = try VectorFile.text("../../docs/configuration.md")
+        let page = try VectorFile.text("../../docs/reference/configuration.md")
         let interval = NamedIntervalSettings.section("time interval")
         let known = IntegrationCatalogue.known
         let keys =

@@ -6,7 +6,7 @@ import Testing
 
 @testable import AMConfig
 
-/// The page `docs/integrations.md` and the examples that it shows.
+/// The page `docs/reference/integrations.md` and the examples that it shows.
 struct IntegrationPageTests {
     private static let kinds = IntegrationCatalogue.known.kinds
 
@@ -15,7 +15,7 @@ struct IntegrationPageTests {
     private static func tables() throws -> [String: [String]] {
         var tables: [String: [String]] = [:]
         var section = ""
-        for line in try VectorFile.text("../../docs/integrations.md").split(separator: "\n") {
+        for line in try VectorFile.text("../../docs/reference/integrations.md").split(separator: "\n") {
             guard line.hasPrefix("| `") else { continue }
             let key = String(line.dropFirst(3).prefix { $0 != "`" })
             if line.hasSuffix("` | type | default | meaning |") {
@@ -77,7 +77,7 @@ struct IntegrationPageTests {
                 environment: Loading.environment, explains: true,
                 review: ReviewOptions(looksForFiles: false)),
             files: FileAccess(read: { _ in [] }, glob: { _ in [] }))
-        let page = try VectorFile.text("../../docs/integrations.md")
+        let page = try VectorFile.text("../../docs/reference/integrations.md")
         for example in examples {
             let text = try VectorFile.text("../../examples/integrations/" + example)
             let checked = check.check(Array(text.utf8), path: example)

@@ -5,7 +5,7 @@ import AMTesting
 import AMText
 import Testing
 
-/// The page `docs/templates.md`.
+/// The page `docs/reference/templates.md`.
 struct TemplatePageTests {
     /// The cells of a row of a table. Shape: `\|` in a cell is a bar.
     private static func cells(_ row: Substring) -> [String] {
@@ -18,7 +18,7 @@ struct TemplatePageTests {
     private static func code(_ cell: String) -> String { String(cell.dropFirst().dropLast()) }
 
     @Test func `each function gives the result that the page shows`() throws {
-        let page = try VectorFile.text("../../docs/templates.md")
+        let page = try VectorFile.text("../../docs/reference/templates.md")
         let start = try #require(page.firstRange(of: "```json\n")).upperBound
         let end = try #require(page[start...].firstRange(of: "```")).lowerBound
         let data = try TemplateData(json: JSONValue(parsing: Array(page[start..<end].utf8)))

@@ -11,9 +11,9 @@ import Testing
 
 @testable import AMServer
 
-/// docs/limits.md agrees with the code.
+/// docs/reference/limits.md agrees with the code.
 @Suite struct LimitsPageTests {
-    private static let lines = text("docs/limits.md").split(separator: "\n")
+    private static let lines = text("docs/reference/limits.md").split(separator: "\n")
 
     /// A file of the project.
     private static func text(_ path: String) -> String {

@@ -296,7 +296,7 @@ import Testing
     @Test func `the suites in the examples and in the manual pass`() async throws {
         let example = try await Self.runExample(
             try VectorFile.text("../../examples/alertmanager_test.yml"))
-        let page = try VectorFile.text("../../docs/amtool.md")
+        let page = try VectorFile.text("../../docs/reference/amtool.md")
         let start = try #require(page.firstRange(of: "```yaml\n"))
         let end = try #require(page[start.upperBound...].firstRange(of: "```"))
         let shown = try await Self.runExample(String(page[start.upperBound..<end.lowerBound]))

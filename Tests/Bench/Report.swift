@@ -6,7 +6,7 @@ struct Report {
     var results: [[String: Figures]]
     let servers: [Settings.Server]
 
-    /// The table of docs/benchmarks.md.
+    /// The table of docs/reference/benchmarks.md.
     var table: String {
         var lines = ["| measured | AMServer | Alertmanager | ratio |", "| --- | ---: | ---: | ---: |"]
         var heading = ""

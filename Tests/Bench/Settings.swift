@@ -42,7 +42,7 @@ struct Settings {
           --repeat N         the number of runs of each scenario (default: a few, within 8 s)
           --folder DIR       the folder for the servers' data (default /var/tmp)
           --table FILE       write the comparison as Markdown
-          --page FILE        replace the comparison in docs/benchmarks.md, unless a scenario fails
+          --page FILE        replace the comparison in docs/reference/benchmarks.md, unless a scenario fails
           --scale PERCENT    the size of production, production-cluster, storm and mail, for a quick try
 
         Prints the comparison and the targets in Markdown. Meanwhile each result goes to standard error as

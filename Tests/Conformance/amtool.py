@@ -3,7 +3,7 @@
 
   amtool.py AMSERVER AMTOOL ALERTMANAGER ALERTMANAGER_AMTOOL [-v]
 
-INTENDED lists the intended differences, with the start of their lines in docs/compatibility.md. Exit code 1: something else differs."""
+INTENDED lists the intended differences, with the start of their lines in docs/reference/compatibility.md. Exit code 1: something else differs."""
 
 import difflib
 import os

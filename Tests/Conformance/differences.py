@@ -1,4 +1,4 @@
-"""Reports the differences of a comparison, and checks the intended ones against docs/compatibility.md."""
+"""Reports the differences of a comparison, and checks the intended ones against docs/reference/compatibility.md."""
 
 import fnmatch
 import os
@@ -6,11 +6,11 @@ import re
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 TABLE = os.path.join(HERE, "differences.tsv")
-PAGE = os.path.join(HERE, "..", "..", "docs", "compatibility.md")
+PAGE = os.path.join(HERE, "..", "..", "docs", "reference", "compatibility.md")
 
 
 class IntendedDifferences:
-    """The intended differences of a suite: case, location in the case, and the reason in docs/compatibility.md."""
+    """The intended differences of a suite: case, location in the case, and the reason in docs/reference/compatibility.md."""
 
     def __init__(self, suite, path=TABLE):
         self.lines = []
@@ -38,7 +38,7 @@ class IntendedDifferences:
 
 
 def undocumented(path=TABLE, page=PAGE):
-    """Reasons of the table that are missing in docs/compatibility.md."""
+    """Reasons of the table that are missing in docs/reference/compatibility.md."""
     try:
         with open(page, encoding="utf-8") as text:
             known = " ".join(text.read().split())
@@ -100,10 +100,10 @@ class Results:
 
 
 def main():
-    """Lists the reasons that are missing in docs/compatibility.md."""
+    """Lists the reasons that are missing in docs/reference/compatibility.md."""
     missing = undocumented()
     for reason in missing:
-        print("docs/compatibility.md lacks: " + reason)
+        print("docs/reference/compatibility.md lacks: " + reason)
     return 1 if missing else 0
 
 

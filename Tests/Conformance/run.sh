@@ -130,7 +130,7 @@ for name in "$@"; do
         ;;
     esac
 done
-part "docs/compatibility.md has all intended differences" "$here/differences.py"
+part "docs/reference/compatibility.md has all intended differences" "$here/differences.py"
 
 printf '\n'
 if [ ${#failed[@]} -gt 0 ]; then

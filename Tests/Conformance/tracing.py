@@ -22,7 +22,7 @@ from fake_receiver import make_certificate
 from server_process import Server
 
 TRACE_ID = "0af7651916cd43dd8448eb211c80319c"
-# Spans of Alertmanager that AMServer does not have; docs/tracing.md says why.
+# Spans of Alertmanager that AMServer does not have; docs/reference/tracing.md says why.
 LEFT_OUT = ("http.", "alertFilter", "silence.Silences.CountState")
 
 

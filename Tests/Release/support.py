@@ -60,7 +60,7 @@ def eventually(what: str, condition: Callable[[], object]) -> None:
 
 def documented(heading: str) -> str:
     """The first block of code under a heading of the install page."""
-    section = (ROOT / "docs/install.md").read_text().split(f"## {heading}\n")[1]
+    section = (ROOT / "docs/guides/install.md").read_text().split(f"## {heading}\n")[1]
     return section.split("```")[1].partition("\n")[2]
 
 

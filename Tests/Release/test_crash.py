@@ -30,7 +30,9 @@ class Crash(Case):
         folder = self.folder()
         (folder / "crash.log").symlink_to(process.log)
         (folder / symbols.name).symlink_to(symbols)
-        section = (ROOT / "docs/troubleshooting.md").read_text().split("## The server has crashed\n")[1]
+        section = (
+            (ROOT / "docs/guides/troubleshooting.md").read_text().split("## The server has crashed\n")[1]
+        )
         lines = section.split("```sh\n")[1].split("```")[0]
         names = run("env", "--chdir", folder, "sh", "-ec", lines)
         self.assertRegex(names, r"amserver\+0x\w+\t.*Program\.\w+\(")

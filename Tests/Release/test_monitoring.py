@@ -184,7 +184,7 @@ class Monitoring(Case):
         # This one needs a button. Tests/Conformance/buttons.py reads it from a running server.
         absent = losses | {"amserver_ack_channel_up"}
         for name in sorted(absent):
-            self.assertIn(f"`{name}`", (ROOT / "docs/metrics.md").read_text())
+            self.assertIn(f"`{name}`", (ROOT / "docs/reference/metrics.md").read_text())
         for expression in [*dashboard_queries(), *sorted(series - absent)]:
             eventually(f"{expression} has a result", partial(query, expression))
         # The speed of the disk depends on what else the machine does.

@@ -2,7 +2,7 @@ import Testing
 
 @Suite struct DocumentTests {
     @Test func `every metric is documented`() throws {
-        let page = try SourceTree.text("docs/metrics.md")
+        let page = try SourceTree.text("docs/reference/metrics.md")
         let names = try SourceTree.swift().filter { $0.target == "AMWeb" }.flatMap { file in
             file.lines.flatMap { line in
                 line.split(separator: "\"").filter { Self.isMetric($0) }.map(String.init)
@@ -16,7 +16,7 @@ import Testing
         let sources = try SourceTree.swift().filter { $0.target == "AMWeb" }.map {
             $0.lines.joined(separator: "\n")
         }
-        let documented = try SourceTree.text("docs/metrics.md").split(separator: "\n")
+        let documented = try SourceTree.text("docs/reference/metrics.md").split(separator: "\n")
             .filter { $0.hasPrefix("| `") }.compactMap {
                 $0.split(separator: "`").dropFirst().first.map(String.init)
             }

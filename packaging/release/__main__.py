@@ -12,8 +12,8 @@ from image import image, layers
 
 
 def archive_files(contents: Contents) -> Tree:
-    # The page moves out of docs/, and its relative links with it.
-    install_page = re.sub(rb"\]\((?!#|https?:)", b"](docs/", read("docs/install.md").content)
+    # The page moves out of docs/guides/, and its relative links with it.
+    install_page = re.sub(rb"\]\((?!#|https?:)", b"](docs/guides/", read("docs/guides/install.md").content)
     return {
         **contents.programs,
         "alertmanager": Link("amserver"),

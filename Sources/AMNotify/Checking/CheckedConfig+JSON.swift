@@ -4,7 +4,7 @@ internal import AMText
 
 extension CheckedConfig {
     /// All files as one JSON object on a line.
-    /// Shape: docs/configuration.md.
+    /// Shape: docs/reference/configuration.md.
     package static func json(_ files: [CheckedConfig]) -> [UInt8] {
         var out: [UInt8] = []
         JSONValue.object([

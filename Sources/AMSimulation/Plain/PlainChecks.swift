@@ -5,7 +5,7 @@ internal import AMText
 /// Unit of all times: seconds of the run.
 struct PlainChecks {
     /// The time within which a new description reaches every node.
-    /// Source: docs/clustering.md, "Where to send alerts".
+    /// Source: docs/guides/clustering.md, "Where to send alerts".
     private static let spreading = 7.0
     /// Posts of two senders within this time may count as equally new.
     private static let twinLag = 2.1

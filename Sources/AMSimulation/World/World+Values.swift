@@ -5,7 +5,7 @@ internal import AMText
 /// value is the second of the post.
 extension World {
     /// The time within which a new description reaches every node. Unit: seconds.
-    /// Source: docs/clustering.md, "Where to send alerts".
+    /// Source: docs/guides/clustering.md, "Where to send alerts".
     private static let spreading = 7.0
     /// Posts of two senders within this time may count as equally new. Unit: seconds.
     private static let twinLag = 2.0

@@ -113,7 +113,8 @@ import Testing
     }
 
     @Test func `the examples of the manual have no findings`() throws {
-        let examples = try VectorFile.text("../../docs/chats.md").split(separator: "```yaml\n").dropFirst()
+        let examples = try VectorFile.text("../../docs/reference/chats.md").split(separator: "```yaml\n")
+            .dropFirst()
         #expect(examples.map { Self.findings(String($0.prefix { $0 != "`" })) } == [[], [], []])
     }
 }
