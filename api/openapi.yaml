@@ -1256,8 +1256,8 @@ components:
         annotations:
           $ref: "#/components/schemas/Labels"
           description: >-
-            `amserver_ack: "true"` makes an acknowledgement; `docs/guides/on-call.md` has the other annotations that
-            begin with `amserver_`. A change without this member keeps those.
+            `amserver_ack: "true"` makes an acknowledgement; `docs/reference/on-call-rules.md` has the other
+            annotations that begin with `amserver_`. A change without this member keeps those.
     SilenceMembers:
       type: object
       required: [id, status, matchers, startsAt, endsAt, updatedAt, createdBy, comment]

@@ -1,4 +1,4 @@
-# On-call for a team of five, without a paging service (docs/guides/on-call.md, docs/guides/paging.md).
+# On-call for a team of five, without a paging service (docs/guides/on-call.md).
 # on-call_test.yml tests it. The server needs --web.ack-key-file for the buttons, and Twilio must reach
 # --web.ack-url for the key in a call.
 #
@@ -17,7 +17,7 @@ route:
   group_by: [alertname, service, heartbeat]
   repeat_interval: 12h
   routes:
-  # The server cannot miss itself, so a service outside calls the team when this stops arriving.
+  # A service outside calls the team when this stops arriving, for example because AMServer is down.
   - matchers: [alertname="Watchdog"]
     receiver: outside
     group_wait: 0s

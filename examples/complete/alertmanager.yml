@@ -11,7 +11,7 @@ route:
   group_by: [alertname, team, heartbeat]
   group_wait: 30s
   routes:
-    # The server cannot miss itself, so a service outside calls the team when this stops arriving.
+    # A service outside calls the team when this stops arriving, for example because AMServer is down.
     - {matchers: [alertname="Watchdog"], receiver: outside, group_interval: 1m, repeat_interval: 2m}
     - {matchers: [severity="critical"], receiver: on-call}
 

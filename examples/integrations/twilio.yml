@@ -1,7 +1,7 @@
 # Twilio
 #
 # Sends each notification as a text message, or calls a telephone and says it.
-# Only AMServer has it; see [calls and text messages](paging.md#calls-and-text-messages).
+# Only AMServer has it; see [calls and text messages](on-call-rules.md#calls-and-text-messages).
 global:
   twilio_account_sid: AC00000000000000000000000000000000
   twilio_auth_token_file: /etc/amserver/twilio-token

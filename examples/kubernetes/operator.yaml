@@ -1,4 +1,4 @@
-# Three members under prometheus-operator. For an Alertmanager that you have, change `image` and `version`.
+# Three nodes under prometheus-operator. For an Alertmanager that you have, change `image` and `version`.
 # prometheus-rule.sh prints the rules that watch them.
 apiVersion: monitoring.coreos.com/v1
 kind: Alertmanager

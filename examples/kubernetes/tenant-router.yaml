@@ -16,7 +16,7 @@ data:
         resolver_timeout 2s;
         client_max_body_size 128m;
         access_log off;
-        # One member is enough, since they share alerts. A ruler waits for 10 seconds.
+        # One node is enough, since they share alerts. A ruler waits for 10 seconds.
         proxy_connect_timeout 1s;
         proxy_read_timeout 3s;
         proxy_next_upstream error timeout http_503 non_idempotent;

@@ -1,4 +1,4 @@
-# The tenant "shop" under prometheus-operator: three members with their own on-call, Watchdog and history.
+# The tenant "shop" under prometheus-operator: three nodes with their own on-call, Watchdog and history.
 # For another tenant, replace "shop" everywhere. The addresses are in a Secret of their own:
 #   kubectl create secret generic pagers --namespace=shop --from-literal=first=URL --from-literal=second=URL \
 #     --from-literal=lead=URL --from-literal=outside=URL

@@ -4,7 +4,7 @@ import AMText
 
 /// The keys of an entry whose messages can have a button that acknowledges.
 struct AckButtonKeys: Sendable {
-    /// Whether to offer a [button that acknowledges](paging.md#buttons). Needs `--web.ack-key-file`.
+    /// Whether to offer a [button that acknowledges](on-call-rules.md#buttons). Needs `--web.ack-key-file`.
     var isOn = false
     /// For how long the button acknowledges, at most `24h`. Default: `1h`.
     var duration: GoDuration?

@@ -189,8 +189,8 @@ struct RotationFindingTests {
 
     @Test func `the swap in the manual has no findings and moves exactly one turn of both receivers`() throws
     {
-        let page = try VectorFile.text("../../docs/guides/on-call.md")
-        let section = page[try #require(page.firstRange(of: "### Swap a turn in the file")).upperBound...]
+        let page = try VectorFile.text("../../docs/reference/on-call-rules.md")
+        let section = page[try #require(page.firstRange(of: "### Swap a shift in the file")).upperBound...]
         let start = try #require(section.firstRange(of: "```yaml\n")).upperBound
         let block = section[start..<(try #require(section[start...].firstRange(of: "```")).lowerBound)]
         let members = (1...3).map { "- {name: phone-\($0), \(Self.webhook("http://h/"))}\n" }

@@ -66,8 +66,8 @@ package struct SlackSection: Sendable {
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
     var button = AckButtonKeys()
-    /// The app-level token with which presses of the [button](paging.md#slack) are received. Required with
-    /// `ack_button`. Default: `slack_socket_token` of `global`.
+    /// The app-level token with which presses of the [button](on-call-rules.md#buttons) are received.
+    /// Required with `ack_button`. Default: `slack_socket_token` of `global`.
     package var socketToken = Secret()
     /// A file that contains the app-level token. It is read every 10 seconds. Default:
     /// `slack_socket_token_file` of `global`.
