@@ -101,6 +101,7 @@ for name in "$@"; do
         use_recipe_programs
         part "the manual shows the files of the examples" "$root/scripts/include_examples.py" --check
         part "examples/complete" "$here/recipe_complete.py" "$amserver" "$client"
+        part "the guides" "$here/recipe_guides.py" "$amserver" "$client"
         ;;
     tenants)
         use_recipe_programs
