@@ -7,8 +7,8 @@ info:
     The routes of AMServer: version 2 of Alertmanager's API, and AMServer's own. `docs/reference/api.md` explains them
     with examples. With `--web.route-prefix`, all paths are below that prefix.
 
-    Times are RFC 3339, and durations are seconds. The schemas list every member that this version sends.
-    Later versions may add members, so a client should ignore those that it does not know.
+    Times are RFC 3339, and durations are seconds. The schemas list every field that this version sends.
+    Later versions may add fields, so a client should ignore those that it does not know.
 
     `x-right` says what an operation does: `read`, `send`, `silence` or `reload`. With `--web.access-file`
     the caller needs this right, except for `/-/healthy`, `/-/ready` and links. `--web.read-only` refuses the
@@ -553,7 +553,7 @@ paths:
           schema: {type: string, enum: [json, ics], default: json}
       responses:
         "200":
-          description: The on-call receivers with their turns.
+          description: The on-call receivers with their shifts.
           headers:
             Warning: {$ref: "#/components/headers/Warning"}
           content:
@@ -736,7 +736,7 @@ paths:
         schema: {type: string}
     get:
       operationId: getCalendar
-      summary: Read the turns of the next 90 days as a calendar
+      summary: Read the shifts of the next 90 days as a calendar
       tags: [On-call]
       x-right: read
       security: []
@@ -960,12 +960,12 @@ components:
     turnsOfReceiver:
       name: receiver
       in: query
-      description: Only the turns of this on-call receiver.
+      description: Only the shifts of this on-call receiver.
       schema: {type: string}
     turnsOfMember:
       name: member
       in: query
-      description: Only the turns of this member or stand-in.
+      description: Only the shifts of this participant or stand-in.
       schema: {type: string}
     filter:
       name: filter
@@ -1066,7 +1066,7 @@ components:
         `--web.read-only`.
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     Calendar:
-      description: An iCalendar file with one event for each turn.
+      description: An iCalendar file with one event for each shift.
       content:
         text/calendar:
           schema: {type: string}
@@ -1074,7 +1074,7 @@ components:
       description: The signature is wrong.
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     UnknownTurns:
-      description: The configuration has no such on-call receiver or member.
+      description: The configuration has no such on-call receiver or participant.
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     LinkRefused:
       description: The signature is wrong, or the server runs with `--web.read-only`.
@@ -1094,7 +1094,7 @@ components:
       description: "`Content-Type` is not `application/json`."
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Invalid:
-      description: The body or one of its required members is missing, or a URL or an ID has the wrong form.
+      description: The body or one of its required fields is missing, or a URL or an ID has the wrong form.
       headers:
         Warning: {$ref: "#/components/headers/Warning"}
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
@@ -1193,7 +1193,7 @@ components:
         mutedBy:
           $ref: "#/components/schemas/Names"
           description: Time intervals. Always empty in `GET /api/v2/alerts` and in explanations.
-    # Generators take an `allOf` of one reference for another name of it, and drop the members beside it.
+    # Generators take an `allOf` of one reference for another name of it, and drop the fields beside it.
     Alert:
       allOf: [{$ref: "#/components/schemas/AlertMembers"}, {type: object}]
       unevaluatedProperties: false
@@ -1257,7 +1257,7 @@ components:
           $ref: "#/components/schemas/Labels"
           description: >-
             `amserver_ack: "true"` makes an acknowledgement; `docs/reference/on-call-rules.md` has the other
-            annotations that begin with `amserver_`. A change without this member keeps those.
+            annotations that begin with `amserver_`. A change without this field keeps those.
     SilenceMembers:
       type: object
       required: [id, status, matchers, startsAt, endsAt, updatedAt, createdBy, comment]
@@ -1323,7 +1323,7 @@ components:
         alerts: {$ref: "#/components/schemas/Count"}
         dueAt: {$ref: "#/components/schemas/Time", description: The next flush. Missing during one.}
         mutedBy: {$ref: "#/components/schemas/Names", description: The time intervals that mute it now.}
-        onCall: {type: string, description: The member who is on call for the receiver.}
+        onCall: {type: string, description: The participant who is on call for the receiver.}
         escalation: {$ref: "#/components/schemas/Escalation"}
         integrations: {type: array, items: {$ref: "#/components/schemas/IntegrationState"}}
     ExplainedGroup:
@@ -1360,7 +1360,7 @@ components:
       properties:
         name: {type: string, description: "Its kind, such as `webhook`."}
         index: {type: integer, minimum: 0}
-        receiver: {type: string, description: Only that of a member or of an escalation step.}
+        receiver: {type: string, description: Only that of a participant or of an escalation step.}
         told:
           description: The last successful notification.
           type: object
@@ -1434,7 +1434,7 @@ components:
               repeatInterval: {$ref: "#/components/schemas/Seconds"}
               steps: {type: array, items: {$ref: "#/components/schemas/EscalationStep"}}
         receivers:
-          description: The receivers of these routes and steps, and the members of the on-call ones.
+          description: The receivers of these routes and steps, and the participants of the on-call ones.
           type: array
           items:
             type: object
@@ -1498,11 +1498,11 @@ components:
       properties:
         receiver: {type: string}
         members:
-          description: Its members who may take over a turn, in the order of the file.
+          description: Its participants who may take over a shift, in the order of the file.
           type: array
           items: {type: string}
         standIns:
-          description: Only for a caller whose right `silence` is confined, to whom they may give its turns.
+          description: Only for a caller whose right `silence` is confined, to whom they may give its shifts.
           type: array
           items: {type: string}
         shifts:
@@ -1519,13 +1519,13 @@ components:
               unknown: {type: boolean, enum: [true], description: "The time is past and has no record, and `member` is empty."}
               override: {$ref: "#/components/schemas/TurnOverride"}
     TurnOverride:
-      description: The silence that gives the turn to this member. Missing where the file decides.
+      description: The silence that gives the shift to this participant. Missing where the file decides.
       type: object
       additionalProperties: false
       required: [id, replaces, createdBy, comment]
       properties:
         id: {type: string}
-        replaces: {type: string, description: The member whom the file names.}
+        replaces: {type: string, description: The participant whom the file names.}
         createdBy: {type: string}
         comment: {type: string}
 
@@ -1841,7 +1841,7 @@ components:
             status: {enum: [ready, settling, disabled]}
             name: {type: string, description: That of this node. Missing without a cluster.}
             peers:
-              description: All members, this node included.
+              description: All nodes, this one included.
               type: array
               items:
                 type: object
@@ -1894,7 +1894,7 @@ components:
         can:
           description: The caller's rights, without those that `--web.read-only` refuses.
           type: array
-          items: {enum: [override, read, reload, send, silence]}
+          items: {enum: [override, read, reload, send, silence], description: "`override` is the right `bypass-policy`."}
         confinedTo:
           description: Those of the caller's rights that hold only for some labels.
           type: object

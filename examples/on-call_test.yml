@@ -34,7 +34,7 @@ tests:
       - {at: 30s, receiver: engineer-1, integration: pushover}
       - {at: 5m30s, receiver: engineer-1, integration: twilio, contains: [Nobody can pay., Press 1]}
 
-  - name: Wednesday, engineer-3 takes the night in a swap, and both learn of their turns
+  - name: Wednesday, engineer-3 takes the night in a swap, and both learn of their shifts
     start: 2026-01-07 17:00
     beats: *alive
     overrides:

@@ -1,7 +1,7 @@
 import AMText
 
 extension APIOnCall {
-    /// The silence that gives a turn to another member than the file does.
+    /// The silence that gives a shift to another member than the file does.
     public struct Override: Sendable, Hashable {
         /// That of the silence. Expiring it ends the override.
         public var id: String
@@ -31,7 +31,7 @@ extension APIOnCall {
 }
 
 extension PostableSilence {
-    /// An override: a receiver takes the turns of an on-call receiver, those of a member, or those of that
+    /// An override: a receiver takes the shifts of an on-call receiver, those of a member, or those of that
     /// member in that on-call receiver. Other Alertmanagers store a silence of nothing.
     public static func override(
         by standIn: String, of receiver: String? = nil, for member: String? = nil, startsAt: APITime,
@@ -48,7 +48,7 @@ extension PostableSilence {
 }
 
 extension AlertmanagerClient {
-    /// The signed URL of a calendar with the turns of the next 90 days, for services that send no password.
+    /// The signed URL of a calendar with the shifts of the next 90 days, for services that send no password.
     /// The server refuses with 404 if it does not know a name, or has no `--web.ack-key-file`.
     public func calendarURL(receiver: String? = nil, member: String? = nil) async throws(ClientError)
         -> String

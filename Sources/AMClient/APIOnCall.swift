@@ -10,7 +10,7 @@ public struct APIOnCall: Sendable, Hashable {
         public var startsAt: APITime?
         /// When the next one does; nil: further after the range than the server has looked.
         public var endsAt: APITime?
-        /// nil: the file gives the turn to this member.
+        /// nil: the file gives the shift to this member.
         public var override: Override?
 
         package init(member: String, startsAt: APITime?, endsAt: APITime?) {
@@ -24,7 +24,7 @@ public struct APIOnCall: Sendable, Hashable {
     public var receiver: String
     /// In order, without gaps.
     public var shifts: [Shift]
-    /// Its members who may take over a turn, in the order of the file.
+    /// Its members who may take over a shift, in the order of the file.
     public var members: [String]
 
     package init(receiver: String, shifts: [Shift], members: [String]) {

@@ -104,7 +104,7 @@ extension Alertmanager {
         return faults.sorted()
     }
 
-    /// How many live members come before this one; nil: the node is in no cluster.
+    /// How many live nodes come before this one; nil: the node is in no cluster.
     package var position: Int? { cluster?.position }
 
     /// Broken invariants of the cluster and of flushes that wait for it.

@@ -11,7 +11,7 @@ extension Alertmanager {
         }
         self.generation = generation
         tables.settings = new
-        if !new.rotations.isEmpty { tables.settings.apply(tables.silences.overrides) }
+        if !new.schedules.isEmpty { tables.settings.apply(tables.silences.overrides) }
         sharing?.configuration = new.contentHash
         tables.routes = RouteTable(tables.settings)
         counters.forgetReceivers(except: tables.routes.receiverNames)

@@ -37,7 +37,7 @@ package struct GroupRow: Sendable, Hashable {
     package var dueAt: Timestamp
     package var wasFlushed: Bool
     package var flush: FlushRow?
-    /// Integrations that failed to report firing alerts and must report their end. A row from before
+    /// Integrations that failed to report firing alerts and must report them as resolved. A row from before
     /// format 4 has empty names of receivers, which stand for that of the route.
     package var missed: [IntegrationID]
     package var watch: GroupWatch?

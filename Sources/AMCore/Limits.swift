@@ -53,17 +53,17 @@ package struct Limits: Sendable {
     /// The largest size of the records in one message on streams.
     /// Unit: bytes.
     package var streamBatch = 512 << 10
-    /// The shortest time between two such messages to a member. Each costs a connection and a commit there.
+    /// The shortest time between two such messages to a node. Each costs a connection and a commit there.
     package var streamPause: GoDuration = .milliseconds(25)
-    /// A member that has not taken such a message after this time also gets it through so many others.
+    /// A node that has not taken such a message after this time also gets it through so many others.
     package var relayAfter: GoDuration = .seconds(1)
     package var relays = 2
     /// How many messages of others a node passes on at a time.
     package var relayStreams = 16
-    /// In a cluster, wall clock time is divided into slots of this length, which belong to the members in
-    /// turn. A member retries a failed notification at the beginning of one of its own slots. So when a
-    /// receiver that failed for all members is back, the log entry of the first success reaches the others
-    /// before their slots begin.
+    /// In a cluster, wall clock time is divided into slots of this length, which belong to the nodes in the
+    /// order of their positions. A node retries a failed notification at the beginning of one of its own
+    /// slots. So when a receiver that failed for all nodes is back, the log entry of the first success
+    /// reaches the others before their slots begin.
     /// Unit: whole seconds.
     package var retrySlot: GoDuration = .seconds(3)
     /// The length of the part of a slot in which retries begin.
@@ -93,12 +93,12 @@ package struct Limits: Sendable {
     package var expiredSilenceIDs = 10_000
     package var expiredSilenceIDLife: GoDuration = .hours(30 * 24)
     /// If a notification could not be sent within this time after the decision, the decision is made again,
-    /// because other members may have sent it meanwhile.
+    /// because other nodes may have sent it meanwhile.
     package var latestDeparture: GoDuration = .seconds(5)
-    /// If two members sent the same notification within this time, neither knew of the other. Each then
-    /// delays the group's timer by this time for every member before it.
+    /// If two nodes sent the same notification within this time, neither knew of the other. Each then
+    /// delays the group's timer by this time for every node before it.
     package var crossing: GoDuration = .seconds(3)
-    /// How far the timestamps of another member may be in the future before a warning is shown.
+    /// How far the timestamps of another node may be in the future before a warning is shown.
     package var clockSkew: GoDuration = .seconds(10)
     /// How long a warning about the cluster is shown after its cause was last seen.
     package var warningKept: GoDuration = .minutes(5)

@@ -77,10 +77,10 @@ struct Tables: Sendable {
 
     /// The receiver that a name of a route stands for at a time.
     func recipient(_ name: String, of route: RouteTable.Entry, at moment: Timestamp) -> Receiver {
-        route.recipient(named: settings.rotation(named: name)?.member(at: moment) ?? name)
+        route.recipient(named: settings.schedule(named: name)?.participant(at: moment) ?? name)
     }
 
-    /// The receiver of a route, or the member who is on call for it.
+    /// The receiver of a route, or the participant who is on call for it.
     func ownRecipient(of route: RouteTable.Entry, at moment: Timestamp) -> Receiver {
         recipient(route.receiver.name, of: route, at: moment)
     }

@@ -285,6 +285,9 @@ static const unsigned char ui_js_model_settings_js[] = {
 static const unsigned char ui_js_model_severity_js[] = {
 #embed "ui/js/model/severity.js"
 };
+static const unsigned char ui_js_model_shifts_js[] = {
+#embed "ui/js/model/shifts.js"
+};
 static const unsigned char ui_js_model_silence_draft_js[] = {
 #embed "ui/js/model/silence-draft.js"
 };
@@ -302,9 +305,6 @@ static const unsigned char ui_js_model_silence_js[] = {
 };
 static const unsigned char ui_js_model_story_js[] = {
 #embed "ui/js/model/story.js"
-};
-static const unsigned char ui_js_model_turns_js[] = {
-#embed "ui/js/model/turns.js"
 };
 static const unsigned char ui_js_other_pages_js[] = {
 #embed "ui/js/other-pages.js"
@@ -366,8 +366,8 @@ static const unsigned char ui_js_pages_on_call_heartbeats_js[] = {
 static const unsigned char ui_js_pages_on_call_page_js[] = {
 #embed "ui/js/pages/on-call/page.js"
 };
-static const unsigned char ui_js_pages_on_call_rotation_js[] = {
-#embed "ui/js/pages/on-call/rotation.js"
+static const unsigned char ui_js_pages_on_call_schedule_js[] = {
+#embed "ui/js/pages/on-call/schedule.js"
 };
 static const unsigned char ui_js_pages_receiver_group_js[] = {
 #embed "ui/js/pages/receiver/group.js"
@@ -541,13 +541,13 @@ static const am_webui_file files[] = {
     {"js/model/sent.js", "text/javascript; charset=utf-8", ui_js_model_sent_js, sizeof ui_js_model_sent_js},
     {"js/model/settings.js", "text/javascript; charset=utf-8", ui_js_model_settings_js, sizeof ui_js_model_settings_js},
     {"js/model/severity.js", "text/javascript; charset=utf-8", ui_js_model_severity_js, sizeof ui_js_model_severity_js},
+    {"js/model/shifts.js", "text/javascript; charset=utf-8", ui_js_model_shifts_js, sizeof ui_js_model_shifts_js},
     {"js/model/silence-draft.js", "text/javascript; charset=utf-8", ui_js_model_silence_draft_js, sizeof ui_js_model_silence_draft_js},
     {"js/model/silence-policy.js", "text/javascript; charset=utf-8", ui_js_model_silence_policy_js, sizeof ui_js_model_silence_policy_js},
     {"js/model/silence-preview.js", "text/javascript; charset=utf-8", ui_js_model_silence_preview_js, sizeof ui_js_model_silence_preview_js},
     {"js/model/silence-scope.js", "text/javascript; charset=utf-8", ui_js_model_silence_scope_js, sizeof ui_js_model_silence_scope_js},
     {"js/model/silence.js", "text/javascript; charset=utf-8", ui_js_model_silence_js, sizeof ui_js_model_silence_js},
     {"js/model/story.js", "text/javascript; charset=utf-8", ui_js_model_story_js, sizeof ui_js_model_story_js},
-    {"js/model/turns.js", "text/javascript; charset=utf-8", ui_js_model_turns_js, sizeof ui_js_model_turns_js},
     {"js/other-pages.js", "text/javascript; charset=utf-8", ui_js_other_pages_js, sizeof ui_js_other_pages_js},
     {"js/pages/alerts/details.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_js, sizeof ui_js_pages_alerts_details_js},
     {"js/pages/alerts/headline.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_headline_js, sizeof ui_js_pages_alerts_headline_js},
@@ -568,7 +568,7 @@ static const am_webui_file files[] = {
     {"js/pages/on-call/chains.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_chains_js, sizeof ui_js_pages_on_call_chains_js},
     {"js/pages/on-call/heartbeats.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_heartbeats_js, sizeof ui_js_pages_on_call_heartbeats_js},
     {"js/pages/on-call/page.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_page_js, sizeof ui_js_pages_on_call_page_js},
-    {"js/pages/on-call/rotation.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_rotation_js, sizeof ui_js_pages_on_call_rotation_js},
+    {"js/pages/on-call/schedule.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_schedule_js, sizeof ui_js_pages_on_call_schedule_js},
     {"js/pages/receiver/group.js", "text/javascript; charset=utf-8", ui_js_pages_receiver_group_js, sizeof ui_js_pages_receiver_group_js},
     {"js/pages/receiver/page.js", "text/javascript; charset=utf-8", ui_js_pages_receiver_page_js, sizeof ui_js_pages_receiver_page_js},
     {"js/pages/routes/inhibitions.js", "text/javascript; charset=utf-8", ui_js_pages_routes_inhibitions_js, sizeof ui_js_pages_routes_inhibitions_js},

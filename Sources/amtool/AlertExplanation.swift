@@ -27,11 +27,11 @@ struct AlertExplanation {
             let name = "rule \(place + 1)" + (rule.name.isEmpty ? "" : " (\(rule.name))")
             let same = rule.equal.isEmpty ? "" : " and have the same \(rule.equal.joined(separator: ", "))"
             if rule.target.matches(labels) {
-                out.append("\(name): held back while alerts fire that match \(rule.source.listText)\(same)")
+                out.append("\(name): inhibited while alerts fire that match \(rule.source.listText)\(same)")
             }
             if rule.source.matches(labels) {
                 out.append(
-                    "\(name): while it fires, holds back alerts that match \(rule.target.listText)\(same)")
+                    "\(name): while it fires, inhibits alerts that match \(rule.target.listText)\(same)")
             }
         }
         return out

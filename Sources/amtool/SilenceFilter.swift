@@ -5,7 +5,7 @@ import AMText
 /// Source: cli/silence_query.go.
 struct SilenceFilter {
     let showsExpired: Bool
-    /// Otherwise they are left out, so that expiring all that is listed hands no turn back.
+    /// Otherwise they are left out, so that expiring all that is listed hands no shift back.
     var showsOverrides: Bool
     let within: GoDuration
     let createdBy: String

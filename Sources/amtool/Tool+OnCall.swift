@@ -26,11 +26,11 @@ extension Tool {
     /// Posts a silence whose annotations only AMServer knows, and prints its id.
     func postForOnCall(_ silence: PostableSilence) async throws(ToolError) {
         let client = try await client()
-        let rotations = try await onCall(client, from: nil, to: nil)
+        let schedules = try await onCall(client, from: nil, to: nil)
         // Version 0.1.0 lists no members, and would store an override as an ordinary silence.
-        if silence.annotations[SilenceAnnotation.override] != nil, rotations.allSatisfy(\.members.isEmpty) {
+        if silence.annotations[SilenceAnnotation.override] != nil, schedules.allSatisfy(\.members.isEmpty) {
             throw ToolError(
-                rotations.isEmpty
+                schedules.isEmpty
                     ? "no receiver of the server has on_call"
                     : "overrides need a server of version 0.2.0 or later")
         }
@@ -52,24 +52,24 @@ extension Tool {
         let (start, end) = (try dateOrTime(options.start), try dateOrTime(options.end))
         let first = start?.moment ?? system.now()
         let last = end?.moment ?? first
-        if let text = Rotation.rangeError(from: first, to: last) { throw ToolError(text) }
+        if let text = Schedule.rangeError(from: first, to: last) { throw ToolError(text) }
         let all: [APIOnCall]
         if !readsFile {
             all = try await onCall(try await client(), from: start, to: end)
         } else {
             let settings = try await settings()
-            all = zip(settings.rotations, settings.membersWhoMayStandIn).map { rotation, members in
-                let shifts = rotation.periods(from: first, to: last).map {
+            all = zip(settings.schedules, settings.participantsWhoMayStandIn).map { schedule, members in
+                let shifts = schedule.periods(from: first, to: last).map {
                     APIOnCall.Shift(
-                        member: $0.member, startsAt: $0.startsAt.map { APITime($0) },
+                        member: $0.participant, startsAt: $0.startsAt.map { APITime($0) },
                         endsAt: $0.endsAt.map { APITime($0) })
                 }
-                return APIOnCall(receiver: rotation.name, shifts: shifts, members: members)
+                return APIOnCall(receiver: schedule.name, shifts: shifts, members: members)
             }
         }
         write(formats.text(all), isPainted: true)
         if readsFile, first < system.now() {
-            warn("Warning: past turns are computed from this file. Only a server knows who was on call.")
+            warn("Warning: past shifts are computed from this file. Only a server knows who was on call.")
         }
         if all.isEmpty { warn("Warning: no receiver of the configuration has on_call.") }
     }
@@ -146,7 +146,7 @@ extension ToolOptions {
 
     static var onCall: ToolCommand {
         group(
-            "oncall", "Show who is on call, and hand over turns.",
+            "oncall", "Show who is on call, and hand over shifts.",
             [showOnCall, onCallHours, addOverride, listOverrides, calendarURL])
     }
 

@@ -32,7 +32,7 @@ extension Tool {
     }
 }
 
-/// How long each member was on call for each on-call receiver.
+/// How long each participant was on call for each on-call receiver.
 struct OnCallHours {
     struct Row {
         /// Empty: the time that is not known.
@@ -43,17 +43,17 @@ struct OnCallHours {
         var asStandIn = GoDuration.zero
     }
 
-    /// Shape: by member, then by receiver; what is not known comes last.
+    /// Shape: by participant, then by receiver; what is not known comes last.
     private(set) var rows: [Row] = []
 
     init(_ all: [APIOnCall], in range: Range<Timestamp>) {
-        for rotation in all {
+        for schedule in all {
             var byMember: [String: Row] = [:]
-            for shift in rotation.shifts {
+            for shift in schedule.shifts {
                 let start = max(shift.startsAt?.moment ?? range.lowerBound, range.lowerBound)
                 let end = min(shift.endsAt?.moment ?? range.upperBound, range.upperBound)
                 guard start < end else { continue }
-                var row = byMember[shift.member] ?? Row(member: shift.member, receiver: rotation.receiver)
+                var row = byMember[shift.member] ?? Row(member: shift.member, receiver: schedule.receiver)
                 row.total = row.total + (end - start)
                 if let cover = shift.override, cover.replaces != shift.member {
                     row.asStandIn = row.asStandIn + (end - start)

@@ -7,7 +7,7 @@ extension Tool {
     func addOverride() async throws(ToolError) {
         let (receiver, member) = (Self.given(options.receiver), Self.given(options.member))
         if receiver == nil, member == nil {
-            throw ToolError("say which turns it takes, with --receiver, --for or both")
+            throw ToolError("say which shifts it takes, with --receiver, --for or both")
         }
         let start = try dateOrTime(options.start) ?? APITime(system.now())
         let named = try dateOrTime(options.end)
@@ -50,12 +50,13 @@ extension Tool {
 }
 
 extension PostableSilence {
-    /// Who takes the turns; nil: it is no override.
+    /// Who takes the shifts; nil: it is no override.
     var standIn: String? {
-        let namesTurns = matchers.allSatisfy {
-            $0.isEqual && !$0.isRegex && [Override.receiverLabel, Override.memberLabel].contains($0.name)
+        let namesShifts = matchers.allSatisfy {
+            $0.isEqual && !$0.isRegex
+                && [Override.receiverLabel, Override.participantLabel].contains($0.name)
         }
-        return namesTurns ? annotations[SilenceAnnotation.override] : nil
+        return namesShifts ? annotations[SilenceAnnotation.override] : nil
     }
 
     var isOverride: Bool { standIn != nil }
@@ -66,11 +67,13 @@ extension OutputFormats {
         if output == .json { return Self.list(overrides.map(\.json)) }
         let rows = overrides.map { silence -> [String] in
             let content = silence.content
-            let turns = [Override.receiverLabel, Override.memberLabel].map { name in
+            let shifts = [Override.receiverLabel, Override.participantLabel].map { name in
                 content.matchers.first { $0.name == name }?.value ?? "-"
             }
             let times = [date(content.startsAt), date(content.endsAt)]
-            return [silence.id, content.standIn ?? ""] + turns + times + [content.createdBy, content.comment]
+            return [silence.id, content.standIn ?? ""] + shifts + times + [
+                content.createdBy, content.comment,
+            ]
         }
         let header = ["ID", "On Call", "Receiver", "For", "Starts At", "Ends At", "Created By", "Comment"]
         return table(([header] + rows).map { $0.map { FittedTable.Cell($0) } })
@@ -82,7 +85,7 @@ extension ToolOptions {
         leaf(
             "override",
             """
-            Let somebody take turns that the file gives to others, and print the ID.
+            Let somebody take shifts that the file gives to others, and print the ID.
 
                 amtool oncall override phone-2 --receiver=on-call --end='2026-05-05 09:00'
                 amtool oncall override phone-3 --for=phone-1 --start=2026-05-04 -d 14d -c holiday
@@ -90,9 +93,9 @@ extension ToolOptions {
             A swap is two overrides. `amtool silence expire ID` ends one.
             """,
             flags: [
-                .string("receiver", \.receiver, help: "Take the turns of this on-call receiver.").short("r"),
+                .string("receiver", \.receiver, help: "Take the shifts of this on-call receiver.").short("r"),
                 .string(
-                    "for", \.member, help: "Take all turns of this person, also those that they took over."),
+                    "for", \.member, help: "Take all shifts of this person, also those that they took over."),
                 .string(
                     "start", \.start,
                     help: "From this time, local or RFC 3339: '2006-01-02 15:04'. Default: now."),
@@ -102,7 +105,7 @@ extension ToolOptions {
                 .string("comment", \.comment, help: "A note for the others.").short("c"),
             ],
             arguments: [
-                .one("member", \.argument, isRequired: true, help: "The receiver that takes the turns.")
+                .one("member", \.argument, isRequired: true, help: "The receiver that takes the shifts.")
             ])
     }
 
@@ -117,10 +120,10 @@ extension ToolOptions {
 
     static var calendarURL: ToolCommand {
         leaf(
-            "calendar", "Print the URL of a calendar with the turns. Whoever has it can read them.",
+            "calendar", "Print the URL of a calendar with the shifts. Whoever has it can read them.",
             flags: [
-                .string("member", \.member, help: "Only the turns of this member."),
-                .string("receiver", \.receiver, help: "Only the turns of this on-call receiver.").short("r"),
+                .string("member", \.member, help: "Only the shifts of this participant."),
+                .string("receiver", \.receiver, help: "Only the shifts of this on-call receiver.").short("r"),
             ])
     }
 }

@@ -312,7 +312,7 @@ extension ToolOptions {
                 """, matchersOf: "silence query"),
             flags: [
                 .toggle("expired", \.showsExpired, help: "Show expired silences instead."),
-                .toggle("overrides", \.showsOverrides, help: "Also show the overrides of on-call turns."),
+                .toggle("overrides", \.showsOverrides, help: "Also show the overrides of on-call shifts."),
                 .toggle("quiet", \.isQuiet, help: "Print IDs only.").short("q"),
                 .string("created-by", \.createdBy, help: "Only silences of this author."),
                 .string("id", \.id, help: "Only the silence with this ID."),
@@ -353,7 +353,7 @@ extension ToolOptions {
     private static var cluster: ToolCommand {
         group(
             "cluster", "Show the cluster.",
-            [leaf("show", "Show the state of the cluster and its members.", isDefault: true)])
+            [leaf("show", "Show the state of the cluster and its nodes.", isDefault: true)])
     }
 
     private static var config: ToolCommand {

@@ -26,6 +26,12 @@ struct AccessFileTests {
 
     private static func problem(grant: String) -> String { problem("grants:\n- {\(grant)}") }
 
+    @Test(arguments: ["bypass-policy", "override"])
+    func `the right to bypass the policy has two names, and can be confined`(name: String) throws {
+        let text = "grants: [{to: [anyone], can: [\(name)], matchers: [team=db]}]"
+        #expect(try Self.file.read(Array(text.utf8)).grants.map(\.rights) == [[.bypassPolicy]])
+    }
+
     @Test func `a group that contains the separator is refused with that cause`() {
         let grants = "grants: [{to: ['group:cn=db,ou=teams'], can: [read]}]"
         #expect(
@@ -66,12 +72,18 @@ struct AccessFileTests {
     @Test(arguments: [
         ("can: [read]", "to: expected a list with at least one entry"),
         ("to: [anyone]", "can: expected a list with at least one entry"),
-        ("to: [anyone], can: [write]", "can: expected one of send, read, silence, override, reload, not"),
+        (
+            "to: [anyone], can: [write]",
+            "can: expected one of send, read, silence, bypass-policy, reload, not"
+        ),
         ("to: [everyone], can: [read]", "to: expected anyone, signed-in,"),
         ("to: [token:a], can: [read]", "to: expected token: and a name from tokens, not \"token:a\""),
         ("to: [group:a], can: [read]", "to: nobody is in a group"),
         ("to: [anyone], can: [silence], matcher: [a=b]", "grants: expected one of the keys"),
-        ("to: [anyone], can: [send], matchers: [a=b]", "matchers: they confine only silence and override"),
+        (
+            "to: [anyone], can: [send], matchers: [a=b]",
+            "matchers: they confine only silence and bypass-policy"
+        ),
         ("to: [anyone], can: [silence], matchers: []", "matchers: expected a list with at least one entry"),
         ("to: [anyone], can: [silence], matchers: ~", "matchers: expected a list with at least one entry"),
         ("to: [anyone], can: [silence], matchers: ['{}']", "matchers: expected a matcher"),

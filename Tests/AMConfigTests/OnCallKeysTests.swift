@@ -45,13 +45,13 @@ struct OnCallKeysTests {
         #expect(try Self.findings(text).contains("escalation-not-inherited"))
     }
 
-    @Test func `a shift behind one that always counts is reported`() throws {
+    @Test func `a rotation behind one that always counts is reported`() throws {
         let text = Self.file(receiver: "on_call: [{receivers: [b]}, {receivers: [b]}]")
         #expect(try Self.findings(text).contains("shift-unreachable"))
     }
 
     @Test(arguments: [
-        ("on_call: []", "at least one shift"), ("on_call: [null]", "missing receivers"),
+        ("on_call: []", "at least one rotation"), ("on_call: [null]", "missing receivers"),
         ("on_call: [{receivers: [c]}]", "undefined receiver \"c\""),
         ("on_call: [{receivers: [a]}]", "on-call receiver \"a\""),
         ("on_call: [{receivers: [b, b]}]", "missing start"),
@@ -65,18 +65,18 @@ struct OnCallKeysTests {
         ("on_call: [{receivers: [b], evry: 1d}]", "field evry not found"),
         ("on_call: [{receivers: b}]", "cannot unmarshal"), ("on_call: {receivers: [b]}", "cannot unmarshal"),
         ("on_call: [{receivers: [b], location: Mars}]", "unknown time zone"),
-        ("on_call: [{receivers: [b], active_time_intervals: [day]}]", "the last shift"),
+        ("on_call: [{receivers: [b], active_time_intervals: [day]}]", "the last rotation"),
         ("on_call: [{receivers: [b], active_time_intervals: [x]}]", "undefined time interval"),
         ("on_call: [{receivers: [b]}], webhook_configs: [{url: 'http://x/'}]", "both on_call and"),
     ])
-    func `a wrong shift is refused with its receiver and its line`(keys: String, cause: String) throws {
+    func `a wrong rotation is refused with its receiver and its line`(keys: String, cause: String) throws {
         let text = try #require(Loading.refusal(Self.file(receiver: keys))).text
         #expect(text.contains(cause))
         #expect(text.contains("on_call of receiver \"a\""))
         #expect(text.contains("line 2"))
     }
 
-    @Test func `an error beside a shift names no shift`() throws {
+    @Test func `an error beside a rotation names no rotation`() throws {
         let keys = "webhook_configs: [{url: 'http://x/', send_resolved: no, notify_resolved_when_muted: yes}]"
         #expect(
             Loading.refusal(Self.file(receiver: keys))?.text
@@ -87,12 +87,12 @@ struct OnCallKeysTests {
     }
 
     @Test(arguments: ["2026-01-05 09:00", "2026-01-05T09:00", "2026-01-05T09:00:00", "'2026-01-05 09:00:00'"])
-    func `turns of twelve hours begin at a start in any of its forms`(start: String) throws {
+    func `shifts of twelve hours begin at a start in any of its forms`(start: String) throws {
         let loaded = try Loading.load(
             Self.file(receiver: "on_call: [{receivers: [b, b], start: \(start), every: 12h}]"))
-        let shift = try #require(loaded.settings.rotations.first?.shifts.first)
-        #expect(shift.start.text == "2026-01-05 09:00")
-        #expect(shift.usualLength == 12 * 3600)
+        let rotation = try #require(loaded.settings.schedules.first?.rotations.first)
+        #expect(rotation.start.text == "2026-01-05 09:00")
+        #expect(rotation.usualLength == 12 * 3600)
     }
 
     @Test(arguments: [

@@ -25,7 +25,7 @@ struct PagingKeysTests {
             let settings = try Loading.load(text).settings
             #expect(settings.receivers[1].integrations.map(\.after) == [.zero, .minutes(5)])
             #expect(settings.receivers[1].integrations.map(\.notifyHandover) == [true, false])
-            #expect(settings.rotations.map(\.announce) == [["c"]])
+            #expect(settings.schedules.map(\.announce) == [["c"]])
         }
     }
 

@@ -93,7 +93,7 @@ import Testing
         _ = try await second.post("Up")
         _ = try await first.post("Up")
         let notification = await receiver.next()
-        // The second node checks the notification log when its turn comes.
+        // The second node checks the notification log after its wait.
         try await Self.until { try await (second.metric("alertmanager_nflog_queries_total") ?? 0) > 0 }
         let name = "alertmanager_notifications_total{integration=\"webhook\"}"
         let counts = [try await first.metric(name), try await second.metric(name)]

@@ -45,9 +45,9 @@ import Testing
         #expect(try await again.metric("amserver_history_bytes") ?? 0 > 0)
     }
 
-    @Test func `past turns outlast a restart with another file`() async throws {
-        func file(_ rotation: String, _ member: String) -> String {
-            "route: {receiver: \(rotation)}\nreceivers: [{name: \(rotation), on_call: [{receivers: [\(member)]}]}, {name: \(member)}]"
+    @Test func `past shifts outlast a restart with another file`() async throws {
+        func file(_ schedule: String, _ member: String) -> String {
+            "route: {receiver: \(schedule)}\nreceivers: [{name: \(schedule), on_call: [{receivers: [\(member)]}]}, {name: \(member)}]"
         }
         let node = try TestNode(file("old", "one"))
         _ = try await node.post("Up")

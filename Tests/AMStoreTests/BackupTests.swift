@@ -125,9 +125,9 @@ import Testing
 
     @Test func `the history starts no checkpoint during a hold, which ends by itself`() throws {
         let file = try HistoryFile(folder: storage.path, node: "", HistoryOptions())
-        let member = MemberEvent(hasJoined: true, name: .noise(600_000, seed: 1), address: "")
+        let node = NodeEvent(hasJoined: true, name: .noise(600_000, seed: 1), address: "")
         let now = SystemClock.wall()
-        try file.append([EventBatch([.member(member)], at: now)], at: now)
+        try file.append([EventBatch([.node(node)], at: now)], at: now)
         #expect(BackupHold(in: storage.path).renew() == nil)
         try file.checkpointIfDue()
         #expect(storage.read("history.db").count < 600_000)
@@ -167,8 +167,8 @@ import Testing
         try filled().0.close()
         let now = SystemClock.wall()
         let file = try HistoryFile(folder: storage.path, node: "", HistoryOptions())
-        let member = MemberEvent(hasJoined: true, name: "soon damaged", address: "")
-        try file.append([EventBatch([.member(member), .configuration(.loaded)], at: now)], at: now)
+        let node = NodeEvent(hasJoined: true, name: "soon damaged", address: "")
+        try file.append([EventBatch([.node(node), .configuration(.loaded)], at: now)], at: now)
         try file.close()
         var bytes = storage.read("history.db")
         bytes[try #require(bytes.firstRange(of: Array("soon damaged".utf8))).lowerBound] ^= 1

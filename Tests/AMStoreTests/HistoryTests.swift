@@ -59,9 +59,9 @@ import Testing
                 case .alert(let alert, _, _): names.append(alert.labels["n"] ?? "")
                 case .silence(let change): names.append(change.silence.id)
                 case .config(let action, _): names.append(action.rawValue)
-                case .member(let member): names.append(member.name)
+                case .node(let node): names.append(node.name)
                 case .mute(let alert, _, _): names.append("muted " + (alert.labels["n"] ?? ""))
-                case .turn(let turn): names.append(turn.member)
+                case .shift(let shift): names.append(shift.participant)
                 }
             }
             guard let next = page.next else { return names }
@@ -107,7 +107,7 @@ import Testing
             id: "s", matcherSets: [[SilenceMatcher(name: "n", op: .regexp, value: "a|c")]], startsAt: now,
             endsAt: now, updatedAt: now, expiresAt: now)
         let events = [
-            .member(MemberEvent(hasJoined: true, name: "m", address: "x")),
+            .node(NodeEvent(hasJoined: true, name: "m", address: "x")),
             .silence(SilenceEvent(.created, silence)),
             notification("chat", [b, a]), notification("pager", [b], failure: "no"), alert(b), alert(a),
         ]
@@ -127,7 +127,7 @@ import Testing
         #expect(try names(file) { $0.isDelivered = true } == ["chat"])
         #expect(try names(file) { $0.isResolved = true } == ["pager", "chat", "s", "m"])
         #expect(try names(file) { ($0.kinds, $0.isResolved) = ([.alert], false) } == ["a", "b"])
-        #expect(try names(file) { $0.kinds = [.member, .silence] } == ["s", "m"])
+        #expect(try names(file) { $0.kinds = [.node, .silence] } == ["s", "m"])
         #expect(try names(file) { ($0.kinds, $0.isDelivered) = ([.alert], true) } == [])
     }
 
@@ -299,9 +299,9 @@ import Testing
                 case .alert(let alert, _, _): alert.labels["instance"] ?? ""
                 case .silence(let change): "\(change.action) by \(change.silence.createdBy)"
                 case .config(let action, _): action.rawValue
-                case .member(let member): member.name
+                case .node(let node): node.name
                 case .mute: "mute"
-                case .turn(let turn): turn.member
+                case .shift(let shift): shift.participant
                 }
             }
         }
@@ -309,7 +309,7 @@ import Testing
             let file = try file()
             #expect(try words(file) == old)
             let failed = notification("new", [["instance": "db1"]], failure: "no")
-            try file.append([EventBatch([failed, .turn(turn("one", at: then))], at: then)], at: then)
+            try file.append([EventBatch([failed, .shift(shift("one", at: then))], at: then)], at: then)
             try file.close()
         }
         var failures = HistoryQuery()

@@ -4,7 +4,7 @@ import AMText
 import AMWeb
 import Testing
 
-/// Acknowledgement links, and what the API shows of acknowledgements, rotations and escalations.
+/// Acknowledgement links, and what the API shows of acknowledgements, schedules and escalations.
 struct OnCallTests {
     private static let file = """
         route: {receiver: rota, group_by: [team], group_wait: 1s, escalate: [{receiver: two, after: 15m}]}

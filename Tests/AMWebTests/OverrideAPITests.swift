@@ -42,12 +42,12 @@ struct OverrideAPITests {
 
     private mutating func get(_ target: String) -> HTTPResponse { server.answer(HTTPRequest("GET", target)) }
 
-    /// - Parameter turns: `on_call=NAME` or `member=NAME`.
+    /// - Parameter shifts: `on_call=NAME` or `member=NAME`.
     @discardableResult
-    private mutating func post(_ standIn: String, _ turns: String..., from start: String = "08:00")
+    private mutating func post(_ standIn: String, _ shifts: String..., from start: String = "08:00")
         -> HTTPResponse
     {
-        let matchers = turns.map { $0.split(separator: "=") }
+        let matchers = shifts.map { $0.split(separator: "=") }
             .map { #"{"name":"amserver_\#($0[0])","value":"\#($0[1])","isRegex":false}"# }
         let body = """
             {"matchers":[\(matchers.joined(separator: ","))],"startsAt":"2026-11-21T\(start):00Z",\
@@ -61,7 +61,7 @@ struct OverrideAPITests {
         try #require(try JSONValue(parsing: bytes(get(Self.root + "/calendar-url" + query)))["url"]?.string)
     }
 
-    @Test mutating func `turns and metrics follow an override`() throws {
+    @Test mutating func `shifts and metrics follow an override`() throws {
         let id = try #require(try JSONValue(parsing: bytes(post("web-1", "on_call=db")))["silenceID"]?.string)
         let expected = """
             [{"receiver":"db","shifts":[{"member":"web-1","startsAt":"2026-11-21T08:00:00.500Z",\
@@ -82,19 +82,19 @@ struct OverrideAPITests {
         ("chat", "on_call=web", "No step follows it."),
     ])
     mutating func `the author is warned if a step reaches nobody new`(
-        standIn: String, turns: String, text: String
+        standIn: String, shifts: String, text: String
     ) {
-        #expect(post(standIn, turns).headers["Warning"]?.contains(text) == true)
+        #expect(post(standIn, shifts).headers["Warning"]?.contains(text) == true)
     }
 
-    @Test mutating func `a swap of both turns needs no warning, and an override without a turn gets one`() {
+    @Test mutating func `a swap of both shifts needs no warning, and an override without a shift gets one`() {
         post("db-2", "on_call=db")
         #expect(post("db-1", "on_call=db-backup").headers["Warning"] == nil)
         #expect(
             post("chat", "on_call=web", "member=db-2").headers["Warning"]?.contains("has no turn") == true)
     }
 
-    @Test mutating func `the author is told if a turn goes on to somebody else, or stays where it is`() {
+    @Test mutating func `the author is told if a shift goes on to somebody else, or stays where it is`() {
         post("db-2", "member=db-1")
         #expect(post("db-1", "member=db-2").headers["Warning"]?.contains("stays on call for") == true)
         #expect(post("chat", "on_call=web", "member=web-1").headers["Warning"]?.contains("on call") != true)
@@ -103,7 +103,7 @@ struct OverrideAPITests {
                 == true)
     }
 
-    @Test mutating func `a holiday after a swap has a turn`() {
+    @Test mutating func `a holiday after a swap has a shift`() {
         post("web-1", "on_call=db")
         #expect(post("db-1", "on_call=db", "member=web-1").headers["Warning"] == nil)
         #expect(text(get(Self.root + "?receiver=db")).contains(#""shifts":[{"member":"db-1""#))
@@ -116,9 +116,9 @@ struct OverrideAPITests {
         #expect(response.headers["Warning"]?.contains("the history is off") == true)
     }
 
-    @Test func `a team is offered its own people for its own turns`() throws {
+    @Test func `a team is offered its own people for its own shifts`() throws {
         let db = SilencePermission(
-            scopes: [[try Matcher(name: "team", op: .equal, value: "db")]], overrides: [])
+            scopes: [[try Matcher(name: "team", op: .equal, value: "db")]], bypassScopes: [])
         #expect(db.standIns(server.value.settings) == [["db-1", "db-2"], ["db-1", "db-2"], [], []])
         #expect(SilencePermission.standard.standIns(server.value.settings) == nil)
     }
@@ -142,11 +142,11 @@ struct OverrideAPITests {
         let silence = Silence(
             id: "s", matcherSets: [try posted.map { .matcher(try matcher($0)) }], startsAt: now, endsAt: now,
             updatedAt: now, expiresAt: now)
-        let permission = SilencePermission(scopes: [try grant.map(matcher)], overrides: [])
+        let permission = SilencePermission(scopes: [try grant.map(matcher)], bypassScopes: [])
         #expect((permission.refusal(of: silence, isStored: false) == nil) == isAllowed)
     }
 
-    @Test mutating func `the author is warned if another override may keep the turn`() {
+    @Test mutating func `the author is warned if another override may keep the shift`() {
         post("web-1", "on_call=db", from: "12:00")
         #expect(post("web-1", "member=db-1", from: "12:00").headers["Warning"]?.contains("win") != true)
         #expect(post("chat", "on_call=db", from: "12:00").headers["Warning"]?.contains("may win") == true)
@@ -172,27 +172,27 @@ struct OverrideAPITests {
         ("amserver_on_call=managers", "chat", "amserver_on_call=managers", ""),
         ("amserver_on_call=managers", "chat", "amserver_on_call=db", #"every route to "db""#),
     ])
-    mutating func `a team hands over only its own turns, to its own people`(
-        scope: String, standIn: String, turns: String, refusal: String
+    mutating func `a team hands over only its own shifts, to its own people`(
+        scope: String, standIn: String, shifts: String, refusal: String
     ) throws {
-        let (limit, named) = (scope.split(separator: "="), turns.split(separator: "="))
+        let (limit, named) = (scope.split(separator: "="), shifts.split(separator: "="))
         let matcher = try Matcher(name: String(limit[0]), op: .equal, value: String(limit[1]))
         var draft = SilenceDraft(
             matchers: [.init(name: String(named[0]), value: String(named[1]), op: .equal)],
             startsAt: server.now.wall, endsAt: server.now.wall + .hours(1),
             annotations: ["amserver_override": standIn])
-        draft.permission = SilencePermission(scopes: [[matcher]], overrides: [])
+        draft.permission = SilencePermission(scopes: [[matcher]], bypassScopes: [])
         let reply = ask { .setSilence(draft, $0) }
         #expect(refusal.isEmpty ? reply == "" : reply.contains(refusal), "\(reply)")
     }
 
     @Test(arguments: [("db", true), ("web", false)])
-    mutating func `a team ends the overrides of its own turns, whoever stands in`(
+    mutating func `a team ends the overrides of its own shifts, whoever stands in`(
         team: String, isAllowed: Bool
     ) throws {
         let id = try #require(try JSONValue(parsing: bytes(post("web-1", "on_call=db")))["silenceID"]?.string)
         let permission = SilencePermission(
-            scopes: [[try Matcher(name: "team", op: .equal, value: team)]], overrides: [])
+            scopes: [[try Matcher(name: "team", op: .equal, value: team)]], bypassScopes: [])
         #expect(ask { .expireSilence(id: id, $0, permission: permission) }.isEmpty == isAllowed)
     }
 
@@ -207,7 +207,7 @@ struct OverrideAPITests {
         return "no reply"
     }
 
-    @Test mutating func `a calendar has the turns, and not why somebody is away`() {
+    @Test mutating func `a calendar has the shifts, and not why somebody is away`() {
         post("web-1", "on_call=db")
         let response = get(Self.root + "?format=ics&member=web-1")
         let lines = text(response).split(separator: "\r\n").filter {

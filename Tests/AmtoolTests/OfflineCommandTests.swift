@@ -120,9 +120,9 @@ import Testing
                 repeat_interval 4h; mute_time_intervals nights
 
                 Inhibition:
-                 - rule 1: while it fires, holds back alerts that match {severity="warning"} and \
+                 - rule 1: while it fires, inhibits alerts that match {severity="warning"} and \
                 have the same cluster
-                 - rule 2 (quiet): held back while alerts fire that match {a="b"}
+                 - rule 2 (quiet): inhibited while alerts fire that match {a="b"}
 
                 """)
         #expect(machine.requests.isEmpty)

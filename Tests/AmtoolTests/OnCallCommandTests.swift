@@ -21,7 +21,7 @@ struct OnCallCommandTests {
         ["config", "test", "suite.yml"], ["config", "routes", "--config.file=a.yml"],
         ["alert", "explain", "--config.file=a.yml", "A"],
     ])
-    func `each command names the receiver and the line of a wrong shift`(arguments: [String]) async {
+    func `each command names the receiver and the line of a wrong rotation`(arguments: [String]) async {
         let files = [
             "a.yml":
                 "route: {receiver: a}\nreceivers:\n- on_call:\n  - {receivers: [b], start: soon}\n  name: a",

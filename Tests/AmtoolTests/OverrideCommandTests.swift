@@ -65,7 +65,7 @@ struct OverrideCommandTests {
         #expect(outcome.out.contains("amserver_member"))
     }
 
-    @Test func `the turns say whom a member stands in for`() async {
+    @Test func `the shifts say whom a participant stands in for`() async {
         let json = """
             [{"receiver":"r","shifts":[{"member":"b","startsAt":null,"endsAt":null,\
             "override":{"id":"2","replaces":"a","createdBy":"me","comment":""}}],"members":["a","b"]}]
@@ -83,7 +83,7 @@ struct OverrideCommandTests {
         ("{member: b, for: a, active: 10m to 20m}", "1 test"),
         ("{member: c, receiver: r, active: 10m to 20m}", "\"c\" is not a receiver"),
         ("{member: b, active: 10m to 20m}", "needs receiver, for or both"),
-        ("{receiver: r, active: 10m to 20m}", "needs the member"),
+        ("{receiver: r, active: 10m to 20m}", "needs member"),
     ])
     func `a suite plays overrides`(entry: String, text: String) async {
         let suite = """

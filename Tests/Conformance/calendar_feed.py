@@ -1,4 +1,4 @@
-"""Reads the calendars of turns with the package icalendar, and compares them with the JSON answer.
+"""Reads the calendars of shifts with the package icalendar, and compares them with the JSON answer.
 
 calendar_feed.py SERVER
 """
@@ -17,10 +17,10 @@ ON_CALL = "/api/amserver/v1/oncall"
 # Needs every escape of the format, and is folded inside its characters if they are cut.
 ODD = "值班, 第二; a\\b\n" + "é电" * 30
 HOOK = [{"url": "http://127.0.0.1:9/"}]
-SHIFT = {"receivers": ["phone-1", ODD], "start": "2026-01-05 09:00", "location": "Europe/Berlin"}
+ROTATION = {"receivers": ["phone-1", ODD], "start": "2026-01-05 09:00", "location": "Europe/Berlin"}
 STEPS = [{"after": "15m", "receiver": "backup"}, {"after": "30m", "receiver": "chat"}]
 RECEIVERS = [
-    {"name": "duty", "on_call": [{**SHIFT, "active_time_intervals": ["weekend"], "every": "1d"}, SHIFT]},
+    {"name": "duty", "on_call": [{**ROTATION, "active_time_intervals": ["weekend"], "every": "1d"}, ROTATION]},
     {"name": "backup", "on_call": [{"receivers": ["phone-2"]}]},
     *({"name": name, "webhook_configs": HOOK} for name in ("phone-1", "phone-2", ODD, "chat")),
 ]
@@ -33,7 +33,7 @@ CONFIGURATION = json.dumps(
     ensure_ascii=False,
 )
 
-Turn = tuple[str, datetime, datetime]
+Shift = tuple[str, datetime, datetime]
 faults: list[str] = []
 
 
@@ -64,7 +64,7 @@ def read(server: Server, target: str) -> list[Any]:
 
 
 def compare(server: Server, target: str, receiver: str = "", member: str = "") -> list[Any]:
-    """Compares a feed with the turns of the JSON answer, which are filtered here."""
+    """Compares a feed with the shifts of the JSON answer, which are filtered here."""
     events = read(server, target)
     now = events[0].decoded("DTSTAMP")
     end = now + timedelta(days=90)
@@ -72,7 +72,7 @@ def compare(server: Server, target: str, receiver: str = "", member: str = "") -
     def moment(text: str | None, edge: datetime) -> datetime:
         return datetime.fromisoformat(text).replace(microsecond=0) if text else edge
 
-    expected: list[Turn] = [
+    expected: list[Shift] = [
         (
             f"On call: {shift['member']} ({one['receiver']})",
             moment(shift["startsAt"], now),
@@ -83,7 +83,7 @@ def compare(server: Server, target: str, receiver: str = "", member: str = "") -
         if receiver in ("", one["receiver"]) and member in ("", shift["member"])
     ]
     found = [(str(event["SUMMARY"]), event.decoded("DTSTART"), event.decoded("DTEND")) for event in events]
-    check(found == expected, f"its {len(found)} events are the turns of the JSON answer")
+    check(found == expected, f"its {len(found)} events are the shifts of the JSON answer")
     check(len(uids(events)) == len(events), "each event has a UID of its own")
     return events
 
@@ -113,12 +113,12 @@ def override(server: Server, stand_in: str, matcher: str, name: str, days: tuple
 
 def play(server: Server) -> None:
     before = compare(server, ON_CALL + "?format=ics")
-    check(read(server, signed(server, member="chat")) == [], "who has no turn gets an empty calendar")
+    check(read(server, signed(server, member="chat")) == [], "who has no shift gets an empty calendar")
     override(server, "chat", "amserver_on_call", "duty", (2, 12))
     override(server, "phone-2", "amserver_member", ODD, (10, 30))
     after = compare(server, signed(server))
     later = [event for event in before if event.decoded("DTSTART") > datetime.now(UTC) + timedelta(days=31)]
-    check(bool(later) and uids(later) <= uids(after), "turns that an override leaves alone keep their UID")
+    check(bool(later) and uids(later) <= uids(after), "shifts that an override leaves alone keep their UID")
     compare(server, signed(server, member="chat"), member="chat")
     compare(server, signed(server, receiver="backup"), receiver="backup")
     target = signed(server, receiver="duty", member=ODD)

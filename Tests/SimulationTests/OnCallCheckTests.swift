@@ -25,7 +25,7 @@ struct OnCallCheckTests {
         "not escalated to lead": { $0.route.escalation.removeFirst() },
         "not escalated to fallback": { $0.route.escalation.removeLast() },
         "escalated too early": { $0.route.escalation[0].after = .minutes(4) },
-        "who is not on call": { $0.rotations[0].shifts.removeFirst() },
+        "who is not on call": { $0.schedules[0].rotations.removeFirst() },
         "on call was not notified": { $0.receivers[0].integrations = [] },
         "notified twice": { $0.route.repeatInterval = .minutes(1) },
         "end of a mute was not notified": { $0.route.notifyWhenUnmuted = false },
@@ -33,15 +33,15 @@ struct OnCallCheckTests {
         "never got the end": { $0.receivers[0].integrations[0].notifyResolvedWhenMuted = false },
     ]
 
-    /// The first receiver is the member `one`.
+    /// The first receiver is the participant `one`.
     private static let paging: [String: Spoil] = [
-        "too early for a turn": { $0.receivers[0].integrations[1].after = .seconds(1) },
+        "too early for a shift": { $0.receivers[0].integrations[1].after = .seconds(1) },
         "the call of one": { $0.receivers[0].integrations[1].after = .hours(1) },
         "before any push message": { $0.receivers[0].integrations[0].after = .hours(1) },
-        "but had no free alert": { $0.rotations[0].shifts[0].members.reverse() },
-        "a wrong notice": { $0.rotations[0].shifts[0].start.second -= 5 },
+        "but had no free alert": { $0.schedules[0].rotations[0].participants.reverse() },
+        "a wrong notice": { $0.schedules[0].rotations[0].start.second -= 5 },
         "the notice to one": { $0.receivers[0].integrations[0].notifyHandover = false },
-        "the notice to chat": { $0.rotations[1].announce = [] },
+        "the notice to chat": { $0.schedules[1].announce = [] },
     ]
 
     private static let overrides: [String: Spoil] = [
@@ -121,7 +121,7 @@ struct OnCallCheckTests {
             })
     }
 
-    @Test(arguments: ["without a turn", "not paged at the handover", "has another turn"])
+    @Test(arguments: ["without a shift", "not paged at the handover", "has another shift"])
     func `the checks notice an override that lasts too long`(text: String) {
         #expect(Self.finds(text, [.overrides]) { $0.endsAt = $0.endsAt + .minutes(5) })
     }

@@ -1,4 +1,4 @@
-"""Members on call, escalation and acknowledgement, in the list, an alert's details and the history."""
+"""Participants on call, escalation and acknowledgement, in the list, an alert's details and the history."""
 
 from contextlib import ExitStack
 from pathlib import Path
@@ -73,7 +73,7 @@ def test_the_history_shows_what_is_planned_and_what_a_member_got(page: Page, tea
 def test_the_shifts_of_four_weeks_and_of_seven_days(page: Page, team: Deployment) -> None:
     visit(page, team.url, "on-call")
     shows(page, "h1", "eu-1 and eu-2 are on call")
-    duty = page.locator(".rotation", has_text="duty")
+    duty = page.locator(".on-call-schedule", has_text="duty")
     expect(duty.locator(".shift-day > :not(.unknown)")).to_contain_text(["eu-1"] * 4)
     expect(duty.locator(".unknown")).to_have_text("not known")
     visit(page, team.url, "on-call?view=days&start=2050-01-01T12:00Z")
@@ -82,7 +82,7 @@ def test_the_shifts_of_four_weeks_and_of_seven_days(page: Page, team: Deployment
 
 def test_a_colleague_takes_over_and_hands_back(page: Page, team: Deployment) -> None:
     visit(page, team.url, "on-call")
-    duty = page.locator(".rotation", has_text="duty")
+    duty = page.locator(".on-call-schedule", has_text="duty")
     click(duty, "Take over")
     expect(page.get_by_label("Who")).to_have_value("")
     page.get_by_label("Who").select_option("eu-2")
@@ -106,19 +106,19 @@ def test_a_colleague_takes_over_and_hands_back(page: Page, team: Deployment) -> 
 
 
 @pytest.mark.failing_requests
-def test_an_absence_covers_all_rotations_and_a_refusal_keeps_the_form(page: Page, team: Deployment) -> None:
+def test_an_absence_covers_all_schedules_and_a_refusal_keeps_the_form(page: Page, team: Deployment) -> None:
     visit(page, team.url, "on-call")
-    click(page.locator(".rotation", has_text="duty"), "Away")
+    click(page.locator(".on-call-schedule", has_text="duty"), "Away")
     page.get_by_label("Who is away").select_option("eu-2")
     page.get_by_label("Who stands in").select_option("eu-1")
     page.route("**/v2/silences", lambda route: route.fulfill(status=403, json="not yours"), times=1)
-    click(page, "Hand over all turns")
+    click(page, "Hand over all shifts")
     shows(page, "dialog[open] [role=alert]", "not yours")
-    click(page, "Hand over all turns")
+    click(page, "Hand over all shifts")
     shows(page, "h1", "eu-1 is on call")
 
 
-def test_a_confined_team_is_offered_only_its_own_turns(
+def test_a_confined_team_is_offered_only_its_own_shifts(
     page: Page, cleanup: ExitStack, tmp_path: Path
 ) -> None:
     access = tmp_path / "access.yml"
@@ -128,7 +128,7 @@ def test_a_confined_team_is_offered_only_its_own_turns(
     )
     server = cleanup.enter_context(Deployment(f"--web.access-file={access}", file="on-call.yml"))
     visit(page, server.url, "on-call")
-    expect(page.locator(".rotation:has(button) h2")).to_have_text(["backup"])
+    expect(page.locator(".on-call-schedule:has(button) h2")).to_have_text(["backup"])
     click(page, "Take over")
     expect(page.get_by_label("Who").locator("option")).to_have_text(["Choose…", "eu-2"])
 
@@ -164,7 +164,7 @@ def test_chains_and_heartbeats_are_listed_and_found(page: Page, team: Deployment
     shows(page, ".page-head", "1 heartbeat is missing")
     shows(page, ".heartbeats a", "missing since 2026-01-0")
     visit(page, team.url, "on-call?find=broken")
-    expect(page.locator(".rotation, .chain, .heartbeats")).to_contain_text(["shop"])
+    expect(page.locator(".on-call-schedule, .chain, .heartbeats")).to_contain_text(["shop"])
 
 
 def test_the_link_of_a_calendar_is_copied(page: Page, cleanup: ExitStack, tmp_path: Path) -> None:
@@ -172,7 +172,7 @@ def test_the_link_of_a_calendar_is_copied(page: Page, cleanup: ExitStack, tmp_pa
     key.write_text("k" * 44)
     server = cleanup.enter_context(Deployment(f"--web.ack-key-file={key}", file="on-call.yml"))
     visit(page, server.url, "on-call")
-    click(page, "Calendar link", "Turns of eu-1")
+    click(page, "Calendar link", "Shifts of eu-1")
     feed = server.server.json("GET", urlsplit(copied(page)).path, None, 60)[1]
     assert "eu-1" in str(feed)
     assert "eu-2" not in str(feed)

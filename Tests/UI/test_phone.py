@@ -92,7 +92,7 @@ def test_silence_on_one_host_silences_that_host(page: Page, own_shop: Deployment
     page.go_forward()
     expect(page.get_by_label("Comment")).to_have_value("New disk")
     page.get_by_role("button", name="Silence for 2 h").tap()
-    shows(page, ".result", "Holds 1 alert", "10.0.5.87:9100")
+    shows(page, ".result", "Mutes 1 alert", "10.0.5.87:9100")
 
 
 def test_a_group_in_the_list_is_acknowledged_and_silenced(page: Page, own_shop: Deployment) -> None:

@@ -35,7 +35,7 @@ def test_create_edit_extend_expire_recreate(page: Page, cleanup: ExitStack, prog
     page.get_by_label("Comment").fill("Vacuum")
     page.get_by_label("Created by").fill("eu-1")
     click(page, "4 h", "Silence for 4 h")
-    shows(page, ".result", "Holds 2 alerts")
+    shows(page, ".result", "Mutes 2 alerts")
     [created] = shop.silences("Vacuum")
     assert (created["createdBy"], minutes(created)) == ("eu-1", 240)
 
@@ -164,7 +164,7 @@ def test_quick_filters_and_ticket_links(page: Page, shop: Deployment) -> None:
     expect(page.get_by_role("link", name="OPS-4312")).to_have_attribute(
         "href", "https://tickets.example.com/OPS-4312"
     )
-    click(page, "Holds nothing")
+    click(page, "Mutes nothing")
     expect(page.locator(".silence")).to_contain_text(["Network work", "Closed site"])
     expect(page.locator(".silence")).to_have_count(2)
 

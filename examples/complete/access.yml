@@ -11,5 +11,5 @@ grants:
   - {to: [token:jobs], can: [send]}
   - {to: [group:db, group:platform], can: [read]}
   - {to: [group:db], can: [silence], matchers: ['team=~"db|cache"']}
-  - {to: [group:platform], can: [silence, override, reload]}
+  - {to: [group:platform], can: [silence, bypass-policy, reload]}
   # - {to: [anyone], can: [read]}

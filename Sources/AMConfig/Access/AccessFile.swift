@@ -140,15 +140,16 @@ package struct AccessFile: Sendable {
             grant.subjects.insert(try subject(entry, tokens: tokens, proxy))
         }
         for entry in try keys("can").filledList() {
-            guard let right = AccessRules.Right(rawValue: try entry.text()) else {
+            guard let right = AccessRules.Right(name: try entry.text()) else {
                 let rights = AccessRules.Right.allCases.map(\.rawValue)
                 throw entry.unexpected("one of " + rights.joined(separator: ", "))
             }
             grant.rights.insert(right)
         }
         guard !keys("matchers").isMissing else { return grant }
-        if grant.rights.isDisjoint(with: [.silence, .override]) {
-            throw keys("matchers").error("they confine only silence and override, and this grant has neither")
+        if grant.rights.isDisjoint(with: [.silence, .bypassPolicy]) {
+            throw keys("matchers").error(
+                "they confine only silence and bypass-policy, and this grant has neither")
         }
         // A key without matchers must not give the right for all alerts.
         for entry in try keys("matchers").filledList() { grant.matchers += try matchers(entry) }

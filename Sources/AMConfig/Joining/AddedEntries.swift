@@ -58,18 +58,18 @@ struct AddedEntries: Sendable {
     }
 }
 
-/// A receiver of `--config.dir` that no route, step or shift names.
+/// A receiver of `--config.dir` that no route, step or rotation names.
 struct UnusedReceiver: Sendable {
     let name: String
     let place: SourceLocation
 
     var sentence: String {
-        "No route, escalation step or shift names the receiver \(Quote.quote(name)) (\(place.words))."
+        "No route, escalation step or rotation names the receiver \(Quote.quote(name)) (\(place.words))."
     }
 
     var logLine: LogLine {
         LogLine(
-            .warn, "No route, escalation step or shift names a receiver of --config.dir",
+            .warn, "No route, escalation step or rotation names a receiver of --config.dir",
             component: "configuration",
             [
                 LogField("receiver", name), LogField("file", place.file ?? ""),

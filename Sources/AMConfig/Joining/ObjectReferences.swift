@@ -39,7 +39,7 @@ struct ObjectReferences {
         for receiver in entries("receivers", in: 0) where isAdded(receiver) {
             keepSteps(of: receiver)
             keep("announce", in: receiver) { !$0.isMissing(.receiver, $1) }
-            keepShifts(of: receiver)
+            keepRotations(of: receiver)
         }
         guard let root = joined.value(of: "route", in: 0) else { return }
         let receiver = text("receiver", in: root)
@@ -81,9 +81,9 @@ struct ObjectReferences {
         }
     }
 
-    private mutating func keepShifts(of receiver: Int32) {
+    private mutating func keepRotations(of receiver: Int32) {
         let written = entries("on_call", in: receiver)
-        let kept = keep("on_call", in: receiver) { $0.keeps(shift: $1) }
+        let kept = keep("on_call", in: receiver) { $0.keeps(rotation: $1) }
         guard kept.last != written.last else { return }
         guard let last = kept.last else {
             clear("on_call", in: receiver)
@@ -93,19 +93,19 @@ struct ObjectReferences {
         clear("active_time_intervals", in: last)
     }
 
-    /// The next member stands in for a missing one, so that all others keep their times.
-    private mutating func keeps(shift: Int32) -> Bool {
-        var members = entries("receivers", in: shift)
-        let isGone = members.map { isMissing(.receiver, $0) }
-        if isGone.contains(true), let list = joined.value(of: "receivers", in: shift) {
-            guard var next = isGone.firstIndex(of: false).map({ members[$0] }) else { return false }
-            for index in members.indices.reversed() {
-                if isGone[index] { members[index] = next } else { next = members[index] }
+    /// The next participant stands in for a missing one, so that all others keep their times.
+    private mutating func keeps(rotation: Int32) -> Bool {
+        var participants = entries("receivers", in: rotation)
+        let isGone = participants.map { isMissing(.receiver, $0) }
+        if isGone.contains(true), let list = joined.value(of: "receivers", in: rotation) {
+            guard var next = isGone.firstIndex(of: false).map({ participants[$0] }) else { return false }
+            for index in participants.indices.reversed() {
+                if isGone[index] { participants[index] = next } else { next = participants[index] }
             }
-            document.nodes[Int(list)].children = members
+            document.nodes[Int(list)].children = participants
         }
-        let intervals = keep("active_time_intervals", in: shift) { !$0.isMissing(.interval, $1) }
-        return !intervals.isEmpty || entries("active_time_intervals", in: shift).isEmpty
+        let intervals = keep("active_time_intervals", in: rotation) { !$0.isMissing(.interval, $1) }
+        return !intervals.isEmpty || entries("active_time_intervals", in: rotation).isEmpty
     }
 
     /// Whether a node names something of an object that is not there. If so, that is reported.

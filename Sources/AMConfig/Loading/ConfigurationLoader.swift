@@ -61,7 +61,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             return try configuration(of: &document, route, sources, decoding, hiding: secrets)
         } catch {
             let placed = ErrorLocation.found(of: error, in: decoding)
-            throw ShiftOwners(decoding.document).named(in: placed).hiding(decoding.secrets)
+            throw RotationOwners(decoding.document).named(in: placed).hiding(decoding.secrets)
         }
     }
 
@@ -92,11 +92,11 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         hiding secrets: [Secret]
     ) throws(ConfigError) -> Configuration<Integration> {
         let intervals = (document.muteTimeIntervals + document.timeIntervals).map(\.interval)
-        let rotations = document.rotations(intervals)
+        let schedules = document.schedules(intervals)
         var used: Set<String> = []
-        Self.collectReceivers(of: route, rotations, into: &used)
+        Self.collectReceivers(of: route, schedules, into: &used)
         let references = document.receivers.map(receiver)
-        used.formUnion(references.reachedByHandovers(of: rotations).map(\.name))
+        used.formUnion(references.reachedByHandovers(of: schedules).map(\.name))
         for index in document.receivers.indices where used.contains(document.receivers[index].name) {
             document.receivers[index].completeForUse()
         }
@@ -111,7 +111,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             resolveTimeout: (document.global ?? .standard).resolveTimeout, route: route, inhibitRules: rules,
             timeIntervals: intervals,
             receivers: references)
-        settings.rotations = rotations
+        settings.schedules = schedules
         settings.silencePolicy = document.silencePolicy
         settings.heartbeats = document.heartbeats.map(\.heartbeat)
         let places = SourceLocations(decoding.document)
@@ -173,9 +173,9 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
     }
 
     private static func collectReceivers(
-        of route: Route, _ rotations: [Rotation], into names: inout Set<String>
+        of route: Route, _ schedules: [Schedule], into names: inout Set<String>
     ) {
-        names.formUnion(route.receiverNames(rotations))
-        for child in route.children { collectReceivers(of: child, rotations, into: &names) }
+        names.formUnion(route.receiverNames(schedules))
+        for child in route.children { collectReceivers(of: child, schedules, into: &names) }
     }
 }

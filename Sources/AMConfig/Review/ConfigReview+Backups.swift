@@ -4,9 +4,9 @@ internal import AMText
 /// Whom the receiver and the escalation steps of a route stand for at some time.
 private struct Lineup {
     struct Post: Hashable {
-        let member: String
-        /// The position of the shift that decides.
-        let shift: Int
+        let participant: String
+        /// The position of the rotation that decides.
+        let rotation: Int
     }
 
     /// Shape: the route's receiver, then its steps.
@@ -26,7 +26,7 @@ private struct Ladder {
     let path: ConfigPath
     let steps: [EscalationStep]
     /// Shape: the route's receiver, then its steps.
-    let rotations: [Rotation]
+    let schedules: [Schedule]
     /// Shape: each once, in order.
     let lineups: [Lineup]
 }
@@ -52,31 +52,33 @@ extension ConfigReview {
         walk(settings.route, at: ConfigPath().key("route")) { route, path in
             guard !route.escalation.isEmpty else { return }
             let names = [route.receiver] + route.escalation.map(\.receiver)
-            let rotations = names.map { settings.asRotation($0) }
+            let schedules = names.map { settings.asSchedule($0) }
             let key = [names, route.activeTimeIntervals, route.muteTimeIntervals]
-            let found = known[key] ?? lineups(of: rotations, on: route)
+            let found = known[key] ?? lineups(of: schedules, on: route)
             known[key] = found
-            all.append(Ladder(path: path, steps: route.escalation, rotations: rotations, lineups: found))
+            all.append(Ladder(path: path, steps: route.escalation, schedules: schedules, lineups: found))
         }
         return all
     }
 
     /// Times at which the route is muted do not count.
-    private func lineups(of rotations: [Rotation], on route: Route) -> [Lineup] {
+    private func lineups(of schedules: [Schedule], on route: Route) -> [Lineup] {
         let names = route.activeTimeIntervals + route.muteTimeIntervals
         let intervals = settings.timeIntervals.filter { names.contains($0.name) }.flatMap(\.elements)
-        let changing = rotations.filter { settings.rotation(named: $0.name) != nil }
+        let changing = schedules.filter { settings.schedule(named: $0.name) != nil }
         var seen = Set<[Lineup.Post]>()
-        return RotationOutlook.years(of: rotations.map { RotationOutlook($0, in: options.year) })
-            .flatMap { Rotation.divide($0, by: changing, and: intervals) }.map(\.lowerBound)
+        return ScheduleOutlook.years(of: schedules.map { ScheduleOutlook($0, in: options.year) })
+            .flatMap { Schedule.divide($0, by: changing, and: intervals) }.map(\.lowerBound)
             .compactMap { at -> Lineup? in
                 guard settings.intervals(muting: route, at: at).isEmpty else { return nil }
-                let posts = rotations.map { Lineup.Post(member: $0.member(at: at), shift: $0.shift(at: at)) }
+                let posts = schedules.map {
+                    Lineup.Post(participant: $0.participant(at: at), rotation: $0.rotation(at: at))
+                }
                 return seen.insert(posts).inserted ? Lineup(posts: posts, since: at) : nil
             }
     }
 
-    /// One finding for each two shifts that put the same member on two posts.
+    /// One finding for each two rotations that put the same participant on two posts.
     private func ownBackups(in ladder: Ladder, _ services: [String: Set<Service>]) -> [ReviewFinding] {
         var found: [ReviewFinding] = []
         var seen = Set<[Int]>()
@@ -84,11 +86,12 @@ extension ConfigReview {
             for later in 1..<lineup.posts.count {
                 let (post, step) = (lineup.posts[later], ladder.steps[later - 1])
                 let earlier = (0..<later).first { index in
-                    lineup.posts[index].member == post.member && ladder.rotations[index].name != step.receiver
+                    lineup.posts[index].participant == post.participant
+                        && ladder.schedules[index].name != step.receiver
                         && (index == 0 || ladder.steps[index - 1].condition == step.condition)
                 }
-                guard let earlier, services[post.member]?.isEmpty == false,
-                    seen.insert([earlier, lineup.posts[earlier].shift, later, post.shift]).inserted
+                guard let earlier, services[post.participant]?.isEmpty == false,
+                    seen.insert([earlier, lineup.posts[earlier].rotation, later, post.rotation]).inserted
                 else { continue }
                 found.append(ownBackup(posts: [earlier, later], of: lineup, in: ladder))
             }
@@ -98,25 +101,27 @@ extension ConfigReview {
 
     /// The finding is placed at the swap, if one is the cause.
     private func ownBackup(posts: [Int], of lineup: Lineup, in ladder: Ladder) -> ReviewFinding {
-        func shift(_ post: Int) -> Rotation.Shift { ladder.rotations[post].shifts[lineup.posts[post].shift] }
-        let onCall = posts.filter { settings.rotation(named: ladder.rotations[$0].name) != nil }
-        let swap = onCall.first { !shift($0).isWeekly }
+        func rotation(_ post: Int) -> Rotation {
+            ladder.schedules[post].rotations[lineup.posts[post].rotation]
+        }
+        let onCall = posts.filter { settings.schedule(named: ladder.schedules[$0].name) != nil }
+        let swap = onCall.first { !rotation($0).isWeekly }
         let cause = swap ?? onCall.last ?? posts[1]
-        let zones = onCall.flatMap { ladder.rotations[$0].shifts }.map(\.zone)
-        let zone = (shift(cause).intervals?.compactMap(\.zone) ?? []) + [shift(cause).zone] + zones
+        let zones = onCall.flatMap { ladder.schedules[$0].rotations }.map(\.zone)
+        let zone = (rotation(cause).intervals?.compactMap(\.zone) ?? []) + [rotation(cause).zone] + zones
         let shown = zone.first { !$0.isFixed } ?? .utc
-        let member = Quote.quote(lineup.posts[posts[1]].member)
-        let names = onCall.map { Quote.quote(ladder.rotations[$0].name) }.joined(separator: " and for ")
+        let participant = Quote.quote(lineup.posts[posts[1]].participant)
+        let names = onCall.map { Quote.quote(ladder.schedules[$0].name) }.joined(separator: " and for ")
         return ReviewFinding(
-            // A lead who takes turns too is their own backup by design.
+            // A lead who has shifts too is their own backup by design.
             swap == nil && onCall.count == 1 ? .note : .warning, "own-backup",
-            at: path(ofShift: lineup.posts[cause].shift, in: ladder.rotations[cause]),
-            "\(member) is their own backup: they are on call for \(names) on "
+            at: path(ofRotation: lineup.posts[cause].rotation, in: ladder.schedules[cause]),
+            "\(participant) is their own backup: they are on call for \(names) on "
                 + "\(LocalTime(lineup.since, in: shown).text) (\(shown.name)), when the step to "
-                + "\(Quote.quote(ladder.rotations[posts[1]].name)) reaches nobody new",
+                + "\(Quote.quote(ladder.schedules[posts[1]].name)) reaches nobody new",
             suggestion: swap == nil
-                ? "Give both receivers the same turns, with the members in another order."
-                : "Give the other receiver a shift for the same time interval, with another member.")
+                ? "Give both receivers the same shifts, with the participants in another order."
+                : "Give the other receiver a rotation for the same time interval, with another participant.")
     }
 
     /// Finds a service without which the route's receiver fails, and all its steps with `if: failed` too.
@@ -124,15 +129,15 @@ extension ConfigReview {
         let fallbacks = ladder.steps.indices.filter { ladder.steps[$0].condition == .failed }
         guard let first = fallbacks.first else { return [] }
         let found = ladder.lineups.compactMap { lineup -> ReviewFinding? in
-            let own = services[lineup.posts[0].member] ?? []
-            let used = Set(fallbacks.flatMap { services[lineup.posts[$0 + 1].member] ?? [] })
+            let own = services[lineup.posts[0].participant] ?? []
+            let used = Set(fallbacks.flatMap { services[lineup.posts[$0 + 1].participant] ?? [] })
             guard used.count == 1, let service = used.first, own.contains(service) else { return nil }
             return ReviewFinding(
                 // With a second service, the receiver itself is still reached.
                 own.count == 1 ? .warning : .note, "fallback-same-service",
                 at: ladder.path.key("escalate").index(first),
                 "the fallback \(Quote.quote(ladder.steps[first].receiver)) uses only the \(service.kind) service "
-                    + "of \(Quote.quote(lineup.posts[0].member)): when that is down, the fallback fails too",
+                    + "of \(Quote.quote(lineup.posts[0].participant)): when that is down, the fallback fails too",
                 suggestion: "Give the fallback an integration of another kind, or one with another server.")
         }
         return Array((found.filter { $0.severity == .warning } + found).prefix(1))

@@ -7,7 +7,7 @@ extension ConfigReview {
         guard !settings.heartbeats.isEmpty else { return }
         let routes = RouteTable(settings)
         let silent = Set(settings.receivers.filter(\.integrations.isEmpty).map(\.name))
-            .subtracting(settings.rotations.map(\.name))
+            .subtracting(settings.schedules.map(\.name))
         for (index, heartbeat) in settings.heartbeats.enumerated() {
             let path = ConfigPath().key("heartbeats").index(index)
             if !heartbeat.matchers.isEmpty, heartbeat.timeout < .minutes(3) {

@@ -2,16 +2,16 @@ internal import AMCore
 internal import AMText
 
 extension ConfigReview {
-    /// Finds shifts that never count, and escalation steps that child routes do not get.
+    /// Finds rotations that never count, and escalation steps that child routes do not get.
     mutating func reviewOnCall() {
         for (place, receiver) in written.document.receivers.enumerated() {
-            guard let always = receiver.shifts?.dropLast().firstIndex(where: \.activeTimeIntervals.isEmpty)
+            guard let always = receiver.rotations?.dropLast().firstIndex(where: \.activeTimeIntervals.isEmpty)
             else { continue }
             let path = ConfigPath().key("receivers").index(place).key("on_call")
             add(
                 .warning, "shift-unreachable", at: path.index(always + 1),
-                "this shift never counts: \(inWords(path.index(always))) comes first and always does",
-                suggestion: "Put shifts with active_time_intervals first, and only one without them last.")
+                "this rotation never counts: \(inWords(path.index(always))) comes first and always does",
+                suggestion: "Put rotations with active_time_intervals first, and only one without them last.")
         }
         var without: [ConfigPath] = []
         walk(settings.route, at: ConfigPath().key("route")) { route, path in

@@ -8,7 +8,7 @@ extension ConfigReview {
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in
             let steps = route.escalation.filter { $0.condition == .unacknowledged }
             guard let step = steps.min(by: { $0.after < $1.after }) else { return }
-            for name in settings.asRotation(route.receiver).members.map({ Array($0.utf8) })
+            for name in settings.asSchedule(route.receiver).participants.map({ Array($0.utf8) })
             where firstSteps[name].map({ step.after < $0.after }) ?? true {
                 firstSteps[name] = step
             }
@@ -28,7 +28,7 @@ extension ConfigReview {
     /// Finds `announce` and `notify_handover` that cause no notice.
     mutating func reviewNotices() {
         for (place, receiver) in settings.receivers.enumerated() {
-            for (index, name) in (settings.rotation(named: receiver.name)?.announce ?? []).enumerated()
+            for (index, name) in (settings.schedule(named: receiver.name)?.announce ?? []).enumerated()
             where settings.receivers.first(where: { $0.name.sameBytes(as: name) })?.handoverIntegrations == []
             {
                 add(
@@ -39,7 +39,7 @@ extension ConfigReview {
             }
         }
         let reached = Set(
-            settings.receivers.reachedByHandovers(of: settings.rotations).map { Array($0.name.utf8) })
+            settings.receivers.reachedByHandovers(of: settings.schedules).map { Array($0.name.utf8) })
         for (place, receiver) in settings.receivers.enumerated()
         where !reached.contains(Array(receiver.name.utf8)) {
             // An entry that an alias repeats has the key for the sake of its first receiver.
@@ -47,7 +47,7 @@ extension ConfigReview {
             guard let first = paths.first(where: { !isRepeated($0, outside: place) }) else { continue }
             add(
                 .note, "handover-never-sent", at: first,
-                "receiver \(Quote.quote(receiver.name)) is told of no handover: no shift and no announce names it",
+                "receiver \(Quote.quote(receiver.name)) is told of no handover: no rotation and no announce names it",
                 suggestion:
                     "Name it in announce of an on-call receiver, unless it only stands in by overrides.")
         }

@@ -7,13 +7,13 @@ extension ConfigReview {
         var used: Set<[UInt8]> = []
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in
             // A route that escalates may well begin with nobody.
-            for name in route.receiverNames(settings.rotations).dropFirst(route.escalation.isEmpty ? 0 : 1) {
+            for name in route.receiverNames(settings.schedules).dropFirst(route.escalation.isEmpty ? 0 : 1) {
                 used.insert(Array(name.utf8))
             }
         }
         return settings.receivers.enumerated().filter { _, receiver in
             receiver.integrations.isEmpty && used.contains(Array(receiver.name.utf8))
-                && !Self.isMeantSilent(receiver.name) && settings.rotation(named: receiver.name) == nil
+                && !Self.isMeantSilent(receiver.name) && settings.schedule(named: receiver.name) == nil
         }
     }
 

@@ -4,13 +4,13 @@ internal import AMText
 extension ConfigReview {
     /// Finds receivers and time intervals that no route names.
     mutating func reviewUse() {
-        let announcing = settings.rotations.filter { !$0.announce.isEmpty }
+        let announcing = settings.schedules.filter { !$0.announce.isEmpty }
         var receivers = Set(
-            announcing.flatMap { [$0.name] + $0.members + $0.announce }.map { Array($0.utf8) })
-        let shifts = written.document.receivers.flatMap { $0.shifts ?? [] }
-        var intervals = Set(shifts.flatMap(\.activeTimeIntervals).map { Array($0.utf8) })
+            announcing.flatMap { [$0.name] + $0.participants + $0.announce }.map { Array($0.utf8) })
+        let rotations = written.document.receivers.flatMap { $0.rotations ?? [] }
+        var intervals = Set(rotations.flatMap(\.activeTimeIntervals).map { Array($0.utf8) })
         walk(settings.route, at: ConfigPath().key("route")) { route, _ in
-            for name in route.receiverNames(settings.rotations) { receivers.insert(Array(name.utf8)) }
+            for name in route.receiverNames(settings.schedules) { receivers.insert(Array(name.utf8)) }
             for name in route.muteTimeIntervals + route.activeTimeIntervals {
                 intervals.insert(Array(name.utf8))
             }

@@ -30,7 +30,7 @@ extension Configuration {
         review.reviewOnCall()
         review.reviewDelays()
         review.reviewNotices()
-        review.reviewShifts()
+        review.reviewRotations()
         review.reviewBackups()
         review.reviewHeartbeats()
         review.reviewInhibition()

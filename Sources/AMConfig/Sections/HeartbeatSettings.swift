@@ -10,7 +10,7 @@ struct HeartbeatSettings: Sendable {
     var annotations: [String: String] = [:]
 
     private static let shortestTimeout = GoDuration.seconds(10)
-    /// Limit: a beat must fit into one packet between members. Unit: characters.
+    /// Limit: a beat must fit into one packet between nodes. Unit: characters.
     private static let longestName = 200
 
     static let section = Section(

@@ -2,7 +2,7 @@ internal import AMCore
 internal import AMText
 
 /// An entry of a receiver's `on_call` as it is written.
-struct ShiftSettings: Sendable {
+struct RotationSettings: Sendable {
     var receivers: [String] = []
     var start: LocalTime?
     var every: GoDuration?
@@ -10,11 +10,11 @@ struct ShiftSettings: Sendable {
     var place: TimeInterval?
     var activeTimeIntervals: [String] = []
 
-    /// A change of the clocks skips an hour, and must not change the order of the turns.
-    private static let shortestTurn = GoDuration.hours(1)
+    /// A change of the clocks skips an hour, and must not change the order of the shifts.
+    private static let shortestShift = GoDuration.hours(1)
 
     static let section = Section(
-        "config.Shift", zero: ShiftSettings(),
+        "config.Rotation", zero: RotationSettings(),
         fields: [
             Field("receivers", \.receivers, .list(.string)),
             Field("start", \.start, .localTime),
@@ -23,21 +23,21 @@ struct ShiftSettings: Sendable {
             Field("active_time_intervals", \.activeTimeIntervals, .list(.string)),
         ])
 
-    /// - Parameter isOnCall: for each receiver of the file, whether it has shifts.
+    /// - Parameter isOnCall: for each receiver of the file, whether it has rotations.
     fileprivate func check(isOnCall: [[UInt8]: Bool], intervals: Set<String>, isLast: Bool)
         throws(ConfigError)
     {
-        if receivers.isEmpty { throw ConfigError("missing receivers in shift") }
+        if receivers.isEmpty { throw ConfigError("missing receivers in rotation") }
         for (index, name) in receivers.enumerated() where isOnCall[Array(name.utf8)] != false {
             let problem = isOnCall[Array(name.utf8)] == nil ? "undefined" : "on-call"
             throw ConfigError(
-                "\(problem) receiver \(Quote.quote(name)) used in shift",
+                "\(problem) receiver \(Quote.quote(name)) used in rotation",
                 at: ConfigPath().key("receivers").index(index))
         }
         if receivers.count > 1, start == nil {
-            throw ConfigError("missing start in shift with several receivers")
+            throw ConfigError("missing start in rotation with several receivers")
         }
-        if let every, every < Self.shortestTurn || every.nanoseconds % GoDuration.minutes(1).nanoseconds != 0
+        if let every, every < Self.shortestShift || every.nanoseconds % GoDuration.minutes(1).nanoseconds != 0
         {
             throw ConfigError(
                 "every must be whole minutes and at least 1h, such as 12h, 1d or 2w",
@@ -46,28 +46,29 @@ struct ShiftSettings: Sendable {
         let path = ConfigPath().key("active_time_intervals")
         for (index, name) in activeTimeIntervals.enumerated() where !intervals.contains(name) {
             throw ConfigError(
-                "undefined time interval \(Quote.quote(name)) used in shift", at: path.index(index))
+                "undefined time interval \(Quote.quote(name)) used in rotation", at: path.index(index))
         }
         if isLast, !activeTimeIntervals.isEmpty {
             throw ConfigError(
-                "the last shift must not have active_time_intervals: nobody would be on call outside them",
+                "the last rotation must not have active_time_intervals: nobody would be on call outside them",
                 at: path)
         }
     }
 
-    fileprivate func shift(_ intervals: [NamedTimeInterval]) -> Rotation.Shift {
-        var shift = Rotation.Shift(members: receivers)
-        if let start { shift.start = start }
+    fileprivate func rotation(_ intervals: [NamedTimeInterval]) -> Rotation {
+        var rotation = Rotation(participants: receivers)
+        if let start { rotation.start = start }
         if let every {
             let (days, seconds) = Int(every.inSeconds.rounded())
                 .quotientAndRemainder(dividingBy: LocalTime.secondsPerDay)
-            (shift.days, shift.seconds) = (days, seconds)
+            (rotation.days, rotation.seconds) = (days, seconds)
         }
-        if let zone = place?.zone { shift.zone = zone }
+        if let zone = place?.zone { rotation.zone = zone }
         if !activeTimeIntervals.isEmpty {
-            shift.intervals = intervals.filter { activeTimeIntervals.contains($0.name) }.flatMap(\.elements)
+            rotation.intervals = intervals.filter { activeTimeIntervals.contains($0.name) }.flatMap(
+                \.elements)
         }
-        return shift
+        return rotation
     }
 }
 
@@ -116,9 +117,9 @@ extension EscalationStep {
 }
 
 extension DocumentSettings {
-    /// Checks the shifts of all receivers and the escalation steps of all receivers and routes.
+    /// Checks the rotations of all receivers and the escalation steps of all receivers and routes.
     func checkOnCall(intervals: Set<String>) throws(ConfigError) {
-        let isOnCall = Dictionary(receivers.map { (Array($0.name.utf8), $0.shifts != nil) }) { first, _ in
+        let isOnCall = Dictionary(receivers.map { (Array($0.name.utf8), $0.rotations != nil) }) { first, _ in
             first
         }
         for (place, receiver) in receivers.enumerated() {
@@ -130,16 +131,16 @@ extension DocumentSettings {
             try Self.within(ConfigPath().key("receivers").index(place).key("announce")) {
                 () throws(ConfigError) in try receiver.checkAnnounce(isOnCall)
             }
-            guard let shifts = receiver.shifts else { continue }
+            guard let rotations = receiver.rotations else { continue }
             let path = ConfigPath().key("receivers").index(place).key("on_call")
             if receiver.entries.contains(where: { !$0.isEmpty }) {
                 throw ConfigError("a receiver cannot have both on_call and integrations", at: path)
             }
-            if shifts.isEmpty { throw ConfigError("on_call needs at least one shift", at: path) }
-            for (index, shift) in shifts.enumerated() {
+            if rotations.isEmpty { throw ConfigError("on_call needs at least one rotation", at: path) }
+            for (index, rotation) in rotations.enumerated() {
                 try Self.within(path.index(index)) { () throws(ConfigError) in
-                    try shift.check(
-                        isOnCall: isOnCall, intervals: intervals, isLast: index == shifts.count - 1)
+                    try rotation.check(
+                        isOnCall: isOnCall, intervals: intervals, isLast: index == rotations.count - 1)
                 }
             }
         }
@@ -149,19 +150,19 @@ extension DocumentSettings {
     }
 
     /// The on-call receivers for the engine.
-    func rotations(_ intervals: [NamedTimeInterval]) -> [Rotation] {
+    func schedules(_ intervals: [NamedTimeInterval]) -> [Schedule] {
         receivers.compactMap { receiver in
-            guard let shifts = receiver.shifts else { return nil }
-            var rotation = Rotation(name: receiver.name, shifts: shifts.map { $0.shift(intervals) })
-            rotation.announce = receiver.announce
-            return rotation
+            guard let rotations = receiver.rotations else { return nil }
+            var schedule = Schedule(name: receiver.name, rotations: rotations.map { $0.rotation(intervals) })
+            schedule.announce = receiver.announce
+            return schedule
         }
     }
 }
 
 extension ReceiverSettings {
     fileprivate func checkAnnounce(_ isOnCall: [[UInt8]: Bool]) throws(ConfigError) {
-        if shifts == nil, !announce.isEmpty { throw ConfigError("announce needs a receiver with on_call") }
+        if rotations == nil, !announce.isEmpty { throw ConfigError("announce needs a receiver with on_call") }
         for (index, name) in announce.enumerated() where isOnCall[Array(name.utf8)] != false {
             let problem = isOnCall[Array(name.utf8)] == nil ? "undefined" : "on-call"
             throw ConfigError(

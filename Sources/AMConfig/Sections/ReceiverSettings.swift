@@ -8,7 +8,7 @@ struct ReceiverSettings: Sendable {
     /// The entries of each kind. Shape: one list for each kind of the catalogue, in its order.
     var entries: [[(any IntegrationSection)?]] = []
     /// `on_call`; nil: it is an ordinary receiver.
-    var shifts: [ShiftSettings]?
+    var rotations: [RotationSettings]?
     /// `announce`: the receivers that are told of its handovers.
     var announce: [String] = []
     /// `escalate`: the steps of the routes that have this receiver and none of their own.
@@ -29,7 +29,7 @@ struct ReceiverSettings: Sendable {
             "config.plain", zero: zero,
             fields: [
                 Field("name", \.name, .string, print: .always), Field("labels", \.labels, .map(.string)),
-                Field("on_call", \.shifts, .deferred(.nullableList(ShiftSettings.section.type))).own(),
+                Field("on_call", \.rotations, .deferred(.nullableList(RotationSettings.section.type))).own(),
                 Field("announce", \.announce, .list(.string)).own(),
                 Field("escalate", \.escalation, .deferred(.list(EscalationStep.section.type))).own(),
             ]

@@ -9,9 +9,9 @@ struct SharedKeys<Base: IntegrationSection>: Sendable {
     var notifyMissed = false
     /// Whether to report that somebody acknowledged alerts.
     var notifyAcknowledged = false
-    /// Whether to report the end of notified alerts even if they are muted by then.
+    /// Whether to send a resolved notification for notified alerts even if they are muted by then.
     var notifyResolvedWhenMuted = false
-    /// Whether to report that a turn begins.
+    /// Whether to report that a shift begins.
     var notifyHandover = false
     /// How long alerts must stay unacknowledged before it is notified; zero: it is notified at once.
     var after = GoDuration.zero

@@ -11,9 +11,21 @@ package struct AccessRules: Sendable {
         /// Creates, changes or expires silences and acknowledgements. `--web.read-only` refuses it.
         case silence
         /// Makes silences that `SilencePolicy` refuses.
-        case override
+        case bypassPolicy = "bypass-policy"
         /// Loads the configuration again.
         case reload
+
+        /// Also takes the `nameInAPI`, which older access files use.
+        package init?(name: String) {
+            guard let right = Self.allCases.first(where: { name == $0.rawValue || name == $0.nameInAPI })
+            else {
+                return nil
+            }
+            self = right
+        }
+
+        /// Its name in the fields `can` and `confinedTo` of the API.
+        package var nameInAPI: String { self == .bypassPolicy ? "override" : rawValue }
     }
 
     /// Whom a grant is for.

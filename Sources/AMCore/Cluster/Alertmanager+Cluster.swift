@@ -18,7 +18,7 @@ extension Alertmanager {
         case .decodeState(let bytes, let isJoin): out.effects.append(.decodeState(bytes, isJoin: isJoin))
         case .merge(let message): merge(message)
         case .membersChanged:
-            if let cluster { events?.membersChanged(cluster.peers, own: cluster.settings.gossip.name) }
+            if let cluster { events?.nodesChanged(cluster.peers, own: cluster.settings.gossip.name) }
             let peers = cluster?.metadata.filter(\.card.sharesAlerts).map(\.name) ?? []
             share(.peers(peers, makesOffers: cluster?.knowOffers(peers) == true))
             for index in queues.all.indices { tellQueue(index, .changed) }

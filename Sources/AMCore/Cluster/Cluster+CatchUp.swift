@@ -6,7 +6,7 @@ internal import AMText
 /// in its place.
 extension Cluster {
     /// A node that is late by no more than this is only busy, and no other node has acted in its place: the
-    /// others need longer to declare it dead, and longer still to take its turn.
+    /// others need longer to declare it dead, and longer still to take its position.
     var standstillTolerance: GoDuration {
         let soonest = min(GoDuration(settings.gossip.probeInterval) * 3, settings.peerTimeout)
         return max(limits.standstill, soonest)

@@ -89,7 +89,7 @@ extension Alertmanager {
     {
         if case .delivered = outcome.result { return .delivered }
         guard let fault = outcome.fault else { return .cancelled }
-        let wait = queues.all[index].wait(after: outcome, members: cluster?.peers.count ?? 1)
+        let wait = queues.all[index].wait(after: outcome, nodes: cluster?.peers.count ?? 1)
         return .failed(
             fault, startedAt: startedAt, retryAt: ownSlot(from: now.steady + wait, notBefore: now.steady))
     }

@@ -114,7 +114,7 @@ extension Alertmanager {
     /// How much longer than its interval a queue waits after another node has delivered.
     private var peerWait: GoDuration {
         guard let cluster, cluster.peers.count > 1 else { return .zero }
-        return turnWait + cluster.settings.peerTimeout
+        return positionWait + cluster.settings.peerTimeout
     }
 }
 

@@ -4,7 +4,7 @@ internal import AMText
 struct Delivery: Sendable {
     /// Why its receiver takes part.
     enum Role: Sendable, Equatable {
-        /// It is the route's receiver, or the member who is on call for it.
+        /// It is the route's receiver, or the participant who is on call for it.
         case own
         /// An escalation step is due, or an integration with `after`. The step or the route names this
         /// receiver, or an on-call one that stands for it.
@@ -50,13 +50,13 @@ struct Delivery: Sendable {
     private(set) var lastReason = FailureReason.contextDeadlineExceeded
     /// Whose failure the last attempt was; nil: none has failed.
     private(set) var lastFault: DeliveryFault?
-    /// Whether it has waited for its turn among the members of the cluster.
-    var hadTurn = false
+    /// Whether it has waited for the nodes before this one.
+    var hasWaitedForPosition = false
     /// Whether a notification was not sent in time, so that the stages run again for it.
     private(set) var wasLate = false
     /// Whether it waits only because its last notice of an acknowledgement was just sent.
     var isBetweenNotices = false
-    /// From this time on other members may try to send the same notification.
+    /// From this time on other nodes may try to send the same notification.
     var othersFrom = SteadyTime(nanoseconds: .min)
     /// The alerts as they were at its last check; nil: as in the flush's snapshot.
     var seen: [Flush.FlushAlert]?

@@ -37,7 +37,7 @@ struct DeliveryQueue: Sendable {
         case logged(LogEntry, wasSent: Bool)
         /// The time of `Action.wakeAt` has come.
         case wake
-        /// The configuration or the members of the cluster have changed.
+        /// The configuration or the nodes of the cluster have changed.
         case changed
     }
 
@@ -91,10 +91,10 @@ struct DeliveryQueue: Sendable {
         return Array(items.all.lazy.filter { $0.sender == sender }.prefix(limits.bundle))
     }
 
-    /// How long the queue waits after a failed attempt. The other members do not see the attempt, and try too.
-    func wait(after outcome: DeliveryOutcome, members: Int) -> GoDuration {
+    /// How long the queue waits after a failed attempt. The other nodes do not see the attempt, and try too.
+    func wait(after outcome: DeliveryOutcome, nodes: Int) -> GoDuration {
         guard outcome.retryAfter > .zero || outcome.fault != .tooFast else { return limits.rateLimitWait }
-        return max(min(interval * Int64(members), limits.longestQueueRetry), outcome.retryAfter)
+        return max(min(interval * Int64(nodes), limits.longestQueueRetry), outcome.retryAfter)
     }
 
     mutating func handle(_ event: Event, at now: Now, peerWait: GoDuration) -> [Action] {

@@ -36,7 +36,7 @@ package struct Notification: Sendable {
     package var firstFlushedAt: Timestamp?
     /// The attempt is cancelled at this time.
     package var deadline: SteadyTime
-    /// If the notification could not be sent by this time, it must not be sent, because another member may
+    /// If the notification could not be sent by this time, it must not be sent, because another node may
     /// have sent it. The decision is then made again. nil: it may be sent at any time.
     package var latestDeparture: SteadyTime?
     /// The span around all attempts; nil: tracing is off.

@@ -34,16 +34,16 @@ package enum Event: Sendable {
     indirect case silence(SilenceEvent)
     /// With the user who asked for the reload, if one is known.
     case configuration(ConfigurationEvent, user: String? = nil)
-    case member(MemberEvent)
+    case node(NodeEvent)
     /// A flush left out a firing alert for another cause than the flush before it, or no longer did (nil).
     indirect case muteChanged(EventAlert, receiver: String, MuteCause?)
-    indirect case turn(TurnRecord)
+    indirect case shift(ShiftRecord)
 
     // Only with `EventScope.all`.
 
     /// An alert was received and is in this group.
     indirect case alertGrouped(EventAlert, EventGroup)
-    /// A group released an alert after it had notified of its end.
+    /// A group released an alert after it had sent its resolved notification.
     indirect case alertReleased(EventAlert, EventGroup)
     /// A flush left an alert out.
     indirect case alertSilenced(LabelSet, by: Silence)
@@ -175,8 +175,8 @@ package enum ConfigurationEvent: String, Sendable {
     case failed
 }
 
-/// Another member joined the cluster, or left it or failed.
-package struct MemberEvent: Sendable, Equatable {
+/// Another node joined the cluster, or left it or failed.
+package struct NodeEvent: Sendable, Equatable {
     package var hasJoined: Bool
     package var name: String
     package var address: String

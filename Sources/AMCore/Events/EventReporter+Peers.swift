@@ -10,7 +10,7 @@ struct GroupKeyIndex: Sendable {
     var added: [UInt32]
 }
 
-/// Reports what other members did.
+/// Reports what other nodes did.
 extension EventReporter {
     /// Reports the notification that a new log entry of a peer stands for.
     mutating func entryMerged(_ entry: LogEntry, _ tables: Tables) {
@@ -76,13 +76,13 @@ extension EventReporter {
     }
 
     /// Reports who left and who joined since the last call.
-    mutating func membersChanged(_ all: [ClusterView.Peer], own: NodeName) {
-        let (old, new) = (members, all.filter { $0.name != own.description })
-        members = new
+    mutating func nodesChanged(_ all: [ClusterView.Peer], own: NodeName) {
+        let (old, new) = (nodes, all.filter { $0.name != own.description })
+        nodes = new
         for (peers, others, hasJoined) in [(old, new, false), (new, old, true)] {
             let names = Set(others.map(\.name))
             for peer in peers where !names.contains(peer.name) {
-                add(.member(MemberEvent(hasJoined: hasJoined, name: peer.name, address: "\(peer.endpoint)")))
+                add(.node(NodeEvent(hasJoined: hasJoined, name: peer.name, address: "\(peer.endpoint)")))
             }
         }
     }

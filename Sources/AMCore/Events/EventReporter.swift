@@ -1,6 +1,6 @@
 internal import AMText
 
-/// Turns what the engine does into events. It reads the tables, and no decision about a notification reads
+/// Makes events of what the engine does. It reads the tables, and no decision about a notification reads
 /// it.
 struct EventReporter: Sendable {
     /// Whether it also reports what recurs with every post and every flush.
@@ -12,11 +12,11 @@ struct EventReporter: Sendable {
     /// By index of a group: its number, and how often it was flushed.
     private var flushCounts: [UInt32: (group: UInt64, count: UInt64)] = [:]
     private var mutes = MuteReporter()
-    private var turns: TurnReporter
+    private var shifts: ShiftReporter
     /// `IntegrationRef.medium` of the integrations that have one; nil: the configuration has changed.
     private var media: [IntegrationID: String]?
-    /// The other members of the cluster.
-    var members: [ClusterView.Peer] = []
+    /// The other nodes of the cluster.
+    var nodes: [ClusterView.Peer] = []
     /// Built when a peer first reports a notification.
     var groupsByKey: GroupKeyIndex?
 
@@ -24,7 +24,7 @@ struct EventReporter: Sendable {
     init?(_ scope: EventScope, _ limits: Limits) {
         guard scope != .off else { return nil }
         reportsAll = scope == .all
-        turns = TurnReporter(limits)
+        shifts = ShiftReporter(limits)
     }
 
     mutating func add(_ event: Event) {
@@ -42,17 +42,17 @@ struct EventReporter: Sendable {
         return latest.isEmpty ? nil : latest
     }
 
-    // MARK: The configuration and turns
+    // MARK: The configuration and shifts
 
     /// When to call `reviewIfDue`.
-    var wakeAt: SteadyTime? { turns.wakeAt }
+    var wakeAt: SteadyTime? { shifts.wakeAt }
 
     /// The configuration or an override has changed.
-    mutating func reviewSoon(at now: Now) { (turns.wakeAt, media) = (now.steady, nil) }
+    mutating func reviewSoon(at now: Now) { (shifts.wakeAt, media) = (now.steady, nil) }
 
     mutating func reviewIfDue(_ tables: Tables, at now: Now) {
         guard let wakeAt, wakeAt <= now.steady else { return }
-        latest += turns.review(tables.settings.rotations, at: now).map(Event.turn)
+        latest += shifts.review(tables.settings.schedules, at: now).map(Event.shift)
         guard media == nil else { return }
         let all = tables.settings.receivers.flatMap { receiver in
             receiver.integrations.filter { !$0.medium.isEmpty }.map {

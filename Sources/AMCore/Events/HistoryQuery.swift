@@ -55,7 +55,7 @@ package struct HistoryQuery: Sendable {
     package var isPartial = false
     /// Concerns only the records of alerts.
     package var isResolved: Bool?
-    /// Concerns only the records of turns: whether those that are no handover are selected too.
+    /// Concerns only the records of shifts: whether those that are no handover are selected too.
     package var includesRenewals = false
     /// The most records of a page.
     package var limit = 100
@@ -70,7 +70,7 @@ package struct HistoryQuery: Sendable {
             return kinds.filter { $0 == .notification }
         }
         if fingerprint != nil { return kinds.filter { [.notification, .alert, .mute].contains($0) } }
-        return matchers.isEmpty ? kinds : kinds.filter { ![.config, .member, .turn].contains($0) }
+        return matchers.isEmpty ? kinds : kinds.filter { ![.config, .node, .shift].contains($0) }
     }
 
     /// Whether a silence mutes the alert that the matchers spell out, or spells out one that they select.

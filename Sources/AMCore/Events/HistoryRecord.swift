@@ -1,7 +1,10 @@
 package import AMText
 
 package enum HistoryKind: String, Sendable, CaseIterable {
-    case notification, alert, silence, config, member, mute, turn
+    case notification, alert, silence, config
+    case node = "member"
+    case mute
+    case shift = "turn"
 }
 
 /// What the history keeps of an event.
@@ -50,10 +53,10 @@ package struct HistoryRecord: Sendable, Equatable {
         case alert(Alert, startsAt: Timestamp, endsAt: Timestamp?)
         case silence(SilenceEvent)
         case config(ConfigurationEvent, user: String? = nil)
-        case member(MemberEvent)
+        case node(NodeEvent)
         /// The cause is nil when it is no longer muted.
         case mute(Alert, receiver: String, MuteCause?)
-        case turn(TurnRecord)
+        case shift(ShiftRecord)
     }
 
     package var time: Timestamp

@@ -6,10 +6,10 @@ package enum HistoryShare: String, Sendable, CaseIterable {
     case alerts
     /// Failed attempts to notify.
     case failures
-    /// Delivered notifications, and records of silences, the configuration and members.
+    /// Delivered notifications, and records of silences, the configuration and nodes.
     case others
     /// Who was on call.
-    case turns
+    case shifts = "turns"
 }
 
 /// The state of the history, for the metrics and the status.

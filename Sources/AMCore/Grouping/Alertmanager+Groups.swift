@@ -93,7 +93,7 @@ extension Alertmanager {
             wasFlushed: group.wasFlushed, flush: flush, missed: group.missed, watch: onCall.watches[at])
     }
 
-    /// Removes alerts from a group that has notified about their end.
+    /// Removes alerts from a group that has sent their resolved notification.
     mutating func releaseAlerts(_ gone: Set<UInt32>, from at: UInt32) {
         guard !gone.isEmpty else { return }
         tables.groups[at].release(gone)

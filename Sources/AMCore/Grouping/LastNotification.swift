@@ -22,7 +22,7 @@ package struct LastNotification: Sendable, Hashable {
         package var since: Timestamp
     }
 
-    /// Its receiver is a member or a step's if the route has such.
+    /// Its receiver is a participant or a step's if the route has such.
     package var integration: IntegrationID
     /// The last notification; nil: none for this group yet.
     package var success: Success?

@@ -4,7 +4,7 @@ internal import AMText
 extension Alertmanager {
     mutating func reviewHandovers() {
         let mayNotify = now.steady >= options.dispatchAt && cluster?.isHoldingNotifications != true
-        for action in handovers.review(tables, at: now, turnWait: mayNotify ? turnWait : nil) {
+        for action in handovers.review(tables, at: now, positionWait: mayNotify ? positionWait : nil) {
             switch action {
             case .send(let id): sendNotice(id)
             case .withdraw(let id): tellQueue(of: id.integration, .withdrawn(id))
@@ -20,7 +20,7 @@ extension Alertmanager {
 
     /// Makes an attempt, or lets the notice wait in its queue.
     mutating func sendNotice(_ id: QueueItem.ID) {
-        guard var owed = handovers[id], let rotation = tables.settings.rotation(named: owed.notice.onCall)
+        guard var owed = handovers[id], let schedule = tables.settings.schedule(named: owed.notice.onCall)
         else { return }
         guard admit(id, owed.delivery.integration) else {
             let item = QueueItem(id, owed.delivery, firing: [owed.notice.alertHash])
@@ -28,7 +28,7 @@ extension Alertmanager {
         }
         let (notice, delivery) = (owed.notice, owed.delivery)
         counters.count(delivery)
-        let summary = HandoverSummary(notice, of: rotation, tables, at: now.wall)
+        let summary = HandoverSummary(notice, of: schedule, tables, at: now.wall)
         var notification = Notification(
             id: attempts.nextID(), generation: generation, receiver: delivery.receiver.name,
             receiverLabels: delivery.receiver.labels, integration: delivery.integration,

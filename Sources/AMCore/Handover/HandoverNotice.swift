@@ -1,21 +1,21 @@
 internal import AMText
 
-/// The news that a member has taken over an on-call receiver.
+/// The news that a participant has taken over an on-call receiver.
 struct HandoverNotice: Sendable, Equatable {
     var onCall: String
-    var member: String
+    var participant: String
     var previous: String
-    /// When the turn began.
+    /// When the shift began.
     var since: Timestamp
 
     var groupKey: String { LogKey.groupKey(ofHandover: onCall) }
     var groupLabels: LabelSet { ["alertname": "OnCallHandover", "on_call": onCall] }
     private var labels: LabelSet {
-        LabelSet(groupLabels.labels + [Label("member", member), Label("previous", previous)])
+        LabelSet(groupLabels.labels + [Label("member", participant), Label("previous", previous)])
     }
 
-    /// Its one alert, which spans the turn.
-    /// - Parameter end: nil: no handover follows within `Rotation.horizon`, or it is not known.
+    /// Its one alert, which spans the shift.
+    /// - Parameter end: nil: no handover follows within `Schedule.horizon`, or it is not known.
     func alert(annotations: LabelSet = LabelSet(), until end: Timestamp? = nil) -> NotifiedAlert {
         var alert = NotifiedAlert(
             fingerprint: Fingerprint(of: labels), labels: labels, annotations: annotations, generatorURL: "",

@@ -2,24 +2,24 @@ internal import AMText
 
 /// What the notice of a handover tells people: who takes over until when, and what awaits them.
 struct HandoverSummary {
-    /// The end of the turn; nil: no handover follows within `Rotation.horizon`.
+    /// The end of the shift; nil: no handover follows within `Schedule.horizon`.
     let end: Timestamp?
     private let notice: HandoverNotice
-    /// That of the shift in which the turn begins.
+    /// That of the rotation in which the shift begins.
     private let zone: Zone
     private let counts: (firing: Int, acknowledged: Int)
 
-    init(_ notice: HandoverNotice, of rotation: Rotation, _ tables: Tables, at now: Timestamp) {
+    init(_ notice: HandoverNotice, of schedule: Schedule, _ tables: Tables, at now: Timestamp) {
         self.notice = notice
-        end = rotation.handover(after: notice.since, until: notice.since + Rotation.horizon)
-        zone = rotation.shifts[rotation.shift(at: notice.since)].zone
+        end = schedule.handover(after: notice.since, until: notice.since + Schedule.horizon)
+        zone = schedule.rotations[schedule.rotation(at: notice.since)].zone
         counts = Self.countAlerts(for: notice.onCall, tables, at: now)
     }
 
     /// Shape: `two takes over rota from one until Mon 19 Jan 09:00 CET. 2 alerts fire, 1 is acknowledged.`
     var text: String {
         let until = end.map { " until " + GoTimeLayout("Mon 2 Jan 15:04 MST").format($0, in: zone) } ?? ""
-        return "\(notice.member) takes over \(notice.onCall) from \(notice.previous)\(until). \(alerts)."
+        return "\(notice.participant) takes over \(notice.onCall) from \(notice.previous)\(until). \(alerts)."
     }
 
     private var alerts: String {

@@ -5,7 +5,7 @@ struct OwedNotice: Sendable {
     let notice: HandoverNotice
     let id: QueueItem.ID
     var delivery: Delivery
-    /// When this node makes its next attempt; nil: it has not begun to wait for the members before it.
+    /// When this node makes its next attempt; nil: it has not begun to wait for the nodes before it.
     var dueAt: SteadyTime?
 
     init(_ notice: HandoverNotice, to integration: IntegrationRef, of receiver: Receiver, at now: Now) {
@@ -28,8 +28,8 @@ enum HandoverAction {
     case giveUp(OwedNotice)
 }
 
-/// Says which notices of handovers are owed. That follows from the shifts and the notification log, so it keeps
-/// only their deliveries, and nothing on disk. Without `notify_handover` it never wakes.
+/// Says which notices of handovers are owed. That follows from the schedules and the notification log, so it
+/// keeps only their deliveries, and nothing on disk. Without `notify_handover` it never wakes.
 struct Handovers: Sendable {
     private let limits: Limits
     /// Shape: each id once, in the order of the configuration.
@@ -49,13 +49,14 @@ struct Handovers: Sendable {
     /// The configuration or an override has changed.
     mutating func reviewSoon(at now: Now) { wakeAt = now.steady }
 
-    /// - Parameter turnWait: How long this node waits for the members before it; nil: it must not notify yet.
-    mutating func review(_ tables: Tables, at now: Now, turnWait: GoDuration?) -> [HandoverAction] {
+    /// - Parameter positionWait: How long this node waits for the nodes before it; nil: it must not notify
+    ///   yet.
+    mutating func review(_ tables: Tables, at now: Now, positionWait: GoDuration?) -> [HandoverAction] {
         let told = tables.settings.receivers.filter { !$0.handoverIntegrations.isEmpty }
-        let rotations = told.isEmpty ? [] : tables.settings.rotations
-        var actions = replaceOwed(by: rotations.flatMap { notices(of: $0, to: told, tables, now) }, tables)
-        var times = rotations.map { rotation in
-            now.steady + min(rotation.boundary(after: now.wall) - now.wall, limits.longestReviewPause)
+        let schedules = told.isEmpty ? [] : tables.settings.schedules
+        var actions = replaceOwed(by: schedules.flatMap { notices(of: $0, to: told, tables, now) }, tables)
+        var times = schedules.map { schedule in
+            now.steady + min(schedule.boundary(after: now.wall) - now.wall, limits.longestReviewPause)
         }
         for i in owed.indices where owed[i].delivery.state != .queued {
             if case .delivering(let id) = owed[i].delivery.state {
@@ -64,7 +65,7 @@ struct Handovers: Sendable {
                 times.append(deadline)
                 continue
             }
-            owed[i].dueAt = turnWait.map { owed[i].dueAt ?? now.steady + $0 }
+            owed[i].dueAt = positionWait.map { owed[i].dueAt ?? now.steady + $0 }
             let due = owed[i].dueAt ?? now.steady + limits.reviewDelay
             if due <= now.steady { actions.append(.send(owed[i].id)) } else { times.append(due) }
         }
@@ -86,15 +87,15 @@ struct Handovers: Sendable {
     }
 
     /// The notices of the present shift that have not arrived, if it began within `Limits.handoverNotice`.
-    private func notices(of rotation: Rotation, to told: [Receiver], _ tables: Tables, _ now: Now)
+    private func notices(of schedule: Schedule, to told: [Receiver], _ tables: Tables, _ now: Now)
         -> [OwedNotice]
     {
-        guard let since = rotation.lastHandover(after: now.wall - limits.handoverNotice, until: now.wall)
+        guard let since = schedule.lastHandover(after: now.wall - limits.handoverNotice, until: now.wall)
         else { return [] }
         let notice = HandoverNotice(
-            onCall: rotation.name, member: rotation.member(at: since),
-            previous: rotation.member(at: since - GoDuration(nanoseconds: 1)), since: since)
-        let names = Set(([notice.member] + rotation.announce).map(ByteKey.init))
+            onCall: schedule.name, participant: schedule.participant(at: since),
+            previous: schedule.participant(at: since - GoDuration(nanoseconds: 1)), since: since)
+        let names = Set(([notice.participant] + schedule.announce).map(ByteKey.init))
         return told.filter { names.contains(ByteKey($0.name)) }.flatMap { receiver in
             receiver.handoverIntegrations.map { OwedNotice(notice, to: $0, of: receiver, at: now) }
         }.filter { !notice.hasReached($0.id.integration, tables.notificationLog) }

@@ -5,12 +5,12 @@ extension Receiver {
 
 extension [Receiver] {
     /// Those that the notice of a handover is meant for, whether a route names them or not.
-    package func reachedByHandovers(of rotations: [Rotation]) -> [Receiver] {
-        let announced = Set(rotations.flatMap(\.announce).map(ByteKey.init))
-        let members = Set(rotations.flatMap(\.members).map(ByteKey.init))
+    package func reachedByHandovers(of schedules: [Schedule]) -> [Receiver] {
+        let announced = Set(schedules.flatMap(\.announce).map(ByteKey.init))
+        let participants = Set(schedules.flatMap(\.participants).map(ByteKey.init))
         return filter {
             announced.contains(ByteKey($0.name))
-                || members.contains(ByteKey($0.name)) && !$0.handoverIntegrations.isEmpty
+                || participants.contains(ByteKey($0.name)) && !$0.handoverIntegrations.isEmpty
         }
     }
 }

@@ -110,7 +110,7 @@ extension LogRecord {
         } else if let name = key.rest(after: Name.handover) {
             let texts = Value.handover.compactMap { entry[text: $0] }
             guard texts.count == 3, let since = Timestamp(rfc3339: texts[2]) else { return nil }
-            let notice = HandoverNotice(onCall: name, member: texts[0], previous: texts[1], since: since)
+            let notice = HandoverNotice(onCall: name, participant: texts[0], previous: texts[1], since: since)
             self = .handover(notice, to: key.integrationID)
         } else if key.rest(after: Name.bundle) != nil, let text = entry[text: Value.groups] {
             self = .bundle(Bundle(text: text))
@@ -125,7 +125,7 @@ extension LogRecord {
         }
     }
 
-    /// Only a handover lists an alert, so no member takes another record for a notification.
+    /// Only a handover lists an alert, so no node takes another record for a notification.
     fileprivate func write(into entry: inout LogEntry) {
         switch self {
         case .beat: break
@@ -135,7 +135,7 @@ extension LogRecord {
             // What the integration would keep is left out, so that no later notice updates this message.
             (entry.firing, entry.reason) = ([notice.alertHash], .handover)
             for (key, text) in zip(
-                Value.handover, [notice.member, notice.previous, notice.since.rfc3339Nano()])
+                Value.handover, [notice.participant, notice.previous, notice.since.rfc3339Nano()])
             {
                 entry[text: key] = text
             }

@@ -9,7 +9,7 @@ struct AlertMarks: Sendable {
     var freedAt = Timestamp.zero
     /// When it began, if it is too new for an acknowledgement that matches it.
     private(set) var returnedAt = Timestamp.zero
-    /// Whether its end is reported only to integrations at which it is open.
+    /// Whether its resolved notification goes only to integrations at which it is open.
     var endsQuietly = false
     /// When one of its silences next begins or ends.
     private(set) var changesAt: Timestamp?

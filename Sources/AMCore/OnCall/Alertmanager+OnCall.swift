@@ -61,18 +61,18 @@ extension Alertmanager {
     func pauseBetweenNotices(_ flush: inout Flush, _ i: Int) -> StageResult {
         guard flush.deliveries[i].reason == .acknowledged, flush.deliveries[i].attempts == 0,
             let previous = tables.notificationLog[flush.logKey(of: i)], previous.reason == .acknowledged,
-            let turn = turn(after: previous.timestamp + options.limits.noticePause, in: flush)
+            let sendAt = ownTime(after: previous.timestamp + options.limits.noticePause, in: flush)
         else { return .pass }
         flush.deliveries[i].isBetweenNotices = true
-        return .hold(until: turn)
+        return .hold(until: sendAt)
     }
 
-    /// Holds a step until it is this node's turn to send it. The delivery may have had its turn for a flush
-    /// from before the step was due, and then the members ahead have not had their time.
+    /// Holds a step until the nodes before this one have had their time. The delivery may have waited for a
+    /// flush from before the step was due, and then the nodes ahead have not had their time.
     ///
-    /// If another escalation has begun during the wait, the step is dropped: it would come early, and pass for
-    /// the step of the new one.
-    func waitForTurnOfStep(_ flush: Flush, _ i: Int) -> StageResult {
+    /// If another escalation has begun during the wait, the step is dropped: it would come early, and pass
+    /// for the step of the new one.
+    func waitForPositionOfStep(_ flush: Flush, _ i: Int) -> StageResult {
         if case .step(_, let since, _, _) = flush.deliveries[i].role,
             let running = onCall.watches[flush.group]?.escalation.unacknowledgedSince, since < running,
             !flush.hashes(i, resolved: false).isEmpty
@@ -81,14 +81,14 @@ extension Alertmanager {
         }
         guard case .step(_, _, let dueAt, _) = flush.deliveries[i].role, dueAt <= now.wall,
             flush.deliveries[i].reason.escalation != nil, flush.deliveries[i].attempts == 0,
-            let turn = turn(after: dueAt, in: flush)
+            let sendAt = ownTime(after: dueAt, in: flush)
         else { return .pass }
-        return .hold(until: turn)
+        return .hold(until: sendAt)
     }
 
-    /// This node's turn for something that is due at a time; nil: it has come, or the flush ends before it.
-    private func turn(after moment: Timestamp, in flush: Flush) -> SteadyTime? {
-        let turn = now.steady + (moment - now.wall) + turnWait
-        return now.steady < turn && turn < flush.deadline ? turn : nil
+    /// When this node sends what is due at a time; nil: now, or the flush ends before then.
+    private func ownTime(after moment: Timestamp, in flush: Flush) -> SteadyTime? {
+        let sendAt = now.steady + (moment - now.wall) + positionWait
+        return now.steady < sendAt && sendAt < flush.deadline ? sendAt : nil
     }
 }

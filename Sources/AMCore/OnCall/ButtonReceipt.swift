@@ -124,7 +124,7 @@ extension AlertmanagerView {
                 escalation?.running(of: entry.route, settings).filter { $0.dueAt <= now }.map(\.step)
                 ?? entry.route.escalation
             return ([entry.route.receiver] + steps.map(\.receiver)).contains { name in
-                (settings.rotation(named: name)?.member(at: now) ?? name).sameBytes(as: id.receiver)
+                (settings.schedule(named: name)?.participant(at: now) ?? name).sameBytes(as: id.receiver)
             }
         }
     }

@@ -96,7 +96,7 @@ package struct EscalationOutlook: Sendable {
         /// As the route or the step names it.
         package var receiver: String
         /// Who is on call then, if that is an on-call receiver.
-        package var member: String?
+        package var participant: String?
         /// nil: it is a step.
         package var integration: IntegrationID?
         package var dueAt: Timestamp
@@ -122,7 +122,8 @@ extension AlertmanagerView {
             _ id: IntegrationID? = nil
         ) -> EscalationOutlook.Next {
             .init(
-                receiver: name, member: settings.rotation(named: name)?.member(at: dueAt), integration: id,
+                receiver: name, participant: settings.schedule(named: name)?.participant(at: dueAt),
+                integration: id,
                 dueAt: dueAt, condition: condition,
                 medium: id.flatMap { route.recipient(named: $0.receiver).integration($0)?.medium } ?? "")
         }

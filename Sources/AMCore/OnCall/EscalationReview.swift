@@ -34,9 +34,9 @@ struct EscalationReview {
     var otherAlerts: [UInt64]
     /// Whether an inhibition or a time interval mutes alerts. Their ends leave no record.
     var hasUnrecordedMute: Bool
-    /// The route's receiver, or the member who is on call for it.
+    /// The route's receiver, or the participant who is on call for it.
     var receiver: Receiver
-    var rotation: Rotation?
+    var schedule: Schedule?
     var sent: [Sent]
     var attempts: [Attempt]
     /// Hashes of the alerts of the last flush, if the receiver has a failure or the group waits in a queue.
@@ -102,8 +102,8 @@ struct EscalationReview {
         }
         escalation.unacknowledgedSince = min(escalation.unacknowledgedSince ?? earliest, earliest)
         for failure in logged.compactMap(\.failure) where stands(failure) {
-            let lookBack = max(failure.since, now - Rotation.horizon)
-            if rotation?.handover(after: lookBack, until: now) == nil { escalation.add(failure) }
+            let lookBack = max(failure.since, now - Schedule.horizon)
+            if schedule?.handover(after: lookBack, until: now) == nil { escalation.add(failure) }
         }
     }
 

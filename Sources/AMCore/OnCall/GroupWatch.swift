@@ -15,7 +15,8 @@ package struct GroupWatch: Sendable, Hashable {
     /// When such a mute, which has ended since, was last seen. Unlike the time at which a node notices the
     /// end, this is before every notification that follows it, whichever node sends it.
     package var unmutedAt = Timestamp.zero
-    /// Hashes of resolved alerts that stay in the group only for integrations that still wait for their end.
+    /// Hashes of resolved alerts that stay in the group only for integrations that still wait for the
+    /// resolved notification.
     package var keptAlerts: [UInt64] = []
 
     package init() {}

@@ -162,7 +162,7 @@ private struct Candidate {
     var alert: Alert
     var hash: UInt64
     var status: AlertStatus
-    /// Whether the link's receiver was told that it fires, and not yet of its end.
+    /// Whether the link's receiver was told that it fires, and not yet that it is resolved.
     var isOpen: Bool
 
     func isNewer(than link: AckLink) -> Bool {

@@ -66,7 +66,7 @@ extension OnCall {
         return EscalationReview(
             freeAlerts: freeAlerts, otherAlerts: others.map(tables.hash),
             hasUnrecordedMute: survey.isInMuteTime || !survey.inhibitedAlerts.isEmpty, receiver: receiver,
-            rotation: tables.settings.rotation(named: route.receiver.name),
+            schedule: tables.settings.schedule(named: route.receiver.name),
             sent: sent(about: at, to: receiver, searchesRemoved: !isRunning, tables),
             attempts: flush.map { attempts(of: $0, to: receiver) } ?? [],
             failedAlerts: watch.escalation.failures.isEmpty && tables.groups[at].queued.isEmpty

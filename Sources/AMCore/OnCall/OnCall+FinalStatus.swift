@@ -50,12 +50,12 @@ extension OnCall {
         if escalation != watches[at]?.escalation { watches[at]?.escalation = escalation }
     }
 
-    /// Whether it is a failure of the escalation that runs, and of the turn of whoever is on call.
+    /// Whether it is a failure of the escalation that runs, and of the shift of whoever is on call.
     private func counts(
         _ logged: LoggedStatus, in at: UInt32, since begin: Timestamp, _ tables: Tables, at moment: Timestamp
     ) -> Bool {
         guard logged.hasFailed, logged.since >= begin else { return false }
-        let rotation = tables.settings.rotation(named: tables.route(of: at).receiver.name)
-        return rotation?.handover(after: max(logged.since, moment - Rotation.horizon), until: moment) == nil
+        let schedule = tables.settings.schedule(named: tables.route(of: at).receiver.name)
+        return schedule?.handover(after: max(logged.since, moment - Schedule.horizon), until: moment) == nil
     }
 }

@@ -1,7 +1,7 @@
 internal import AMText
 
-/// The flush of a watched group goes to several receivers: the member who is on call, those of the escalation
-/// steps that are due, and those that only wait for the end.
+/// The flush of a watched group goes to several receivers: the participant who is on call, those of the
+/// escalation steps that are due, and those that only wait for a resolved notification.
 extension OnCall {
     /// Reviews the group of a flush, marks its alerts and chooses its recipients.
     mutating func planWatched(_ flush: Flush, _ tables: Tables) -> FlushPlan {
@@ -46,8 +46,9 @@ extension OnCall {
         for receiver in route.recipients where waitsForEnd(receiver, flush, tables) {
             wanted.append(.init(receiver: receiver, role: .former))
         }
-        let turns = watches[flush.group]?.escalation.turns(on: route, tables.settings, at: now.wall) ?? []
-        let due = turns.flatMap(\.delayed).filter { $0.dueAt <= now.wall }.sorted { $0.dueAt < $1.dueAt }
+        let paged =
+            watches[flush.group]?.escalation.pagedReceivers(on: route, tables.settings, at: now.wall) ?? []
+        let due = paged.flatMap(\.delayed).filter { $0.dueAt <= now.wall }.sorted { $0.dueAt < $1.dueAt }
         var listed = Set<ByteKey>()
         return wanted.filter { listed.insert(ByteKey($0.receiver.name)).inserted }.map {
             FlushPlan.Recipient(receiver: $0.receiver, role: $0.role, due: due)
@@ -64,7 +65,7 @@ extension OnCall {
     }
 
     /// A receiver that was renamed is notified anew of free alerts. Of acknowledged ones it is not, so it
-    /// takes them over as open, and gets their end.
+    /// takes them over as open, and gets their resolved notification.
     private mutating func inheritOwedEnds(
         _ own: Receiver, _ flush: Flush, _ marks: [AlertMarks], _ tables: Tables
     ) {

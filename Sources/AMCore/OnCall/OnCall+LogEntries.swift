@@ -45,7 +45,7 @@ extension OnCall {
     }
 
     /// The notification log for other nodes. They take no expired entry, but a group may be acknowledged for
-    /// longer than its entries live, and then its end is still owed.
+    /// longer than its entries live, and then its resolved notification is still owed.
     func entriesForPeers(_ tables: Tables, at moment: Timestamp) -> [LogEntry] {
         var entries = tables.notificationLog.stored
         guard !watches.isEmpty else { return entries }

@@ -72,7 +72,7 @@ extension OnCall {
         let steps =
             watch.escalation.running(of: entry.route, tables.settings).map(\.dueAt)
             + overrideHandovers(watch, entry.route, tables.settings)
-            + turnTimes(of: watch.escalation, entry, tables.settings)
+            + pagedTimes(of: watch.escalation, entry, tables.settings)
         let latest = (steps.filter { $0 <= now.wall } + survey.freeAlerts.map(\.marks.freedAt)).max() ?? .zero
         // An acknowledgement also stops the attempts of a running flush.
         let heedsAcknowledgements =
@@ -89,12 +89,14 @@ extension OnCall {
         return (hasEvent || isUnmuted, !survey.freeAlerts.isEmpty)
     }
 
-    /// On a route with `after`: the events of the present turns, and when each may pass to another member.
-    private func turnTimes(of escalation: Escalation, _ route: RouteTable.Entry, _ settings: Settings)
+    /// On a route with `after`: the events of the paged receivers, and when each may pass to another
+    /// participant.
+    private func pagedTimes(of escalation: Escalation, _ route: RouteTable.Entry, _ settings: Settings)
         -> [Timestamp]
     {
-        escalation.turns(on: route, settings, at: now.wall).flatMap { turn in
-            turn.events + [settings.rotation(named: turn.name)?.boundary(after: now.wall)].compactMap(\.self)
+        escalation.pagedReceivers(on: route, settings, at: now.wall).flatMap { paged in
+            paged.events
+                + [settings.schedule(named: paged.name)?.boundary(after: now.wall)].compactMap(\.self)
         }
     }
 

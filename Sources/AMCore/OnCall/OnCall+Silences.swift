@@ -17,7 +17,7 @@ struct NodeCondition {
     var mayChangeSilences: Bool
     /// When it last noticed that it may have missed posts.
     var gapNoticedAt: SteadyTime?
-    /// Whether it knows of no other member, alive or failed.
+    /// Whether it knows of no other node, alive or failed.
     var isAlone: Bool
     var hasFailedPeers: Bool
     var sharesAlerts: Bool

@@ -17,7 +17,7 @@ struct OnCallDedup {
     private let delivery: Delivery
     private let dedup: Dedup
     /// The on-call receiver for which the integration's receiver is notified.
-    private let rotation: Rotation?
+    private let schedule: Schedule?
     private let previous: LogEntry?
     private let now: Timestamp
     /// The last notification that counts as that of a step.
@@ -41,10 +41,10 @@ struct OnCallDedup {
     ) {
         let (route, delivery) = (tables.route(of: flush.group), flush.deliveries[i])
         (self.delivery, self.dedup, self.previous, now) = (delivery, dedup, previous, flush.startedAt.wall)
-        rotation =
+        schedule =
             switch delivery.role {
-            case .own: tables.settings.rotation(named: route.receiver.name)
-            case .step(let name, _, _, _): tables.settings.rotation(named: name)
+            case .own: tables.settings.schedule(named: route.receiver.name)
+            case .step(let name, _, _, _): tables.settings.schedule(named: name)
             case .former: nil
             }
         // Another route may notify the integration too, and write the same log entry.
@@ -110,7 +110,7 @@ struct OnCallDedup {
             return reason
         }
         let latest = max(notifiedAt, events.freedAt)
-        if !latest.isZero, rotation?.handover(after: max(latest, now - Rotation.horizon), until: now) != nil {
+        if !latest.isZero, schedule?.handover(after: max(latest, now - Schedule.horizon), until: now) != nil {
             return .firstNotification
         }
         if events.freedAt > notifiedAt { return .noLongerMuted }

@@ -3,7 +3,7 @@ package import AMText
 
 /// Says which node fetches the presses of an integration's buttons, where only one may.
 ///
-/// It is the AMServer member whose name sorts first among those that have not given up. A node gives up when
+/// It is the AMServer node whose name sorts first among those that have not given up. A node gives up when
 /// it cannot reach the service, and says so in the notification log. If all have, all try.
 package struct PressFetchers: Sendable {
     /// For how long a node fails before it gives up. Telegram keeps a press for 150 seconds.

@@ -10,7 +10,7 @@ package enum SilenceAnnotation {
     package static let alerts = "amserver_ack_alerts"
     /// Where the button was with which an acknowledgement was made: an `AckChannel`.
     package static let channel = "amserver_ack_via"
-    /// Makes it an `Override`. The value is the receiver that takes the turns.
+    /// Makes it an `Override`. The value is the receiver that takes the shifts.
     package static let override = "amserver_override"
     /// It ends when it has matched a firing alert and then none for this long.
     package static let untilResolved = "amserver_until_resolved"

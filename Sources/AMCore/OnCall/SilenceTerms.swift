@@ -15,7 +15,7 @@ struct SilenceTerms: Sendable, Hashable {
     private(set) var listedAlerts: Set<Fingerprint>?
     /// For how long nothing must have fired before the silence ends itself; nil: it does not.
     private(set) var quietPeriod: GoDuration?
-    /// Who takes the turns, if its matchers are those of an override too.
+    /// Who takes the shifts, if its matchers are those of an override too.
     private(set) var standIn: String?
 
     init(_ annotations: LabelSet) {

@@ -78,7 +78,7 @@ extension Alertmanager {
     /// Fails a delivery at the deadline of its flush.
     mutating func giveUp(_ flush: inout Flush, _ i: Int) {
         guard cancelAttempt(&flush, i, .contextDeadlineExceeded) || flush.deliveries[i].attempts > 0 else {
-            // The turn of this node had not come.
+            // This node was still waiting for the nodes before it.
             flush.deliveries[i].state = .failed(DeliveryOutcome.deadlineExceeded)
             return
         }

@@ -4,7 +4,7 @@ internal import AMText
 extension Alertmanager {
     /// Starts a flush of a group whose timer fired. While a reload is still moving alerts between groups, the
     /// flush is postponed.
-    /// - Parameter late: How long it has waited for a backlog. That does not move the next flush: other members
+    /// - Parameter late: How long it has waited for a backlog. That does not move the next flush: other nodes
     ///   have no such wait, and their timers must keep their distance.
     mutating func beginFlush(_ at: UInt32, late: GoDuration = .zero) {
         guard regrouping == nil else { return schedule(at, in: options.limits.slicePause) }
@@ -40,7 +40,7 @@ extension Alertmanager {
 
     private mutating func makeFlush(of at: UInt32, _ route: RouteTable.Entry) -> Flush {
         let group = tables.groups[at]
-        let deadline = max(route.route.groupInterval, options.limits.shortestFlush) + turnWait
+        let deadline = max(route.route.groupInterval, options.limits.shortestFlush) + positionWait
         tables.prefetchLabels(of: group.alerts)
         let snapshot = [Flush.FlushAlert](AlertOrder.sorted(group.alerts, tables), tables, at: now.wall)
         let groupLabels = tables.groupLabels(of: at)

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// The stages at which a flush waits for the other members of the cluster, and what happens when it
+/// The stages at which a flush waits for the other nodes of the cluster, and what happens when it
 /// continues.
 extension Alertmanager {
     /// Holds a flush until the cluster has settled and, after a standstill, the node has caught up. Before
@@ -9,7 +9,7 @@ extension Alertmanager {
         cluster?.isHoldingNotifications == true ? .hold(until: nil) : .pass
     }
 
-    /// The time by which a notification decided now must be sent; nil: any time. After that, another member
+    /// The time by which a notification decided now must be sent; nil: any time. After that, another node
     /// may have sent it, if this node stood still between the decision and the sending.
     var latestDeparture: SteadyTime? {
         guard let cluster, cluster.peers.count > 1 else { return nil }
@@ -17,33 +17,34 @@ extension Alertmanager {
         return now.steady + max(limits.standstill, min(limits.latestDeparture, cluster.settings.peerTimeout))
     }
 
-    /// How long this node waits for the members before it to notify first.
-    var turnWait: GoDuration {
+    /// How long this node waits for the nodes before it to notify first.
+    var positionWait: GoDuration {
         guard let cluster else { return .zero }
         return cluster.settings.peerTimeout * Int64(cluster.position)
     }
 
-    /// Holds a delivery until the members before this node had their turns.
-    mutating func waitForTurn(_ flush: inout Flush, _ i: Int) -> StageResult {
+    /// Holds a delivery until the nodes before this node have had their time.
+    mutating func waitForPosition(_ flush: inout Flush, _ i: Int) -> StageResult {
         if cluster?.catchUp != nil {
             let attempts = flush.deliveries[i].attempts
             postponed.append(.retry(flush: flush.number, delivery: i, attempt: attempts))
             return .hold(until: nil)
         }
-        guard let cluster, !flush.deliveries[i].hadTurn else { return .pass }
-        flush.deliveries[i].hadTurn = true
-        var turn = now.steady + turnWait
-        flush.deliveries[i].othersFrom = cluster.position == 0 ? turn + cluster.settings.peerTimeout : turn
-        // If the last notification failed, all members will retry, so use slots.
+        guard let cluster, !flush.deliveries[i].hasWaitedForPosition else { return .pass }
+        flush.deliveries[i].hasWaitedForPosition = true
+        var sendAt = now.steady + positionWait
+        flush.deliveries[i].othersFrom =
+            cluster.position == 0 ? sendAt + cluster.settings.peerTimeout : sendAt
+        // If the last notification failed, all nodes will retry, so use slots.
         if tables.groups[flush.group].hasFailed {
-            let slot = ownSlot(from: turn, notBefore: turn)
-            if slot + options.limits.retryWindow < flush.deadline { turn = slot }
+            let slot = ownSlot(from: sendAt, notBefore: sendAt)
+            if slot + options.limits.retryWindow < flush.deadline { sendAt = slot }
         }
-        return turn > now.steady ? .hold(until: turn) : .pass
+        return sendAt > now.steady ? .hold(until: sendAt) : .pass
     }
 
-    /// The first time, from `moment` on, at which this node may retry while no other member does.
-    /// - Parameter others: the time from which other members may retry.
+    /// The first time, from `moment` on, at which this node may retry while no other node does.
+    /// - Parameter others: the time from which other nodes may retry.
     mutating func ownSlot(from moment: SteadyTime, notBefore others: SteadyTime) -> SteadyTime {
         guard let cluster, cluster.peers.count > 1, moment >= others else { return moment }
         let length = options.limits.retrySlot.nanoseconds / 1_000_000_000

@@ -122,8 +122,8 @@ struct Flush: Sendable {
         return receiver.integrations.compactMap { integration in
             let role = recipient.role(of: integration)
             var new = Delivery(receiver: receiver, role: role, integration: integration, startedAt: now)
-            // It had its turn before it entered its queue.
-            new.hadTurn = called != nil
+            // It waited for its position before it entered its queue.
+            new.hasWaitedForPosition = called != nil
             guard let known = earlier.first(where: { deliveries[$0].id == new.id }) else {
                 guard isFor(new.id) else { return nil }
                 deliveries.append(new)

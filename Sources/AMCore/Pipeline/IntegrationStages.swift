@@ -21,7 +21,7 @@ extension Alertmanager {
         } else if flush.deliveries[i].seen != nil,
             flush.message(of: i, about: flush.snapshot, dedup, after: previous, tables) == nil
         {
-            // A change during the wait is no reason by itself, because the members before this one had no
+            // A change during the wait is no reason by itself, because the nodes before this one had no
             // time to report it. The next flush reports it, so the group must keep an alert that has ended.
             message = nil
             flush.deliveries[i].seen = nil

@@ -50,11 +50,11 @@ enum Pipeline {
     ]
 
     static let perIntegration = [
-        IntegrationStage(name: "ownTurn") { $0.waitForTurn(&$1, $2) },
+        IntegrationStage(name: "position") { $0.waitForPosition(&$1, $2) },
         IntegrationStage(name: "deduplicated") { $0.deduplicate(&$1, $2) },
         IntegrationStage(name: "ownRoute") { $0.dropIfLeftToOtherRoute($1, $2) },
         IntegrationStage(name: "noticesApart") { $0.pauseBetweenNotices(&$1, $2) },
-        IntegrationStage(name: "ownTurnOfStep") { $0.waitForTurnOfStep($1, $2) },
+        IntegrationStage(name: "positionOfStep") { $0.waitForPositionOfStep($1, $2) },
         IntegrationStage(name: "paced") { $0.waitInQueue(&$1, $2) },
         IntegrationStage(name: "deliver") { $0.makeNotification(&$1, $2) },
     ]

@@ -61,12 +61,12 @@ package struct IntegrationRef: Sendable, Hashable {
     package var notifyMissed: Bool
     /// Whether it reports that somebody acknowledged alerts that are open here.
     package var notifyAcknowledged = false
-    /// Whether it reports the end of open alerts even if they are muted.
+    /// Whether it sends a resolved notification for open alerts even if they are muted.
     package var notifyResolvedWhenMuted = false
     /// Whether it gets the notice of a handover.
     package var notifyHandover = false
-    /// How long alerts must stay free after its receiver's turn has come before it is notified; zero: it is
-    /// notified at once.
+    /// How long alerts must stay free after the escalation has reached its receiver, before it is notified;
+    /// zero: it is notified at once.
     package var after = GoDuration.zero
     /// For how long the button of its messages acknowledges; nil: they have none.
     package var ackDuration: GoDuration?
@@ -141,8 +141,8 @@ package struct Settings: Sendable {
     package var timeIntervals: [NamedTimeInterval]
     /// All receivers in file order.
     package var receivers: [Receiver]
-    /// The shifts of the on-call receivers among them, which have no integrations.
-    package var rotations: [Rotation] = []
+    /// The rotations of the on-call receivers among them, which have no integrations.
+    package var schedules: [Schedule] = []
     /// The keys of links and buttons, which are loaded with the configuration; nil: there are none.
     package var ackKeys: AckKeys?
     /// A hash of the file's text, by which the nodes of a cluster notice that their files differ; 0: unknown.

@@ -16,7 +16,8 @@ package struct RouteTable: Sendable {
         /// Positions of its children in order.
         package var children: [Int]
         package var receiver: Receiver
-        /// Its receiver, those of its escalation steps, and the members and stand-ins of the on-call ones.
+        /// Its receiver, those of its escalation steps, and the participants and stand-ins of the on-call
+        /// ones.
         package var recipients: [Receiver] = []
         /// Whether the route or one of its receivers has an on-call key.
         var usesOnCall = false
@@ -59,8 +60,8 @@ package struct RouteTable: Sendable {
     }
 
     private mutating func compareRoutesWithEqualKeys(_ settings: Settings) {
-        func members(_ name: String) -> [ByteKey] {
-            (settings.rotation(named: name)?.membersAndStandIns ?? [name]).map(ByteKey.init)
+        func participants(_ name: String) -> [ByteKey] {
+            (settings.schedule(named: name)?.participantsAndStandIns ?? [name]).map(ByteKey.init)
         }
         let byKey = Dictionary(grouping: entries.indices) { ByteKey(entries[$0].key) }
         // any order, each route is in one list
@@ -73,8 +74,8 @@ package struct RouteTable: Sendable {
                 + timed.filter { entries[$0].route.escalation.isEmpty }
             for (number, i) in numbered.enumerated() {
                 entries[i].escalationNumber = number
-                let steps = Set(entries[i].route.escalation.flatMap { members($0.receiver) })
-                let others = alike.filter { $0 != i }.flatMap { members(entries[$0].receiver.name) }
+                let steps = Set(entries[i].route.escalation.flatMap { participants($0.receiver) })
+                let others = alike.filter { $0 != i }.flatMap { participants(entries[$0].receiver.name) }
                 shared.formUnion(steps.intersection(others))
             }
             for i in alike { entries[i].sharedReceivers = shared }
@@ -83,9 +84,9 @@ package struct RouteTable: Sendable {
 
     private mutating func addRecipients(_ settings: Settings, _ receivers: [ByteKey: Receiver]) {
         for (i, entry) in entries.enumerated() {
-            var names = entry.route.receiverNames(settings.rotations)
+            var names = entry.route.receiverNames(settings.schedules)
             for name in entry.route.addressees.flatMap({
-                settings.rotation(named: $0)?.overrides.map(\.standIn) ?? []
+                settings.schedule(named: $0)?.overrides.map(\.standIn) ?? []
             })
             where !names.contains(where: name.sameBytes) {
                 names.append(name)

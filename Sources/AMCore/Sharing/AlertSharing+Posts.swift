@@ -85,7 +85,7 @@ extension AlertSharing {
         let left = shared - decisionTime
         // No wait if the alert ends earlier than the others know.
         let longest = end < shared ? .zero : left - limits.shortestLead
-        let patience = min(left - (end - shared) + limits.turn * rank, longest)
+        let patience = min(left - (end - shared) + limits.delayPerRank * rank, longest)
         if patience > limits.sweepSpacing {
             if !entries[taken: Int(slot)].isDelayed { delay(slot, by: patience) }
             return
@@ -93,8 +93,8 @@ extension AlertSharing {
         // If the post itself makes the refresh due, it does so on all nodes. With new details even the first
         // one waits: a peer that the sender has not reached yet would fetch them with its next comparison.
         let waitsForSender = makesOffers && entries[taken: Int(slot)].hasUnsharedDetails
-        let turns = min(limits.turn * (waitsForSender ? rank + 1 : rank), longest)
-        if !hasWaited, turns > limits.sweepSpacing { return delay(slot, by: turns) }
+        let wait = min(limits.delayPerRank * (waitsForSender ? rank + 1 : rank), longest)
+        if !hasWaited, wait > limits.sweepSpacing { return delay(slot, by: wait) }
         queue(slot, asNews: false)
         scheduleBatch()
     }

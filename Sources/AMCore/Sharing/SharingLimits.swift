@@ -17,7 +17,7 @@ package struct SharingLimits: Sendable {
     /// A refresh is sent at least this long before the end that the others know.
     package var shortestLead: GoDuration = .seconds(2)
     /// If all nodes have the same refresh, how long each waits for the one before it to send it.
-    package var turn: GoDuration = .seconds(2)
+    package var delayPerRank: GoDuration = .seconds(2)
     /// The shortest time between two checks of delayed refreshes.
     package var sweepSpacing: GoDuration = .seconds(1)
     /// The time between two rounds of offers. New details are offered after one to three of them.

@@ -61,7 +61,7 @@ extension Alertmanager {
             return .forbidden(text)
         }
         guard let policy = tables.settings.silencePolicy, !silence.isOverride,
-            !permission.overridesPolicy(for: silence)
+            !permission.bypassesPolicy(for: silence)
         else {
             return nil
         }

@@ -9,15 +9,15 @@ package struct SilencePermission: Sendable, Equatable {
     /// A silence must lie within one of these.
     package var scopes: [Scope]
     /// The policy does not apply to a silence within one of these.
-    package var overrides: [Scope]
+    package var bypassScopes: [Scope]
 
     /// All silences that the policy allows.
-    package static let standard = SilencePermission(scopes: [[]], overrides: [])
-    package static let unlimited = SilencePermission(scopes: [[]], overrides: [[]])
+    package static let standard = SilencePermission(scopes: [[]], bypassScopes: [])
+    package static let unlimited = SilencePermission(scopes: [[]], bypassScopes: [[]])
 
-    package init(scopes: [Scope], overrides: [Scope]) {
+    package init(scopes: [Scope], bypassScopes: [Scope]) {
         self.scopes = scopes
-        self.overrides = overrides
+        self.bypassScopes = bypassScopes
     }
 
     /// Why the client may not touch a silence; nil: it may.
@@ -36,7 +36,7 @@ package struct SilencePermission: Sendable, Equatable {
         return refusal(of: candidate, isStored: isStored, settings)
     }
 
-    package func overridesPolicy(for silence: Silence) -> Bool { silence.lies(within: overrides) }
+    package func bypassesPolicy(for silence: Silence) -> Bool { silence.lies(within: bypassScopes) }
 }
 
 extension Silence {

@@ -3,7 +3,7 @@ package import AMGossip
 
 /// The cluster as readers see it.
 package struct ClusterView: Sendable {
-    /// A live member, this node included.
+    /// A live node, this node included.
     package struct Peer: Sendable, Hashable {
         package var name: String
         package var endpoint: Endpoint
@@ -16,7 +16,7 @@ package struct ClusterView: Sendable {
     package var isReady: Bool
     /// Shape: sorted by the bytes of their names.
     package var peers: [Peer]
-    /// How many members notify before this one.
+    /// How many nodes notify before this one.
     package var position: Int
     /// 0 is healthy; higher values mean that the node misses deadlines.
     /// Source: memberlist awareness.
@@ -35,8 +35,8 @@ package struct ClusterView: Sendable {
 
 /// Counters of the cluster, except those of the membership.
 package struct ClusterCounters: Sendable {
-    /// Counters of messages too long for a packet: sent (once for each member), failed, dropped because too
-    /// many waited, and the time until all members were sent to.
+    /// Counters of messages too long for a packet: sent (once for each node), failed, dropped because too
+    /// many waited, and the time until all nodes were sent to.
     /// Unit: seconds for the time.
     package struct Oversized: Sendable {
         package var sent: UInt64 = 0

@@ -17,9 +17,9 @@ package struct GroupExplanation: Sendable {
     package var dueAt: Timestamp?
     /// The last notifications of the receiver's integrations.
     /// Shape: in the receiver's order, including integrations that sent nothing yet; then those of
-    /// escalation steps and former members.
+    /// escalation steps and former participants.
     package var lastNotifications: [LastNotification]
-    /// The member who is on call, if the receiver is an on-call one.
+    /// The participant who is on call, if the receiver is an on-call one.
     package var onCall: String?
     package var escalation: EscalationOutlook?
     /// Shape: each of their integrations is in `lastNotifications`.
@@ -41,8 +41,8 @@ extension AlertmanagerView {
     package func explain(_ group: Group, index: UInt32, at now: Timestamp) -> GroupExplanation {
         let entry = routes.entries[group.route]
         let set = labels.set(group.labels)
-        let member = settings.rotation(named: entry.receiver.name)?.member(at: now)
-        let own = member.map(entry.recipient) ?? entry.receiver
+        let participant = settings.schedule(named: entry.receiver.name)?.participant(at: now)
+        let own = participant.map(entry.recipient) ?? entry.receiver
         let waiting = waitingNotifications(of: index)
         let unnotified = waiting.map(\.integration).filter { id in
             !group.lastNotifications.contains { $0.integration == id }
@@ -58,6 +58,6 @@ extension AlertmanagerView {
                 return group.lastNotifications.first { $0.integration == id }
                     ?? LastNotification(integration: id)
             } + known.filter { !$0.integration.receiver.sameBytes(as: own.name) },
-            onCall: member, escalation: escalation(of: index, entry, at: now), waiting: waiting)
+            onCall: participant, escalation: escalation(of: index, entry, at: now), waiting: waiting)
     }
 }

@@ -9,7 +9,7 @@ package enum GroupWait: String, Sendable {
     case groupWait = "group_wait"
     case groupInterval = "group_interval"
     case clusterSettling = "cluster_settling"
-    /// Other members of the cluster notify first.
+    /// Other nodes of the cluster notify first.
     case clusterPosition = "cluster_position"
     case retry
     case sending
@@ -18,7 +18,7 @@ package enum GroupWait: String, Sendable {
 }
 
 extension AlertmanagerView {
-    /// - Parameter peerTimeout: How long this node waits for each member before it.
+    /// - Parameter peerTimeout: How long this node waits for each node before it.
     package func wait(of group: Group, peerTimeout: GoDuration, at now: Timestamp) -> GroupWait {
         let route = routes.entries[group.route].route
         if group.flush != nil {
@@ -46,7 +46,7 @@ extension AlertmanagerView {
         let due =
             group.dueWall + (remaining < .zero ? .zero : route.groupInterval * skipped + route.groupInterval)
         let recipients = route.addressees.map {
-            settings.rotation(named: $0)?.member(at: due) ?? $0
+            settings.schedule(named: $0)?.participant(at: due) ?? $0
         }
         return recipients.contains(last.integration.receiver) ? due : nil
     }

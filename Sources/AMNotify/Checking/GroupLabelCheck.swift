@@ -26,7 +26,7 @@ struct GroupLabelCheck {
         for (path, route) in configuration.placedRoutes {
             let names: [String]? = if case .names(let names) = route.groupBy { names } else { nil }
             let place = Place(path: path, names: names)
-            for name in route.receiverNames(configuration.settings.rotations) {
+            for name in route.receiverNames(configuration.settings.schedules) {
                 routes[name, default: []].append(place)
             }
             byPath[path] = place

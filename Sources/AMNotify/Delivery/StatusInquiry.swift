@@ -38,7 +38,7 @@ package struct StatusQuestion: Sendable {
 }
 
 /// When to ask for the status of a call or a message, and when to stop. An attempt does not wait for it,
-/// because a telephone rings for longer than the other members of a cluster wait.
+/// because a telephone rings for longer than the other nodes of a cluster wait.
 package struct StatusInquiry: Sendable {
     /// The time between two questions, which is also the time limit of each.
     package static let interval = GoDuration.seconds(5)

@@ -62,7 +62,7 @@ package struct EventSchema: Sendable {
             EventMessage(
                 (1, "inhibitRules", .messages([.rule(rule)])), (2, "mutedAlert", .message(.muted(labels))),
                 (3, "inhibitingFingerprints", .uint64s([source.rawValue])))
-        case .alertEnded, .alertFiredAgain, .configuration, .member, .muteChanged, .turn: nil
+        case .alertEnded, .alertFiredAgain, .configuration, .node, .muteChanged, .shift: nil
         }
     }
 

@@ -21,8 +21,8 @@ package struct RecordedEvent {
                 self = change.action == .created ? .silenceCreated : .silenceUpdated
             case .alertSilenced: self = .silenceMutedAlert
             case .alertInhibited: self = .inhibitionMutedAlert
-            case .alertEnded, .alertFiredAgain, .notification, .silence, .configuration, .member,
-                .muteChanged, .turn:
+            case .alertEnded, .alertFiredAgain, .notification, .silence, .configuration, .node,
+                .muteChanged, .shift:
                 return nil
             }
         }

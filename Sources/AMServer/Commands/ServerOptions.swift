@@ -277,7 +277,7 @@ extension ServerOptions {
             .toggle(
                 "cluster.share-alerts", \.cluster.sharesAlerts, default: true,
                 help: """
-                    Share alerts with the other members that can: each lists all, whichever of them it was \
+                    Share alerts with the other nodes that can: each lists all, whichever of them it was \
                     sent to.
                     """),
         ]

@@ -173,10 +173,10 @@ extension TestReceiverCommand {
         } catch {
             throw StartFailure("failed to parse templates: \(error.text)")
         }
-        if let members = configuration.settings.rotation(named: receiver.name)?.members {
+        if let participants = configuration.settings.schedule(named: receiver.name)?.participants {
             throw StartFailure(
-                "\(Quote.quote(receiver.name)) is an on-call receiver; test its members: "
-                    + members.joined(separator: ", "))
+                "\(Quote.quote(receiver.name)) is an on-call receiver; test its participants: "
+                    + participants.joined(separator: ", "))
         }
         do throws(LoadedConfiguration.ReceiverError) {
             let resources = IntegrationResources(files: environment.files, templates: templates)

@@ -129,11 +129,11 @@ struct HeartbeatChecks {
         return faults
     }
 
-    /// By when a change must be notified: after a flush and the turns of all members. A failure in that time
+    /// By when a change must be notified: after a flush and the wait of the last node. A failure in that time
     /// begins the wait anew.
     private func dueTime(of change: Double) -> Double {
-        let turns = Double(plan.troubles.cluster.nodes - 1) * plan.troubles.cluster.peerTimeout
-        let wait = HeartbeatPlan.groupInterval + 2 * turns + Self.gossip
+        let positionWait = Double(plan.troubles.cluster.nodes - 1) * plan.troubles.cluster.peerTimeout
+        let wait = HeartbeatPlan.groupInterval + 2 * positionWait + Self.gossip
         var begin = change
         for failure in plan.troubles.troubles
         where failure.kind != .brokenDisk && failure.span.lowerBound < begin + wait {

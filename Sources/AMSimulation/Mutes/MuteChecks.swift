@@ -8,8 +8,8 @@ struct MuteChecks {
     private let site: Site
     private let plan: TroublePlan
     private let messages: [ReceivedNotification]
-    /// The time for "at once": a restart, and in a cluster the turns of all members and an exchange of states
-    /// that makes up for gossip that a crash lost.
+    /// The time for "at once": a restart, and in a cluster the wait of the last node and an exchange of
+    /// states that makes up for gossip that a crash lost.
     private let slack: Double
     /// The time for "at the next flush".
     private let flushTime: Double
@@ -50,13 +50,13 @@ struct MuteChecks {
         require(isExcused || second > TroublePlan.phases.end, text, group.name, at: second)
     }
 
-    private static func member(at moment: Timestamp) -> String {
-        MutesFeature.members[Int(moment.seconds) / Int(MutesFeature.turn) % 2]
+    private static func participant(at moment: Timestamp) -> String {
+        MutesFeature.participants[Int(moment.seconds) / Int(MutesFeature.shift) % 2]
     }
 
     // MARK: Whatever the faults
 
-    /// Only free alerts page, and of the members only the one who is on call by the node's clock.
+    /// Only free alerts page, and of the participants only the one who is on call by the node's clock.
     private mutating func checkReason(_ message: ReceivedNotification) {
         let (sent, at) = (message.notification, message.second)
         let holders = sent.alerts.filter { !$0.isResolved }.map(\.acknowledgedBy)
@@ -67,9 +67,9 @@ struct MuteChecks {
         default:
             require(holders.contains(""), "paged without a free alert", sent.groupKey, at: at)
             let isOnCall =
-                !MutesFeature.members.contains(sent.receiver)
-                || sent.receiver == Self.member(at: sent.flushedAt)
-            require(isOnCall, "paged a member who is not on call", sent.groupKey, at: at)
+                !MutesFeature.participants.contains(sent.receiver)
+                || sent.receiver == Self.participant(at: sent.flushedAt)
+            require(isOnCall, "paged a participant who is not on call", sent.groupKey, at: at)
         }
     }
 
@@ -155,23 +155,23 @@ struct MuteChecks {
             "notified twice", group, at: at)
     }
 
-    /// What stays free reaches the member who is on call, and the receivers of the steps.
+    /// What stays free reaches the participant who is on call, and the receivers of the steps.
     private mutating func checkDue(_ group: GroupTruth) {
         let isFailing = group.name == MutesFeature.failingGroup
         for start in stride(from: 30, to: TroublePlan.phases.over, by: 30) {
-            let handover = (start / MutesFeature.turn).rounded(.down) * MutesFeature.turn
-            if !isFailing, start + flushTime < handover + MutesFeature.turn,
+            let handover = (start / MutesFeature.shift).rounded(.down) * MutesFeature.shift
+            if !isFailing, start + flushTime < handover + MutesFeature.shift,
                 group.stayedFree(in: start...(start + flushTime))
             {
                 let isReached = group.reached(
-                    [Self.member(at: World.moment(start))], in: (handover - 1)...(start + flushTime))
-                require(isReached, "the member on call was not notified", group, at: start)
+                    [Self.participant(at: World.moment(start))], in: (handover - 1)...(start + flushTime))
+                require(isReached, "the participant on call was not notified", group, at: start)
             }
             for step in run.route.escalation {
                 let span = start...(start + flushTime + step.after.inSeconds + slack)
-                // Failures are counted for each member.
+                // Failures are counted for each participant.
                 guard
-                    step.condition != .failed || isFailing && span.upperBound < handover + MutesFeature.turn,
+                    step.condition != .failed || isFailing && span.upperBound < handover + MutesFeature.shift,
                     group.stayedFree(in: span)
                 else { continue }
                 require(
@@ -189,14 +189,14 @@ struct MuteChecks {
             if group.states(of: alert, in: (begin - flushTime)...(begin - 0.001)) == [.free],
                 group.states(of: alert, in: begin...(begin + slack)) == [.held]
             {
-                let isSent = group.reached(MutesFeature.members, in: (begin - 1)...(begin + slack))
+                let isSent = group.reached(MutesFeature.participants, in: (begin - 1)...(begin + slack))
                 require(isSent, "an acknowledgement was not announced", group, at: begin)
             }
             if !group.states(of: alert, in: (end - flushTime)...end).contains(.over),
                 group.covers(silence, alert, at: end),
                 group.states(of: alert, in: end...(end + slack)) == [.free]
             {
-                let isSent = group.reached(MutesFeature.members, in: (end - 1)...(end + slack))
+                let isSent = group.reached(MutesFeature.participants, in: (end - 1)...(end + slack))
                 require(isSent, "the end of a mute was not notified", group, at: end)
             }
         }

@@ -4,16 +4,16 @@ internal import AMText
 /// A route with every on-call key, whose users acknowledge and silence at random.
 /// Unit of all times: seconds of the run.
 final class MutesFeature: Feature {
-    /// No notification of this group reaches a member.
+    /// No notification of this group reaches a participant.
     static let failingGroup = "Failing"
-    /// They take turns of `turn` seconds.
-    static let members = ["early", "late"]
-    static let turn = 900.0
+    /// They alternate every `shift` seconds.
+    static let participants = ["early", "late"]
+    static let shift = 900.0
 
     let alertNames = ["Queue", "Backlog", MutesFeature.failingGroup]
     let outages = [
         Outage(
-            receivers: MutesFeature.members, kind: .fails, span: 0..<Double.infinity,
+            receivers: MutesFeature.participants, kind: .fails, span: 0..<Double.infinity,
             alertName: MutesFeature.failingGroup)
     ]
     private(set) var timelines: [Workload.AlertTimeline] = []
@@ -46,7 +46,7 @@ final class MutesFeature: Feature {
 
     func settings(generation: Int) -> Settings { settings }
 
-    func firstLine(of alert: LabelSet) -> (route: Route, receivers: [String])? { (route, Self.members) }
+    func firstLine(of alert: LabelSet) -> (route: Route, receivers: [String])? { (route, Self.participants) }
 
     func begin(in site: Site) {
         let kinds: [LabelSet] = [
@@ -121,15 +121,17 @@ final class MutesFeature: Feature {
         ]
         var hook = IntegrationRef(kind: "webhook", index: 0, sendResolved: true)
         (hook.notifyAcknowledged, hook.notifyResolvedWhenMuted) = (true, true)
-        let receivers = (members + ["lead", "fallback"]).map { Receiver(name: $0, integrations: [hook]) }
+        let receivers = (participants + ["lead", "fallback"]).map { Receiver(name: $0, integrations: [hook]) }
         var settings = Settings(route: route, receivers: receivers + [Receiver(name: "rota")])
-        var (first, turns) = (Rotation.Shift(members: [members[0]]), TimeInterval())
-        let minutes = Int(turn) / 60
-        turns.times = stride(from: 0, to: 24 * 60, by: 2 * minutes).map {
+        var (first, shifts) = (Rotation(participants: [participants[0]]), TimeInterval())
+        let minutes = Int(shift) / 60
+        shifts.times = stride(from: 0, to: 24 * 60, by: 2 * minutes).map {
             .init(begin: $0, end: $0 + minutes)
         }
-        first.intervals = [turns]
-        settings.rotations = [Rotation(name: "rota", shifts: [first, Rotation.Shift(members: [members[1]])])]
+        first.intervals = [shifts]
+        settings.schedules = [
+            Schedule(name: "rota", rotations: [first, Rotation(participants: [participants[1]])])
+        ]
         return settings
     }
 }

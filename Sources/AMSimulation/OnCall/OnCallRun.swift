@@ -84,7 +84,7 @@ package struct OnCallRun {
                 "alertname", .regexp, feature.alertNames.joined(separator: "|"))
             all.route.children.append(part.route)
             all.receivers += part.receivers
-            all.rotations += part.rotations
+            all.schedules += part.schedules
             all.inhibitRules += part.inhibitRules
             all.heartbeats += part.heartbeats
             all.ackKeys = all.ackKeys ?? part.ackKeys

@@ -120,11 +120,13 @@ struct ReceiverChecks {
         where outage.index ?? 0 == 0 && outage.receivers.contains(where: receivers.contains) {
             guard outage.alertName ?? truth.timeline.labels["alertname"] == truth.timeline.labels["alertname"]
             else { continue }
-            working.remove(contentsOf: outage.span.lowerBound..<outage.span.upperBound + plan.turns + 1)
+            working.remove(
+                contentsOf: outage.span.lowerBound..<outage.span.upperBound + plan.positionWait + 1)
         }
         // A new name of the receiver makes a new group.
-        let regrouping = plan.switches.contains(.renames) ? route.groupWait.inSeconds + plan.turns : 0
-        let wait = max(route.groupWait, route.groupInterval).inSeconds + plan.lag + plan.turns + regrouping
+        let regrouping = plan.switches.contains(.renames) ? route.groupWait.inSeconds + plan.positionWait : 0
+        let wait =
+            max(route.groupWait, route.groupInterval).inSeconds + plan.lag + plan.positionWait + regrouping
         /// By when the first of some times has had a whole flush; nil: none is long enough.
         func flushed(in times: RangeSet<Double>) -> Double? {
             times.ranges.compactMap { span in

@@ -10,9 +10,9 @@ package enum Switch: String, Sendable, CaseIterable {
     case teams
     /// A route with every on-call key, whose users acknowledge and silence at random.
     case mutes
-    /// Members take turns, are notified of that, and get a push message first and a call later.
+    /// Participants take over shifts, are notified of that, and get a push message first and a call later.
     case paging
-    /// People take over turns, and end and edit their overrides.
+    /// People take over shifts, and end and edit their overrides.
     case overrides
     /// Prometheus and two jobs fall silent now and then.
     case heartbeats
@@ -29,7 +29,7 @@ package enum Switch: String, Sendable, CaseIterable {
     case silences
     /// A sibling route notifies the receiver of a step.
     case siblings
-    /// Steps are shorter than the time for which members wait for each other.
+    /// Steps are shorter than the time for which nodes wait for each other.
     case shortSteps
     /// Reloads rename a route's receiver, or wrap it into an on-call receiver.
     case renames
@@ -46,7 +46,7 @@ package enum Switch: String, Sendable, CaseIterable {
     case crashes
     /// The nodes of a cluster are replaced one by one, and come back empty.
     case rollouts
-    /// One member of a cluster stands for an Alertmanager.
+    /// One node of a cluster stands for an Alertmanager.
     case mixed
     /// A disk cannot write.
     case disks

@@ -11,8 +11,8 @@ extension TroublePlan {
 
     /// Whether each node gets the alerts of the others.
     var sharesAlerts: Bool { cluster.nodes > 1 && cluster.sharesAlerts && original == nil }
-    /// The time for which the last member waits for the others.
-    var turns: Double { Double(cluster.nodes - 1) * cluster.peerTimeout }
+    /// The time for which the last node waits for the others.
+    var positionWait: Double { Double(cluster.nodes - 1) * cluster.peerTimeout }
     /// The time that another node needs to learn of a notification or a silence.
     var race: Double { cluster.nodes > 1 ? 0.5 + 4 * cluster.gossipInterval : 0 }
     var reloads: [Double] { configurations.map(\.at) }
@@ -80,7 +80,7 @@ extension TroublePlan {
             }
             let missesNews = edges.contains(where: missed.contains) || isSecond || times.contains(start)
             guard restart.isEmpty && !sharesAlerts || missesNews else { continue }
-            times.insert(contentsOf: missed.lowerBound..<end + Prometheus.resend + turns + 5)
+            times.insert(contentsOf: missed.lowerBound..<end + Prometheus.resend + positionWait + 5)
         }
         // Without the end in between, the later start looks like a restart of Prometheus.
         for (before, period) in timelines.flatMap({ zip($0.firing, $0.firing.dropFirst()) })
@@ -114,8 +114,8 @@ extension TroublePlan {
         wasUnderWay(message) || forgetful.touches(from: message.second, to: .infinity)
     }
 
-    /// How many members the nodes may count at some moment of a time. A node that was killed and comes back
-    /// empty has a new name, and its old one keeps its turn until it is declared dead: after at most two
+    /// How many nodes the nodes may count at some moment of a time. A node that was killed and comes back
+    /// empty has a new name, and its old one keeps its position until it is declared dead: after at most two
     /// rounds of probes, the probe that fails, and four intervals of suspicion.
     func members(in time: ClosedRange<Double>) -> Int {
         let detection = Double(2 * cluster.nodes + 1 + 4) * cluster.probeInterval
@@ -126,22 +126,22 @@ extension TroublePlan {
             }
     }
 
-    /// The longest wait of a node for its slot, in which it retries while no other member does.
+    /// The longest wait of a node for its slot, in which it retries while no other node does.
     func slots(at moment: Double) -> Double {
         cluster.nodes > 1 ? Double(members(in: moment...moment)) * Limits().retrySlot.inSeconds : 0
     }
 
-    /// By when a message that is due must have arrived: after the turns of all members, and after a node
+    /// By when a message that is due must have arrived: after the wait of the last node, and after a node
     /// that restarts has joined.
     func deadline(_ due: Double) -> Double {
-        func afterTurns(from start: Double) -> Double {
+        func afterPositionWait(from start: Double) -> Double {
             start + Double(members(in: due...start) - 1) * cluster.peerTimeout + 2
         }
-        var latest = afterTurns(from: due)
+        var latest = afterPositionWait(from: due)
         for restart in restarts where restart.span.lowerBound < latest {
             let joined =
                 restart.span.upperBound + (cluster.nodes > 1 ? Self.joining + cluster.peerTimeout : 0)
-            if due < joined { latest = max(latest, afterTurns(from: joined)) }
+            if due < joined { latest = max(latest, afterPositionWait(from: joined)) }
         }
         return latest
     }

@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// Compares what the receivers of `OverridesFeature` got with who really had the turns. Unit of all times:
+/// Compares what the receivers of `OverridesFeature` got with who really had the shifts. Unit of all times:
 /// seconds.
 struct OverrideChecks {
     /// The time in which a change reaches all nodes that run.
@@ -9,20 +9,22 @@ struct OverrideChecks {
 
     private(set) var faults: [String] = []
     private let plan: OverridePlan
-    private let truth: TurnTruth
+    private let truth: ShiftTruth
     private let raceWindow: Double
 
-    init(_ plan: OverridePlan, _ truth: TurnTruth, raceWindow: Double) {
+    init(_ plan: OverridePlan, _ truth: ShiftTruth, raceWindow: Double) {
         (self.plan, self.truth, self.raceWindow) = (plan, truth, raceWindow)
     }
 
-    /// A node computes the same turns, also those of the past, whatever it has missed.
-    mutating func check(_ rotations: [Rotation], of machine: Int) {
-        for rotation in rotations {
+    /// A node computes the same shifts, also those of the past, whatever it has missed.
+    mutating func check(_ schedules: [Schedule], of machine: Int) {
+        for schedule in schedules {
             let wrong = stride(from: 0.5, to: TroublePlan.phases.end, by: 5).first {
-                rotation.member(at: World.moment($0)) != truth.member(of: rotation.name, at: $0)
+                schedule.participant(at: World.moment($0)) != truth.participant(of: schedule.name, at: $0)
             }
-            if let wrong { faults.append("node \(machine) has another turn of \(rotation.name) at \(wrong)") }
+            if let wrong {
+                faults.append("node \(machine) has another shift of \(schedule.name) at \(wrong)")
+            }
         }
     }
 
@@ -43,7 +45,7 @@ struct OverrideChecks {
         faults += found.map { "\($0): \(name)" }
     }
 
-    /// The time for "at once": the turns of all members, and after a start the time to settle and for the
+    /// The time for "at once": the wait of the last node, and after a start the time to settle and for the
     /// senders to post again.
     private func slack(at second: Double) -> Double {
         let usual = Double(plan.troubles.cluster.nodes - 1) * plan.troubles.cluster.peerTimeout + Self.lag + 1
@@ -57,28 +59,28 @@ struct OverrideChecks {
         plan.troubles.restarts.contains { span.overlaps($0.span) }
     }
 
-    /// Only who has a turn is paged, and once for each time that a turn comes to them.
+    /// Only who has a shift is paged, and once for each time that a shift comes to them.
     private func strayPages(_ pages: [ReceivedNotification]) -> [String] {
         pages.indices.compactMap { i in
             let (sent, at) = (pages[i].notification, pages[i].second)
             // A flush may begin at the very handover, whose time the engine has in whole nanoseconds.
             let flushedAt = (sent.flushedAt - World.start).inSeconds + 1e-6
             let receivers = [OverridePlan.onCall, OverridePlan.backup]
-            let hasTurn = receivers.contains {
-                truth.members(of: $0, in: (flushedAt - Self.lag)...flushedAt).contains(sent.receiver)
+            let hasShift = receivers.contains {
+                truth.participants(of: $0, in: (flushedAt - Self.lag)...flushedAt).contains(sent.receiver)
             }
-            guard hasTurn || sent.receiver == OverridePlan.everyone else {
-                return "\(sent.receiver) was paged without a turn at \(at)"
+            guard hasShift || sent.receiver == OverridePlan.everyone else {
+                return "\(sent.receiver) was paged without a shift at \(at)"
             }
             guard let before = pages[..<i].last(where: { $0.notification.receiver == sent.receiver }),
                 at - before.second > raceWindow || before.machine == pages[i].machine,
                 !plan.troubles.wasUnderWay(before)
             else { return nil }
             let since = (before.second - raceWindow)...at
-            let hasNewTurn = receivers.contains {
-                truth.members(of: $0, in: since).dropFirst().contains(sent.receiver)
+            let hasNewShift = receivers.contains {
+                truth.participants(of: $0, in: since).dropFirst().contains(sent.receiver)
             }
-            return hasNewTurn ? nil : "\(sent.receiver) was paged twice at \(at)"
+            return hasNewShift ? nil : "\(sent.receiver) was paged twice at \(at)"
         }
     }
 
@@ -90,17 +92,17 @@ struct OverrideChecks {
             [(OverridePlan.onCall, firing.lowerBound), (OverridePlan.backup, backupIsDue)].compactMap {
                 receiver, from -> String? in
                 let span = (edge - 1e-3)...(edge + slack(at: edge))
-                let members = truth.members(of: receiver, in: span)
-                guard from < edge, span.upperBound < firing.upperBound, members.count == 2,
-                    members[1] == truth.member(of: receiver, at: edge + 1e-6),
+                let participants = truth.participants(of: receiver, in: span)
+                guard from < edge, span.upperBound < firing.upperBound, participants.count == 2,
+                    participants[1] == truth.participant(of: receiver, at: edge + 1e-6),
                     // A receiver that is named twice is notified once.
                     receiver == OverridePlan.onCall
-                        || !truth.members(of: OverridePlan.onCall, in: span).contains(members[1])
+                        || !truth.participants(of: OverridePlan.onCall, in: span).contains(participants[1])
                 else { return nil }
                 let isPaged = pages.contains {
-                    span.contains($0.second) && $0.notification.receiver == members[1]
+                    span.contains($0.second) && $0.notification.receiver == participants[1]
                 }
-                return isPaged ? nil : "\(members[1]) was not paged at the handover of \(edge)"
+                return isPaged ? nil : "\(participants[1]) was not paged at the handover of \(edge)"
             }
         }
     }
@@ -116,7 +118,7 @@ struct OverrideChecks {
             since in
             let span = since...(since + delays[0])
             return since
-                + delays[truth.isBackupSpent(in: span) && !TurnTruth().isBackupSpent(in: span) ? 0 : 1]
+                + delays[truth.isBackupSpent(in: span) && !ShiftTruth().isBackupSpent(in: span) ? 0 : 1]
         }
         guard let soonest = dueTimes.min(), let due = dueTimes.max() else { return [] }
         let sentAt = pages.first { $0.notification.receiver == OverridePlan.everyone }?.second

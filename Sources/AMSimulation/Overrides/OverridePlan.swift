@@ -20,12 +20,12 @@ struct OverridePlan {
         case unchecked
     }
 
-    /// They take turns of `turn` seconds in `onCall`, and one turn earlier in `backup`.
-    static let members = ["red", "green", "blue"]
+    /// They have shifts of `shift` seconds in `onCall`, and one shift earlier in `backup`.
+    static let participants = ["red", "green", "blue"]
     /// A receiver of another route.
     static let guest = "guest"
     static let (onCall, backup, everyone) = ("on-call", "backup", "all")
-    static let turn = 900.0
+    static let shift = 900.0
     static let alertNames = ["Cold", "Hot", "Slow", "Stuck"]
 
     let troubles: TroublePlan
@@ -58,17 +58,19 @@ struct OverridePlan {
         other.matchers = [try? Matcher(name: "team", op: .equal, value: "other")].compactMap(\.self)
         root.children = [other]
         let hook = IntegrationRef(kind: "webhook", index: 0, sendResolved: true)
-        let people = (Self.members + [Self.guest, Self.everyone]).map {
+        let people = (Self.participants + [Self.guest, Self.everyone]).map {
             Receiver(name: $0, integrations: [hook])
         }
         var settings = Settings(
             route: root, receivers: people + [Self.onCall, Self.backup].map { Receiver(name: $0) })
-        settings.rotations = [(Self.onCall, 0), (Self.backup, 1)].map { name, lead in
-            var shift = Rotation.Shift(
-                members: Self.members.indices.map { Self.members[($0 + lead) % Self.members.count] })
-            (shift.days, shift.seconds) = (0, Int(Self.turn))
-            shift.start = LocalTime(World.moment(0), in: .utc)
-            return Rotation(name: name, shifts: [shift])
+        settings.schedules = [(Self.onCall, 0), (Self.backup, 1)].map { name, lead in
+            var rotation = Rotation(
+                participants: Self.participants.indices.map {
+                    Self.participants[($0 + lead) % Self.participants.count]
+                })
+            (rotation.days, rotation.seconds) = (0, Int(Self.shift))
+            rotation.start = LocalTime(World.moment(0), in: .utc)
+            return Schedule(name: name, rotations: [rotation])
         }
         return settings
     }
@@ -76,9 +78,10 @@ struct OverridePlan {
     private mutating func planOverrides() {
         for _ in 0..<6 {
             let receiver = random.pick([Self.onCall, Self.onCall, Self.backup, nil])
-            let replaced = receiver == nil || random.chance(0.3) ? random.pick(Self.members) : nil
+            let replaced = receiver == nil || random.chance(0.3) ? random.pick(Self.participants) : nil
             let action = Action.override(
-                standIn: random.pick(Self.members + [Self.guest]), receiver: receiver, replaced: replaced,
+                standIn: random.pick(Self.participants + [Self.guest]), receiver: receiver,
+                replaced: replaced,
                 beginsIn: random.chance(0.5) ? 0 : random.draw(10..<300), lasts: random.draw(30..<800))
             actions.append((random.draw(70..<1_600), action))
         }

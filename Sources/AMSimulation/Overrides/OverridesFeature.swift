@@ -1,11 +1,11 @@
 internal import AMCore
 internal import AMText
 
-/// People take over turns, and end and edit their overrides. Unit of all times: seconds of the run.
+/// People take over shifts, and end and edit their overrides. Unit of all times: seconds of the run.
 final class OverridesFeature: Feature {
     let alertNames = OverridePlan.alertNames
     private let plan: OverridePlan
-    private var turns = TurnTruth()
+    private var shifts = ShiftTruth()
     private var random: SeededRandom
 
     init(_ troubles: TroublePlan, random: SeededRandom) {
@@ -17,13 +17,13 @@ final class OverridesFeature: Feature {
 
     var truth: [String] {
         ["on-call has \(plan.route.escalation), interval \(plan.route.groupInterval)"]
-            + turns.overrides.map { "\($0)" }
+            + shifts.overrides.map { "\($0)" }
     }
 
     func settings(generation: Int) -> Settings { plan.settings }
 
     func firstLine(of alert: LabelSet) -> (route: Route, receivers: [String])? {
-        (plan.route, OverridePlan.members + [OverridePlan.guest])
+        (plan.route, OverridePlan.participants + [OverridePlan.guest])
     }
 
     /// Each change has time to reach all nodes before the next.
@@ -40,14 +40,14 @@ final class OverridesFeature: Feature {
     }
 
     func faults(in site: Site) -> [String] {
-        var checks = OverrideChecks(plan, turns, raceWindow: site.world.raceWindow)
+        var checks = OverrideChecks(plan, shifts, raceWindow: site.world.raceWindow)
         for alert in plan.timelines { checks.check(alert, site.world.notifications) }
         // After days, the overrides are past their retention.
         let keepsOverrides = site.plan.backAfterDays == nil && !site.plan.forgetful.contains(site.second)
         for machine in site.readyMachines where keepsOverrides {
-            let rotations = site.world.view(machine)?.settings.rotations ?? []
+            let schedules = site.world.view(machine)?.settings.schedules ?? []
             checks.check(
-                rotations.filter { [OverridePlan.onCall, OverridePlan.backup].contains($0.name) }, of: machine
+                schedules.filter { [OverridePlan.onCall, OverridePlan.backup].contains($0.name) }, of: machine
             )
         }
         return checks.faults
@@ -62,31 +62,32 @@ final class OverridesFeature: Feature {
                 .init(id: "", standIn: standIn, receiver: receiver, replaced: replaced, span: span),
                 on: machine, site)
         case .edit(let edit):
-            let running = turns.overrides.indices.filter { turns.overrides[$0].span.upperBound > now }
+            let running = shifts.overrides.indices.filter { shifts.overrides[$0].span.upperBound > now }
             if let index = running.randomElement(using: &random) {
                 perform(edit, at: index, on: machine, site)
             }
         case .unchecked:
-            let wrong = TurnTruth.Entry(
+            let wrong = ShiftTruth.Entry(
                 id: "unchecked", standIn: "unknown", receiver: OverridePlan.onCall, span: now..<now + 600)
             gossip(wrong.draft, to: machine, site)
         }
     }
 
     private func perform(_ edit: OverridePlan.Edit, at index: Int, on machine: Int, _ site: Site) {
-        var entry = turns.overrides[index]
+        var entry = shifts.overrides[index]
         let now = site.world.second
         switch edit {
         case .expire:
             _ = site.world.expireSilence(entry.id, on: machine)
-            turns.end(index, at: now)
+            shifts.end(index, at: now)
         case .changeStandIn:
-            entry.standIn = entry.standIn == OverridePlan.guest ? OverridePlan.members[0] : OverridePlan.guest
-            turns.end(index, at: now)
+            entry.standIn =
+                entry.standIn == OverridePlan.guest ? OverridePlan.participants[0] : OverridePlan.guest
+            shifts.end(index, at: now)
             add(entry, on: machine, site)
         case .extend, .extendAtOriginal:
             entry.span = entry.span.lowerBound..<entry.span.upperBound + 200
-            turns.overrides[index] = entry
+            shifts.overrides[index] = entry
             var draft = entry.draft
             (draft.annotations, draft.keepsAnnotations) = (LabelSet(), true)
             if edit == .extendAtOriginal { return gossip(draft, to: machine, site) }
@@ -96,14 +97,14 @@ final class OverridesFeature: Feature {
         }
     }
 
-    private func add(_ posted: TurnTruth.Entry, on machine: Int, _ site: Site) {
+    private func add(_ posted: ShiftTruth.Entry, on machine: Int, _ site: Site) {
         var entry = posted
         entry.span = max(entry.span.lowerBound, site.world.second)..<entry.span.upperBound
         guard let id = site.post(posted.draft, on: machine) else {
             return site.world.reportFault("an override was refused")
         }
         entry.id = id
-        turns.overrides.append(entry)
+        shifts.overrides.append(entry)
     }
 
     /// Gives a node a silence as an Alertmanager has stored it.

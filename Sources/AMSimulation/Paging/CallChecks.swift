@@ -1,29 +1,30 @@
 internal import AMCore
 internal import AMText
 
-/// A member is called when an alert has stayed free for long enough in their turn: not early, after a push
-/// message, on time, and once. Unit of all times: seconds of the run.
+/// A participant is called when an alert has stayed free for long enough in their shift: not early, after a
+/// push message, on time, and once. Unit of all times: seconds of the run.
 struct CallChecks {
     /// After this time an attempt without an answer counts as failed.
     private static let patience = 20.0
     private static let longestRetry = 90.0
 
-    /// One member's part of a time in which an alert is free.
+    /// One participant's part of a time in which an alert is free.
     private struct Duty {
         var group: String
-        var member: String
-        /// Whether the member is on call for the route's receiver, and not for its step.
+        var participant: String
+        /// Whether the participant is on call for the route's receiver, and not for its step.
         var isFirstLine: Bool
-        /// Whether the member has yet to get the end of an earlier firing, so that this one is no news.
+        /// Whether the participant has yet to get the end of an earlier firing, so that this one is no news.
         var isOpen: Bool
-        /// When the member's turn came at the earliest, and at the latest; nil: a new node may count anew.
+        /// When the participant's shift came at the earliest, and at the latest; nil: a new node may count
+        /// anew.
         var came: (earliest: Double, latest: Double?)
-        /// Until when the member is on call and the alert is free, and until when a node may think so.
+        /// Until when the participant is on call and the alert is free, and until when a node may think so.
         var end: (sure: Double, possible: Double)
 
-        /// A flush may begin before the turn comes, since its node waits for the others before it sends.
+        /// A flush may begin before the shift comes, since its node waits for the others before it sends.
         func contains(_ message: ReceivedNotification) -> Bool {
-            message.notification.receiver == member && message.isPage(about: group)
+            message.notification.receiver == participant && message.isPage(about: group)
                 && came.earliest <= message.second + 0.001
                 && max(came.earliest, message.flushSecond + 0.001) < end.possible
         }
@@ -55,7 +56,7 @@ struct CallChecks {
     private func isOrdinary(_ group: String, at second: Double) -> Bool {
         let alerts = plan.timelines.filter { $0.labels["alertname"] == group }
         let start = alerts.flatMap(\.firing).last { $0.lowerBound <= second }?.lowerBound ?? 0
-        let lastFlush = start - plan.settings.route.groupInterval.inSeconds - record.troubles.turns
+        let lastFlush = start - plan.settings.route.groupInterval.inSeconds - record.troubles.positionWait
         return !record.troubles.upsets(of: alerts).touches(from: lastFlush, to: second)
     }
 
@@ -70,37 +71,38 @@ struct CallChecks {
             $0.isPage(about: free.group) && (free.span.lowerBound..<known).contains($0.flushSecond + 0.001)
         }
         guard let first = pages.first else { return [] }
-        let open = memberWithOpenAlert(at: free)
+        let open = participantWithOpenAlert(at: free)
         let start = (
             earliest: open == nil ? earliestCount(first, in: free) : free.span.lowerBound,
             latest: latestCount(first, in: free)
         )
         let offsets = plan.settings.route.escalation.isEmpty ? [0] : [0, plan.delays.step]
         return zip(plan.rosters, offsets).flatMap { roster, offset in
-            roster.turns.map { turn in
-                let began = turn.span.lowerBound
+            roster.shifts.map { shift in
+                let began = shift.span.lowerBound
                 return Duty(
-                    group: free.group, member: turn.member, isFirstLine: offset == 0,
-                    isOpen: turn.member == open && turn.span.contains(free.span.lowerBound),
+                    group: free.group, participant: shift.participant, isFirstLine: offset == 0,
+                    isOpen: shift.participant == open && shift.span.contains(free.span.lowerBound),
                     came: (max(began, start.earliest + offset), start.latest.map { max(began, $0 + offset) }),
-                    end: (min(turn.span.upperBound, free.span.upperBound), min(turn.span.upperBound, known)))
+                    end: (min(shift.span.upperBound, free.span.upperBound), min(shift.span.upperBound, known))
+                )
             }
         }
     }
 
-    /// The member on call, if the alert fires anew and no push message has told them of its last end. The
-    /// count then begins without a new one.
-    private func memberWithOpenAlert(at free: PagingPlan.FreeSpan) -> String? {
+    /// The participant on call, if the alert fires anew and no push message has told them of its last end.
+    /// The count then begins without a new one.
+    private func participantWithOpenAlert(at free: PagingPlan.FreeSpan) -> String? {
         let start = free.span.lowerBound
         guard plan.timelines.contains(where: { $0.firing.contains { $0.lowerBound == start } }) else {
             return nil
         }
-        let member = plan.rosters[0].member(at: start)
+        let participant = plan.rosters[0].participant(at: start)
         let last = record.accepted.last {
-            $0.notification.receiver == member && $0.notification.integration.index == 0
+            $0.notification.receiver == participant && $0.notification.integration.index == 0
                 && $0.isAbout(free.group) && $0.second < start
         }
-        return last?.notification.alerts[0].isResolved == false ? member : nil
+        return last?.notification.alerts[0].isResolved == false ? participant : nil
     }
 
     /// The count begins with the first attempt. A node that was stopped may have begun it and sent nothing.
@@ -143,7 +145,7 @@ struct CallChecks {
     /// next one waits for it.
     private func outage(carriedInto duty: Duty) -> Outage? {
         let last = record.attempts.last {
-            $0.notification.receiver == duty.member && $0.notification.integration.index == 0
+            $0.notification.receiver == duty.participant && $0.notification.integration.index == 0
                 && $0.isPage(about: duty.group) && $0.second < duty.came.earliest
         }
         guard let last, let outage = record.outage(of: last), outage.kind != .refuses else { return nil }
@@ -156,7 +158,7 @@ struct CallChecks {
     private func hasEndFailed(in duty: Duty, before call: ReceivedNotification) -> Bool {
         guard duty.isOpen else { return false }
         let last = record.attempts.last {
-            $0.notification.receiver == duty.member && $0.notification.integration.index == 0
+            $0.notification.receiver == duty.participant && $0.notification.integration.index == 0
                 && $0.isAbout(duty.group) && $0.second < call.flushSecond
         }
         return last.map { $0.notification.alerts[0].isResolved && record.outage(of: $0) != nil } ?? false
@@ -175,7 +177,7 @@ struct CallChecks {
             !hasEndFailed(in: duty, before: call),
             carried?.kind != .hangs || !duty.isFirstLine
         {
-            faults.append("\(text), too early for a turn from \(duty.came.earliest.shown)")
+            faults.append("\(text), too early for a shift from \(duty.came.earliest.shown)")
         }
         let wasPushed = record.attempts.contains {
             $0.notification.integration.index == 0 && duty.contains($0)
@@ -202,7 +204,7 @@ struct CallChecks {
     private mutating func checkCalled(_ duty: Duty) {
         let calls = record.accepted.filter { $0.notification.integration.index == 1 && duty.contains($0) }
         let text =
-            "the call of \(duty.member) about \(duty.group), whose turn came at \(duty.came.earliest.shown),"
+            "the call of \(duty.participant) about \(duty.group), whose shift came at \(duty.came.earliest.shown),"
         for (first, second) in zip(calls, calls.dropFirst())
         where !record.mayRepeat(first, second, dueAt: duty.came.earliest) {
             faults.append("\(text) was sent twice: at \(first.second.shown) and \(second.second.shown)")
@@ -225,10 +227,11 @@ struct CallChecks {
         }
     }
 
-    /// After a flush of the group that has failed, a node waits for its slot on top of its turn.
+    /// After a flush of the group that has failed, a node waits for its slot on top of the wait for its
+    /// position.
     private func deadline(_ due: Double, in duty: Duty) -> Double {
         let latest = record.troubles.deadline(due)
-        let lastFlush = due - plan.settings.route.groupInterval.inSeconds - record.troubles.turns
+        let lastFlush = due - plan.settings.route.groupInterval.inSeconds - record.troubles.positionWait
         let hasFailed = record.attempts.contains {
             $0.isAbout(duty.group) && $0.second < latest && lastFlush < $0.second
                 && record.outage(of: $0) != nil

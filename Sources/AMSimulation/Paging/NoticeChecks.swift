@@ -1,8 +1,8 @@
 internal import AMCore
 internal import AMText
 
-/// Each handover is told to the new member and to the chat: not early, on time, once, and with the right names.
-/// Unit of all times: seconds of the run.
+/// Each handover is told to the new participant and to the chat: not early, on time, once, and with the right
+/// names. Unit of all times: seconds of the run.
 struct NoticeChecks {
     /// The longest wait between two attempts, by the kind of the outage.
     private static let retries: [Outage.Kind: Double] = [.fails: 90, .refuses: 300, .hangs: 150]
@@ -14,20 +14,21 @@ struct NoticeChecks {
         self.record = record
         let (upsets, forgetful) = (record.troubles.upsets, record.troubles.forgetful)
         for roster in record.plan.rosters {
-            let turns = roster.turns
+            let shifts = roster.shifts
             let isNotice = { (one: ReceivedNotification) in
                 one.notification.groupKey == "oncall/\(roster.name)"
             }
             for attempt in record.attempts.filter(isNotice)
             where attempt.second < TroublePlan.phases.end && !forgetful.contains(attempt.second) {
-                checkTruth(attempt, turns)
+                checkTruth(attempt, shifts)
             }
-            for turn in turns where !upsets.touches(from: turn.span.lowerBound, to: turn.span.upperBound) {
+            for shift in shifts where !upsets.touches(from: shift.span.lowerBound, to: shift.span.upperBound)
+            {
                 let told = record.accepted.filter {
-                    isNotice($0) && Self.start(of: $0) == turn.span.lowerBound
+                    isNotice($0) && Self.start(of: $0) == shift.span.lowerBound
                 }
-                for receiver in [turn.member, PagingPlan.chat] {
-                    check(turn, told.filter { $0.notification.receiver == receiver }, to: receiver)
+                for receiver in [shift.participant, PagingPlan.chat] {
+                    check(shift, told.filter { $0.notification.receiver == receiver }, to: receiver)
                 }
             }
         }
@@ -37,38 +38,42 @@ struct NoticeChecks {
         (notice.notification.alerts[0].startsAt - World.start).inSeconds
     }
 
-    private mutating func checkTruth(_ attempt: ReceivedNotification, _ turns: [Roster.Turn]) {
+    private mutating func checkTruth(_ attempt: ReceivedNotification, _ shifts: [Roster.Shift]) {
         let sent = attempt.notification
         let labels = sent.alerts[0].labels
-        let isRight = zip(turns, turns.dropFirst()).contains { before, turn in
-            turn.span.contains(attempt.flushSecond) && turn.span.lowerBound == Self.start(of: attempt)
-                && labels["member"] == turn.member && labels["previous"] == before.member
-                && [turn.member, PagingPlan.chat].contains(sent.receiver)
+        let isRight = zip(shifts, shifts.dropFirst()).contains { before, shift in
+            shift.span.contains(attempt.flushSecond) && shift.span.lowerBound == Self.start(of: attempt)
+                && labels["member"] == shift.participant && labels["previous"] == before.participant
+                && [shift.participant, PagingPlan.chat].contains(sent.receiver)
         }
         guard !isRight || sent.reason != .handover || sent.integration.index != 0 else { return }
         faults.append(
             "a wrong notice went to \(IntegrationID(sent).name) at \(attempt.second.shown): \(labels)")
     }
 
-    private mutating func check(_ turn: Roster.Turn, _ told: [ReceivedNotification], to receiver: String) {
-        let text = "the notice to \(receiver) of the turn of \(turn.member) from \(turn.span.lowerBound)"
+    private mutating func check(_ shift: Roster.Shift, _ told: [ReceivedNotification], to receiver: String) {
+        let text =
+            "the notice to \(receiver) of the shift of \(shift.participant) from \(shift.span.lowerBound)"
         // The first nodes start within three seconds, and then find each other.
         let due = max(
-            turn.span.lowerBound,
-            3 + (record.troubles.turns > 0 ? TroublePlan.joining + record.troubles.cluster.peerTimeout : 0))
+            shift.span.lowerBound,
+            3
+                + (record.troubles.positionWait > 0
+                    ? TroublePlan.joining + record.troubles.cluster.peerTimeout : 0))
         var latest = record.troubles.deadline(due)
         for outage in record.plan.outages where outage.receivers.contains(receiver) {
-            guard outage.span.overlaps(turn.span.lowerBound..<latest), let wait = Self.retries[outage.kind]
+            guard outage.span.overlaps(shift.span.lowerBound..<latest), let wait = Self.retries[outage.kind]
             else { continue }
             let slots = Double(record.troubles.cluster.nodes) * Limits().retrySlot.inSeconds
             latest = max(latest, record.troubles.deadline(outage.span.upperBound + wait + slots))
         }
-        if latest < min(turn.span.upperBound, TroublePlan.phases.end), told.allSatisfy({ $0.second > latest })
+        if latest < min(shift.span.upperBound, TroublePlan.phases.end),
+            told.allSatisfy({ $0.second > latest })
         {
             faults.append("\(text) was not sent by \(latest.shown)")
         }
         for (first, second) in zip(told, told.dropFirst())
-        where !record.mayRepeat(first, second, dueAt: turn.span.lowerBound) {
+        where !record.mayRepeat(first, second, dueAt: shift.span.lowerBound) {
             faults.append("\(text) was sent twice: at \(first.second.shown) and \(second.second.shown)")
         }
     }

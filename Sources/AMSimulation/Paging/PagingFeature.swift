@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// Members take turns, are notified of that, and get a push message first and a call later.
+/// Participants take over shifts, are notified of that, and get a push message first and a call later.
 final class PagingFeature: Feature {
     let alertNames = PagingPlan.groups
     private let plan: PagingPlan
@@ -16,13 +16,14 @@ final class PagingFeature: Feature {
         let timers =
             "first has wait \(route.groupWait), interval \(route.groupInterval), "
             + "call after \(plan.delays.call), steps \(route.escalation.map(\.after.inSeconds))"
-        return [timers] + plan.rosters.map { "\($0.name): \($0.turns.map { "\($0.member) \($0.span)" })" }
+        return [timers]
+            + plan.rosters.map { "\($0.name): \($0.shifts.map { "\($0.participant) \($0.span)" })" }
     }
 
     func settings(generation: Int) -> Settings { plan.settings }
 
     func firstLine(of alert: LabelSet) -> (route: Route, receivers: [String])? {
-        (plan.settings.route, plan.rosters[0].members)
+        (plan.settings.route, plan.rosters[0].participants)
     }
 
     func begin(in site: Site) {

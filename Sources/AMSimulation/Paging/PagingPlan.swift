@@ -24,7 +24,7 @@ struct PagingPlan {
     let troubles: TroublePlan
     /// Those of the route's receiver and of its step.
     private(set) var rosters: [Roster] = []
-    /// The `after` of each member's call, and that of the step.
+    /// The `after` of each participant's call, and that of the step.
     private(set) var delays = (call: 0.0, step: 0.0)
     private(set) var timelines: [Workload.AlertTimeline] = []
     private(set) var freeSpans: [FreeSpan] = []
@@ -36,31 +36,33 @@ struct PagingPlan {
     init(_ troubles: TroublePlan, random: SeededRandom) {
         (self.troubles, self.random) = (troubles, random)
         planRoute()
-        planRoster("first", members: ["one", "two", "three"])
-        planRoster("second", members: ["four", "five"])
+        planRoster("first", participants: ["one", "two", "three"])
+        planRoster("second", participants: ["four", "five"])
         for group in Self.groups { planAlert(group) }
         if troubles.switches.contains(.outages) { planOutages() }
     }
 
-    /// Each member has a push message, which also gets the notices, and a call.
+    /// Each participant has a push message, which also gets the notices, and a call.
     var settings: Settings {
         var push = IntegrationRef(kind: "webhook", index: 0, sendResolved: true)
         push.notifyHandover = true
         var call = IntegrationRef(kind: "webhook", index: 1, sendResolved: true)
         call.after = .seconds(Int64(delays.call))
-        let members = rosters.flatMap(\.members).map { Receiver(name: $0, integrations: [push, call]) }
+        let participants = rosters.flatMap(\.participants).map {
+            Receiver(name: $0, integrations: [push, call])
+        }
         var settings = Settings(
             route: route,
-            receivers: members + rosters.map { Receiver(name: $0.name) } + [
+            receivers: participants + rosters.map { Receiver(name: $0.name) } + [
                 Receiver(name: Self.chat, integrations: [push])
             ])
-        settings.rotations = rosters.map { roster in
-            var shift = Rotation.Shift(members: roster.members)
-            shift.start = LocalTime(World.moment(roster.start), in: .utc)
-            (shift.days, shift.seconds) = (0, Int(roster.length))
-            var rotation = Rotation(name: roster.name, shifts: [shift])
-            rotation.announce = [Self.chat]
-            return rotation
+        settings.schedules = rosters.map { roster in
+            var rotation = Rotation(participants: roster.participants)
+            rotation.start = LocalTime(World.moment(roster.start), in: .utc)
+            (rotation.days, rotation.seconds) = (0, Int(roster.length))
+            var schedule = Schedule(name: roster.name, rotations: [rotation])
+            schedule.announce = [Self.chat]
+            return schedule
         }
         return settings
     }
@@ -75,15 +77,16 @@ struct PagingPlan {
     }
 
     /// Overrides are made early enough for every node to know them when they begin.
-    private mutating func planRoster(_ name: String, members: [String]) {
+    private mutating func planRoster(_ name: String, participants: [String]) {
         var roster = Roster(
-            name: name, members: members, start: random.whole(0..<900), length: random.whole(500..<1_200))
+            name: name, participants: participants, start: random.whole(0..<900),
+            length: random.whole(500..<1_200))
         var at = random.whole(400..<1_600)
-        // The step's members are reached only if the route has the step.
+        // The step's participants are reached only if the route has the step.
         while at < TroublePlan.phases.over - 400, name == route.receiver || !route.escalation.isEmpty,
             random.chance(0.6)
         {
-            let standIn = members[Int(random.whole(0..<Double(members.count)))]
+            let standIn = participants[Int(random.whole(0..<Double(participants.count)))]
             let cover = Roster.Cover(standIn: standIn, span: at..<at + random.whole(20..<400))
             let postedAt = at - random.draw(200..<300)
             if troubles.isCalm(at: postedAt) {
@@ -119,7 +122,7 @@ struct PagingPlan {
     }
 
     private mutating func planOutages() {
-        for receivers in rosters.map(\.members) + [[Self.chat]] where random.chance(0.7) {
+        for receivers in rosters.map(\.participants) + [[Self.chat]] where random.chance(0.7) {
             let begin = random.draw(0..<TroublePlan.phases.over - 900)
             let kind = Outage.Kind.allCases[Int(random.next() % 3)]
             outages.append(

@@ -5,30 +5,32 @@ struct Roster {
         var span: Range<Double>
     }
 
-    struct Turn {
-        var member: String
+    struct Shift {
+        var participant: String
         var span: Range<Double>
     }
 
     let name: String
-    let members: [String]
-    /// A handover to the first member, and the length of the turns. Shape: whole seconds.
+    let participants: [String]
+    /// A handover to the first participant, and the length of the shifts. Shape: whole seconds.
     let start: Double
     let length: Double
     /// Shape: whole seconds, without overlap.
     var covers: [Cover] = []
 
-    func member(at second: Double) -> String {
+    func participant(at second: Double) -> String {
         if let cover = covers.first(where: { $0.span.contains(second) }) { return cover.standIn }
-        let turn = Int(((second - start) / length).rounded(.down))
-        return members[(turn % members.count + members.count) % members.count]
+        let shift = Int(((second - start) / length).rounded(.down))
+        return participants[(shift % participants.count + participants.count) % participants.count]
     }
 
     /// Shape: in order, without gaps, from well before the run until well after it.
-    var turns: [Turn] {
+    var shifts: [Shift] {
         let regular = stride(from: start - 4 * length, to: TroublePlan.phases.end + 2 * length, by: length)
         let edges = Set(regular + covers.flatMap { [$0.span.lowerBound, $0.span.upperBound] }).sorted()
-        let handovers = edges.filter { member(at: $0) != member(at: $0 - 0.5) }
-        return zip(handovers, handovers.dropFirst()).map { Turn(member: member(at: $0), span: $0..<$1) }
+        let handovers = edges.filter { participant(at: $0) != participant(at: $0 - 0.5) }
+        return zip(handovers, handovers.dropFirst()).map {
+            Shift(participant: participant(at: $0), span: $0..<$1)
+        }
     }
 }

@@ -23,7 +23,7 @@ package enum InjectedBug: Sendable, CaseIterable {
     case neverGossips
     /// The second node of a cluster does not write updates from the others.
     case forgetsMerges
-    /// No node waits for the members before it.
+    /// No node waits for the nodes before it.
     case ignoresPosition
     /// Another cluster has the same label.
     case sharesLabel

@@ -10,7 +10,7 @@ struct StormChecks {
     private let upsets: RangeSet<Double>
     private(set) var faults: [String] = []
 
-    /// Unit for these: seconds. From the storm's begin to the first flush of the last member.
+    /// Unit for these: seconds. From the storm's begin to the first flush of the last node.
     private static let firstFlush = 30.0 + 10 + 30
     /// How long a line may stand still when another node takes it over.
     private static let takeover = 60.0

@@ -106,24 +106,24 @@ struct EscalationChecks {
         return times
     }
 
-    /// By when receivers must have what is due: after the turns of all members, after a node that restarts
+    /// By when receivers must have what is due: after the wait of the last node, after a node that restarts
     /// has joined, and at the first flush after an outage of their service.
     private func deadline(_ due: Double, for receivers: [String]) -> Double {
         let (interval, cluster) = (group.team.route.groupInterval.inSeconds, group.plan.troubles.cluster)
-        // After a failure the members also take turns in slots.
+        // After a failure each node also waits for its slot.
         let slots = group.plan.outages.isEmpty ? 0 : Double(cluster.nodes) * Limits().retrySlot.inSeconds
-        var latest = due + group.turns + (cluster.nodes > 1 ? slots : 0) + 3
+        var latest = due + group.positionWait + (cluster.nodes > 1 ? slots : 0) + 3
         for outage in group.plan.outages where outage.receivers.contains(where: receivers.contains) {
-            let recovered = outage.span.upperBound + interval + 2 * group.turns + 10
+            let recovered = outage.span.upperBound + interval + 2 * group.positionWait + 10
             if outage.span.lowerBound < latest { latest = max(latest, recovered) }
         }
-        // A reload that replaces the group begins the wait for the node's turn again.
+        // A reload that replaces the group begins the wait for the node's position again.
         for reload in group.plan.troubles.reloads.sorted() where (due - 3..<latest).contains(reload) {
-            if group.plan.troubles.switches.contains(.renames) { latest += group.turns }
+            if group.plan.troubles.switches.contains(.renames) { latest += group.positionWait }
         }
         for restart in group.restarts where restart.span.lowerBound < latest {
             let joined = restart.span.upperBound + TroublePlan.joining + cluster.peerTimeout
-            if due < joined + cluster.settleTimeout { latest = max(latest, joined) + group.turns }
+            if due < joined + cluster.settleTimeout { latest = max(latest, joined) + group.positionWait }
         }
         return latest
     }

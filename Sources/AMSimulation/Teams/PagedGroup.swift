@@ -74,8 +74,8 @@ struct PagedGroup {
         }
     }
 
-    /// The time for which the last member waits for the others.
-    var turns: Double { plan.troubles.turns }
+    /// The time for which the last node waits for the others.
+    var positionWait: Double { plan.troubles.positionWait }
 
     func outage(of attempt: ReceivedNotification) -> Outage? {
         plan.outages.first { $0.hits(attempt.notification, at: attempt.second) }

@@ -52,17 +52,19 @@ struct Team: Sendable {
 
     /// Adds the team to a configuration. The one with the catch-all route must come first.
     /// - Parameters:
-    ///   - member: The one of `firstLine` that the route pages.
-    ///   - rotation: The name of an on-call receiver with that member; nil: the route names the member.
-    func add(to settings: inout Settings, member: String, rotation: String?) {
+    ///   - participant: The one of `firstLine` that the route pages.
+    ///   - schedule: The name of an on-call receiver with that participant; nil: the route names the
+    ///   participant.
+    func add(to settings: inout Settings, participant: String, schedule: String?) {
         var paging = route
-        paging.receiver = rotation ?? member
-        settings.receivers += [member, "\(name)-backup", "\(name)-chat"].map {
+        paging.receiver = schedule ?? participant
+        settings.receivers += [participant, "\(name)-backup", "\(name)-chat"].map {
             Receiver(name: $0, integrations: [hook])
         }
-        if let rotation {
-            settings.receivers.append(Receiver(name: rotation))
-            settings.rotations.append(Rotation(name: rotation, shifts: [Rotation.Shift(members: [member])]))
+        if let schedule {
+            settings.receivers.append(Receiver(name: schedule))
+            settings.schedules.append(
+                Schedule(name: schedule, rotations: [Rotation(participants: [participant])]))
         }
         guard !label.isEmpty else {
             settings.route = paging

@@ -67,7 +67,7 @@ struct TeamsPlan {
 
     private mutating func planConfigurations() {
         let renames = troubles.switches.contains(.renames)
-        var members = teams.map { $0.firstLine[0] }
+        var participants = teams.map { $0.firstLine[0] }
         for generation in 0...troubles.configurations.count {
             guard renames || generation == 0 else {
                 configurations.append(configurations[0])
@@ -75,9 +75,9 @@ struct TeamsPlan {
             }
             var settings = Settings(route: teams[0].route, receivers: [])
             for (i, team) in teams.enumerated() {
-                if generation > 0, random.chance(0.15) { members[i] = team.firstLine[1] }
-                let rotation = random.chance(0.6) ? "\(team.name)-on-call-\(generation)" : nil
-                team.add(to: &settings, member: members[i], rotation: rotation)
+                if generation > 0, random.chance(0.15) { participants[i] = team.firstLine[1] }
+                let schedule = random.chance(0.6) ? "\(team.name)-on-call-\(generation)" : nil
+                team.add(to: &settings, participant: participants[i], schedule: schedule)
             }
             configurations.append(settings)
         }

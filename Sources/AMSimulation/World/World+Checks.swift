@@ -71,8 +71,8 @@ extension World {
         if sizes.groups > 3 * alerts { checkers.fault("groups pile up: \(sizes.groups)") }
         if sizes.flushes > sizes.groups { checkers.fault("flushes pile up: \(sizes.flushes)") }
         // The notices of a handover belong to no group.
-        let rotations = machines[machine].node?.value.settings.rotations.count ?? 0
-        if sizes.deliveries > 4 * (sizes.groups + rotations) {
+        let schedules = machines[machine].node?.value.settings.schedules.count ?? 0
+        if sizes.deliveries > 4 * (sizes.groups + schedules) {
             checkers.fault("deliveries pile up: \(sizes.deliveries)")
         }
         if sizes.timers > 20 * (sizes.groups + 10) {

@@ -108,10 +108,10 @@ extension World {
             strictly: isStrict ? (isCluster ? raceWindow : 0) : nil)
     }
 
-    /// Order: no node notifies before the members ahead of it have had their time.
+    /// Order: no node notifies before the nodes ahead of it have had their time.
     private mutating func checkTurn(_ notification: Notification, _ machine: Int) {
         let waited = (now(machine).wall - notification.flushedAt).inSeconds
-        // Members that returned in the meantime were not ahead of it when its wait began.
+        // Nodes that returned in the meantime were not ahead of it when its wait began.
         let positions = machines[machine].positions
         let first = positions.lastIndex { $0.second <= second - waited } ?? 0
         guard let position = positions[first...].map(\.position).min() else { return }

@@ -16,7 +16,7 @@ package struct HistoryOptions: Sendable {
 
     package init() {}
 
-    var retentionOfTurns: GoDuration { max(retention, TurnRecord.retention) }
+    var retentionOfShifts: GoDuration { max(retention, ShiftRecord.retention) }
 }
 
 /// Keeps events in `history.db` and answers queries about them. One thread of its own touches the file;

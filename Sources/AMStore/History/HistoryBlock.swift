@@ -83,7 +83,7 @@ final class HistoryBlock {
             switch content {
             case .notification(let notification): notification.attempt == nil
             case .silence(let change): change.isByPeer
-            case .alert, .config, .member, .mute, .turn: false
+            case .alert, .config, .node, .mute, .shift: false
             }
         return HistoryRecord(time: position.time, node: isByPeer ? "" : node, content: content)
     }
@@ -101,11 +101,11 @@ final class HistoryBlock {
         case .config:
             guard let action = ConfigurationEvent(rawValue: text(&fields)) else { return nil }
             return .config(action, user: fields.hasMore ? text(&fields) : nil)
-        case .member:
-            return .member(
-                MemberEvent(hasJoined: fields.byte() == 1, name: text(&fields), address: text(&fields)))
+        case .node:
+            return .node(
+                NodeEvent(hasJoined: fields.byte() == 1, name: text(&fields), address: text(&fields)))
         case .mute: return mute(&fields)
-        case .turn: return .turn(turn(&fields))
+        case .shift: return .shift(shift(&fields))
         }
     }
 
@@ -124,16 +124,17 @@ final class HistoryBlock {
         return .mute(alert, receiver: receiver, cause)
     }
 
-    private func turn(_ fields: inout RowReader) -> TurnRecord {
+    private func shift(_ fields: inout RowReader) -> ShiftRecord {
         let isHandover = fields.byte() == 1
-        var turn = TurnRecord(
-            receiver: text(&fields), member: text(&fields), startsAt: fields.moment(), endsAt: fields.moment()
+        var shift = ShiftRecord(
+            receiver: text(&fields), participant: text(&fields), startsAt: fields.moment(),
+            endsAt: fields.moment()
         )
-        turn.isHandover = isHandover
-        guard fields.hasMore else { return turn }
-        turn.cover = TurnRecord.Cover(
+        shift.isHandover = isHandover
+        guard fields.hasMore else { return shift }
+        shift.cover = ShiftRecord.Cover(
             id: text(&fields), replaces: text(&fields), createdBy: text(&fields), comment: text(&fields))
-        return turn
+        return shift
     }
 
     func silence(_ fields: inout RowReader) -> SilenceEvent? {

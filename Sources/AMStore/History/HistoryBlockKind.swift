@@ -5,7 +5,10 @@ import AMText
 enum HistoryBlockKind: String, CaseIterable {
     /// In blocks that format 1 wrote, failed attempts are among them.
     case notification
-    case failure, alert, silence, config, member, mute, turn
+    case failure, alert, silence, config
+    case node = "member"
+    case mute
+    case shift = "turn"
 
     var recordKind: HistoryKind {
         switch self {
@@ -13,9 +16,9 @@ enum HistoryBlockKind: String, CaseIterable {
         case .alert: .alert
         case .silence: .silence
         case .config: .config
-        case .member: .member
+        case .node: .node
         case .mute: .mute
-        case .turn: .turn
+        case .shift: .shift
         }
     }
 
@@ -23,8 +26,8 @@ enum HistoryBlockKind: String, CaseIterable {
         switch self {
         case .alert, .mute: .alerts
         case .failure: .failures
-        case .turn: .turns
-        case .notification, .silence, .config, .member: .others
+        case .shift: .shifts
+        case .notification, .silence, .config, .node: .others
         }
     }
 
@@ -50,9 +53,9 @@ extension Event {
             }
         case .silence: .silence
         case .configuration: .config
-        case .member: .member
+        case .node: .node
         case .muteChanged: .mute
-        case .turn: .turn
+        case .shift: .shift
         case .alertGrouped, .alertReleased, .alertSilenced, .alertInhibited: nil
         }
     }

@@ -34,7 +34,7 @@ final class HistoryBlockWriter {
     /// A block ends at this size, because it is written again with every new record. Unit: bytes.
     private static let size = 32 * 1024
     /// It also ends after this time, because it is deleted as a whole. Unit: milliseconds.
-    private var span: Int64 { (kind == .turn ? 24 : 1) * 3_600_000 }
+    private var span: Int64 { (kind == .shift ? 24 : 1) * 3_600_000 }
 
     init(_ kind: HistoryBlockKind, from position: HistoryPosition) {
         self.kind = kind
@@ -142,15 +142,15 @@ private struct RecordEncoder {
         case .configuration(let action, let user):
             add(action.rawValue)
             if let user { add(Truncate.bytes(user, Self.longestText).text) }
-        case .member(let member):
-            fields.byte(member.hasJoined ? 1 : 0)
-            add(member.name)
-            add(member.address)
+        case .node(let node):
+            fields.byte(node.hasJoined ? 1 : 0)
+            add(node.name)
+            add(node.address)
         case .muteChanged(let alert, let receiver, let cause):
             addIdentity(of: alert, isResolved: false)
             add(receiver)
             add(cause)
-        case .turn(let turn): add(turn)
+        case .shift(let shift): add(shift)
         case .alertGrouped, .alertReleased, .alertSilenced, .alertInhibited:
             preconditionFailure("only events with a kind of record are encoded")
         }
@@ -187,13 +187,13 @@ private struct RecordEncoder {
     }
 
     /// Its override ends the record.
-    private mutating func add(_ turn: TurnRecord) {
-        fields.byte(turn.isHandover ? 1 : 0)
-        add(turn.receiver)
-        add(turn.member)
-        fields.moment(turn.startsAt)
-        fields.moment(turn.endsAt)
-        guard let cover = turn.cover else { return }
+    private mutating func add(_ shift: ShiftRecord) {
+        fields.byte(shift.isHandover ? 1 : 0)
+        add(shift.receiver)
+        add(shift.participant)
+        fields.moment(shift.startsAt)
+        fields.moment(shift.endsAt)
+        guard let cover = shift.cover else { return }
         for text in [cover.id, cover.replaces] { add(text) }
         for text in [cover.createdBy, cover.comment] { add(Truncate.bytes(text, Self.longestText).text) }
     }

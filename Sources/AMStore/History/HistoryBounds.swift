@@ -5,7 +5,7 @@ import AMText
 ///
 /// A full file loses its oldest blocks. Those of alerts go first while they are more than half of it, and
 /// those of failed attempts while they are more than a quarter. So neither a burst of alerts nor a receiver
-/// that is down displaces the record of who was notified and who silenced what. Turns are kept for
+/// that is down displaces the record of who was notified and who silenced what. Shifts are kept for
 /// longer, and go only while they are more than an eighth.
 struct HistoryBounds {
     struct Deleted {
@@ -51,9 +51,9 @@ struct HistoryBounds {
     mutating func enforce(at now: Timestamp) throws(SQLiteFailure) -> Deleted {
         var deleted = Deleted()
         let start = HistoryPosition(now - options.retention).milliseconds
-        let startOfTurns = HistoryPosition(now - options.retentionOfTurns).milliseconds
+        let startOfShifts = HistoryPosition(now - options.retentionOfShifts).milliseconds
         _ = try delete(
-            where: "newest < \(start) AND (kind != 'turn' OR newest < \(startOfTurns))",
+            where: "newest < \(start) AND (kind != 'turn' OR newest < \(startOfShifts))",
             noting: &deleted.blocks)
         bytes = try usedBytes()
         if bytes > room { try shrink(&deleted) }
@@ -87,7 +87,7 @@ struct HistoryBounds {
 
     /// The share that is furthest above its quota; nil: none is above it.
     private static func excessive(_ sizes: [HistoryShare: Int]) -> HistoryShare? {
-        let parts: [(share: HistoryShare, size: Int)] = [(.failures, 4), (.alerts, 2), (.turns, 8)].map {
+        let parts: [(share: HistoryShare, size: Int)] = [(.failures, 4), (.alerts, 2), (.shifts, 8)].map {
             ($0, $1 * sizes[$0, default: 0])
         }
         return parts.filter { $0.size > max(0, sizes.values.reduce(0, +)) }.max { $0.size < $1.size }?.share
@@ -139,7 +139,7 @@ extension HistoryShare {
         case .alerts: "kind IN ('alert', 'mute')"
         case .failures: "kind = 'failure'"
         case .others: "kind NOT IN ('alert', 'mute', 'failure', 'turn')"
-        case .turns: "kind = 'turn'"
+        case .shifts: "kind = 'turn'"
         }
     }
 }

@@ -50,7 +50,7 @@ final class HistoryFile {
         _ query: HistoryQuery, at now: Timestamp, isOutOfTime: @escaping () -> Bool
     ) throws(SQLiteFailure) -> HistoryPage {
         var query = query
-        let retention = query.possibleKinds == [.turn] ? options.retentionOfTurns : options.retention
+        let retention = query.possibleKinds == [.shift] ? options.retentionOfShifts : options.retention
         query.start = max(query.start, HistoryPosition(now - retention))
         var search = HistorySearch(query, in: database, isOutOfTime: isOutOfTime)
         defer { damaged.formUnion(search.damaged) }
@@ -144,7 +144,7 @@ final class HistoryFile {
 }
 
 extension Event {
-    /// When it happened at another member; nil: it happened here.
+    /// When it happened at another node; nil: it happened here.
     fileprivate var timeAtPeer: Timestamp? {
         switch self {
         case .notification(let event): if case .peer(let time, _, _, _) = event.origin { time } else { nil }

@@ -60,8 +60,8 @@ struct HistoryFilter {
         case .alert, .mute: return matchesAlert(&fields, block)
         case .silence:
             return conditions.isEmpty || block.silence(&fields).map { query.concerns($0.silence) } == true
-        case .turn: return query.includesRenewals || fields.byte() == 1
-        case .config, .member: return true
+        case .shift: return query.includesRenewals || fields.byte() == 1
+        case .config, .node: return true
         }
     }
 

@@ -41,7 +41,7 @@ struct HistoryQueue: Sendable {
             switch share {
             case .alerts: Self.admit(event, to: &bytes.alerts)
             case .failures: Self.admit(event, to: &bytes.failures)
-            case .others, .turns: Self.admit(event, to: &bytes.others)
+            case .others, .shifts: Self.admit(event, to: &bytes.others)
             }
         if !fits { dropped += 1 }
         return fits

@@ -31,11 +31,11 @@ extension HistoryRecord {
             begin(.config)
             out.text("action", action.rawValue)
             out.textIfAny("changedBy", user ?? "")
-        case .member(let member):
-            begin(.member)
-            out.text("action", member.hasJoined ? "joined" : "left")
-            out.text("name", member.name)
-            out.text("address", member.address)
+        case .node(let node):
+            begin(.node)
+            out.text("action", node.hasJoined ? "joined" : "left")
+            out.text("name", node.name)
+            out.text("address", node.address)
         case .mute(let alert, let receiver, let cause):
             begin(.mute)
             out.text("action", cause == nil ? "unmuted" : "muted")
@@ -43,11 +43,11 @@ extension HistoryRecord {
             out.add("labels", alert.labels)
             out.text("receiver", receiver)
             if let cause { out.add(cause) }
-        case .turn(let turn):
-            begin(.turn)
-            out.text("receiver", turn.receiver)
-            out.text("member", turn.member)
-            if let cover = turn.cover { out.object("override", JSONObject(cover)) }
+        case .shift(let shift):
+            begin(.shift)
+            out.text("receiver", shift.receiver)
+            out.text("member", shift.participant)
+            if let cover = shift.cover { out.object("override", JSONObject(cover)) }
         }
         return out
     }

@@ -32,6 +32,6 @@ package struct Caller: Sendable {
         }
         isAnonymous = !subjects.contains(.signedIn)
         rights = Set(grants.flatMap(\.rights))
-        silences = SilencePermission(scopes: scopes(of: .silence), overrides: scopes(of: .override))
+        silences = SilencePermission(scopes: scopes(of: .silence), bypassScopes: scopes(of: .bypassPolicy))
     }
 }

@@ -66,7 +66,7 @@ struct RoutesEndpoint {
         out.objects("matchers", route.matchers.map(JSONObject.init(matcher:)))
         out.text("receiver", route.receiver)
         out.texts("integrations", entry.receiver.integrations.map(\.kind))
-        let recipients = route.receiverNames(view.settings.rotations)
+        let recipients = route.receiverNames(view.settings.schedules)
         if recipients.count > 1 { out.texts("recipients", recipients) }
         out.bool("continue", route.continues)
         switch route.groupBy {

@@ -41,21 +41,23 @@ enum ServerStateEndpoint {
     }
 
     private static func addRights(of caller: Caller, isReadOnly: Bool, to out: inout JSONObject) {
-        let rights = caller.rights.subtracting(isReadOnly ? [.silence, .override] : [])
-        out.texts("can", rights.map(\.rawValue).sorted())
-        let all = [(Access.Right.silence, caller.silences.scopes), (.override, caller.silences.overrides)]
+        let rights = caller.rights.subtracting(isReadOnly ? [.silence, .bypassPolicy] : [])
+        out.texts("can", rights.map(\.nameInAPI).sorted())
+        let all = [
+            (Access.Right.silence, caller.silences.scopes), (.bypassPolicy, caller.silences.bypassScopes),
+        ]
         let confined = all.filter { rights.contains($0.0) && $0.1 != [[]] }
         guard !confined.isEmpty else { return }
-        var members = JSONObject()
+        var byRight = JSONObject()
         for (right, scopes) in confined {
             let objects = scopes.map { matchers in
                 var scope = JSONObject()
                 scope.objects("matchers", matchers.map { JSONObject(matcher: $0) })
                 return scope
             }
-            members.objects(right.rawValue, objects)
+            byRight.objects(right.nameInAPI, objects)
         }
-        out.object("confinedTo", members)
+        out.object("confinedTo", byRight)
     }
 
     private static func json(_ policy: SilencePolicy) -> JSONObject {

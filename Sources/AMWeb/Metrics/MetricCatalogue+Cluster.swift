@@ -1,23 +1,23 @@
 /// Metrics of the cluster.
 extension MetricCatalogue {
     static let clusterEnabled = gauge("alertmanager_cluster_enabled", "Whether clustering is on.")
-    static let clusterMembers = gauge("alertmanager_cluster_members", "Live members, this one too.")
+    static let clusterMembers = gauge("alertmanager_cluster_members", "Live nodes, this one too.")
     static let clusterFailed = gauge(
         "alertmanager_cluster_failed_peers", "Peers that failed and are tried again.")
     static let clusterHealth = gauge(
         "alertmanager_cluster_health_score", "Health score of this node; 0 is healthy.")
     static let peerPosition = gauge(
-        "alertmanager_peer_position", "Members that notify before this one.")
+        "alertmanager_peer_position", "Nodes that notify before this one.")
     static let peerInfo = gauge("alertmanager_cluster_peer_info", "Always 1; labelled with this node's name.")
     static let peersJoined = counter(
-        "alertmanager_cluster_peers_joined_total", "Members that came, this one too.")
+        "alertmanager_cluster_peers_joined_total", "Nodes that came, this one too.")
     static let peersLeft = counter(
-        "alertmanager_cluster_peers_left_total", "Members that left or failed.")
+        "alertmanager_cluster_peers_left_total", "Nodes that left or failed.")
     static let peersUpdated = counter(
-        "alertmanager_cluster_peers_update_total", "Changes of the metadata of members.")
+        "alertmanager_cluster_peers_update_total", "Changes of the metadata of nodes.")
     static let nameConflicts = counter(
         "alertmanager_cluster_peer_name_conflicts_total",
-        "Messages that give a live member's name to another node.")
+        "Messages that give a live node's name to another one.")
     static let reconnections = counter(
         "alertmanager_cluster_reconnections_total", "Failed peers that were reached again.")
     static let reconnectionsFailed = counter(
@@ -45,16 +45,16 @@ extension MetricCatalogue {
         "alertmanager_cluster_messages_pruned_total", "Messages dropped because too many waited.")
     static let oversizedSent = counter(
         "alertmanager_oversized_gossip_message_sent_total",
-        "Messages too long for a packet, sent on a stream to one member each.")
+        "Messages too long for a packet, sent on a stream to one node each.")
     static let oversizedFailed = counter(
         "alertmanager_oversized_gossip_message_failure_total",
-        "Messages too long for a packet that a member did not take.")
+        "Messages too long for a packet that a node did not take.")
     static let oversizedDropped = counter(
         "alertmanager_oversized_gossip_message_dropped_total",
         "Messages too long for a packet that were dropped because too many waited.")
     static let oversizedDuration = histogram(
         "alertmanager_oversize_gossip_message_duration_seconds",
-        "Time until every member was sent a message too long for a packet.")
+        "Time until every node was sent a message too long for a packet.")
 
     // Only with gossip over TLS.
     static let tlsPacketBytesSent = counter(

@@ -22,7 +22,7 @@ enum MetricCatalogue {
     static let groupGivenUp = counter(
         "alertmanager_dispatcher_aggregation_group_creation_given_up_total",
         "Alerts lost because a group could not be made.")
-    static let inhibitionRules = gauge("alertmanager_inhibition_rules", "Inhibition rules that hold.")
+    static let inhibitionRules = gauge("alertmanager_inhibition_rules", "Inhibition rules in force.")
     static let receivers = gauge("alertmanager_receivers", "Receivers that some route uses.")
     static let integrations = gauge("alertmanager_integrations", "Integrations of these receivers.")
 
@@ -181,7 +181,8 @@ enum MetricCatalogue {
         "amserver_ack_channel_up", "Whether the presses of an integration's buttons reach this node.")
     static let escalations = counter(
         "amserver_escalations_total", "Notifications delivered because an escalation step was due.")
-    static let onCall = gauge("amserver_on_call", "Whether a member of an on-call receiver is on call now.")
+    static let onCall = gauge(
+        "amserver_on_call", "Whether a participant of an on-call receiver is on call now.")
     static let heartbeatMissing = gauge(
         "amserver_heartbeat_missing", "Whether the last beat of a heartbeat is older than its timeout.")
     static let heartbeatSeen = gauge(

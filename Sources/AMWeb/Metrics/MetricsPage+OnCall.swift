@@ -13,13 +13,15 @@ extension MetricsPage {
                 MetricCatalogue.escalations, view.counters.escalations[condition] ?? 0,
                 ("if", condition.rawValue))
         }
-        for rotation in view.settings.rotations {
-            let current = rotation.member(at: now)
-            let members = rotation.members
-            for member in members + (members.contains(where: current.sameBytes) ? [] : [current]) {
+        for schedule in view.settings.schedules {
+            let current = schedule.participant(at: now)
+            let participants = schedule.participants
+            for participant in participants
+                + (participants.contains(where: current.sameBytes) ? [] : [current])
+            {
                 page.add(
-                    MetricCatalogue.onCall, member.sameBytes(as: current) ? 1.0 : 0.0,
-                    labels: [("member", member), ("receiver", rotation.name)])
+                    MetricCatalogue.onCall, participant.sameBytes(as: current) ? 1.0 : 0.0,
+                    labels: [("member", participant), ("receiver", schedule.name)])
             }
         }
     }

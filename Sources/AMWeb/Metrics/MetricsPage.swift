@@ -95,7 +95,7 @@ struct MetricsPage {
     /// The receivers that a route or a handover uses, each once. Shape: in the order of the routes.
     var usedReceivers: [Receiver] {
         var seen: Set<String> = []
-        let told = view.settings.receivers.reachedByHandovers(of: view.settings.rotations)
+        let told = view.settings.receivers.reachedByHandovers(of: view.settings.schedules)
         return (view.routes.entries.flatMap(\.recipients) + told).filter { seen.insert($0.name).inserted }
     }
 

@@ -2,7 +2,7 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// The turns for calendars. Calendar services send no passwords, so they get a signed URL.
+/// The shifts for calendars. Calendar services send no passwords, so they get a signed URL.
 enum CalendarEndpoint {
     /// Below the base of signed links; the token and `suffix` follow.
     static let path = "/calendar/"
@@ -10,7 +10,7 @@ enum CalendarEndpoint {
 
     /// GET /api/amserver/v1/oncall/calendar-url.
     static func url(_ call: inout EndpointCall) -> WebAction {
-        let (filter, base) = (TurnFilter(call.query), call.options.ackBaseURL)
+        let (filter, base) = (ShiftFilter(call.query), call.options.ackBaseURL)
         return .decode { context in
             let settings = context.view.settings
             guard let keys = settings.ackKeys else {
@@ -30,7 +30,7 @@ enum CalendarEndpoint {
         let name = call.parameter
         return .decode { context in
             guard name.hasSuffix(suffix),
-                let filter = context.view.settings.ackKeys?.turnFilter(
+                let filter = context.view.settings.ackKeys?.shiftFilter(
                     from: String(name.dropLast(suffix.count)))
             else { return .answer(Responses.problem(403, "the signature of this calendar's URL is wrong")) }
             return calendar(filter).mapAnswer { response in
@@ -41,19 +41,19 @@ enum CalendarEndpoint {
         }
     }
 
-    static func calendar(_ filter: TurnFilter) -> WebAction {
+    static func calendar(_ filter: ShiftFilter) -> WebAction {
         .read { context in
             let settings = context.view.settings
             if let text = filter.unknownName(in: settings) { return Responses.problem(404, text) }
             return HTTPResponse(
                 status: 200, headers: HTTPFields([.init("Content-Type", "text/calendar; charset=utf-8")]),
-                body: .bytes(TurnCalendar(filter, settings, at: context.now.wall).bytes))
+                body: .bytes(ShiftCalendar(filter, settings, at: context.now.wall).bytes))
         }
     }
 }
 
-extension TurnFilter {
+extension ShiftFilter {
     init(_ query: QueryParameters) {
-        self.init(receiver: query.last("receiver") ?? "", member: query.last("member") ?? "")
+        self.init(receiver: query.last("receiver") ?? "", participant: query.last("member") ?? "")
     }
 }

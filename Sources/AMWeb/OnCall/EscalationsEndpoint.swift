@@ -19,7 +19,7 @@ enum EscalationsEndpoint {
             out.objects(
                 "receivers",
                 settings.receivers.filter { names.contains(Array($0.name.utf8)) }.map {
-                    object($0, settings.rotation(named: $0.name))
+                    object($0, settings.schedule(named: $0.name))
                 })
             return Responses.json(200, out.body())
         }
@@ -35,12 +35,12 @@ enum EscalationsEndpoint {
         return out
     }
 
-    private static func object(_ receiver: Receiver, _ rotation: Rotation?) -> JSONObject {
+    private static func object(_ receiver: Receiver, _ schedule: Schedule?) -> JSONObject {
         var out = JSONObject()
         out.text("name", receiver.name)
-        if let rotation {
-            out.texts("members", rotation.members)
-            out.texts("announce", rotation.announce)
+        if let schedule {
+            out.texts("members", schedule.participants)
+            out.texts("announce", schedule.announce)
         }
         out.objects("integrations", receiver.integrations.map(object))
         return out

@@ -6,7 +6,7 @@ internal import AMText
 enum OnCallEndpoint {
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         let (start, end) = (try call.query.time("start"), try call.query.time("end"))
-        let filter = TurnFilter(call.query)
+        let filter = ShiftFilter(call.query)
         let format = try call.query.value("format", "json or ics") {
             ["json", "ics"].contains($0) ? $0 : nil
         }
@@ -20,39 +20,40 @@ enum OnCallEndpoint {
         return .read { context in
             let first = start ?? context.now.wall
             let last = end ?? first
-            if let text = Rotation.rangeError(from: first, to: last) { return Responses.problem(400, text) }
-            let past = RecordedTurns(in: first...last, history, at: context.now.wall)
+            if let text = Schedule.rangeError(from: first, to: last) { return Responses.problem(400, text) }
+            let past = RecordedShifts(in: first...last, history, at: context.now.wall)
             return answer(filter, first...last, past, permission, context)
         }
     }
 
     /// - Parameter past: nil: the range needs no records.
     private static func answer(
-        _ filter: TurnFilter, _ range: ClosedRange<Timestamp>, _ past: RecordedTurns?,
+        _ filter: ShiftFilter, _ range: ClosedRange<Timestamp>, _ past: RecordedShifts?,
         _ permission: SilencePermission, _ context: ResponseContext
     ) -> HTTPResponse {
         let settings = context.view.settings
         if let text = filter.unknownName(in: settings), past?.has(filter) != true {
             return Responses.problem(404, text)
         }
-        let (members, standIns) = (settings.membersWhoMayStandIn, permission.standIns(settings))
-        let former = past?.receivers.filter { settings.rotation(named: $0) == nil } ?? []
+        let (participants, standIns) = (settings.participantsWhoMayStandIn, permission.standIns(settings))
+        let former = past?.receivers.filter { settings.schedule(named: $0) == nil } ?? []
         var (body, hasGap) = (Array("[".utf8), false)
-        for (i, name) in (settings.rotations.map(\.name) + former).enumerated() where filter.includes(name) {
-            let rotation = i < members.count ? settings.rotations[i] : nil
+        for (i, name) in (settings.schedules.map(\.name) + former).enumerated() where filter.includes(name) {
+            let schedule = i < participants.count ? settings.schedules[i] : nil
             let sheet =
-                past.map { TurnSheet(rotation, $0[name], in: range, at: context.now.wall) }
-                ?? rotation.map { TurnSheet($0, in: range) }
-            guard let rows = sheet?.rows, rotation != nil || rows.contains(where: { $0.member != nil }) else {
+                past.map { ShiftSheet(schedule, $0[name], in: range, at: context.now.wall) }
+                ?? schedule.map { ShiftSheet($0, in: range) }
+            guard let rows = sheet?.rows, schedule != nil || rows.contains(where: { $0.participant != nil })
+            else {
                 continue
             }
-            hasGap = hasGap || rows.contains { $0.member == nil }
+            hasGap = hasGap || rows.contains { $0.participant == nil }
             if body.count > 1 { body.append(UInt8(ascii: ",")) }
             var out = JSONObject()
             out.text("receiver", name)
-            out.objects("shifts", rows.filter { filter.includes(member: $0.member) }.map(object))
-            out.texts("members", rotation == nil ? [] : members[i])
-            if let standIns, rotation != nil { out.texts("standIns", standIns[i]) }
+            out.objects("shifts", rows.filter { filter.includes(participant: $0.participant) }.map(object))
+            out.texts("members", schedule == nil ? [] : participants[i])
+            if let standIns, schedule != nil { out.texts("standIns", standIns[i]) }
             out.append(to: &body)
         }
         let response = Responses.json(200, body + "]\n".utf8)
@@ -61,20 +62,20 @@ enum OnCallEndpoint {
             "Who was on call is not known for all of this time: \(past.gapCause).", beside: response)
     }
 
-    private static func object(_ row: TurnSheet.Row) -> JSONObject {
+    private static func object(_ row: ShiftSheet.Row) -> JSONObject {
         var out = JSONObject()
-        out.text("member", row.member ?? "")
+        out.text("member", row.participant ?? "")
         for (key, time) in [("startsAt", row.startsAt), ("endsAt", row.endsAt)] {
             if let time { out.text(key, time.apiText()) } else { out.null(key) }
         }
         if let cover = row.cover { out.object("override", JSONObject(cover)) }
-        out.boolIfTrue("unknown", row.member == nil)
+        out.boolIfTrue("unknown", row.participant == nil)
         return out
     }
 }
 
 extension JSONObject {
-    init(_ cover: TurnRecord.Cover) {
+    init(_ cover: ShiftRecord.Cover) {
         self.init()
         text("id", cover.id)
         text("replaces", cover.replaces)
@@ -84,7 +85,7 @@ extension JSONObject {
 
     /// Adds who is on call for a group and which escalation steps are to come, where there are such.
     mutating func addOnCall(of group: GroupExplanation) {
-        if let member = group.onCall { text("onCall", member) }
+        if let participant = group.onCall { text("onCall", participant) }
         guard let outlook = group.escalation else { return }
         var escalation = JSONObject()
         escalation.text("since", outlook.since.apiText())
@@ -93,7 +94,7 @@ extension JSONObject {
             outlook.coming.map { next in
                 var out = JSONObject()
                 out.text("receiver", next.receiver)
-                if let member = next.member { out.text("member", member) }
+                if let participant = next.participant { out.text("member", participant) }
                 if let id = next.integration { out.text("integration", "\(id.kind)[\(id.index)]") }
                 out.textIfAny("medium", next.medium)
                 out.text("at", next.dueAt.apiText())

@@ -93,8 +93,8 @@ extension Endpoint {
 extension Endpoint.Feature {
     fileprivate static let heartbeats = Self("heartbeats") { _, view in !view.heartbeats.isEmpty }
     fileprivate static let calendar = Self("calendar") { app, view in
-        app.options.hasAckLinks && !view.settings.rotations.isEmpty
+        app.options.hasAckLinks && !view.settings.schedules.isEmpty
     }
     fileprivate static let history = Self("history") { app, _ in app.storage.history != nil }
-    fileprivate static let onCall = Self("oncall") { _, view in !view.settings.rotations.isEmpty }
+    fileprivate static let onCall = Self("oncall") { _, view in !view.settings.schedules.isEmpty }
 }

@@ -200,7 +200,7 @@ interface ApiServerStatus {
 interface ApiOnCall {
   receiver: string;
   members: string[];
-  /** Only for a confined user: those to whom they may give its turns. */
+  /** Only for a confined user: those to whom they may give its shifts. */
   standIns?: string[];
   shifts: {
     /** Empty if the time is past and has no record. */
@@ -295,7 +295,7 @@ interface MuteRecord {
   timeIntervals?: string[];
 }
 
-interface TurnRecord {
+interface ShiftRecord {
   kind: "turn";
   time: string;
   receiver: string;
@@ -309,4 +309,4 @@ type HistoryRecord =
   | SilenceRecord
   | ServerRecord
   | MuteRecord
-  | TurnRecord;
+  | ShiftRecord;

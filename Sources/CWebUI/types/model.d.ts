@@ -56,7 +56,7 @@ interface Membership {
   receiver: string;
   labels: Labels;
   route?: number;
-  /** With on-call members and the receivers of escalation steps. */
+  /** With on-call participants and the receivers of escalation steps. */
   recipients?: string[];
 }
 
@@ -122,13 +122,13 @@ interface SavedView {
 
 type Settings = typeof import("../ui/js/model/settings.js").DEFAULT_SETTINGS;
 
-interface Turn extends Period {
+interface Shift extends Period {
   member: string;
   /** Whom the file names, if an override has changed that. */
   replaces?: string;
 }
 
-/** What a calendar of turns shows at once. */
+/** What a calendar of shifts shows at once. */
 interface CalendarSheet {
   start: number;
   rows: number;
@@ -146,6 +146,6 @@ interface KnownShifts {
 interface ChainStage {
   after: number;
   ifFailed: boolean;
-  /** `via` is the on-call receiver of a member, and `ways` are kinds of integrations. */
+  /** `via` is the on-call receiver of a participant, and `ways` are kinds of integrations. */
   recipients: { name: string; via: string; ways: string[] }[];
 }

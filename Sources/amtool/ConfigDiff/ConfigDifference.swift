@@ -17,8 +17,8 @@ struct ConfigDifference {
     let old: String
     let new: String
     let structure: [StructureDiff.Entry]
-    /// Shape: only receivers with a changed turn, in the order of the new file.
-    let turns: [ChangedTurns]
+    /// Shape: only receivers with a changed shift, in the order of the new file.
+    let shifts: [ChangedShifts]
     /// Whether one of the files has an on-call receiver.
     let hasOnCall: Bool
     let changes: [Change]
@@ -31,9 +31,9 @@ struct ConfigDifference {
         self.new = new.path
         self.origin = origin
         structure = StructureDiff(old, new).entries
-        let turns = ChangedTurns.all(from: old.settings, to: new.settings, at: now)
-        self.turns = turns
-        hasOnCall = !old.settings.rotations.isEmpty || !new.settings.rotations.isEmpty
+        let shifts = ChangedShifts.all(from: old.settings, to: new.settings, at: now)
+        self.shifts = shifts
+        hasOnCall = !old.settings.schedules.isEmpty || !new.settings.schedules.isEmpty
         count = labels.count
         var changes: [Change] = []
         var places: [[String]: Int] = [:]
@@ -42,7 +42,7 @@ struct ConfigDifference {
             let treatment = AlertTreatment(after, set)
             let lines =
                 treatment.differences(from: AlertTreatment(before, set))
-                + turns.filter { treatment.notifies($0.receiver) }.map(\.summary)
+                + shifts.filter { treatment.notifies($0.receiver) }.map(\.summary)
             if lines.isEmpty { continue }
             if let place = places[lines] {
                 changes[place].labels.append(set)
@@ -54,7 +54,7 @@ struct ConfigDifference {
         self.changes = changes
     }
 
-    var isSame: Bool { structure.isEmpty && turns.isEmpty && changes.isEmpty }
+    var isSame: Bool { structure.isEmpty && shifts.isEmpty && changes.isEmpty }
 
     private var noun: String { origin == .samples ? "made-up alert" : "alert" }
 }
@@ -63,10 +63,10 @@ extension ConfigDifference {
     /// Limit: label sets that the short text shows for one change.
     private static let mostShown = 3
 
-    /// Limit: turns that the short text shows for one receiver.
-    private static let mostTurnsShown = 10
+    /// Limit: shifts that the short text shows for one receiver.
+    private static let mostShiftsShown = 10
 
-    /// The extended output shows all turns and label sets.
+    /// The extended output shows all shifts and label sets.
     func text(_ formats: OutputFormats) -> String {
         let (paint, isLong) = (formats.paint, formats.output == .extended)
         if isSame {
@@ -86,7 +86,7 @@ extension ConfigDifference {
             }
             out += "\n"
         }
-        if hasOnCall { out += turnsText(formats) + "\n" }
+        if hasOnCall { out += shiftsText(formats) + "\n" }
         let affected = changes.reduce(0) { $0 + $1.labels.count }
         out += paint("What that means for alerts: \(affected) of \(count) \(plural(count)) differ", .bold)
         out += changes.isEmpty ? ".\n" : ":\n"
@@ -102,17 +102,17 @@ extension ConfigDifference {
         return out
     }
 
-    private func turnsText(_ formats: OutputFormats) -> String {
+    private func shiftsText(_ formats: OutputFormats) -> String {
         let paint = formats.paint
-        let count = turns.reduce(0) { $0 + $1.turns.count }
-        var out = paint("What that means for on-call: \(ChangedTurns.words(count: count))", .bold)
-        out += turns.isEmpty ? ".\n" : ":\n"
-        for changed in turns {
+        let count = shifts.reduce(0) { $0 + $1.shifts.count }
+        var out = paint("What that means for on-call: \(ChangedShifts.words(count: count))", .bold)
+        out += shifts.isEmpty ? ".\n" : ":\n"
+        for changed in shifts {
             out += "  \(paint(changed.receiver, nil)):\n"
-            let shown = changed.turns.prefix(formats.output == .extended ? .max : Self.mostTurnsShown)
+            let shown = changed.shifts.prefix(formats.output == .extended ? .max : Self.mostShiftsShown)
             out += shown.map { "      \(paint($0.text(formats), nil))\n" }.joined()
-            if shown.count < changed.turns.count {
-                out += "    \(paint("and \(changed.turns.count - shown.count) more", .faint))\n"
+            if shown.count < changed.shifts.count {
+                out += "    \(paint("and \(changed.shifts.count - shown.count) more", .faint))\n"
             }
         }
         return out
@@ -138,7 +138,7 @@ extension ConfigDifference {
                 one.texts("details", entry.details)
                 return one
             })
-        out.objects("turns", turns.flatMap(\.json))
+        out.objects("turns", shifts.flatMap(\.json))
         out.objects(
             "changes",
             changes.map { change in

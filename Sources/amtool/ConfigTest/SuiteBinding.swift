@@ -25,7 +25,7 @@ struct SuiteBinding {
             problems += test.beats.compactMap { $0.problem(in: settings) }
             let named = test.ignored + test.outages.map(\.receiver) + test.calls.map(\.receiver)
             for one in named { _ = check(one) }
-            for call in test.calls where settings.rotation(named: call.receiver.text) == nil {
+            for call in test.calls where settings.schedule(named: call.receiver.text) == nil {
                 if let fault = receivers[call.receiver.text].flatMap(call.fault) { problems.append(fault) }
             }
             for outage in test.outages {
@@ -37,9 +37,9 @@ struct SuiteBinding {
             var listed: Set<TestSuite.Named> = []
             for one in named + test.expected.map(\.receiver) + test.presses.map(\.receiver)
             where listed.insert(one).inserted {
-                guard let members = settings.rotation(named: one.text)?.members else { continue }
-                let text = "\(one.text) is an on-call receiver; notifications go to its members: "
-                problems.append(SourceError(one.place, text + members.joined(separator: ", ")))
+                guard let participants = settings.schedule(named: one.text)?.participants else { continue }
+                let text = "\(one.text) is an on-call receiver; notifications go to its participants: "
+                problems.append(SourceError(one.place, text + participants.joined(separator: ", ")))
             }
             for press in test.presses {
                 if let receiver = check(press.receiver), let named = press.integration {

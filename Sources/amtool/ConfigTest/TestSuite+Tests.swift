@@ -206,12 +206,14 @@ extension TestSuite.Silence {
         guard let keys = reader.keys(node, "an override", ["member", "receiver", "for", "active"]) else {
             return nil
         }
-        let matchers = [("receiver", Override.receiverLabel), ("for", Override.memberLabel)].compactMap {
+        let matchers = [("receiver", Override.receiverLabel), ("for", Override.participantLabel)].compactMap {
             key, name in
             reader.text(keys[key]).map { SilenceDraft.DraftMatcher(name: name, value: $0, op: .equal) }
         }
         let member = reader.text(keys["member"])
-        if member == nil { reader.refuse(node.place, "an override needs the member who takes the turns") }
+        if member == nil {
+            reader.refuse(node.place, "an override needs member, the receiver that takes the shifts")
+        }
         if matchers.isEmpty { reader.refuse(node.place, "an override needs receiver, for or both") }
         guard let window = reader.active(keys, of: node, clock), let member else { return nil }
         return TestSuite.Silence(

@@ -69,7 +69,7 @@ struct ConfigFolderTests {
         #expect(loaded.warnings.map(\.level) == [.warn])
         #expect(
             loaded.statusWarnings == [
-                #"No route, escalation step or shift names the receiver "al" (teams/a.yml:2)."#
+                #"No route, escalation step or rotation names the receiver "al" (teams/a.yml:2)."#
             ])
         #expect(
             files.checked.explanation.contains(#"teams/a.yml:2:3: warning: no route names receiver "al""#))

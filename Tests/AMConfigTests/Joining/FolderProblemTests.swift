@@ -75,7 +75,7 @@ struct FolderProblemTests {
             """)
         let settings = try files.load().settings
         #expect(settings.route.children[0].escalation.map(\.receiver) == ["b"])
-        #expect(settings.rotations.map(\.announce) == [["b"]])
+        #expect(settings.schedules.map(\.announce) == [["b"]])
         #expect(try Self.codes(files) == ["object-missing"])
     }
 
@@ -108,15 +108,16 @@ struct FolderProblemTests {
         ("{receivers: [a], active_time_intervals: [shop/gone/night]}, {receivers: [b]}", [["b"]]),
         ("{receivers: [shop/gone/x]}", []),
     ])
-    func `another member stands in for a missing one`(shifts: String, members: [[String]]) throws {
-        let files = Self.joined("receivers: [{name: duty, announce: [b], on_call: [\(shifts)]}]")
-        #expect(try files.load().settings.rotations.flatMap(\.shifts).map(\.members) == members)
+    func `another participant stands in for a missing one`(rotations: String, participants: [[String]]) throws
+    {
+        let files = Self.joined("receivers: [{name: duty, announce: [b], on_call: [\(rotations)]}]")
+        #expect(try files.load().settings.schedules.flatMap(\.rotations).map(\.participants) == participants)
         #expect(try Self.codes(files).contains("object-missing"))
     }
 
     @Test func `the folder's receiver counts when an object fills it too`() throws {
         let files = Self.joined("receivers: [{name: shop/kept/chat, on_call: [{receivers: [a]}]}]")
-        #expect(try files.load().settings.rotations.map(\.name) == ["shop/kept/chat"])
+        #expect(try files.load().settings.schedules.map(\.name) == ["shop/kept/chat"])
         #expect(try Self.codes(files) == ["object-replaced"])
     }
 

@@ -48,7 +48,7 @@ struct PauseTests {
         #expect(scene.disk.groups.count == 1)
     }
 
-    @Test func `an end gets its turn although new alerts never stop`() {
+    @Test func `a resolved notification leaves although new alerts never stop`() {
         var scene = EngineScene(.paced(), firing: "A")
         scene.resolve("A", at: 20)
         for i in 0..<100 { scene.fire("N\(i)", at: 21 + 15 * Double(i)) }

@@ -87,13 +87,13 @@ struct DelayedIntegrationTests {
             scene.calls(until: 900) == ["160 team +A not acknowledged", "360 backup +A not acknowledged"])
     }
 
-    @Test func `a member whom the route and a step name is called once`() {
+    @Test func `a participant whom the route and a step name is called once`() {
         var scene = EngineScene(.louder(after: 50, to: "one", steps: [.to("rota", after: 100)]), firing: "A")
         #expect(scene.calls(until: 290) == ["60 one +A not acknowledged"])
     }
 
     @Test(arguments: [0.0, 200])
-    func `a member who takes over gets a push at the handover, and the call later`(firingFrom: Double) {
+    func `a participant who takes over gets a push at the handover, and the call later`(firingFrom: Double) {
         var scene = EngineScene(.louder(to: "rota"))
         scene.fire("A", at: firingFrom)
         #expect(
@@ -110,7 +110,7 @@ struct DelayedIntegrationTests {
             ])
     }
 
-    @Test func `the start and the early end of an override each begin a turn`() {
+    @Test func `the start and the early end of an override each begin a shift`() {
         var scene = EngineScene(
             .louder(after: 50, to: "rota", steps: [.to("all", after: 5_000)]), firing: "A")
         var draft = SilenceDraft("", 100...290, [SilenceAnnotation.override: "all"])

@@ -14,7 +14,7 @@ struct EscalationContinuityTests {
         if receiver == "pager" { settings.receivers[0].name = receiver }
         for name in ["wrapper", "renamed wrapper"] where name == receiver {
             settings.receivers.append(Receiver(name: name))
-            settings.rotations.append(Rotation(name: name, shifts: [Rotation.Shift(members: ["team"])]))
+            settings.schedules.append(Schedule(name: name, rotations: [Rotation(participants: ["team"])]))
         }
         return settings
     }
@@ -134,7 +134,7 @@ struct EscalationContinuityTests {
         #expect(Self.steps(&scene, until: 300).map { $0.prefix { $0 != " " } } == ["\(30 + after)"])
     }
 
-    @Test func `a member that already waits to notify a step's receiver takes a new turn for the step`() {
+    @Test func `a node that already waits to notify a step's receiver waits anew for the step`() {
         var scene = Self.cluster(Self.settings("team", steps: [.to("backup", after: 14)]), nodes: 2)
         scene.deliveryTime = 2
         scene.run(to: 80)
@@ -271,7 +271,7 @@ struct EscalationContinuityTests {
             scene.pages(until: 300) == ["110 team +A first notification", "141 backup +A not acknowledged"])
     }
 
-    @Test func `a step that waits for its node's turn does not pass for that of the next escalation`() {
+    @Test func `a step that waits for its node's position does not pass for that of the next escalation`() {
         var scene = Self.cluster(.onCall(steps: [.to("backup", after: 50)]), nodes: 2)
         scene.run(to: 170)
         scene.post(["alertname": "B"], until: 90_000, to: [1])

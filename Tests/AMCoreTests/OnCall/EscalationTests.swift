@@ -134,7 +134,7 @@ struct EscalationTests {
         #expect(scene.pages(until: 2_000) == ["1260 team +B not acknowledged"])
     }
 
-    @Test func `after a handover the new member is notified, and the former one gets the end`() {
+    @Test func `after a handover the new participant is notified, and the former one gets the end`() {
         var scene = EngineScene(.onCall(route: { $0.receiver = "rota" }), firing: "A")
         scene.resolve("A", at: 500)
         #expect(
@@ -145,12 +145,12 @@ struct EscalationTests {
             ])
     }
 
-    @Test func `a member who is back within the repeat interval is notified again`() {
+    @Test func `a participant who is back within the repeat interval is notified again`() {
         var settings = Settings.onCall(route: { $0.receiver = "rota" })
-        var (swap, minutes) = (Rotation.Shift(members: ["two"]), TimeInterval())
+        var (swap, minutes) = (Rotation(participants: ["two"]), TimeInterval())
         minutes.times = [.init(begin: 485, end: 490)]
         swap.intervals = [minutes]
-        settings.rotations[0].shifts = [swap, Rotation.Shift(members: ["one"])]
+        settings.schedules[0].rotations = [swap, Rotation(participants: ["one"])]
         var scene = EngineScene(settings, firing: "A")
         #expect(
             scene.pages(until: 900) == ["310 two +A first notification", "610 one +A first notification"])

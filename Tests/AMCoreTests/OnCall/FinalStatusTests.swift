@@ -102,7 +102,7 @@ struct FinalStatusTests {
         #expect(scene.pages(until: 900) == ["150 team +A no longer muted"])
     }
 
-    @Test func `a failure of a step's receiver, or of a member who has handed over, starts nothing`() {
+    @Test func `a failure of a step's receiver, or of a participant who has handed over, starts nothing`() {
         let steps: [EscalationStep] = [.to("backup", after: 20), .to("all", after: 250, if: .failed)]
         var scene = EngineScene(.onCall(steps: steps, route: { $0.receiver = "rota" }), firing: "A")
         scene.end(1, "busy", at: 40)

@@ -29,11 +29,11 @@ struct HandoverNoticeTests {
                 $0.notifyHandover = true
                 change(&$0)
             }, route: { $0.receiver = "rota" })
-        settings.rotations[0].announce = announce
+        settings.schedules[0].announce = announce
         return settings
     }
 
-    @Test func `the new member and the announced receivers get it once, and no end`() {
+    @Test func `the new participant and the announced receivers get it once, and no end`() {
         var settings = Self.settings(announce: ["team", "two", "backup"]) { $0.after = .minutes(5) }
         settings.receivers[1].integrations[0].notifyHandover = false
         var scene = EngineScene(settings, firing: "A")
@@ -42,7 +42,7 @@ struct HandoverNoticeTests {
         #expect(scene.notifications.count == 2)
     }
 
-    @Test func `it spans the turn, counts the alerts that are not muted, and has no link`() throws {
+    @Test func `it spans the shift, counts the alerts that are not muted, and has no link`() throws {
         var scene = EngineScene(Self.settings(), firing: "A", "B", "C", "D")
         scene.acknowledge("A", 20...900)
         scene.set(SilenceDraft("B", 20...900), at: 20)
@@ -121,12 +121,12 @@ struct HandoverNoticeTests {
         #expect(scene.notifications.allSatisfy { $0.notification.receiverValues.isEmpty })
     }
 
-    @Test(arguments: [100.0, 400]) func `a reload that names another member is no handover`(at: Double) {
+    @Test(arguments: [100.0, 400]) func `a reload that names another participant is no handover`(at: Double) {
         var settings = Self.settings(announce: ["team"])
         var scene = EngineScene(idle: settings)
         scene.advance(to: at)
         let before = scene.notices(until: at)
-        settings.rotations[0].shifts[0].members = ["backup"]
+        settings.schedules[0].rotations[0].participants = ["backup"]
         scene.turn([.reload(settings, generation: 1)])
         #expect(scene.notices(until: 9_000) == before)
     }

@@ -18,9 +18,9 @@ extension Settings {
             Receiver(name: $0, integrations: [hook])
         }
         settings.receivers += [Receiver(name: "rota"), Receiver(name: "nobody")]
-        var shift = Rotation.Shift(members: ["two", "one"])
-        shift.start = LocalTime(EngineScene.epoch.wall + .seconds(300), in: .utc)
-        settings.rotations = [Rotation(name: "rota", shifts: [shift])]
+        var rotation = Rotation(participants: ["two", "one"])
+        rotation.start = LocalTime(EngineScene.epoch.wall + .seconds(300), in: .utc)
+        settings.schedules = [Schedule(name: "rota", rotations: [rotation])]
         return settings
     }
 }

@@ -24,8 +24,8 @@ struct OverrideChangeTests {
             "amserver_ack: an override cannot"
         ),
         (.override(by: "two", of: "team", 0...100), "\"team\" is not an on-call receiver"),
-        (.override(by: "two", for: "backup", 0...100), "\"backup\" is not a member of \"rota\""),
-        (.override(by: "two", of: nil, for: "backup", 0...100), "\"backup\" is not a member of any"),
+        (.override(by: "two", for: "backup", 0...100), "\"backup\" is not a participant of \"rota\""),
+        (.override(by: "two", of: nil, for: "backup", 0...100), "\"backup\" is not a participant of any"),
         (.override(by: "", 0...100), "\"\" is not a receiver"),
         (.override(by: "second", 0...100), "\"second\" has no integrations"),
         (.override(by: "backup", 0...100), "no route reaches \"backup\""),
@@ -45,7 +45,7 @@ struct OverrideChangeTests {
         settings.silencePolicy = policy
         var scene = EngineScene(settings)
         scene.set(.override(by: "two", 0...100), at: 0)
-        #expect(scene.members(at: 0) == ["two"])
+        #expect(scene.participants(at: 0) == ["two"])
     }
 
     @Test func `an on-call receiver has at most 1,000 overrides, which can still be changed`() {
@@ -68,7 +68,7 @@ struct OverrideChangeTests {
         var scene = EngineScene(.rotating(), firing: "A")
         let id = scene.set(.override(by: "two", 20...200), at: 20)
         #expect(scene.set(.override(by: "team", 20...200, id: id), at: 50) != id)
-        #expect(scene.members(at: 20, 50) == ["two", "team"])
+        #expect(scene.participants(at: 20, 50) == ["two", "team"])
         #expect(scene.pages(until: 190) == ["20 two +A first notification", "50 team +A first notification"])
     }
 
@@ -93,7 +93,7 @@ struct OverrideChangeTests {
         var edit = SilenceDraft.override(by: "", 0...200, id: scene.set(.override(by: "two", 0...100), at: 0))
         edit.annotations = [:]
         #expect(scene.set(edit, at: 10).contains("to end it, expire it"))
-        #expect(scene.members(at: 50) == ["two"])
+        #expect(scene.participants(at: 50) == ["two"])
     }
 
     @Test func `an edit at an original that has lost the annotation keeps the override, also on disk`() {
@@ -114,7 +114,7 @@ struct OverrideChangeTests {
     {
         var scene = EngineScene(.rotating())
         scene.merge(draft, at: 0)
-        #expect(scene.members(at: 50) == ["one"])
+        #expect(scene.participants(at: 50) == ["one"])
         #expect(scene.value.view().overrideWarnings(at: scene.wall(99)).map { $0.hasPrefix(text) } == [true])
         #expect(scene.value.view().overrideWarnings(at: scene.wall(100)) == [])
     }
@@ -132,11 +132,11 @@ struct OverrideChangeTests {
         var scene = EngineScene(.rotating(), firing: "A")
         scene.set(.override(by: "team", 20...9_000), at: 20)
         scene.turn([.reload(.rotating(), generation: 1)])
-        #expect(scene.members(at: 30) == ["team"])
+        #expect(scene.participants(at: 30) == ["team"])
         var smaller = Settings.rotating()
         smaller.route.children = []
         scene.turn([.reload(smaller, generation: 2)])
-        #expect(scene.members(at: 30) == ["one"])
+        #expect(scene.participants(at: 30) == ["one"])
         #expect(scene.value.view().overrideWarnings(at: scene.wall(30)).count == 1)
     }
 

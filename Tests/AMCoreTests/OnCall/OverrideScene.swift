@@ -6,11 +6,11 @@ extension Settings {
     /// and none reaches `backup`, unless a step does.
     static func rotating(steps: [EscalationStep] = []) -> Settings {
         var settings = onCall(steps: steps, route: { $0.receiver = "rota" })
-        var (other, shift) = (Route(receiver: "team"), settings.rotations[0].shifts[0])
+        var (other, rotation) = (Route(receiver: "team"), settings.schedules[0].rotations[0])
         other.matchers = [try? Matcher(name: "team", op: .equal, value: "other")].compactMap(\.self)
         settings.route.children = [other]
-        shift.members.reverse()
-        settings.rotations.append(Rotation(name: "second", shifts: [shift]))
+        rotation.participants.reverse()
+        settings.schedules.append(Schedule(name: "second", rotations: [rotation]))
         settings.receivers.append(Receiver(name: "second"))
         return settings
     }
@@ -19,12 +19,12 @@ extension Settings {
 extension SilenceDraft {
     /// Unit: seconds of the scene.
     static func override(
-        by standIn: String, of receiver: String? = "rota", for member: String? = nil,
+        by standIn: String, of receiver: String? = "rota", for participant: String? = nil,
         _ span: ClosedRange<Int64>,
         id: String = ""
     ) -> SilenceDraft {
         var draft = SilenceDraft("", span, ["amserver_override": standIn], id: id)
-        draft.matchers = [("amserver_on_call", receiver), ("amserver_member", member)].compactMap {
+        draft.matchers = [("amserver_on_call", receiver), ("amserver_member", participant)].compactMap {
             name, value in
             value.map { DraftMatcher(name: name, value: $0, op: .equal) }
         }
@@ -34,8 +34,8 @@ extension SilenceDraft {
 
 extension EngineScene {
     /// Who is on call for a receiver at these seconds of the scene.
-    func members(of receiver: String = "rota", at seconds: Double...) -> [String?] {
-        seconds.map { value.view().settings.rotation(named: receiver)?.member(at: wall($0)) }
+    func participants(of receiver: String = "rota", at seconds: Double...) -> [String?] {
+        seconds.map { value.view().settings.schedule(named: receiver)?.participant(at: wall($0)) }
     }
 
     /// Takes a silence as an Alertmanager of the cluster has stored it, without any check.

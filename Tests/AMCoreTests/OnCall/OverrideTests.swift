@@ -39,7 +39,7 @@ struct OverrideTests {
         #expect(scene.pages(until: 290) == ["50 two +A first notification"])
     }
 
-    @Test func `nobody is paged for what is acknowledged, or when the member stays the same`() {
+    @Test func `nobody is paged for what is acknowledged, or when the participant stays the same`() {
         var scene = EngineScene(.rotating(), firing: "A")
         scene.set(.override(by: "one", 20...30), at: 20)
         scene.acknowledge("A", 40...9_000)
@@ -95,23 +95,23 @@ struct OverrideTests {
         #expect(scene.pages(until: 290) == ["160 all +A not acknowledged"])
     }
 
-    @Test func `an override for a person takes their turns everywhere, also those that they took over`() {
+    @Test func `an override for a person takes their shifts everywhere, also those that they took over`() {
         var scene = EngineScene(.rotating(steps: Self.steps))
         scene.set(.override(by: "two", of: nil, for: "one", 0...400), at: 0)
         scene.set(.override(by: "team", for: "two", 10...400), at: 0)
-        #expect(scene.members(at: 0, 299, 300, 400) == ["two", "team", "team", "two"])
-        #expect(scene.members(of: "second", at: 0, 300, 400) == ["two", "two", "one"])
+        #expect(scene.participants(at: 0, 299, 300, 400) == ["two", "team", "team", "two"])
+        #expect(scene.participants(of: "second", at: 0, 300, 400) == ["two", "two", "one"])
     }
 
     @Test(arguments: [0, 30] as [Int64], ["two", "team"])
-    func `the turn of a stand-in who is away goes on, whichever override starts first`(
+    func `the shift of a stand-in who is away goes on, whichever override starts first`(
         awayFrom: Int64, standIn: String
     ) {
         var scene = EngineScene(.rotating(steps: Self.steps))
         scene.set(.override(by: "all", of: nil, for: standIn, awayFrom...100), at: 0)
         scene.set(.override(by: standIn, 20...200), at: 0)
         scene.restart()
-        #expect(scene.members(at: 10, 30, 100, 200) == ["one", "all", standIn, "one"])
+        #expect(scene.participants(at: 10, 30, 100, 200) == ["one", "all", standIn, "one"])
     }
 
     @Test func `the substitute of a stand-in is paged at once`() {
@@ -127,8 +127,8 @@ struct OverrideTests {
         for (i, person) in ring.enumerated() {
             scene.set(.override(by: ring[(i + 1) % ring.count], of: nil, for: person, Int64(i)...200), at: 0)
         }
-        #expect(scene.members(at: 50) == ["two"])
-        #expect(scene.members(of: "second", at: 50) == [ring[2 % ring.count]])
+        #expect(scene.participants(at: 50) == ["two"])
+        #expect(scene.participants(of: "second", at: 50) == [ring[2 % ring.count]])
     }
 
     @Test func `the later start wins, then the greater id`() {
@@ -136,16 +136,16 @@ struct OverrideTests {
         scene.merge(.override(by: "two", 20...90, id: "b"), at: 0)
         scene.merge(.override(by: "team", 20...90, id: "a"), at: 0)
         scene.merge(.override(by: "one", 40...50, id: "0"), at: 0)
-        #expect(scene.members(at: 20, 40, 50) == ["two", "one", "two"])
+        #expect(scene.participants(at: 20, 40, 50) == ["two", "one", "two"])
     }
 
-    @Test func `a turn goes on through overrides, while periods end with them`() throws {
+    @Test func `a shift goes on through overrides, while periods end with them`() throws {
         var scene = EngineScene(.rotating())
         scene.set(.override(by: "two", 100...400), at: 0)
-        let rotation = try #require(scene.value.view().settings.rotation(named: "rota"))
-        let turn = rotation.turn(at: scene.wall(500_000))
-        #expect([turn.startsAt, turn.endsAt] == [100, 300 + 7 * 86_400].map(scene.wall))
-        let periods = rotation.periods(from: scene.wall(100), to: scene.wall(500))
+        let schedule = try #require(scene.value.view().settings.schedule(named: "rota"))
+        let shift = schedule.shift(at: scene.wall(500_000))
+        #expect([shift.startsAt, shift.endsAt] == [100, 300 + 7 * 86_400].map(scene.wall))
+        let periods = schedule.periods(from: scene.wall(100), to: scene.wall(500))
         #expect(periods.map(\.startsAt) == [100, 300, 400].map(scene.wall))
         #expect(periods.map(\.cover?.replaces) == ["one", "two", nil])
     }
@@ -165,7 +165,7 @@ struct OverrideTests {
         var scene = EngineScene(.rotating(), options: options)
         scene.set(.override(by: "team", 0...10), at: 0)
         scene.advance(to: 2_000)
-        #expect(scene.members(at: 5) == ["one"])
+        #expect(scene.participants(at: 5) == ["one"])
         #expect(scene.value.view().routes.entries[0].recipients.map(\.name) == ["rota", "two", "one"])
     }
 

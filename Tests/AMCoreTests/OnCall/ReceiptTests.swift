@@ -170,7 +170,7 @@ struct ReceiptTests {
         #expect(sirens.presses == ["team 20 220 1"])
     }
 
-    @Test func `the siren of a member stops at the handover, and that of a step goes on`() {
+    @Test func `the siren of a participant stops at the handover, and that of a step goes on`() {
         var sirens = Sirens(steps: [.to("backup", after: 60)], receiver: "rota")
         #expect(sirens.run(to: 400).filter { $0.contains("cancel") } == ["300 cancel r1"])
     }

@@ -35,7 +35,7 @@ struct SharedGroupKeyTests {
     }
 
     @Test(arguments: [false, true], [1, 2])
-    func `a member who is a step of the other route gets one end`(isReversed: Bool, nodes: Int) {
+    func `a participant who is a step of the other route gets one end`(isReversed: Bool, nodes: Int) {
         let pages = Self.pages(.onCall(), isReversed, nodes: nodes) {
             $0.escalation = [.to("rota", after: 5_000)]
             $1.receiver = "rota"

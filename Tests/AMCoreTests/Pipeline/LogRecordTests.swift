@@ -10,7 +10,7 @@ struct LogRecordTests {
 
     @Test(arguments: [
         LogRecord.beat(heartbeat: "backup"), .awaited(heartbeat: "backup", since: time),
-        .handover(HandoverNotice(onCall: "a/b", member: "c d", previous: "", since: time), to: id),
+        .handover(HandoverNotice(onCall: "a/b", participant: "c d", previous: "", since: time), to: id),
         .status(LoggedStatus(flushedAt: time, hasFailed: true, since: .zero), groupKey: "{}:{}", id),
         .bundle(Bundle(links: [link, link])), .fetching(hasFailed: true, source: id.name, node: "node/1 a"),
     ])

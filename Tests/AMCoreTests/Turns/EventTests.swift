@@ -22,7 +22,7 @@ import Testing
             guard case .own(let attempt) = sent.origin else { return "\(alerts) by a peer" }
             return "\(alerts) \(attempt.number) \(attempt.failure ?? "delivered")"
         case .silence(let change): return "silence \(change.action)" + (change.isByPeer ? " by a peer" : "")
-        case .member(let member): return member.hasJoined ? "joined" : "left"
+        case .node(let node): return node.hasJoined ? "joined" : "left"
         default: return "other"
         }
     }

@@ -65,14 +65,16 @@ import Testing
     }
 
     @Test(arguments: [false, true], [false, true])
-    func `a member gets the end of what it missed, also after its shift`(notifyMissed: Bool, restarts: Bool) {
+    func `a participant gets the end of what it missed, also after its shift`(
+        notifyMissed: Bool, restarts: Bool
+    ) {
         let settings = Settings.onCall(
             integration: { $0.notifyMissed = notifyMissed }, route: { $0.receiver = "rota" })
         let pages = Self.outage(of: "one", settings, restarts: restarts)
         #expect(pages == (notifyMissed ? ["one -A all alerts resolved"] : []))
     }
 
-    @Test func `the next member does not get the end of what another one missed`() {
+    @Test func `the next participant does not get the end of what another one missed`() {
         let settings = Settings.onCall(
             integration: { $0.notifyMissed = true }, route: { $0.receiver = "rota" })
         var scene = EngineScene(settings, firing: "A")

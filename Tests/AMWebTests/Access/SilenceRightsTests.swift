@@ -54,7 +54,7 @@ struct SilenceRightsTests {
 
     @Test func `each set of matchers of a peer's silence must be confined`() throws {
         let team = try Matcher(name: "team", op: .equal, value: "db")
-        let permission = SilencePermission(scopes: [[team]], overrides: [])
+        let permission = SilencePermission(scopes: [[team]], bypassScopes: [])
         var silence = Silence(
             id: "x", matcherSets: [[.matcher(team)]], startsAt: .zero, endsAt: .zero, updatedAt: .zero,
             expiresAt: .zero)

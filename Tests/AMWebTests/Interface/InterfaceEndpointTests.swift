@@ -64,7 +64,7 @@ import Testing
         #expect(try server.json("groups").shown("1.waiting", "1.integrations.0.repeatAt") == "suppressed -")
     }
 
-    @Test func `failures and repeats are those of the member who is on call`() throws {
+    @Test func `failures and repeats are those of the participant who is on call`() throws {
         let file = """
             route: {receiver: on-call, group_wait: 5s, escalate: [{after: 9h, receiver: second}]}
             receivers:

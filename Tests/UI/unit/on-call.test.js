@@ -3,8 +3,8 @@
 import { deepEqual } from "node:assert/strict";
 import { test } from "node:test";
 import { stagesOf } from "../../../Sources/CWebUI/ui/js/model/chains.js";
+import { joinShifts, overridesOf } from "../../../Sources/CWebUI/ui/js/model/shifts.js";
 import { Silence } from "../../../Sources/CWebUI/ui/js/model/silence.js";
-import { joinTurns, overridesOf } from "../../../Sources/CWebUI/ui/js/model/turns.js";
 
 test("steps and later integrations are in the order of time, and steps after a failure are last", () => {
   const integrations = [
@@ -64,8 +64,8 @@ test("an override belongs to the receiver that it names, or to those of its memb
 });
 
 test("a member who goes on as a stand-in is on call until that ends", () => {
-  const turns = ["eu-1", "eu-1", "eu-2"].map((member, index) => ({ member, from: index, to: index + 1 }));
-  deepEqual(joinTurns(turns), [
+  const shifts = ["eu-1", "eu-1", "eu-2"].map((member, index) => ({ member, from: index, to: index + 1 }));
+  deepEqual(joinShifts(shifts), [
     { member: "eu-1", from: 0, to: 2 },
     { member: "eu-2", from: 2, to: 3 },
   ]);

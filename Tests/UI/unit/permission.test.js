@@ -42,7 +42,7 @@ test("without the right nothing is allowed, and all by a server that knows no ri
   deepEqual(new Permission({ readOnly: false, can: ["read"] }).allows(matchers), false);
   deepEqual(new Permission({ readOnly: true }).allows(matchers), false);
   deepEqual(new Permission({ readOnly: false }).allows(matchers), true);
-  deepEqual(new Permission({ readOnly: false }).overrides(matchers), false);
+  deepEqual(new Permission({ readOnly: false }).bypassesPolicy(matchers), false);
 });
 
 test("the matcher of a grant counts if the silence requires its label", () => {
@@ -79,8 +79,8 @@ test("a grant's pattern that the browser cannot compile is left to the server", 
 test("override has grants of its own", () => {
   const confinedTo = { override: grants("team=db") };
   const permission = new Permission({ readOnly: false, can: ["silence", "override"], confinedTo });
-  deepEqual(permission.overrides(parseFilter("team=db")), true);
-  deepEqual(permission.overrides(parseFilter("team=web")), false);
+  deepEqual(permission.bypassesPolicy(parseFilter("team=db")), true);
+  deepEqual(permission.bypassesPolicy(parseFilter("team=web")), false);
 });
 
 test("the refusal names what the nearest grant misses", () => {

@@ -68,7 +68,13 @@ test("each time that an alert fired is a story of its own", () => {
     stories.map(({ events }) => events.toSorted((a, b) => a.at - b.at).map(({ title }) => title)),
     [
       ["Started firing", "pager notified", "Resolved"],
-      ["Started firing", "pager notified", "Acknowledged by eu-1", "Resolved", "pager notified of the end"],
+      [
+        "Started firing",
+        "pager notified",
+        "Acknowledged by eu-1",
+        "Resolved",
+        "pager got the resolved notification",
+      ],
     ],
   );
   deepEqual(stories[0].annotations, { summary: "Disk is Full" });

@@ -4,13 +4,13 @@ internal import AMText
 extension Alertmanager {
     /// Call after an override has changed or was forgotten.
     mutating func followOverrides() {
-        let before = tables.settings.rotations
+        let before = tables.settings.schedules
         guard !before.isEmpty else { return }
         tables.settings.apply(tables.silences.overrides)
-        let changed = zip(before, tables.settings.rotations).filter { $0.overrides != $1.overrides }
+        let changed = zip(before, tables.settings.schedules).filter { $0.overrides != $1.overrides }
         guard !changed.isEmpty else { return }
         events?.reviewSoon(at: now)
-        if changed.contains(where: { $0.membersAndStandIns != $1.membersAndStandIns }) {
+        if changed.contains(where: { $0.participantsAndStandIns != $1.participantsAndStandIns }) {
             tables.routes = RouteTable(tables.settings)
         }
         handovers.reviewSoon(at: now)

@@ -21,7 +21,7 @@ extension Escalation {
 }
 
 extension Settings {
-    var hasOverrides: Bool { rotations.contains { !$0.overrides.isEmpty } }
+    var hasOverrides: Bool { schedules.contains { !$0.overrides.isEmpty } }
 
     /// Whether a step reaches somebody whom the route or an earlier step has reached, and would not by the
     /// file alone. It goes by the time at which the step is due, so the answer stays when that has passed.
@@ -29,20 +29,20 @@ extension Settings {
         _ step: Escalation.RunningStep, after earlier: ArraySlice<Escalation.RunningStep>, of route: Route
     ) -> Bool {
         let notified = [(route.receiver, step.since)] + earlier.map { ($0.step.receiver, $0.dueAt) }
-        func isSpent(_ rotation: (String) -> Rotation) -> Bool {
-            let member = rotation(step.step.receiver).member(at: step.dueAt)
+        func isSpent(_ schedule: (String) -> Schedule) -> Bool {
+            let participant = schedule(step.step.receiver).participant(at: step.dueAt)
             return notified.contains { name, since in
-                rotation(name).gives(member, turnFrom: since, to: step.dueAt)
+                schedule(name).gives(participant, shiftFrom: since, to: step.dueAt)
             }
         }
-        return isSpent(asRotation) && !isSpent { Rotation(name: $0, shifts: asRotation($0).shifts) }
+        return isSpent(asSchedule) && !isSpent { Schedule(name: $0, rotations: asSchedule($0).rotations) }
     }
 }
 
-extension Rotation {
-    /// Whether a member has the turn at some time of a range, its end included.
-    fileprivate func gives(_ wanted: String, turnFrom start: Timestamp, to end: Timestamp) -> Bool {
+extension Schedule {
+    /// Whether a participant has the shift at some time of a range, its end included.
+    fileprivate func gives(_ wanted: String, shiftFrom start: Timestamp, to end: Timestamp) -> Bool {
         sequence(first: max(start, end - Self.horizon)) { handover(after: $0, until: end) }
-            .contains { member(at: $0).sameBytes(as: wanted) }
+            .contains { participant(at: $0).sameBytes(as: wanted) }
     }
 }

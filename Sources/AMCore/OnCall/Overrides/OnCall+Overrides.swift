@@ -18,7 +18,7 @@ extension OnCall {
     func overrideHandovers(_ watch: GroupWatch, _ route: Route, _ settings: Settings) -> [Timestamp] {
         guard settings.hasOverrides else { return [] }
         let due = watch.escalation.running(of: route, settings).filter { $0.dueAt <= now.wall }
-        return ([route.receiver] + due.map(\.step.receiver)).compactMap(settings.rotation).flatMap {
+        return ([route.receiver] + due.map(\.step.receiver)).compactMap(settings.schedule).flatMap {
             [
                 $0.lastOverrideHandover(after: watch.handledUpTo, until: now.wall),
                 $0.overrideBoundary(after: now.wall),

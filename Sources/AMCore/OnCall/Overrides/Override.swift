@@ -1,22 +1,22 @@
 package import AMText
 
-/// A member takes turns that the file gives to others. It is stored as a silence with the annotation
-/// `SilenceAnnotation.override`, whose matchers name the turns.
+/// A participant takes shifts that the file gives to others. It is stored as a silence with the annotation
+/// `SilenceAnnotation.override`, whose matchers name the shifts.
 package struct Override: Sendable, Equatable {
     /// The name of the matcher for the on-call receiver.
     package static let receiverLabel = "amserver_on_call"
-    /// The name of the matcher for the person who gives turns away.
-    package static let memberLabel = "amserver_member"
+    /// The name of the matcher for the person who gives shifts away.
+    package static let participantLabel = "amserver_member"
     /// Limit: the overrides of one on-call receiver, ended ones included.
     static let most = 1_000
 
     /// That of its silence.
     package var id: String
-    /// Who takes the turns.
+    /// Who takes the shifts.
     package var standIn: String
-    /// The on-call receiver whose turns it takes; nil: those of all.
+    /// The on-call receiver whose shifts it takes; nil: those of all.
     package var receiver: String?
-    /// The person whose turns it takes, with those that they have taken over; nil: those of all.
+    /// The person whose shifts it takes, with those that they have taken over; nil: those of all.
     package var replaced: String?
     package var startsAt: Timestamp
     /// The end does not belong to it.
@@ -24,18 +24,18 @@ package struct Override: Sendable, Equatable {
     package var createdBy: String
     package var comment: String
 
-    /// Whether it takes the turn that this member has at a time.
-    func takes(from member: String, at moment: Timestamp) -> Bool {
-        startsAt <= moment && moment < endsAt && replaced?.sameBytes(as: member) != false
+    /// Whether it takes the shift that this participant has at a time.
+    func takes(from participant: String, at moment: Timestamp) -> Bool {
+        startsAt <= moment && moment < endsAt && replaced?.sameBytes(as: participant) != false
     }
 
-    /// Whether it may take turns of an on-call receiver.
-    func concerns(_ rotation: Rotation) -> Bool {
-        guard receiver?.sameBytes(as: rotation.name) != false else { return false }
-        return replaced.map(rotation.hasMember) != false || rotation.overrides.contains(where: follows)
+    /// Whether it may take shifts of an on-call receiver.
+    func concerns(_ schedule: Schedule) -> Bool {
+        guard receiver?.sameBytes(as: schedule.name) != false else { return false }
+        return replaced.map(schedule.hasParticipant) != false || schedule.overrides.contains(where: follows)
     }
 
-    /// Whether it passes on turns that the other one gives.
+    /// Whether it passes on shifts that the other one gives.
     func follows(_ other: Override) -> Bool {
         replaced?.sameBytes(as: other.standIn) == true && startsAt < other.endsAt && other.startsAt < endsAt
     }
@@ -55,7 +55,7 @@ extension Override {
         }
         self.init(
             id: silence.id, standIn: standIn, receiver: value(Self.receiverLabel),
-            replaced: value(Self.memberLabel), startsAt: silence.startsAt, endsAt: silence.endsAt,
+            replaced: value(Self.participantLabel), startsAt: silence.startsAt, endsAt: silence.endsAt,
             createdBy: silence.createdBy, comment: silence.comment)
     }
 }
@@ -66,10 +66,10 @@ extension Silence {
     /// Whether it matches no alert, whatever labels that has.
     var matchesNothing: Bool { isBroken || isOverride }
 
-    /// Whether it has one or both of the matchers that name turns, with `=`, and no other.
+    /// Whether it has one or both of the matchers that name shifts, with `=`, and no other.
     var hasMatchersOfOverride: Bool {
         guard matcherSets.count == 1, let set = matcherSets.first, !set.isEmpty else { return false }
-        let found = [Override.receiverLabel, Override.memberLabel].count { name in
+        let found = [Override.receiverLabel, Override.participantLabel].count { name in
             set.contains { $0.op == .equal && $0.name.sameBytes(as: name) }
         }
         return found == set.count

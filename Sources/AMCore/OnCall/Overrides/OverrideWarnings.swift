@@ -1,7 +1,7 @@
 package import AMText
 
 extension AlertmanagerView {
-    /// Names the silences that are meant to hand over a turn and do not, until they end.
+    /// Names the silences that are meant to hand over a shift and do not, until they end.
     /// Shape: sentences, in the order of creation.
     package func overrideWarnings(at now: Timestamp) -> [String] {
         let meant = (0..<silences.count).compactMap { number in
@@ -11,7 +11,7 @@ extension AlertmanagerView {
         let eligible = settings.possibleStandIns
         let warnings = meant.compactMap { silence -> String? in
             guard let stored = Override(silence) else {
-                return "The silence \(silence.id) has the matchers of an override, but hands over no turn: "
+                return "The silence \(silence.id) has the matchers of an override, but hands over no shift: "
                     + "that needs the annotation \(SilenceAnnotation.override), and no other of the server."
             }
             return settings.fault(of: stored, among: eligible).map {
@@ -29,9 +29,9 @@ extension Override {
     fileprivate static let mostWarnings = 20
 }
 
-extension Rotation {
-    /// Describes the first of some times at which another override passes a turn on from the stand-in of the
-    /// posted one, or leaves a turn with the person whom that replaces.
+extension Schedule {
+    /// Describes the first of some times at which another override passes a shift on from the stand-in of the
+    /// posted one, or leaves a shift with the person whom that replaces.
     fileprivate func detour(of posted: Override, at moments: [Timestamp]) -> String? {
         for moment in moments {
             let chain = chain(at: moment)
@@ -39,7 +39,7 @@ extension Rotation {
             else { continue }
             let start = "From \(moment.rfc3339(fractionDigits: 0)), \(Quote.quote(last.standIn)) "
             if chain.contains(where: { $0.id == posted.id }) {
-                return start + "is on call instead, because the override \(last.id) takes the turns of "
+                return start + "is on call instead, because the override \(last.id) takes the shifts of "
                     + "\(Quote.quote(last.replaced ?? "")). End it if that is not meant."
             }
             if posted.replaced?.sameBytes(as: last.standIn) == true {
@@ -50,23 +50,24 @@ extension Rotation {
         return nil
     }
 
-    /// Another override that takes a turn of the posted one for somebody else, and does not start earlier.
+    /// Another override that takes a shift of the posted one for somebody else, and does not start earlier.
     fileprivate func rival(of posted: Override, in range: Range<Timestamp>) -> Override? {
         let moments = Self.divide(range, by: [self]).map(\.lowerBound)
         return overrides.first { other in
             other.id != posted.id && other.startsAt >= posted.startsAt
                 && !other.standIn.sameBytes(as: posted.standIn)
                 && moments.contains { moment in
-                    let member = memberInFile(at: moment)
-                    return posted.takes(from: member, at: moment) && other.takes(from: member, at: moment)
+                    let participant = participantInFile(at: moment)
+                    return posted.takes(from: participant, at: moment)
+                        && other.takes(from: participant, at: moment)
                 }
         }
     }
 }
 
 extension Settings {
-    /// What the author of a posted override should know: that it takes no turn, that another one may win or pass
-    /// the turn on, or that it lets a step reach nobody new. Limit: its first 90 days are looked at.
+    /// What the author of a posted override should know: that it takes no shift, that another one may win or
+    /// pass the shift on, or that it lets a step reach nobody new. Limit: its first 90 days are looked at.
     package func warning(aboutOverride draft: SilenceDraft, at now: Timestamp) -> String? {
         guard draft.annotations[SilenceAnnotation.override] != nil,
             let matchers = try? draft.checked(.fallback),
@@ -77,22 +78,22 @@ extension Settings {
                     updatedAt: now, annotations: draft.annotations, expiresAt: .zero)),
             posted.startsAt < posted.endsAt
         else { return nil }
-        let range = posted.startsAt..<min(posted.endsAt, posted.startsAt + Rotation.horizon)
-        let concerned = rotations.filter(posted.concerns)
+        let range = posted.startsAt..<min(posted.endsAt, posted.startsAt + Schedule.horizon)
+        let concerned = schedules.filter(posted.concerns)
         var changed = self
-        let others = rotations.flatMap(\.overrides).filter { $0.id != posted.id }
+        let others = schedules.flatMap(\.overrides).filter { $0.id != posted.id }
         var listed = Set<String>()
         changed.apply(others.filter { listed.insert($0.id).inserted } + [posted])
-        let after = concerned.compactMap { changed.rotation(named: $0.name) }
-        let moments = Rotation.divide(range, by: after).map(\.lowerBound)
+        let after = concerned.compactMap { changed.schedule(named: $0.name) }
+        let moments = Schedule.divide(range, by: after).map(\.lowerBound)
         if let text = after.lazy.compactMap({ $0.detour(of: posted, at: moments) }).first { return text }
-        let takesTurn = moments.contains { moment in
-            after.contains { rotation in
-                posted.takes(from: rotation.memberInFile(at: moment), at: moment)
-                    || rotation.chain(at: moment).contains { $0.id == posted.id }
+        let takesShift = moments.contains { moment in
+            after.contains { schedule in
+                posted.takes(from: schedule.participantInFile(at: moment), at: moment)
+                    || schedule.chain(at: moment).contains { $0.id == posted.id }
             }
         }
-        if !takesTurn, let replaced = posted.replaced, range.upperBound == posted.endsAt {
+        if !takesShift, let replaced = posted.replaced, range.upperBound == posted.endsAt {
             return "\(Quote.quote(replaced)) has no turn in this time, so the override changes nothing."
         }
         if let rival = concerned.lazy.compactMap({ $0.rival(of: posted, in: range) }).first {
@@ -113,7 +114,7 @@ extension Settings {
     /// Describes the first time at which a step reaches the stand-in of an override once more.
     private func spentStep(of route: Route, by posted: Override, in range: Range<Timestamp>) -> String? {
         let ordered = route.escalation.sorted { $0.after < $1.after }
-        for moment in Rotation.divide(range, by: route.addressees.compactMap(rotation)).map(\.lowerBound) {
+        for moment in Schedule.divide(range, by: route.addressees.compactMap(schedule)).map(\.lowerBound) {
             for condition in EscalationStep.Condition.allCases {
                 // As if all of them were due at this moment.
                 let steps = ordered.filter { $0.condition == condition }.map {
@@ -121,7 +122,9 @@ extension Settings {
                     return Escalation.RunningStep(step: step, since: moment, reason: .notAcknowledged)
                 }
                 for (i, running) in steps.enumerated() {
-                    guard asRotation(running.step.receiver).member(at: moment).sameBytes(as: posted.standIn),
+                    guard
+                        asSchedule(running.step.receiver).participant(at: moment).sameBytes(
+                            as: posted.standIn),
                         isSpentByOverride(running, after: steps[..<i], of: route)
                     else { continue }
                     let (start, name) = (

@@ -8,32 +8,32 @@ extension Settings {
         return below(route)
     }
 
-    /// The receivers that may take turns: those with integrations that the file lets a route reach. Others
+    /// The receivers that may take shifts: those with integrations that the file lets a route reach. Others
     /// are never built.
     var possibleStandIns: Set<ByteKey> {
-        let reached = Set(allRoutes.flatMap { $0.receiverNames(rotations) }.map(ByteKey.init))
+        let reached = Set(allRoutes.flatMap { $0.receiverNames(schedules) }.map(ByteKey.init))
         return reached.intersection(receivers.filter { !$0.integrations.isEmpty }.map { ByteKey($0.name) })
     }
 
-    /// For each of `rotations`, its members who may take turns. Shape: in the order of the file.
-    package var membersWhoMayStandIn: [[String]] {
+    /// For each of `schedules`, its participants who may take shifts. Shape: in the order of the file.
+    package var participantsWhoMayStandIn: [[String]] {
         let eligible = possibleStandIns
-        return rotations.map { $0.members.filter { eligible.contains(ByteKey($0)) } }
+        return schedules.map { $0.participants.filter { eligible.contains(ByteKey($0)) } }
     }
 
     /// What is wrong with the names of an override; nil: nothing.
     /// - Parameter eligible: `possibleStandIns`.
     func fault(of candidate: Override, among eligible: Set<ByteKey>) -> String? {
-        if let name = candidate.receiver, rotation(named: name) == nil {
+        if let name = candidate.receiver, schedule(named: name) == nil {
             return "\(Quote.quote(name)) is not an on-call receiver"
         }
         if let name = candidate.replaced, !eligible.contains(ByteKey(name)),
-            !rotations.contains(where: {
-                candidate.receiver?.sameBytes(as: $0.name) != false && $0.hasMember(name)
+            !schedules.contains(where: {
+                candidate.receiver?.sameBytes(as: $0.name) != false && $0.hasParticipant(name)
             })
         {
             let place = candidate.receiver.map { Quote.quote($0) } ?? "any on-call receiver"
-            return "\(Quote.quote(name)) is not a member of \(place)"
+            return "\(Quote.quote(name)) is not a participant of \(place)"
         }
         if eligible.contains(ByteKey(candidate.standIn)) { return nil }
         let name = Quote.quote(candidate.standIn)
@@ -42,14 +42,14 @@ extension Settings {
         }
         return receiver.integrations.isEmpty
             ? "\(name) has no integrations, so nobody would be notified"
-            : "no route reaches \(name), neither directly nor through a step or a shift"
+            : "no route reaches \(name), neither directly nor through a step or a rotation"
     }
 
     /// Gives each on-call receiver those of the overrides that concern it and that the file allows.
     mutating func apply(_ overrides: [Override]) {
         let eligible = overrides.isEmpty ? [] : possibleStandIns
         let valid = overrides.filter { $0.startsAt < $0.endsAt && fault(of: $0, among: eligible) == nil }
-        for i in rotations.indices { rotations[i].choose(from: valid) }
+        for i in schedules.indices { schedules[i].choose(from: valid) }
     }
 }
 

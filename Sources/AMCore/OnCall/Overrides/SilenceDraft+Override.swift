@@ -3,10 +3,12 @@ internal import AMText
 /// The checks of a posted override.
 extension SilenceDraft {
     /// Refuses to change an override into a silence of nothing: the client has lost the annotation, and its
-    /// user would believe that the turn is still covered.
+    /// user would believe that the shift is still covered.
     func checkKeepsOverride(_ known: Silence?) throws(SilenceError) {
         guard let known, known.isOverride, annotations[SilenceAnnotation.override] == nil,
-            matchers.contains(where: { [Override.receiverLabel, Override.memberLabel].contains($0.name) })
+            matchers.contains(where: {
+                [Override.receiverLabel, Override.participantLabel].contains($0.name)
+            })
         else { return }
         throw .annotation(
             SilenceAnnotation.override, "it is missing, but \(known.id) is an override; to end it, expire it")
@@ -21,7 +23,7 @@ extension SilenceDraft {
         }
         guard let candidate = Override(posted) else {
             throw .override(
-                "its matchers must be \(Override.receiverLabel)=\"NAME\", \(Override.memberLabel)=\"NAME\" or both"
+                "its matchers must be \(Override.receiverLabel)=\"NAME\", \(Override.participantLabel)=\"NAME\" or both"
             )
         }
         let settings = tables.settings
@@ -31,7 +33,7 @@ extension SilenceDraft {
         if let known = tables.silences[id], SilenceUpdate.canUpdate(known, to: posted, now: now) {
             // Clients round the start, which is a handover that has taken place.
             if known.startsAt <= now { startsAt = known.startsAt }
-        } else if let full = settings.rotations.first(where: {
+        } else if let full = settings.schedules.first(where: {
             $0.overrides.count >= Override.most && candidate.concerns($0)
         }) {
             throw .override(

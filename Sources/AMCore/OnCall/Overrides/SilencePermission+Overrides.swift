@@ -1,6 +1,6 @@
 internal import AMText
 
-/// An override turns pages away from somebody, as a silence does. So a client that is confined to some alerts
+/// An override takes pages away from somebody, as a silence does. So a client that is confined to some alerts
 /// may override the on-call receivers that get no others.
 extension SilencePermission {
     /// Why the client may not touch an override; nil: it may.
@@ -10,9 +10,11 @@ extension SilencePermission {
         let confinement =
             "the right silence is confined to \(scopes.map(\.listText).joined(separator: " or ")): "
         let paths = paths(of: settings)
-        var concerned = settings.rotations.filter { rotation in
-            // Nobody must be stuck with an override because another team has made their member a stand-in.
-            candidate.concerns(rotation) && (!isStored || candidate.replaced.map(rotation.hasMember) != false)
+        var concerned = settings.schedules.filter { schedule in
+            // Nobody must be stuck with an override because another team has made their participant a
+            // stand-in.
+            candidate.concerns(schedule)
+                && (!isStored || candidate.replaced.map(schedule.hasParticipant) != false)
         }.map(\.name)
         // The file no longer has its names.
         if concerned.isEmpty { concerned = [candidate.receiver ?? ""] }
@@ -25,17 +27,17 @@ extension SilencePermission {
             + "other than through a receiver that is shared"
     }
 
-    /// For each of `Settings.rotations`, the members whom the client may give its turns; nil: it is not
+    /// For each of `Settings.schedules`, the participants whom the client may give its shifts; nil: it is not
     /// confined. Shape: sorted.
     package func standIns(_ settings: Settings) -> [[String]]? {
         if scopes.isEmpty || scopes.contains(where: \.isEmpty) { return nil }
         let paths = paths(of: settings)
         let own = people(paths, settings)
         var listed = Set<ByteKey>()
-        let names = settings.membersWhoMayStandIn.joined()
+        let names = settings.participantsWhoMayStandIn.joined()
             .filter { own.contains(ByteKey($0)) && listed.insert(ByteKey($0)).inserted }
             .sorted { $0.precedesByBytes($1) }
-        return settings.rotations.map { owns($0.name, paths) ? names : [] }
+        return settings.schedules.map { owns($0.name, paths) ? names : [] }
     }
 
     /// By each receiver that a route names: whether the client may silence what these routes send to it.
@@ -60,15 +62,15 @@ extension SilencePermission {
         paths[ByteKey(name)]?.areAllOwn ?? allows([], to: name)
     }
 
-    /// The members of the client's own on-call receivers, the receivers of its routes, and those of its steps
-    /// that nobody else has.
+    /// The participants of the client's own on-call receivers, the receivers of its routes, and those of its
+    /// steps that nobody else has.
     private func people(_ paths: [ByteKey: Paths], _ settings: Settings) -> Set<ByteKey> {
-        let members = Set(settings.rotations.flatMap(\.members).map(ByteKey.init))
+        let participants = Set(settings.schedules.flatMap(\.participants).map(ByteKey.init))
         let named = settings.receivers.map { ByteKey($0.name) }.filter { name in
-            paths[name].map { $0.hasOwnRoute || ($0.areAllOwn && !members.contains(name)) } ?? false
+            paths[name].map { $0.hasOwnRoute || ($0.areAllOwn && !participants.contains(name)) } ?? false
         }
-        let own = settings.rotations.filter { owns($0.name, paths) }
-        return Set(named + own.flatMap(\.members).map(ByteKey.init))
+        let own = settings.schedules.filter { owns($0.name, paths) }
+        return Set(named + own.flatMap(\.participants).map(ByteKey.init))
     }
 
     /// Whether the client may silence all that a route with these matchers sends to a receiver. A scope can

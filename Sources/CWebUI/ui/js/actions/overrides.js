@@ -1,4 +1,4 @@
-// Giving a turn to somebody else, and taking that back.
+// Giving a shift to somebody else, and taking that back.
 
 import { bindText, dropdown, labelled } from "../components/controls.js";
 import { openDialog } from "../components/dialog.js";
@@ -10,66 +10,67 @@ import { calendar, settings } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { matcherToApi, oneOf } from "../filter/matcher.js";
-import { peopleOf, standInsFor, turnsOf } from "../model/turns.js";
+import { peopleOf, shiftsOf, standInsFor } from "../model/shifts.js";
 import { isoTime } from "../text/calendar.js";
 import { DAY, WEEK } from "../text/duration.js";
 import { capitalize, joinPresent } from "../text/words.js";
 import { applyChanges, deleteSilence, postSilence, undoChanges } from "./write.js";
 
-const MOST_TURNS = 30;
+const MOST_SHIFTS = 30;
 
 /**
- * Asks who takes over, and for what time. It offers the rest of the current turn first.
- * @param {ApiOnCall} rotation from now on
- * @param {ApiOnCall[]} all their members can stand in too
+ * Asks who takes over, and for what time. It offers the rest of the current shift first.
+ * @param {ApiOnCall} schedule from now on
+ * @param {ApiOnCall[]} all their participants can stand in too
  */
-export function takeOver(rotation, all) {
-  const turns = turnsOf(rotation).slice(0, MOST_TURNS);
-  const members = standInsFor(rotation, all);
-  const form = { member: ownName(members), turn: "0", from: "", until: "", comment: "" };
+export function takeOver(schedule, all) {
+  const shifts = shiftsOf(schedule).slice(0, MOST_SHIFTS);
+  const members = standInsFor(schedule, all);
+  const form = { member: ownName(members), shift: "0", from: "", until: "", comment: "" };
   /** @param {string} index */
-  const chooseTurn = (index) => {
-    const { from, to } = turns[Number(index)];
+  const chooseShift = (index) => {
+    const { from, to } = shifts[Number(index)];
     const start = Math.max(from, now());
     const until = calendar.toField(Number.isFinite(to) ? to : start + DAY);
-    Object.assign(form, { turn: index, from: calendar.toField(start), until });
+    Object.assign(form, { shift: index, from: calendar.toField(start), until });
   };
-  chooseTurn("0");
+  chooseShift("0");
   openDialog({
-    title: `Take over ${rotation.receiver}`,
+    title: `Take over ${schedule.receiver}`,
     action: "Take over",
     waits: true,
     content: () => [
       personField("Who", members, form, "member"),
-      turns.length > 1 && labelled("Turn", dropdown("Turn", turns.map(turnOption), form.turn, chooseTurn)),
+      shifts.length > 1 &&
+        labelled("Shift", dropdown("Shift", shifts.map(shiftOption), form.shift, chooseShift)),
       periodFields(form),
     ],
     submit: () => {
-      const turn = turns[Number(form.turn)];
-      const period = { from: exactTime(form.from, turn.from), to: exactTime(form.until, turn.to) };
-      return postOverride(oneOf("amserver_on_call", [rotation.receiver]), form, period);
+      const shift = shifts[Number(form.shift)];
+      const period = { from: exactTime(form.from, shift.from), to: exactTime(form.until, shift.to) };
+      return postOverride(oneOf("amserver_on_call", [schedule.receiver]), form, period);
     },
   });
 }
 
 /**
- * Asks who is away and for what time, and gives all their turns to somebody else.
- * @param {ApiOnCall} rotation from now on
+ * Asks who is away and for what time, and gives all their shifts to somebody else.
+ * @param {ApiOnCall} schedule from now on
  * @param {ApiOnCall[]} all
  */
-export function reportAbsence(rotation, all) {
-  const [people, members] = [peopleOf(rotation), standInsFor(rotation, all)];
+export function reportAbsence(schedule, all) {
+  const [people, members] = [peopleOf(schedule), standInsFor(schedule, all)];
   const [from, until] = [now(), now() + WEEK].map((time) => calendar.toField(time));
   const form = { away: ownName(people), member: "", from, until, comment: "" };
   openDialog({
     title: "Somebody is away",
-    action: "Hand over all turns",
+    action: "Hand over all shifts",
     waits: true,
     content: () => [
       personField("Who is away", people, form, "away"),
       personField("Who stands in", members, form, "member"),
       periodFields(form),
-      h("p.small.soft", "This covers every rotation, and also turns that the person has taken over."),
+      h("p.small.soft", "This covers every schedule, and also shifts that the person has taken over."),
     ],
     submit: () => {
       if (form.member === form.away) throw new Error("Choose somebody else to stand in.");
@@ -117,7 +118,7 @@ function periodFields(form) {
 }
 
 /**
- * A field has no seconds, and the rest of a turn would be a turn of its own.
+ * A field has no seconds, and the rest of a shift would be a shift of its own.
  * @param {string} field
  * @param {number} offered
  */
@@ -125,10 +126,10 @@ const exactTime = (field, offered) =>
   field === calendar.toField(offered) ? offered : calendar.fromField(field);
 
 /**
- * @param {Turn} turn
+ * @param {Shift} shift
  * @param {number} index
  */
-function turnOption({ member, from, to }, index) {
+function shiftOption({ member, from, to }, index) {
   const start = index === 0 ? "now" : calendar.moment(from);
   return [
     String(index),
@@ -138,18 +139,18 @@ function turnOption({ member, from, to }, index) {
 
 /**
  * The server may accept it with a warning, for example that the backup is now the same person.
- * @param {Matcher} turns
+ * @param {Matcher} shifts
  * @param {{member: string, comment: string}} form
  * @param {Period} wanted
  */
-async function postOverride(turns, { member, comment }, wanted) {
+async function postOverride(shifts, { member, comment }, wanted) {
   const period = { from: Math.max(wanted.from, now()), to: wanted.to };
   if (!(period.to > period.from)) throw new Error("Enter an end that is after the start and in the future.");
   const response = await request(`${API_V2}/silences`, {
     method: "POST",
     headers: { "Content-Type": "application/json" },
     body: JSON.stringify({
-      matchers: [matcherToApi(turns)],
+      matchers: [matcherToApi(shifts)],
       startsAt: isoTime(period.from),
       endsAt: isoTime(period.to),
       createdBy: store.user || settings.creator || member,
@@ -173,14 +174,14 @@ export function endOverride({ raw, state, standIn }) {
     return () => postSilence({ ...raw, id: undefined });
   };
   openDialog({
-    title: isActive ? `End the turn of ${standIn}?` : `Remove the turn of ${standIn}?`,
+    title: isActive ? `End the shift of ${standIn}?` : `Remove the shift of ${standIn}?`,
     action: isActive ? "End" : "Remove",
     content: () =>
       h(
         "p.text",
         isActive
-          ? "Whoever gets the turn back is notified at once of what is neither acknowledged nor muted."
-          : "The turn stays with the member who has it without this override.",
+          ? "Whoever gets the shift back is notified at once of what is neither acknowledged nor muted."
+          : "The shift stays with the participant who has it without this override.",
       ),
     submit: () => applyChanges([expire], isActive ? "Override ended" : "Override removed"),
   });

@@ -91,7 +91,7 @@ class Store extends EventTarget {
    * @param {Matcher[]} matchers
    */
   longestFor(matchers) {
-    return this.permission.overrides(matchers) ? Infinity : longestDuration(this.policy);
+    return this.permission.bypassesPolicy(matchers) ? Infinity : longestDuration(this.policy);
   }
 
   /** @param {{startsAt: number, matchers: Matcher[]}} silence */

@@ -118,7 +118,7 @@ export class Alert {
         if (this.state !== "firing") return [this.state, "suppressed"];
         return ["firing", "active", this.acknowledgement ? "acknowledged" : "unacknowledged"];
       case "receiver":
-        // A notification links to the name of the member or the step that got it.
+        // A notification links to the name of the participant or the step that got it.
         return unique([...this.receivers, ...this.memberships.flatMap(({ recipients }) => recipients ?? [])]);
       case "severity":
         return unique([this.severity.name, this.severity.level]);

@@ -7,7 +7,7 @@ import { unique } from "./collections.js";
  * Stages that follow a failure come last, since their time counts from that failure.
  * @param {ApiChain} route
  * @param {Map<string, ApiChainReceiver>} receivers
- * @param {Map<string, string>} onCall the member who has the turn, by on-call receiver
+ * @param {Map<string, string>} onCall the participant who has the shift, by on-call receiver
  * @returns {ChainStage[]}
  */
 export function stagesOf({ receiver, steps }, receivers, onCall) {

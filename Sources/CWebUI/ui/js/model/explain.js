@@ -11,14 +11,14 @@ const WAITING = {
   group_interval: "its group waits for the next check (group_interval)",
   start_delay: "the server has just started",
   cluster_settling: "the cluster is settling",
-  cluster_position: "it is a peer's turn to send first",
+  cluster_position: "a node with a lower position sends first",
   retry: "an attempt is being repeated",
   sending: "the notification is being sent",
   pause: "its group waits in a queue (pause)",
 };
 
 /**
- * The state of the group's receiver or its member on call; then that of each escalation step and former
+ * The state of the group's receiver or its participant on call; then that of each escalation step and former
  * member that waits in a queue, or with an attempt since a time.
  * @param {ApiGroup} group
  */
@@ -254,7 +254,11 @@ function nextNotification(alert, group) {
   if (!wasIncluded(alert, group, toldAt)) return [{ at: due, title: `${name} is notified` }];
   if (group.onCall && repeatAt === Infinity)
     return [
-      { at: repeatAt, title: `The next member of ${group.receiver} is notified`, note: "after the handover" },
+      {
+        at: repeatAt,
+        title: `The next participant of ${group.receiver} is notified`,
+        note: "after the handover",
+      },
     ];
   return [{ at: repeatAt, title: `${name} is notified again`, note: "if still firing" }];
 }

@@ -41,10 +41,10 @@ export function joinChannels(delivered) {
 
 /**
  * When people were paged. A chat that gets a copy of somebody's page is not paged, and neither is another
- * receiver that gets a copy of what a member of a rotation gets, unless a step escalates to it.
+ * receiver that gets a copy of what a participant of a schedule gets, unless a step escalates to it.
  * @param {NotificationRecord[][]} notifications from `joinChannels`
  * @param {(labels: Labels) => boolean} isCritical
- * @param {string[]} members of all rotations
+ * @param {string[]} members of all schedules
  */
 export function pageTimes(notifications, isCritical, members) {
   const urgent = notifications.flatMap((channels) => {

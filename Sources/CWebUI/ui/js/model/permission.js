@@ -12,7 +12,7 @@ import { scopesOf } from "./silence-scope.js";
 export class Permission {
   #isReadOnly;
   #grants;
-  #overrides;
+  #bypassGrants;
 
   /** @param {Pick<ApiBootstrap, "readOnly" | "can" | "confinedTo">} server */
   constructor({ readOnly, can = ["silence"], confinedTo }) {
@@ -23,7 +23,7 @@ export class Permission {
       );
     this.#isReadOnly = readOnly;
     this.#grants = grantsOf("silence");
-    this.#overrides = grantsOf("override");
+    this.#bypassGrants = grantsOf("override");
   }
 
   get allowsAny() {
@@ -50,8 +50,8 @@ export class Permission {
    * Whether the policy does not apply to such a silence.
    * @param {Matcher[]} matchers
    */
-  overrides(matchers) {
-    return liesWithin(this.#overrides, matchers);
+  bypassesPolicy(matchers) {
+    return liesWithin(this.#bypassGrants, matchers);
   }
 
   /**

@@ -41,7 +41,7 @@ export function describeRecord(record) {
       return {
         at,
         title: !record.firing
-          ? `${receiver} notified of the end`
+          ? `${receiver} got the resolved notification`
           : record.medium === "call"
             ? `${receiver} called`
             : deliveryTitle(receiver, reason),

@@ -23,7 +23,7 @@ export const medianOf = (values) => values.toSorted((a, b) => a - b).at((values.
  * @param {Period} period
  * @param {{of(labels: Labels): Severity}} scale
  * @param {Calendar} calendar
- * @param {string[]} members of all rotations
+ * @param {string[]} members of all schedules
  */
 export function buildReport(all, period, scale, calendar, members = []) {
   const records = all.filter(({ time }) => Date.parse(time) >= period.from && Date.parse(time) <= period.to);

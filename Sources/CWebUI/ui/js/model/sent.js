@@ -59,8 +59,8 @@ export function sentGroups(receiver, alerts, stateOf, sent, scale) {
 }
 
 /**
- * Whether the receiver has got nothing about the alerts that fire in a group, and nothing is on its way. What a
- * step or another member got of an earlier incident does not count.
+ * Whether the receiver has got nothing about the alerts that fire in a group, and nothing is on its way. What
+ * a step or another participant got of an earlier incident does not count.
  * @param {SentGroup} group
  * @param {string} receiver
  */
@@ -79,7 +79,7 @@ export function isUnsent({ alerts, state, sentAt }, receiver) {
 const placeOf = ({ labels }) => labelsKey(labels);
 
 /**
- * The state of a receiver, a member or an escalation step in a group.
+ * The state of a receiver, a participant or an escalation step in a group.
  * @param {ApiGroup} group
  * @param {string} name
  */

@@ -23,8 +23,8 @@ export class Silence {
     this.startsAt = Date.parse(raw.startsAt);
     this.endsAt = Date.parse(raw.endsAt);
     this.isAcknowledgement = Boolean(raw.annotations?.amserver_ack);
-    /** Who takes the turns that it matches, if it is an override. */
-    this.standIn = (this.matchers.every(matchesTurns) && raw.annotations?.amserver_override) || "";
+    /** Who takes the shifts that it matches, if it is an override. */
+    this.standIn = (this.matchers.every(matchesShifts) && raw.annotations?.amserver_override) || "";
   }
 
   get noun() {
@@ -116,7 +116,7 @@ export class Silence {
 }
 
 /** @param {Matcher} matcher */
-const matchesTurns = ({ name, operator }) =>
+const matchesShifts = ({ name, operator }) =>
   operator === "=" && (name === "amserver_on_call" || name === "amserver_member");
 
 /** Reads "tue,thursday Europe/Berlin". */

@@ -98,7 +98,7 @@ const alerts = () => [
   field(
     "narrowLabels",
     "Narrow labels",
-    "Left out at first when you silence an alert, so that it holds for any value",
+    "Left out at first when you silence an alert, so that it applies to any value",
   ),
 ];
 

@@ -126,7 +126,7 @@ function deliveryState(group, worst) {
 
 /** @param {import("../../model/explain.js").Recipient} recipient */
 function lastAttempt({ failed, place, toldAt }) {
-  if (place && !failed) return { mark: icon("waiting"), text: `place ${place.position} in line` };
+  if (place && !failed) return { mark: icon("waiting"), text: `number ${place.position} in the queue` };
   if (!failed) return { mark: icon("done", "notified"), text: ageText(toldAt, " ago") };
   return {
     mark: icon("problem"),

@@ -18,7 +18,7 @@ import { countBy, memoize, unique } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
 import { NO_NOISE } from "../../model/paging.js";
 import { filterableRecords, recordKind } from "../../model/records.js";
-import { peopleOf } from "../../model/turns.js";
+import { peopleOf } from "../../model/shifts.js";
 import { isoTime } from "../../text/calendar.js";
 import { MINUTE, SECOND } from "../../text/duration.js";
 import { plural, splitList } from "../../text/words.js";
@@ -236,7 +236,7 @@ async function fetchHistory({ start, end, filter: chosen, layout }) {
       isDamaged = true;
     });
   /** @type {[ApiOnCall[], ApiServerStatus | undefined]} */
-  const [rotations, status] = await Promise.all([
+  const [schedules, status] = await Promise.all([
     isReport && store.has("oncall") ? getJson(`${API_OWN}/oncall`) : [],
     isReport ? getJson(`${API_OWN}/status`) : undefined,
   ]);
@@ -253,7 +253,7 @@ async function fetchHistory({ start, end, filter: chosen, layout }) {
     isDamaged,
     completeFrom: Math.max(0, ...lists.map((list) => Date.parse(list[most - 1]?.time ?? "") || 0)),
     keptFrom: Date.parse(status?.history?.oldest.others ?? ""),
-    members: rotations.flatMap(peopleOf),
+    members: schedules.flatMap(peopleOf),
   };
 }
 

@@ -8,12 +8,12 @@ import { formatDuration, SECOND } from "../../text/duration.js";
 
 /**
  * @param {ApiChains} chains
- * @param {ApiOnCall[]} rotations from now on
+ * @param {ApiOnCall[]} schedules from now on
  * @param {(words: string[]) => boolean} isFound
  */
-export function chainList({ routes, receivers }, rotations, isFound) {
+export function chainList({ routes, receivers }, schedules, isFound) {
   const byName = new Map(receivers.map((receiver) => [receiver.name, receiver]));
-  const onCall = new Map(rotations.map(({ receiver, shifts }) => [receiver, shifts[0].member]));
+  const onCall = new Map(schedules.map(({ receiver, shifts }) => [receiver, shifts[0].member]));
   const found = routes.filter(({ matchers, receiver, steps }) => {
     const names = [receiver, ...steps.map((step) => step.receiver)];
     const members = names.flatMap((name) => byName.get(name)?.members ?? []);

@@ -18,7 +18,7 @@ import { SECOND, WEEK } from "../../text/duration.js";
 import { listWords, messageOf, plural } from "../../text/words.js";
 import { chainList } from "./chains.js";
 import { heartbeatList } from "./heartbeats.js";
-import { rotationView } from "./rotation.js";
+import { scheduleView } from "./schedule.js";
 
 const CALENDAR_VIEWS = { weeks: "Weeks", days: "Days" };
 
@@ -33,7 +33,7 @@ export class OnCallPage {
 
   view() {
     if (!store.has("escalations"))
-      return pageHead("No receiver has shifts", "They are configured with on_call.");
+      return pageHead("No receiver has rotations", "They are configured with on_call.");
     const sheet = chosenSheet();
     const shifts = store.has("oncall") ? (this.#shifts.read(sheet) ?? this.#shifts.latest) : undefined;
     const chains = this.#chains.read(null);
@@ -45,22 +45,22 @@ export class OnCallPage {
     if (!chains || (store.has("oncall") && !shifts)) return pageHead("On call", error || "Loading…");
     const current = shifts?.current ?? [];
     const size = current.length + chains.routes.length + heartbeats.length;
-    if (size === 0) return pageHead("No receiver has shifts", "They are configured with on_call.");
+    if (size === 0) return pageHead("No receiver has rotations", "They are configured with on_call.");
     const text = address.query.get("find")?.toLowerCase() ?? "";
     const isFound = (/** @type {string[]} */ words) => words.join(" ").toLowerCase().includes(text);
-    const rotations = current.filter(({ receiver, members }) => isFound([receiver, ...members]));
+    const schedules = current.filter(({ receiver, members }) => isFound([receiver, ...members]));
     const parts = [
-      ...(shifts ? rotations.map((one) => rotationView(one, shifts)) : []),
+      ...(shifts ? schedules.map((one) => scheduleView(one, shifts)) : []),
       chainList(chains, current, isFound),
       heartbeatList(heartbeats.filter(({ name }) => isFound([name]))),
     ].filter(Boolean);
     return [
       pageHead(
-        onCallHeading(rotations),
+        onCallHeading(schedules),
         error ? h("span.bad", error) : onCallNote(shifts?.sheet, heartbeats),
         shifts && calendarControls(sheet, current),
       ),
-      (text || size > 8) && h("div.find-bar", searchField("Search receivers, members and heartbeats")),
+      (text || size > 8) && h("div.find-bar", searchField("Search receivers, participants and heartbeats")),
       h("div.split", h("div", parts.length > 0 ? parts : h("p.pad.soft", "Nothing has this name."))),
     ];
   }
@@ -87,9 +87,9 @@ async function fetchShifts(sheet) {
   return { current, shown, sheet };
 }
 
-/** @param {ApiOnCall[]} rotations */
-function onCallHeading(rotations) {
-  const members = unique(rotations.map(({ shifts }) => shifts[0].member));
+/** @param {ApiOnCall[]} schedules */
+function onCallHeading(schedules) {
+  const members = unique(schedules.map(({ shifts }) => shifts[0].member));
   if (members.length === 0) return "Who is paged";
   if (members.length > 3) return "Who is on call";
   return `${listWords(members)} ${members.length > 1 ? "are" : "is"} on call`;
@@ -110,9 +110,9 @@ function onCallNote(sheet, heartbeats) {
 
 /**
  * @param {CalendarSheet} sheet
- * @param {ApiOnCall[]} rotations
+ * @param {ApiOnCall[]} schedules
  */
-function calendarControls({ start, rows, daysInRow }, rotations) {
+function calendarControls({ start, rows, daysInRow }, schedules) {
   /** @param {number} sheets */
   const move = (sheets) => changeQuery({ start: isoTime(calendar.dayAt(start, sheets * rows * daysInRow)) });
   return [
@@ -122,19 +122,19 @@ function calendarControls({ start, rows, daysInRow }, rotations) {
     iconButton("right", "Later", () => move(1)),
     store.has("calendar") &&
       menuButton("Calendar link", () => [
-        { label: "All turns", action: () => copyCalendarLink({}) },
-        ...unique(rotations.flatMap(({ members }) => members)).map((member) => ({
-          label: `Turns of ${member}`,
+        { label: "All shifts", action: () => copyCalendarLink({}) },
+        ...unique(schedules.flatMap(({ members }) => members)).map((member) => ({
+          label: `Shifts of ${member}`,
           action: () => copyCalendarLink({ member }),
         })),
       ]),
   ];
 }
 
-/** @param {QueryValues} turns */
-async function copyCalendarLink(turns) {
+/** @param {QueryValues} shifts */
+async function copyCalendarLink(shifts) {
   try {
-    await copyText("Calendar link", (await getJson(`${API_OWN}/oncall/calendar-url`, turns)).url);
+    await copyText("Calendar link", (await getJson(`${API_OWN}/oncall/calendar-url`, shifts)).url);
   } catch (error) {
     showToast(`Failed: ${messageOf(error)}`);
   }

@@ -35,7 +35,7 @@ export class RoutesPage {
       return [
         pageHead(
           "When time intervals apply",
-          "They mute routes or set the hours of shifts. This week, each in its own time zone.",
+          "They mute routes or set the hours of rotations. This week, each in its own time zone.",
           tabs,
         ),
         h("div.split", intervalList()),

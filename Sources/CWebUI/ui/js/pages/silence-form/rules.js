@@ -15,7 +15,7 @@ import { joinPresent } from "../../text/words.js";
  */
 export function objectionsTo(draft) {
   const refusal = store.permission.refusal(draft.matchers);
-  const isWaived = store.permission.overrides(draft.matchers);
+  const isWaived = store.permission.bypassesPolicy(draft.matchers);
   return [
     ...(refusal ? [{ field: "matchers", text: refusal }] : []),
     ...policyBreaches(store.policy, draft, store.alerts, now()).map((breach) => ({ ...breach, isWaived })),

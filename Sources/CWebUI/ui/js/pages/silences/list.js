@@ -40,7 +40,7 @@ const TAB_ORDERS = {
 const QUICK_FILTERS = {
   mine: { label: "Mine", test: (silence) => silence.raw.createdBy === store.user },
   ending: { label: "Ends within 1 h", test: (silence) => silence.endsAt - now() < HOUR },
-  unused: { label: "Holds nothing", test: (silence) => !store.alertsBySilence.has(silence.id) },
+  unused: { label: "Mutes nothing", test: (silence) => !store.alertsBySilence.has(silence.id) },
   old: { label: "Older than a week", test: (silence) => now() - silence.startsAt > WEEK },
 };
 

@@ -26,7 +26,7 @@ export function withSilence(view) {
   const silence = store.silencesById.get(id) ?? fetched.read(id);
   if (silence?.standIn)
     return pageHead(
-      `This override gives turns to ${silence.standIn}`,
+      `This override gives shifts to ${silence.standIn}`,
       h("a", { href: "#/on-call" }, "Show who is on call"),
     );
   if (silence) return view(silence);

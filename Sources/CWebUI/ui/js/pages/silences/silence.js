@@ -107,7 +107,7 @@ function matchingAlerts(silence) {
   return h(
     "section.panel.result",
     { "aria-label": "Matching alerts" },
-    h("h2", `${silence.state === "active" ? "Holds" : "Would hold"} ${plural(alerts.length, "alert")}`),
+    h("h2", `${silence.state === "active" ? "Mutes" : "Would mute"} ${plural(alerts.length, "alert")}`),
     alertLines(alerts.slice(0, MOST_ALERTS)),
     alerts.length > MOST_ALERTS && h("a.link", { href: alertsLink(filter) }, "Show all"),
     resolved > 0 &&

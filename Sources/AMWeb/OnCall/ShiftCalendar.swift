@@ -2,26 +2,26 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// The turns of the next 90 days as an iCalendar file. Source: RFC 5545.
-struct TurnCalendar {
+/// The shifts of the next 90 days as an iCalendar file. Source: RFC 5545.
+struct ShiftCalendar {
     /// Limit: a line without its end. Unit: bytes.
     private static let longestLine = 75
     private static let layout = GoTimeLayout("20060102T150405")
 
     private(set) var bytes: [UInt8] = []
     private let now: Timestamp
-    private var end: Timestamp { now + Rotation.horizon }
+    private var end: Timestamp { now + Schedule.horizon }
 
-    init(_ filter: TurnFilter, _ settings: Settings, at now: Timestamp) {
+    init(_ filter: ShiftFilter, _ settings: Settings, at now: Timestamp) {
         self.now = now
-        let title = (["On call"] + [filter.member, filter.receiver].filter { !$0.isEmpty }).joined(
+        let title = (["On call"] + [filter.participant, filter.receiver].filter { !$0.isEmpty }).joined(
             separator: " - ")
         add("BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//AMServer//On-call//EN")
         add("NAME:" + Self.escaped(title), "X-WR-CALNAME:" + Self.escaped(title))
         add("REFRESH-INTERVAL;VALUE=DURATION:PT1H", "X-PUBLISHED-TTL:PT1H")
         let headLength = bytes.count
-        for rotation in settings.rotations where filter.includes(rotation.name) {
-            for period in filter.periods(of: rotation, from: now, to: end) { add(period, of: rotation.name) }
+        for schedule in settings.schedules where filter.includes(schedule.name) {
+            for period in filter.periods(of: schedule, from: now, to: end) { add(period, of: schedule.name) }
         }
         // A calendar needs a component.
         if bytes.count == headLength {
@@ -31,17 +31,19 @@ struct TurnCalendar {
         add("END:VCALENDAR")
     }
 
-    private mutating func add(_ period: Rotation.Period, of receiver: String) {
+    private mutating func add(_ period: Schedule.Period, of receiver: String) {
         let (first, last) = (period.startsAt ?? now, period.endsAt ?? end)
         // The format has whole seconds, and an event must end after its start.
         guard first.seconds < last.seconds else { return }
-        let identity = [receiver, period.member, period.startsAt?.apiText() ?? ""].map { Quote.quote($0) }
+        let identity = [receiver, period.participant, period.startsAt?.apiText() ?? ""].map {
+            Quote.quote($0)
+        }
         let hash = Base64.unpaddedURL.encode(Array(Digest.sha256(identity.joined()).prefix(18)))
         add("BEGIN:VEVENT", "UID:\(hash)@amserver", "DTSTAMP:" + Self.text(now))
         add("DTSTART:" + Self.text(first), "DTEND:" + Self.text(last))
-        add("SUMMARY:" + Self.escaped("On call: \(period.member) (\(receiver))"))
+        add("SUMMARY:" + Self.escaped("On call: \(period.participant) (\(receiver))"))
         // The comment of an override may say why somebody is away, which is not for a calendar service.
-        if let cover = period.cover, !cover.replaces.sameBytes(as: period.member) {
+        if let cover = period.cover, !cover.replaces.sameBytes(as: period.participant) {
             add("DESCRIPTION:" + Self.escaped("Instead of \(cover.replaces)."))
         }
         // Whoever is on call can still be invited to a meeting.

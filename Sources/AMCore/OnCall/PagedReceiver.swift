@@ -1,32 +1,32 @@
 internal import AMText
 
-/// The turn of the route's receiver, or of a step's, in a running escalation. Its integrations with `after`
-/// are counted from it. It follows from the escalation and the shifts, and is not stored.
-struct PagedTurn {
+/// The route's receiver, or a step's, once a running escalation has reached it. Its integrations with `after`
+/// are counted from it. It follows from the escalation and the rotations, and is not stored.
+struct PagedReceiver {
     /// The receiver as the route or the step names it.
     let name: String
-    /// That receiver, or the member who is on call for it.
+    /// That receiver, or the participant who is on call for it.
     let receiver: Receiver
-    /// When the member took over, if that was after the turn of the on-call receiver had come.
+    /// When the participant took over, if that was after the escalation had reached the on-call receiver.
     private let handover: Timestamp?
     private let beganAt: Timestamp
-    /// Older notifications belong to another escalation, or to an earlier turn of the member.
+    /// Older notifications belong to another escalation, or to an earlier shift of the participant.
     private let since: Timestamp
     /// When the last of its integrations without `after` failed; nil: not all have.
     private var failedAt: Timestamp?
 
     /// - Parameters:
     ///   - since: From when the escalation is counted.
-    ///   - cameAt: When the turn of the named receiver came.
+    ///   - cameAt: When the escalation reached the named receiver.
     ///   - moment: Decides who is on call. Not before `cameAt`.
     fileprivate init(
         of name: String, on route: RouteTable.Entry, _ settings: Settings, since: Timestamp,
         cameAt: Timestamp, at moment: Timestamp
     ) {
-        let rotation = settings.rotation(named: name)
+        let schedule = settings.schedule(named: name)
         self.name = name
-        receiver = route.recipient(named: rotation?.member(at: moment) ?? name)
-        handover = rotation?.lastHandover(after: max(cameAt, moment - Rotation.horizon), until: moment)
+        receiver = route.recipient(named: schedule?.participant(at: moment) ?? name)
+        handover = schedule?.lastHandover(after: max(cameAt, moment - Schedule.horizon), until: moment)
         beganAt = handover ?? cameAt
         self.since = handover ?? since
     }
@@ -64,32 +64,33 @@ struct DelayedIntegration: Sendable {
 }
 
 extension Escalation {
-    /// The turns that have come at a moment. Shape: empty unless the route has integrations with `after`.
-    func turns(on route: RouteTable.Entry, _ settings: Settings, at moment: Timestamp)
-        -> [PagedTurn]
+    /// The receivers that it has reached at a moment. Shape: empty unless the route has integrations with
+    /// `after`.
+    func pagedReceivers(on route: RouteTable.Entry, _ settings: Settings, at moment: Timestamp)
+        -> [PagedReceiver]
     {
         guard route.hasDelays, let since = unacknowledgedSince else { return [] }
         let name = route.receiver.name
-        var own = PagedTurn(of: name, on: route, settings, since: since, cameAt: since, at: moment)
+        var own = PagedReceiver(of: name, on: route, settings, since: since, cameAt: since, at: moment)
         own.note(failures)
         return [own]
             + running(of: route.route, settings).filter { $0.dueAt <= moment }.map { due in
                 let name = due.step.receiver
-                return PagedTurn(
+                return PagedReceiver(
                     of: name, on: route, settings, since: due.since, cameAt: due.dueAt, at: moment)
             }
     }
 
     /// The integrations with `after` that will be due if nothing changes, each once.
-    /// Limit: of each on-call receiver, those of the present member and of the next one.
+    /// Limit: of each on-call receiver, those of the present participant and of the next one.
     func comingIntegrations(on route: RouteTable.Entry, _ settings: Settings, at now: Timestamp)
         -> [DelayedIntegration]
     {
         func delayed(at moment: Timestamp) -> [DelayedIntegration] {
-            turns(on: route, settings, at: moment).flatMap(\.delayed)
+            pagedReceivers(on: route, settings, at: moment).flatMap(\.delayed)
         }
         func handover(before one: DelayedIntegration, after moment: Timestamp) -> Timestamp? {
-            settings.rotation(named: one.named)?.handover(after: moment, until: one.dueAt)
+            settings.schedule(named: one.named)?.handover(after: moment, until: one.dueAt)
         }
         let starts = [now] + running(of: route.route, settings).map(\.dueAt).filter { $0 > now }
         let handovers = starts.flatMap { start in

@@ -54,7 +54,7 @@ extension APIHistoryRecord {
     public struct Turn: Sendable, Hashable {
         public var receiver: String
         public var member: String
-        /// nil: the file gives the turn to this member.
+        /// nil: the file gives the shift to this member.
         public var override: APIOnCall.Override?
 
         init(_ members: ResponseMembers) throws(ClientError) {

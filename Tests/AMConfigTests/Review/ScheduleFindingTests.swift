@@ -5,8 +5,8 @@ import AMTesting
 import AMText
 import Testing
 
-/// Findings about shifts and escalation steps.
-struct RotationFindingTests {
+/// Findings about rotations and escalation steps.
+struct ScheduleFindingTests {
     private static let intervals = """
         time_intervals:
         - {name: weekdays, time_intervals: [{weekdays: ['monday:friday']}]}
@@ -30,17 +30,18 @@ struct RotationFindingTests {
             .filter { !others.contains($0.code) }
     }
 
-    /// The shifts of `first` are in line 3 and those of `second` in line 4. Each member has its own server.
+    /// The rotations of `first` are in line 3 and those of `second` in line 4. Each participant has its own
+    /// server.
     private static func file(_ first: String, _ second: String = "{receivers: [g]}", route: String = "")
         -> String
     {
-        let members = "abcdefg".map { "- {name: \($0), webhook_configs: [{url: 'http://\($0)/'}]}\n" }
+        let participants = "abcdefg".map { "- {name: \($0), webhook_configs: [{url: 'http://\($0)/'}]}\n" }
         return """
             route: {receiver: first, \(route)}
             receivers:
             - {name: first, on_call: [\(first)]}
             - {name: second, on_call: [\(second)]}
-            \(members.joined())\(intervals)
+            \(participants.joined())\(intervals)
             """
     }
 
@@ -48,77 +49,96 @@ struct RotationFindingTests {
         try review(text).map { "\($0.severity.word) \($0.code)" }
     }
 
-    private static func shift(_ members: String, _ keys: String = "", in intervals: String = "") -> String {
-        "{receivers: [\(members)], \(monday), active_time_intervals: [\(intervals)], \(keys)}"
+    private static func rotation(_ participants: String, _ keys: String = "", in intervals: String = "")
+        -> String
+    {
+        "{receivers: [\(participants)], \(monday), active_time_intervals: [\(intervals)], \(keys)}"
     }
 
     private static let week = "a, b, c, d, e, f, g"
 
-    private static let idleMembers: [([String], String)] = [
-        ([shift(week, "every: 1d", in: "weekdays"), shift("a")], #""f", "g" are never"#),
-        ([shift(week, "every: 1d", in: "weekdays"), shift(week)], #""f", "g" are never"#),
+    private static let idleParticipants: [([String], String)] = [
+        ([rotation(week, "every: 1d", in: "weekdays"), rotation("a")], #""f", "g" are never"#),
+        ([rotation(week, "every: 1d", in: "weekdays"), rotation(week)], #""f", "g" are never"#),
         (
-            [shift("a", in: "weekdays"), shift("b, c, d, e, f, g, g", "every: 1d")],
+            [rotation("a", in: "weekdays"), rotation("b, c, d, e, f, g, g", "every: 1d")],
             #""b", "c", "d", "e", "f" are"#
         ),
-        ([shift("a, b, c", "every: 8h", in: "office"), shift("d")], #""a" is never"#),
-        ([shift("a, b", in: "swap"), shift("c")], #""b" is never"#),
-        ([shift("a", in: "weekdays"), shift("b", in: "weekend"), shift("c, d")], #""c", "d" are never"#),
+        ([rotation("a, b, c", "every: 8h", in: "office"), rotation("d")], #""a" is never"#),
+        ([rotation("a, b", in: "swap"), rotation("c")], #""b" is never"#),
+        (
+            [rotation("a", in: "weekdays"), rotation("b", in: "weekend"), rotation("c, d")],
+            #""c", "d" are never"#
+        ),
     ]
 
-    @Test(arguments: idleMembers)
-    func `members who are never on call are named`(shifts: [String], words: String) throws {
-        let text = Self.file(shifts.joined(separator: ", "))
+    @Test(arguments: idleParticipants)
+    func `participants who are never on call are named`(rotations: [String], words: String) throws {
+        let text = Self.file(rotations.joined(separator: ", "))
         #expect(try Self.codes(text) == ["warning member-never-on-call"])
         #expect(try Self.review(text).first?.message.contains(words) == true)
         #expect(try Self.review(text).first?.place?.line == 3)
     }
 
-    private static let rotations: [([String], [String])] = [
-        ([shift("a, b, c", "every: 1d", in: "weekdays"), shift("d, e")], []),
-        ([shift("a, b, c, d, e, f", "every: 1d", in: "weekdays"), shift("g")], []),
-        ([shift(week, "every: 52w")], []), ([shift("a, b", "every: 12h")], []),
-        ([shift("a, b, c", in: "swap"), shift("a, b, c")], []),
-        ([shift("a", in: "past"), shift("b")], []), ([shift("a", in: "far"), shift("b")], []),
-        ([shift("a", in: "weekdays"), shift("b", in: "weekend"), shift("b")], []),
-        ([shift("a", in: "weekdays"), shift("b", in: "weekend"), shift("c")], ["note member-never-on-call"]),
-        ([shift("a", in: "weekdays"), shift("b", in: "swap"), shift("c")], ["warning shift-unreachable"]),
+    private static let schedules: [([String], [String])] = [
+        ([rotation("a, b, c", "every: 1d", in: "weekdays"), rotation("d, e")], []),
+        ([rotation("a, b, c, d, e, f", "every: 1d", in: "weekdays"), rotation("g")], []),
+        ([rotation(week, "every: 52w")], []), ([rotation("a, b", "every: 12h")], []),
+        ([rotation("a, b, c", in: "swap"), rotation("a, b, c")], []),
+        ([rotation("a", in: "past"), rotation("b")], []), ([rotation("a", in: "far"), rotation("b")], []),
+        ([rotation("a", in: "weekdays"), rotation("b", in: "weekend"), rotation("b")], []),
         (
-            [shift("a", "location: Asia/Shanghai", in: "weekdays"), shift("b")],
+            [rotation("a", in: "weekdays"), rotation("b", in: "weekend"), rotation("c")],
+            ["note member-never-on-call"]
+        ),
+        (
+            [rotation("a", in: "weekdays"), rotation("b", in: "swap"), rotation("c")],
+            ["warning shift-unreachable"]
+        ),
+        (
+            [rotation("a", "location: Asia/Shanghai", in: "weekdays"), rotation("b")],
             ["warning shift-interval-in-utc"]
         ),
         (
-            [shift("a", in: "weekdays"), shift("b, c", "location: Europe/London")],
+            [rotation("a", in: "weekdays"), rotation("b, c", "location: Europe/London")],
             ["warning shift-interval-in-utc"]
         ),
-        ([shift("a", "location: Asia/Shanghai", in: "office"), shift("b")], []),
-        ([shift("a", "location: Etc/UTC", in: "weekdays"), shift("b")], []),
-        ([shift("a, b", in: "weekdays"), shift("c", "location: Asia/Shanghai")], []),
-        ([shift("a", in: "holiday"), shift("b")], ["warning shift-interval-without-year"]),
-        ([shift("a", in: "august"), shift("b")], ["warning shift-interval-without-year"]),
-        ([shift("a, b, c", "every: 52w", in: "holiday"), shift("d")], ["note shift-interval-without-year"]),
-        ([shift("a", in: "summer"), shift("b")], []), ([shift("a", in: "fourth-thursday"), shift("b")], []),
+        ([rotation("a", "location: Asia/Shanghai", in: "office"), rotation("b")], []),
+        ([rotation("a", "location: Etc/UTC", in: "weekdays"), rotation("b")], []),
+        ([rotation("a, b", in: "weekdays"), rotation("c", "location: Asia/Shanghai")], []),
+        ([rotation("a", in: "holiday"), rotation("b")], ["warning shift-interval-without-year"]),
+        ([rotation("a", in: "august"), rotation("b")], ["warning shift-interval-without-year"]),
+        (
+            [rotation("a, b, c", "every: 52w", in: "holiday"), rotation("d")],
+            ["note shift-interval-without-year"]
+        ),
+        ([rotation("a", in: "summer"), rotation("b")], []),
+        ([rotation("a", in: "fourth-thursday"), rotation("b")], []),
     ]
 
-    @Test(arguments: rotations)
-    func `shifts have the findings that they deserve and no others`(shifts: [String], codes: [String]) throws
+    @Test(arguments: schedules)
+    func `rotations have the findings that they deserve and no others`(rotations: [String], codes: [String])
+        throws
     {
-        #expect(try Self.codes(Self.file(shifts.joined(separator: ", "))) == codes)
+        #expect(try Self.codes(Self.file(rotations.joined(separator: ", "))) == codes)
     }
 
     private static let backups: [([String], [String], [String])] = [
-        ([shift("a, b, c")], [shift("b, c, a")], []),
-        ([shift("b", in: "swap"), shift("a, b, c")], [shift("b, c, a")], ["warning own-backup 3"]),
-        ([shift("a, b, c")], [shift("a", in: "swap"), shift("b, c, a")], ["warning own-backup 4"]),
-        ([shift("b", in: "far"), shift("a, b, c")], [shift("b, c, a")], ["warning own-backup 3"]),
-        ([shift("c", in: "swap"), shift("a, b, c")], [shift("b, c, a")], []),
-        ([shift("b", in: "swap"), shift("a, b, c")], [shift("c", in: "swap"), shift("b, c, a")], []),
-        ([shift("b", in: "past"), shift("a, b, c")], [shift("b, c, a")], []),
-        ([shift("a, b, c, d")], [shift("b, c, a")], ["warning own-backup 4"]),
+        ([rotation("a, b, c")], [rotation("b, c, a")], []),
+        ([rotation("b", in: "swap"), rotation("a, b, c")], [rotation("b, c, a")], ["warning own-backup 3"]),
+        ([rotation("a, b, c")], [rotation("a", in: "swap"), rotation("b, c, a")], ["warning own-backup 4"]),
+        ([rotation("b", in: "far"), rotation("a, b, c")], [rotation("b, c, a")], ["warning own-backup 3"]),
+        ([rotation("c", in: "swap"), rotation("a, b, c")], [rotation("b, c, a")], []),
+        (
+            [rotation("b", in: "swap"), rotation("a, b, c")],
+            [rotation("c", in: "swap"), rotation("b, c, a")], []
+        ),
+        ([rotation("b", in: "past"), rotation("a, b, c")], [rotation("b, c, a")], []),
+        ([rotation("a, b, c, d")], [rotation("b, c, a")], ["warning own-backup 4"]),
     ]
 
     @Test(arguments: backups)
-    func `a member who is their own backup is found at the shift that causes it`(
+    func `a participant who is their own backup is found at the rotation that causes it`(
         first: [String], second: [String], found: [String]
     ) throws {
         let text = Self.file(
@@ -142,8 +162,8 @@ struct RotationFindingTests {
     func `steps are compared with the receiver and with each other while the route notifies`(
         route: String, codes: [String]
     ) throws {
-        let shifts = Self.shift("a", in: "weekdays") + ", " + Self.shift("b")
-        #expect(try Self.codes(Self.file(shifts, Self.shift("c"), route: route)) == codes)
+        let rotations = Self.rotation("a", in: "weekdays") + ", " + Self.rotation("b")
+        #expect(try Self.codes(Self.file(rotations, Self.rotation("c"), route: route)) == codes)
     }
 
     private static func sns(_ region: String) -> String {
@@ -187,22 +207,22 @@ struct RotationFindingTests {
         #expect(try Self.review(text).first { $0.code == "fallback-same-service" }?.severity.word == severity)
     }
 
-    @Test func `the swap in the manual has no findings and moves exactly one turn of both receivers`() throws
+    @Test func `the swap in the manual has no findings and moves exactly one shift of both receivers`() throws
     {
         let page = try VectorFile.text("../../docs/reference/on-call-rules.md")
         let section = page[try #require(page.firstRange(of: "### Swap a shift in the file")).upperBound...]
         let start = try #require(section.firstRange(of: "```yaml\n")).upperBound
         let block = section[start..<(try #require(section[start...].firstRange(of: "```")).lowerBound)]
-        let members = (1...3).map { "- {name: phone-\($0), \(Self.webhook("http://h/"))}\n" }
+        let participants = (1...3).map { "- {name: phone-\($0), \(Self.webhook("http://h/"))}\n" }
         let text =
             "route: {receiver: on-call, escalate: [{after: 15m, receiver: backup}]}\n"
-            + block.replacing("receivers:\n", with: "receivers:\n" + members.joined())
+            + block.replacing("receivers:\n", with: "receivers:\n" + participants.joined())
         #expect(try Self.codes(text) == [])
-        let rotations = try Loading.load(text).settings.rotations
+        let schedules = try Loading.load(text).settings.schedules
         let times = ["05-03T06:59", "05-03T07:00", "05-06T12:00", "05-10T06:59", "05-10T07:00"]
         let onCall = try times.map { time in
             let moment = try #require(Timestamp(rfc3339: "2027-\(time):00Z"))
-            return rotations.map { $0.member(at: moment).suffix(1) }.joined()
+            return schedules.map { $0.participant(at: moment).suffix(1) }.joined()
         }
         #expect(onCall == ["32", "32", "32", "32", "21"])
     }

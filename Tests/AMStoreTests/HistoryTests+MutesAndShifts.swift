@@ -6,10 +6,11 @@ import Testing
 @testable import AMStore
 
 extension HistoryTests {
-    func turn(_ member: String, at time: Timestamp, isHandover: Bool = true) -> TurnRecord {
-        var turn = TurnRecord(receiver: "rota", member: member, startsAt: time, endsAt: time + .hours(1))
-        turn.isHandover = isHandover
-        return turn
+    func shift(_ participant: String, at time: Timestamp, isHandover: Bool = true) -> ShiftRecord {
+        var shift = ShiftRecord(
+            receiver: "rota", participant: participant, startsAt: time, endsAt: time + .hours(1))
+        shift.isHandover = isHandover
+        return shift
     }
 
     @Test(
@@ -21,7 +22,7 @@ extension HistoryTests {
         let body = AlertBody(labels: ["n": "a"], annotations: [:], generatorURL: "")
         let file = try file()
         let muted = Event.muteChanged(EventAlert(body.fingerprint, body, times), receiver: "db", cause)
-        try file.append([EventBatch([muted, .turn(turn("one", at: now))], at: now)], at: now)
+        try file.append([EventBatch([muted, .shift(shift("one", at: now))], at: now)], at: now)
         let alert = HistoryRecord.Alert(fingerprint: body.fingerprint, labels: ["n": "a"], isResolved: false)
         #expect(
             try file.page(HistoryQuery(), at: now) { false }.records.last?.content
@@ -34,23 +35,24 @@ extension HistoryTests {
         }
     }
 
-    @Test func `a turn keeps its override, and its renewals are listed only on request`() throws {
-        var covered = turn("two", at: now)
-        covered.cover = TurnRecord.Cover(id: "s", replaces: "one", createdBy: "db", comment: "")
+    @Test func `a shift keeps its override, and its renewals are listed only on request`() throws {
+        var covered = shift("two", at: now)
+        covered.cover = ShiftRecord.Cover(id: "s", replaces: "one", createdBy: "db", comment: "")
         let file = try file()
         try file.append(
-            [EventBatch([.turn(turn("one", at: now, isHandover: false)), .turn(covered)], at: now)], at: now)
-        #expect(try file.page(HistoryQuery(), at: now) { false }.records.map(\.content) == [.turn(covered)])
+            [EventBatch([.shift(shift("one", at: now, isHandover: false)), .shift(covered)], at: now)],
+            at: now)
+        #expect(try file.page(HistoryQuery(), at: now) { false }.records.map(\.content) == [.shift(covered)])
         #expect(try names(file) { $0.includesRenewals = true } == ["two", "one"])
     }
 
-    @Test func `turns outlast the retention and a full file`() throws {
+    @Test func `shifts outlast the retention and a full file`() throws {
         var options = HistoryOptions()
         options.maxBytes = HistoryOptions.leastBytes
         let file = try file(options)
         for days in [402, 399, 40] as [Int64] {
             let time = now - .hours(24 * days)
-            try file.append([EventBatch([.turn(turn("\(days)", at: time))], at: time)], at: now)
+            try file.append([EventBatch([.shift(shift("\(days)", at: time))], at: time)], at: now)
         }
         try file.append(
             [
@@ -61,7 +63,7 @@ extension HistoryTests {
             ],
             at: now)
         #expect(try !names(file).contains("0"))
-        #expect(try names(file) { $0.kinds = [.turn] } == ["40", "399"])
+        #expect(try names(file) { $0.kinds = [.shift] } == ["40", "399"])
     }
 
     @Test(arguments: [nil, "one number"], [false, true])

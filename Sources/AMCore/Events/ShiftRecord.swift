@@ -2,7 +2,7 @@ package import AMText
 
 /// Who is on call from some time on. It holds until its end or the next record of its receiver, whichever
 /// comes first, so a time in which the node did not run is not known.
-package struct TurnRecord: Sendable, Equatable {
+package struct ShiftRecord: Sendable, Equatable {
     /// What is kept of the override that decides.
     package struct Cover: Sendable, Equatable {
         package var id: String
@@ -18,7 +18,7 @@ package struct TurnRecord: Sendable, Equatable {
             self.comment = comment
         }
 
-        package init(_ cover: Rotation.Cover) {
+        package init(_ cover: Schedule.Cover) {
             let details = cover.override
             self.init(
                 id: details.id, replaces: cover.replaces, createdBy: details.createdBy,
@@ -26,35 +26,35 @@ package struct TurnRecord: Sendable, Equatable {
         }
     }
 
-    /// How often a turn that goes on is recorded again.
+    /// How often a shift that goes on is recorded again.
     package static let renewal = GoDuration.hours(1)
     /// Limit: how long a record holds.
     package static let longest = GoDuration.minutes(75)
-    /// Limit: how long the history keeps turns at least, since people are paid and taxed by the year.
+    /// Limit: how long the history keeps shifts at least, since people are paid and taxed by the year.
     package static let retention = GoDuration.hours(400 * 24)
 
     /// The on-call receiver.
     package var receiver: String
-    package var member: String
+    package var participant: String
     package var cover: Cover?
     package var startsAt: Timestamp
     package var endsAt: Timestamp
-    /// Whether the node has seen another member on call before.
+    /// Whether the node has seen another participant on call before.
     package var isHandover = false
 
     package init(
-        receiver: String, member: String, cover: Cover? = nil, startsAt: Timestamp, endsAt: Timestamp
+        receiver: String, participant: String, cover: Cover? = nil, startsAt: Timestamp, endsAt: Timestamp
     ) {
         self.receiver = receiver
-        self.member = member
+        self.participant = participant
         self.cover = cover
         self.startsAt = startsAt
         self.endsAt = endsAt
     }
 
-    /// Whether both name the same member for the same reason.
-    package func isSameTurn(as other: TurnRecord) -> Bool {
-        member.sameBytes(as: other.member) && cover?.id == other.cover?.id
+    /// Whether both name the same participant for the same reason.
+    package func isSameShift(as other: ShiftRecord) -> Bool {
+        participant.sameBytes(as: other.participant) && cover?.id == other.cover?.id
             && cover?.replaces == other.cover?.replaces
     }
 }

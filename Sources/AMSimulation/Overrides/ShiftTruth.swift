@@ -1,9 +1,9 @@
 internal import AMCore
 internal import AMText
 
-/// Who really has a turn, from the plan and from what people have asked for, without the engine's rules.
+/// Who really has a shift, from the plan and from what people have asked for, without the engine's rules.
 /// Unit of all times: seconds of the run.
-struct TurnTruth {
+struct ShiftTruth {
     struct Entry {
         var id: String
         var standIn: String
@@ -29,14 +29,14 @@ struct TurnTruth {
         overrides[index].span = min(overrides[index].span.lowerBound, second)..<second
     }
 
-    func member(of receiver: String, at second: Double) -> String {
-        let turn = Int(second / OverridePlan.turn) + (receiver == OverridePlan.backup ? 1 : 0)
-        let named = OverridePlan.members[turn % OverridePlan.members.count]
+    func participant(of receiver: String, at second: Double) -> String {
+        let shift = Int(second / OverridePlan.shift) + (receiver == OverridePlan.backup ? 1 : 0)
+        let named = OverridePlan.participants[shift % OverridePlan.participants.count]
         let matching = overrides.filter {
             $0.span.contains(second) && $0.receiver ?? receiver == receiver && $0.replaced ?? named == named
         }
         guard let first = matching.max(by: { $0.span.lowerBound < $1.span.lowerBound }) else { return named }
-        /// Who takes the turns of a person now.
+        /// Who takes the shifts of a person now.
         func substitute(_ person: String) -> String? {
             overrides.filter {
                 $0.span.contains(second) && $0.receiver ?? receiver == receiver && $0.replaced == person
@@ -54,18 +54,18 @@ struct TurnTruth {
     /// When overrides begin or end.
     var edges: [Double] { overrides.flatMap { [$0.span.lowerBound, $0.span.upperBound] } }
 
-    /// Who has the turn at the start of a span, and after each handover in it.
-    func members(of receiver: String, in span: ClosedRange<Double>) -> [String] {
-        let changes = edges + stride(from: 0, to: TroublePlan.phases.end, by: OverridePlan.turn)
+    /// Who has the shift at the start of a span, and after each handover in it.
+    func participants(of receiver: String, in span: ClosedRange<Double>) -> [String] {
+        let changes = edges + stride(from: 0, to: TroublePlan.phases.end, by: OverridePlan.shift)
         let all = ([span.lowerBound] + changes.filter(span.contains).sorted()).map {
-            member(of: receiver, at: $0 + 1e-6)
+            participant(of: receiver, at: $0 + 1e-6)
         }
         return all.indices.filter { $0 == 0 || all[$0] != all[$0 - 1] }.map { all[$0] }
     }
 
     /// Whether the backup of a step that is due at the end of a span has been on call in it.
     func isBackupSpent(in span: ClosedRange<Double>) -> Bool {
-        members(of: OverridePlan.onCall, in: span).contains(
-            member(of: OverridePlan.backup, at: span.upperBound))
+        participants(of: OverridePlan.onCall, in: span).contains(
+            participant(of: OverridePlan.backup, at: span.upperBound))
     }
 }

@@ -1,7 +1,7 @@
 package import AMText
 
-/// Who has the turn, with the overrides that the engine has put into the rotation.
-extension Rotation {
+/// Who has the shift, with the overrides that the engine has put into the schedule.
+extension Schedule {
     /// An override that decides at some time.
     package struct Cover: Sendable, Equatable {
         package var override: Override
@@ -9,25 +9,25 @@ extension Rotation {
         package var replaces: String
     }
 
-    /// Who has the turn.
-    package func member(at moment: Timestamp) -> String {
-        cover(at: moment)?.override.standIn ?? memberInFile(at: moment)
+    /// Who has the shift.
+    package func participant(at moment: Timestamp) -> String {
+        cover(at: moment)?.override.standIn ?? participantInFile(at: moment)
     }
 
-    /// Who has the turn, and the handovers with which it began and ends. Unlike the result of `periods`, it
-    /// goes on where an override begins or ends and the member stays the same.
-    package func turn(at moment: Timestamp) -> Period {
+    /// Who has the shift, and the handovers with which it began and ends. Unlike the result of `periods`, it
+    /// goes on where an override begins or ends and the participant stays the same.
+    package func shift(at moment: Timestamp) -> Period {
         var (start, lookBack) = (Timestamp?.none, GoDuration.zero)
         while start == nil, lookBack < Self.horizon {
             lookBack = min(max(lookBack * 4, .hours(24)), Self.horizon)
             start = lastHandover(after: moment - lookBack, until: moment)
         }
         return Period(
-            member: member(at: moment), startsAt: start,
+            participant: participant(at: moment), startsAt: start,
             endsAt: handover(after: moment, until: moment + Self.horizon), cover: cover(at: moment))
     }
 
-    /// The last time after `moment`, and not after `limit`, at which another member takes over.
+    /// The last time after `moment`, and not after `limit`, at which another participant takes over.
     package func lastHandover(after moment: Timestamp, until limit: Timestamp) -> Timestamp? {
         var last: Timestamp?
         while let next = handover(after: last ?? moment, until: limit) { last = next }
@@ -35,15 +35,15 @@ extension Rotation {
     }
 
     func cover(at moment: Timestamp) -> Cover? {
-        chain(at: moment).last.map { Cover(override: $0, replaces: memberInFile(at: moment)) }
+        chain(at: moment).last.map { Cover(override: $0, replaces: participantInFile(at: moment)) }
     }
 
-    /// The override that takes the turn from the member of the file, and those that pass it on from one
+    /// The override that takes the shift from the participant of the file, and those that pass it on from one
     /// stand-in to the next. Overrides that lead back to the same person are a swap, and only the first of
     /// them counts.
     func chain(at moment: Timestamp) -> [Override] {
         guard !overrides.isEmpty else { return [] }
-        let named = memberInFile(at: moment)
+        let named = participantInFile(at: moment)
         var chain: [Override] = []
         var next = overrides.last { $0.takes(from: named, at: moment) }
         while let step = next {
@@ -68,10 +68,10 @@ extension Rotation {
         overrides.sort { $0.yields(to: $1) }
     }
 
-    /// The members, and then those who stand in at any time. Shape: each once.
-    var membersAndStandIns: [String] {
+    /// The participants, and then those who stand in at any time. Shape: each once.
+    var participantsAndStandIns: [String] {
         var listed = Set<ByteKey>()
-        return (members + overrides.map(\.standIn)).filter { listed.insert(ByteKey($0)).inserted }
+        return (participants + overrides.map(\.standIn)).filter { listed.insert(ByteKey($0)).inserted }
     }
 
     /// The next time at which an override begins or ends.
@@ -84,7 +84,7 @@ extension Rotation {
     func lastOverrideHandover(after moment: Timestamp, until limit: Timestamp) -> Timestamp? {
         let edges = overrides.flatMap { [$0.startsAt, $0.endsAt] }.filter { moment < $0 && $0 <= limit }
         return edges.sorted().last {
-            !member(at: $0).sameBytes(as: member(at: $0 - GoDuration(nanoseconds: 1)))
+            !participant(at: $0).sameBytes(as: participant(at: $0 - GoDuration(nanoseconds: 1)))
         }
     }
 }

@@ -2,7 +2,7 @@ import AMText
 import Testing
 
 /// What `amtool config diff` says about on-call. It is Thursday 2026-01-01, 12:00 UTC.
-struct ChangedTurnsTests {
+struct ChangedShiftsTests {
     private static let old = """
         route:
           receiver: a
@@ -28,7 +28,7 @@ struct ChangedTurnsTests {
             .run(["config", "diff", "old", "new", "--alerts=alerts"] + arguments)
     }
 
-    @Test func `a new member moves the running turn, and the alerts of the receiver differ`() async {
+    @Test func `a new participant moves the running shift, and the alerts of the receiver differ`() async {
         let run = await Self.run("[a, b, c]", "[a, b, c, d]")
         #expect(run.code == 1)
         #expect(
@@ -40,22 +40,22 @@ struct ChangedTurnsTests {
 
                 """))
         #expect(run.out.contains("What that means for alerts: 2 of 3 alerts differ:\n"))
-        #expect(run.out.contains(" turns change within a year, now a -> d\n"))
+        #expect(run.out.contains(" shifts change within a year, now a -> d\n"))
     }
 
-    @Test func `only the extended output lists all turns`() async {
+    @Test func `only the extended output lists all shifts`() async {
         func count(_ run: FakeMachine.Outcome) -> Int { run.out.ranges(of: " UTC: ").count }
         #expect(count(await Self.run("[a, b, c]", "[b, c, a]")) == 10)
         // 53 weeks, of which the swap divides one.
         #expect(count(await Self.run("[a, b, c]", "[b, c, a]", "-o", "extended")) == 54)
     }
 
-    @Test func `an edit of a time interval changes the turns of its shifts`() async {
+    @Test func `an edit of a time interval changes the shifts of its rotations`() async {
         let text = await Self.run("['2']", "['3']").out
         #expect(
             text.contains(
                 """
-                What that means for on-call: 2 turns change within a year:
+                What that means for on-call: 2 shifts change within a year:
                   on-call:
                       2026-06-02 00:00:00 UTC to 2026-06-03 00:00:00 UTC: d -> b
                       2026-06-03 00:00:00 UTC to 2026-06-04 00:00:00 UTC: b -> d
@@ -70,9 +70,9 @@ struct ChangedTurnsTests {
                 """))
     }
 
-    @Test func `an ordinary receiver that gets shifts is compared too`() async {
+    @Test func `an ordinary receiver that gets rotations is compared too`() async {
         let run = await Self.run("- {name: d}", "- {name: d}\n- {name: e}")
-        #expect(run.out.contains("What that means for on-call: no turn changes within a year.\n"))
+        #expect(run.out.contains("What that means for on-call: no shift changes within a year.\n"))
         let files = [
             "old": "{route: {receiver: a}, receivers: [{name: a}, {name: b}]}",
             "new": "{route: {receiver: a}, receivers: [{name: a, on_call: [{receivers: [b]}]}, {name: b}]}",
@@ -81,9 +81,9 @@ struct ChangedTurnsTests {
         #expect(changed.out.contains("  a:\n      from now: a -> b\n"))
     }
 
-    @Test func `a start that is moved by whole rounds changes no turn`() async {
+    @Test func `a start that is moved by whole rounds changes no shift`() async {
         let run = await Self.run("2025-12-08 09:00", "2025-12-29T09:00")
-        #expect(run.out.contains("no turn changes within a year.\n"))
+        #expect(run.out.contains("no shift changes within a year.\n"))
         #expect(run.out.hasSuffix("0 of 3 alerts differ.\n"))
     }
 }

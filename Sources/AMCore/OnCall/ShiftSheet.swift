@@ -1,18 +1,18 @@
 package import AMText
 
-/// The turns of one on-call receiver in a range of time: the past as it was recorded, and the rest as the
+/// The shifts of one on-call receiver in a range of time: the past as it was recorded, and the rest as the
 /// file and the overrides have it now.
-package struct TurnSheet: Sendable {
+package struct ShiftSheet: Sendable {
     package struct Row: Sendable, Equatable {
         /// nil: nothing was recorded.
-        package var member: String?
-        package var cover: TurnRecord.Cover?
+        package var participant: String?
+        package var cover: ShiftRecord.Cover?
         /// nil: it lies further from the range than was looked at.
         package var startsAt: Timestamp?
         package var endsAt: Timestamp?
     }
 
-    /// Limit: how far beyond a range records are read, for the start of its first turn and the end of its
+    /// Limit: how far beyond a range records are read, for the start of its first shift and the end of its
     /// last.
     private static let margin = GoDuration.hours(15 * 24)
 
@@ -26,20 +26,21 @@ package struct TurnSheet: Sendable {
     }
 
     /// A range that does not begin in the past.
-    package init(_ rotation: Rotation, in range: ClosedRange<Timestamp>) {
-        rows = rotation.periods(from: range.lowerBound, to: range.upperBound).map {
+    package init(_ schedule: Schedule, in range: ClosedRange<Timestamp>) {
+        rows = schedule.periods(from: range.lowerBound, to: range.upperBound).map {
             Row(
-                member: $0.member, cover: $0.cover.map(TurnRecord.Cover.init), startsAt: $0.startsAt,
+                participant: $0.participant, cover: $0.cover.map(ShiftRecord.Cover.init),
+                startsAt: $0.startsAt,
                 endsAt: $0.endsAt)
         }
     }
 
     /// A range that begins in the past.
     /// - Parameters:
-    ///   - rotation: nil: the configuration no longer has it.
+    ///   - schedule: nil: the configuration no longer has it.
     ///   - records: Those of this receiver. Shape: the oldest first.
     package init(
-        _ rotation: Rotation?, _ records: [TurnRecord], in range: ClosedRange<Timestamp>, at now: Timestamp
+        _ schedule: Schedule?, _ records: [ShiftRecord], in range: ClosedRange<Timestamp>, at now: Timestamp
     ) {
         let span = Self.recordedSpan(for: range, at: now)
         var reached = span.lowerBound
@@ -48,15 +49,15 @@ package struct TurnSheet: Sendable {
             let (start, end) = (max(record.startsAt, reached), min(record.endsAt, next, span.upperBound))
             guard start < end else { continue }
             if reached < start { append(Row(startsAt: reached, endsAt: start)) }
-            append(Row(member: record.member, cover: record.cover, startsAt: start, endsAt: end))
+            append(Row(participant: record.participant, cover: record.cover, startsAt: start, endsAt: end))
             reached = end
         }
         if reached < span.upperBound { append(Row(startsAt: reached, endsAt: span.upperBound)) }
         rows[0].startsAt = nil
         if span.upperBound < now {
             rows[rows.count - 1].endsAt = nil
-        } else if let rotation {
-            var planned = TurnSheet(rotation, in: now...max(now, range.upperBound)).rows
+        } else if let schedule {
+            var planned = ShiftSheet(schedule, in: now...max(now, range.upperBound)).rows
             planned[0].startsAt = now
             for row in planned { append(row) }
         }
@@ -67,7 +68,7 @@ package struct TurnSheet: Sendable {
     }
 
     private mutating func append(_ row: Row) {
-        guard let last = rows.last, last.member.map(ByteKey.init) == row.member.map(ByteKey.init),
+        guard let last = rows.last, last.participant.map(ByteKey.init) == row.participant.map(ByteKey.init),
             last.cover?.id == row.cover?.id, last.cover?.replaces == row.cover?.replaces
         else { return rows.append(row) }
         (rows[rows.count - 1].cover, rows[rows.count - 1].endsAt) = (row.cover, row.endsAt)

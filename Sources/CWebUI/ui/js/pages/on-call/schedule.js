@@ -1,4 +1,4 @@
-// One on-call receiver: who has its turn, its overrides, and its calendar.
+// One on-call receiver: who has its shift, its overrides, and its calendar.
 
 import { endOverride, reportAbsence, takeOver } from "../../actions/overrides.js";
 import { linkedText, timeText } from "../../components/content.js";
@@ -9,22 +9,22 @@ import { calendar } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { withQuery } from "../../model/address.js";
-import { joinTurns, overridesOf, standInsFor, turnsOf } from "../../model/turns.js";
+import { joinShifts, overridesOf, shiftsOf, standInsFor } from "../../model/shifts.js";
 import { joinPresent } from "../../text/words.js";
 
 /**
- * @param {ApiOnCall} rotation from now on
+ * @param {ApiOnCall} schedule from now on
  * @param {KnownShifts} known
  */
-export function rotationView(rotation, { current, shown, sheet }) {
-  const { receiver } = rotation;
-  const [first, next] = joinTurns(turnsOf(rotation));
-  /** @param {Turn} turn */
+export function scheduleView(schedule, { current, shown, sheet }) {
+  const { receiver } = schedule;
+  const [first, next] = joinShifts(shiftsOf(schedule));
+  /** @param {Shift} shift */
   const until = ({ to }) => Number.isFinite(to) && [" until ", timeText(to)];
-  const turns = turnsOf(shown.find((one) => one.receiver === receiver));
-  const mayChange = store.canWrite && standInsFor(rotation, current).length > 0;
+  const shifts = shiftsOf(shown.find((one) => one.receiver === receiver));
+  const mayChange = store.canWrite && standInsFor(schedule, current).length > 0;
   return h(
-    "section.rule.rotation",
+    "section.rule.on-call-schedule",
     { key: receiver },
     h(
       "div",
@@ -37,19 +37,19 @@ export function rotationView(rotation, { current, shown, sheet }) {
       next && h("p.soft", `then ${next.member}`, until(next)),
       h(
         "div.actions",
-        mayChange && button("Take over", () => takeOver(rotation, current)),
-        mayChange && button("Away", () => reportAbsence(rotation, current)),
+        mayChange && button("Take over", () => takeOver(schedule, current)),
+        mayChange && button("Away", () => reportAbsence(schedule, current)),
         h("a.button.bare", { href: withQuery("#/routes", { find: receiver }) }, "Its routes"),
       ),
       h(
         "ul.overrides",
-        overridesOf(rotation, store.overrides).map((one) => overrideLine(one, mayChange)),
+        overridesOf(schedule, store.overrides).map((one) => overrideLine(one, mayChange)),
       ),
     ),
     h(
       sheet.daysInRow > 1 ? "div.shift-weeks" : "div.shifts",
       Array.from({ length: sheet.rows }, (_, row) =>
-        calendarRow(turns, calendar.dayAt(sheet.start, row * sheet.daysInRow), sheet.daysInRow),
+        calendarRow(shifts, calendar.dayAt(sheet.start, row * sheet.daysInRow), sheet.daysInRow),
       ),
     ),
   );
@@ -76,12 +76,12 @@ function overrideLine(override, mayChange) {
 }
 
 /**
- * The names of some days, and their turns from left to right.
- * @param {Turn[]} turns
+ * The names of some days, and their shifts from left to right.
+ * @param {Shift[]} shifts
  * @param {number} start
  * @param {number} dayCount
  */
-function calendarRow(turns, start, dayCount) {
+function calendarRow(shifts, start, dayCount) {
   const row = { from: start, to: calendar.dayAt(start, dayCount) };
   const days = Array.from({ length: dayCount }, (_, index) => {
     const day = calendar.dayAt(start, index);
@@ -93,26 +93,26 @@ function calendarRow(turns, start, dayCount) {
     h("div.day-names", days),
     h(
       "div.shift-day",
-      turns.filter(({ from, to }) => from < row.to && to > row.from).map((turn) => turnBar(turn, row)),
+      shifts.filter(({ from, to }) => from < row.to && to > row.from).map((shift) => shiftBar(shift, row)),
       row.from <= now() && now() < row.to && h("u", { style: { left: percentOf(now(), row) } }),
     ),
   ];
 }
 
 /**
- * @param {Turn} turn
+ * @param {Shift} shift
  * @param {Period} row
  */
-function turnBar(turn, row) {
-  const { from, to, replaces } = turn;
-  const member = turn.member || "not known";
+function shiftBar(shift, row) {
+  const { from, to, replaces } = shift;
+  const member = shift.member || "not known";
   const note = joinPresent([replaces && `for ${replaces}`, from > row.from && calendar.clock(from)]);
-  const time = Number.isFinite(from + to) && calendar.span(turn);
+  const time = Number.isFinite(from + to) && calendar.span(shift);
   return h(
     "span.cut-off",
     {
-      class: [from <= now() && now() < to && "current", replaces && "override", !turn.member && "unknown"],
-      style: placeIn(turn, row),
+      class: [from <= now() && now() < to && "current", replaces && "override", !shift.member && "unknown"],
+      style: placeIn(shift, row),
       title: joinPresent([replaces ? `${member} for ${replaces}` : member, time]),
     },
     member,

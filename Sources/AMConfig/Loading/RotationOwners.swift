@@ -1,8 +1,8 @@
 internal import AMText
 
-/// Knows which places of a file belong to the `on_call` of which receiver. Errors about shifts name both in
-/// their text, which is all that the log and most commands show.
-struct ShiftOwners {
+/// Knows which places of a file belong to the `on_call` of which receiver. Errors about rotations name both
+/// in their text, which is all that the log and most commands show.
+struct RotationOwners {
     private let places: SourceLocations
     private var names: [SourceLocation: String] = [:]
 
@@ -13,12 +13,12 @@ struct ShiftOwners {
         var visited = Set<Int32>()
         for index in document.nodes[Int(list)].children.indices {
             let path = receivers.index(index).key("on_call")
-            guard let key = places.place(of: path), let shifts = places.node(at: path),
+            guard let key = places.place(of: path), let rotations = places.node(at: path),
                 let name = places.text(at: receivers.index(index).key("name"))
             else { continue }
             names[key] = name
             // What several receivers share through an alias belongs to the first.
-            var open = [shifts]
+            var open = [rotations]
             while let next = open.popLast() {
                 guard visited.insert(next).inserted else { continue }
                 names[SourceLocation(document.nodes[Int(next)])] = name
@@ -27,7 +27,7 @@ struct ShiftOwners {
         }
     }
 
-    /// The error with the receiver and the line of each problem that is about a shift.
+    /// The error with the receiver and the line of each problem that is about a rotation.
     func named(in error: ConfigError) -> ConfigError {
         guard error.parts.isEmpty else {
             var listing = ConfigError.listing(error.parts.map { named(in: $0) })

@@ -4,7 +4,7 @@ import AMText
 import Testing
 
 /// Several nodes know the same alerts, and each receiver is notified once.
-@Suite struct TurnTakingTests {
+@Suite struct PositionTests {
     private static func settled(
         _ count: Int, _ settings: Settings = .simple(),
         change: (Int, inout EngineOptions) -> Void = { _, _ in }
@@ -20,7 +20,7 @@ import Testing
     private static let failure = DeliveryOutcome.Result.failed(
         text: "down", retry: true, reason: .serverError)
 
-    @Test func `each node waits for its turn, and its deadline is later by that time`() {
+    @Test func `each node waits for its position, and its deadline is later by that time`() {
         var scene = Self.settled(3)
         scene.answer = { number, _, _ in number == 2 ? .delivered(keep: nil) : Self.failure }
         scene.post(["alertname": "A"], until: 1000, to: [0, 1, 2])
@@ -97,7 +97,7 @@ import Testing
         #expect(last?.0 == 0 && (last?.1 ?? 100) < 9.5)
     }
 
-    @Test func `a reload applies to an integration that waits for its turn`() {
+    @Test func `a reload applies to an integration that waits for its position`() {
         // Only one node knows the alert.
         var scene = Self.settled(2, .simple(wait: 1, interval: 60)) { $1.cluster?.sharesAlerts = false }
         scene.post(["alertname": "A"], until: 1000, to: [1])
@@ -113,7 +113,7 @@ import Testing
         #expect(scene.notifications.map(\.notification.integration.kind) == ["email"])
     }
 
-    @Test func `after a restart a node waits for its turn again`() {
+    @Test func `after a restart a node waits for its position again`() {
         // Only one node knows the alert.
         var scene = Self.settled(2, .simple(wait: 1, interval: 60)) { $1.cluster?.sharesAlerts = false }
         scene.post(["alertname": "A"], until: 1000, to: [1])

@@ -1,14 +1,14 @@
 internal import AMCore
 internal import AMText
 
-/// The records of turns that a question about the past needs.
-struct RecordedTurns {
+/// The records of shifts that a question about the past needs.
+struct RecordedShifts {
     /// Without a history, a range that begins at most this long ago counts as the present, because the clock
     /// of a client may be behind.
     private static let skew = GoDuration.seconds(2)
 
     /// Shape: the oldest first.
-    private var byReceiver: [[UInt8]: [TurnRecord]] = [:]
+    private var byReceiver: [[UInt8]: [ShiftRecord]] = [:]
     /// The on-call receivers that have records. Shape: sorted.
     private(set) var receivers: [String] = []
     /// Why a time may have no record. Shape: in small letters, without a full stop.
@@ -21,37 +21,39 @@ struct RecordedTurns {
             gapCause = "the history is off"
             return
         }
-        let span = TurnSheet.recordedSpan(for: range, at: now)
+        let span = ShiftSheet.recordedSpan(for: range, at: now)
         var query = HistoryQuery()
-        (query.kinds, query.includesRenewals, query.limit) = ([.turn], true, 10_000)
-        query.start = HistoryPosition(span.lowerBound - TurnRecord.longest)
-        query.end = HistoryPosition(span.upperBound + TurnRecord.longest)
-        for turn in read(query, history).reversed() {
-            if byReceiver[Array(turn.receiver.utf8)] == nil { receivers.append(turn.receiver) }
-            byReceiver[Array(turn.receiver.utf8), default: []].append(turn)
+        (query.kinds, query.includesRenewals, query.limit) = ([.shift], true, 10_000)
+        query.start = HistoryPosition(span.lowerBound - ShiftRecord.longest)
+        query.end = HistoryPosition(span.upperBound + ShiftRecord.longest)
+        for shift in read(query, history).reversed() {
+            if byReceiver[Array(shift.receiver.utf8)] == nil { receivers.append(shift.receiver) }
+            byReceiver[Array(shift.receiver.utf8), default: []].append(shift)
         }
         receivers.sort { $0.precedesByBytes($1) }
     }
 
-    subscript(receiver: String) -> [TurnRecord] { byReceiver[Array(receiver.utf8)] ?? [] }
+    subscript(receiver: String) -> [ShiftRecord] { byReceiver[Array(receiver.utf8)] ?? [] }
 
     /// Whether some record has the names of a filter, which the configuration may have lost since.
-    func has(_ filter: TurnFilter) -> Bool {
-        receivers.contains { filter.includes($0) && self[$0].contains { filter.includes(member: $0.member) } }
+    func has(_ filter: ShiftFilter) -> Bool {
+        receivers.contains {
+            filter.includes($0) && self[$0].contains { filter.includes(participant: $0.participant) }
+        }
     }
 
     /// Returns: the newest first.
-    private mutating func read(_ first: HistoryQuery, _ history: HistorySource) -> [TurnRecord] {
-        var (query, turns) = (first, [TurnRecord]())
+    private mutating func read(_ first: HistoryQuery, _ history: HistorySource) -> [ShiftRecord] {
+        var (query, shifts) = (first, [ShiftRecord]())
         while true {
             switch history(query) {
             case .failure(let failure):
                 gapCause = "the history cannot be read: " + failure.text
-                return turns
+                return shifts
             case .success(let page):
-                for case .turn(let turn) in page.records.map(\.content) { turns.append(turn) }
+                for case .shift(let shift) in page.records.map(\.content) { shifts.append(shift) }
                 if page.missing != nil { gapCause = "the history is damaged" }
-                guard let next = page.next else { return turns }
+                guard let next = page.next else { return shifts }
                 query.end = next
             }
         }

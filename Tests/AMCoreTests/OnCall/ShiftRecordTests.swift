@@ -2,8 +2,8 @@ import AMCore
 import AMText
 import Testing
 
-/// What the engine reports of turns, and what a sheet makes of it. The turn of `two` begins at 300.
-struct TurnRecordTests {
+/// What the engine reports of shifts, and what a sheet makes of it. The shift of `two` begins at 300.
+struct ShiftRecordTests {
     private var scene: EngineScene
 
     init() {
@@ -13,28 +13,29 @@ struct TurnRecordTests {
         scene.turn([.wake])
     }
 
-    private var records: [TurnRecord] {
+    private var records: [ShiftRecord] {
         scene.events.compactMap {
-            if case .turn(let turn) = $0, turn.receiver == "rota" { turn } else { nil }
+            if case .shift(let shift) = $0, shift.receiver == "rota" { shift } else { nil }
         }
     }
 
-    /// Each row as its member and its end.
+    /// Each row as its participant and its end.
     private func rows(_ from: Double, _ to: Double) -> [String] {
-        let rotation = scene.value.settings.rotation(named: "rota")
-        return TurnSheet(rotation, records, in: scene.wall(from)...scene.wall(to), at: scene.now.wall).rows
+        let schedule = scene.value.settings.schedule(named: "rota")
+        return ShiftSheet(schedule, records, in: scene.wall(from)...scene.wall(to), at: scene.now.wall).rows
             .map {
-                "\($0.member ?? "?") " + ($0.endsAt.map { "\(Int(($0 - scene.wall(0)).inSeconds))" } ?? "-")
+                "\($0.participant ?? "?") "
+                    + ($0.endsAt.map { "\(Int(($0 - scene.wall(0)).inSeconds))" } ?? "-")
             }
     }
 
     @Test mutating func `an override stays after its silence is forgotten`() {
         scene.set(.override(by: "team", 100...200), at: 50)
         scene.advance(to: 20_000)
-        #expect(scene.members(at: 150) == ["one"])
+        #expect(scene.participants(at: 150) == ["one"])
         #expect(rows(-10, 1_000) == ["? 0", "one 100", "team 200", "one 300", "two 605100"])
         #expect(rows(150, 150) == ["team 200"])
-        #expect(records.filter(\.isHandover).map(\.member) == ["team", "one", "two"])
+        #expect(records.filter(\.isHandover).map(\.participant) == ["team", "one", "two"])
         #expect(records.count == 10)
     }
 
@@ -46,19 +47,19 @@ struct TurnRecordTests {
         #expect(rows(0, 150) == ["one 10", "team 100", "one 300"])
     }
 
-    @Test mutating func `a new order of members changes the future alone`() {
+    @Test mutating func `a new order of participants changes the future alone`() {
         scene.advance(to: 400)
         var settings = Settings.rotating()
-        settings.rotations[0].shifts[0].members.reverse()
+        settings.schedules[0].rotations[0].participants.reverse()
         scene.turn([.reload(settings, generation: 1)])
         scene.advance(to: 500)
         #expect(rows(0, 605_100) == ["one 300", "two 400", "one 605100", "two 1209900"])
     }
 
-    @Test mutating func `the turns of a receiver end when it is removed`() {
+    @Test mutating func `the shifts of a receiver end when it is removed`() {
         scene.advance(to: 100)
         var settings = Settings.rotating()
-        settings.rotations.removeFirst()
+        settings.schedules.removeFirst()
         scene.turn([.reload(settings, generation: 1)])
         scene.advance(to: 200)
         #expect(rows(0, 150) == ["one 100", "? 200"])

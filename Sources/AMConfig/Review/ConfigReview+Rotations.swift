@@ -1,0 +1,117 @@
+internal import AMCore
+internal import AMText
+
+extension ConfigReview {
+    /// Finds rotations that do not mean what they seem to: by their participants, their order or their
+    /// intervals.
+    mutating func reviewRotations() {
+        var zoneless = Set<ConfigPath>()
+        var yearless = Set<String>()
+        for receiver in written.document.receivers {
+            guard let rotations = receiver.rotations else { continue }
+            let outlook = ScheduleOutlook(settings.asSchedule(receiver.name), in: options.year)
+            for (index, rotation) in rotations.enumerated() {
+                reviewShifts(ofRotation: index, outlook)
+                // Later ones are reported as unreachable.
+                if rotation.activeTimeIntervals.isEmpty { break }
+                // A rotation with one participant needs no location, and is meant in that of the others.
+                let place =
+                    rotation.place
+                    ?? (rotation.receivers.count > 1 ? nil : rotations.compactMap(\.place).first)
+                for (interval, path) in intervals(of: rotation) {
+                    if let zone = place?.zone, !zone.isAlwaysUTC {
+                        reviewZone(of: interval, at: path, meant: zone, reported: &zoneless)
+                    }
+                    guard let element = interval.elements.firstIndex(where: \.isDateWithoutYear),
+                        yearless.insert(interval.name).inserted
+                    else { continue }
+                    add(
+                        rotation.receivers.count > 1 ? .note : .warning, "shift-interval-without-year",
+                        at: path.index(element),
+                        "time interval \(Quote.quote(interval.name)) has dates but no years, so its rotation in "
+                            + "\(Quote.quote(receiver.name)) returns every year",
+                        suggestion: "Add years. If it is meant to return, name a range of years.")
+                }
+            }
+        }
+    }
+
+    func path(ofRotation index: Int, in schedule: Schedule) -> ConfigPath {
+        let place = written.document.receivers.firstIndex { $0.name == schedule.name } ?? 0
+        return ConfigPath().key("receivers").index(place).key("on_call").index(index)
+    }
+
+    /// The intervals that a rotation names, with the paths of their lists of elements.
+    private func intervals(of rotation: RotationSettings) -> [(NamedTimeInterval, ConfigPath)] {
+        namedIntervals.flatMap { key, list in
+            list.indices.filter { rotation.activeTimeIntervals.contains(list[$0].name) }
+                .map { (list[$0], ConfigPath().key(key).index($0).key("time_intervals")) }
+        }
+    }
+
+    private mutating func reviewZone(
+        of interval: NamedTimeInterval, at path: ConfigPath, meant zone: Zone, reported: inout Set<ConfigPath>
+    ) {
+        guard let element = interval.elements.firstIndex(where: { $0.zone == nil }),
+            reported.insert(path).inserted
+        else { return }
+        add(
+            .warning, "shift-interval-in-utc", at: path.index(element),
+            "time interval \(Quote.quote(interval.name)) has no location, so its days and times are those of "
+                + "UTC, although its rotation is in \(zone.name)",
+            suggestion:
+                "Add location: \(zone.name) to each of its entries, or location: UTC if that is meant.")
+    }
+
+    private mutating func reviewShifts(ofRotation index: Int, _ outlook: ScheduleOutlook) {
+        let schedule = outlook.schedule
+        let path = path(ofRotation: index, in: schedule)
+        func subject(_ participants: [String]) -> String {
+            participants.map { Quote.quote($0) }.joined(separator: ", ")
+                + (participants.count == 1 ? " is" : " are")
+        }
+        switch outlook.fate(of: index) {
+        case nil: break
+        case .omits(let participants)?:
+            add(
+                .warning, "member-never-on-call", at: path.key("receivers"),
+                "\(subject(participants)) never on call in this rotation of \(Quote.quote(schedule.name)): shifts are "
+                    + "counted also while the rotation does not count, and all of theirs fall into such times",
+                suggestion:
+                    "Change every or the number of participants, and look at the shifts with amtool oncall."
+            )
+        case .covered? where index < schedule.rotations.count - 1:
+            add(
+                .warning, "shift-unreachable", at: path,
+                "this rotation never counts: whenever its time intervals are active, so are those of a rotation "
+                    + "before it",
+                suggestion: "Put it in front of the rotations that it is to replace.")
+        case .covered?:
+            // The last rotation is required even if the others leave no gap.
+            let participants = outlook.ownParticipants(of: index)
+            if participants.isEmpty { break }
+            add(
+                participants.count == 1 ? .note : .warning, "member-never-on-call", at: path.key("receivers"),
+                "\(subject(participants)) never on call for \(Quote.quote(schedule.name)): the rotations before this "
+                    + "one leave no time for it")
+        }
+    }
+}
+
+extension Zone {
+    fileprivate var isAlwaysUTC: Bool {
+        // January and July of 2026.
+        [1_767_225_600, 1_782_864_000].allSatisfy { offset(at: Timestamp(seconds: $0)) == 0 }
+    }
+}
+
+extension TimeInterval {
+    /// Whether it names days of some months, or one month, and no year. A season and a rule such as "the
+    /// fourth Thursday of November" are meant to return.
+    fileprivate var isDateWithoutYear: Bool {
+        func count(_ ranges: [Range]?) -> Int { (ranges ?? []).reduce(0) { $0 &+ $1.end &- $1.begin &+ 1 } }
+        guard years == nil, months != nil else { return false }
+        if daysOfMonth == nil { return count(months) == 1 }
+        return count(weekdays) != 1 || count(daysOfMonth) != 7
+    }
+}

@@ -1,0 +1,126 @@
+internal import AMCore
+internal import AMText
+
+extension Rotation {
+    /// How the times at which a rotation counts return.
+    enum Recurrence {
+        /// Its intervals name at most weekdays and times of day.
+        case weekly
+        /// Some name months or days of the month.
+        case yearly
+        /// All name years, as those of a swap do.
+        case within(ClosedRange<Int>)
+    }
+
+    var recurrence: Recurrence {
+        let all = intervals ?? []
+        if all.allSatisfy({ $0.years == nil && $0.months == nil && $0.daysOfMonth == nil }) { return .weekly }
+        let years = all.flatMap { $0.years ?? [] }.flatMap { [$0.begin, $0.end] }.map {
+            min(max($0, 1), 9999)
+        }
+        guard all.allSatisfy({ $0.years != nil }), let first = years.min(), let last = years.max() else {
+            return .yearly
+        }
+        return .within(first...last)
+    }
+
+    var isWeekly: Bool { if case .weekly = recurrence { true } else { false } }
+}
+
+/// Plays the coming years of a schedule to see who is on call.
+struct ScheduleOutlook {
+    /// What becomes of one rotation.
+    enum Fate {
+        /// Whenever its intervals are active, an earlier rotation decides.
+        case covered
+        /// These participants get no shift while it decides. Shape: in the order of the file.
+        case omits([String])
+    }
+
+    /// After this time weekdays fall on the same dates again. Unit: years.
+    private static let calendarCycle = 28
+    /// Limit: the times that are looked at for one rotation. Nothing is reported of a rotation that needs
+    /// more.
+    private static let mostSteps = 50_000
+
+    let schedule: Schedule
+    /// The year in which the outlook begins.
+    private let firstYear: Int
+
+    /// - Parameter year: The current one; nil: unknown, so the latest in which a rotation starts is taken.
+    init(_ schedule: Schedule, in year: Int?) {
+        self.schedule = schedule
+        firstYear = year ?? CivilDate(daysSinceEpoch: schedule.rotations.map(\.start.day).max() ?? 0).year
+    }
+
+    /// The first two years, and the first two of each rotation that lies further ahead. Shape: in order.
+    static func years(of outlooks: [ScheduleOutlook]) -> [Range<Timestamp>] {
+        let first = outlooks.map(\.firstYear).max() ?? 0
+        var years: Set = [first, first + 1]
+        for case .within(let named) in outlooks.flatMap(\.schedule.rotations).map(\.recurrence) {
+            years.formUnion(named.prefix(2).filter { $0 > first })
+        }
+        return years.sorted().map { beginning(of: $0)..<beginning(of: $0 + 1) }
+    }
+
+    /// The participants of a rotation that no other rotation lists.
+    func ownParticipants(of index: Int) -> [String] {
+        let others = Set(
+            schedule.rotations.indices.filter { $0 != index }.flatMap { schedule.rotations[$0].participants })
+        return schedule.rotations[index].participants.filter { !others.contains($0) }
+    }
+
+    /// Nil: the rotation is sound, or its intervals are never active.
+    func fate(of index: Int) -> Fate? {
+        let rotation = schedule.rotations[index]
+        // A weekly rotation is judged by an ordinary week. One for a few days cannot reach a whole team.
+        let rivals = schedule.rotations[..<index].filter { $0.isWeekly || !rotation.isWeekly }
+        let played = Schedule(name: schedule.name, rotations: rivals + [rotation])
+        var waiting = Set(rotation.isWeekly ? rotation.participants : ownParticipants(of: index))
+        var (hasCounted, hasDecided) = (false, false)
+        var (at, end) = times(of: rotation)
+        for _ in 0..<Self.mostSteps {
+            if hasDecided, waiting.isEmpty { return nil }
+            guard at < end else {
+                guard hasDecided else { return hasCounted ? .covered : nil }
+                return .omits(rotation.participants.filter { waiting.remove($0) != nil })
+            }
+            let participant = rotation.participant(at: at)
+            if rotation.counts(at: at) {
+                hasCounted = true
+                if played.rotation(at: at) == rivals.count {
+                    hasDecided = true
+                    waiting.remove(participant)
+                }
+            }
+            at =
+                hasDecided && !waiting.contains(participant)
+                ? rotation.endOfShift(at: at) : played.boundary(after: at)
+        }
+        return nil
+    }
+
+    /// A time in which everything happens to a rotation that ever will.
+    private func times(of rotation: Rotation) -> (start: Timestamp, end: Timestamp) {
+        let start = Self.beginning(of: firstYear)
+        switch rotation.recurrence {
+        case .weekly:
+            // Within seven rounds a shift has begun on each weekday that it ever will. The year covers the
+            // changes of the clocks, and shifts that are not whole days.
+            let round = min(
+                rotation.usualLength * rotation.participants.count, 100 * 366 * LocalTime.secondsPerDay)
+            return (start, Timestamp(seconds: Self.beginning(of: firstYear + 1).seconds + Int64(7 * round)))
+        case .yearly:
+            return (start, Self.beginning(of: firstYear + Self.calendarCycle))
+        case .within(let years):
+            guard years.upperBound >= firstYear else { return (start, start) }
+            // The margins are for time zones.
+            let end = min(years.upperBound, max(years.lowerBound, firstYear) + Self.calendarCycle) + 1
+            return (Self.beginning(of: years.lowerBound) - .hours(24), Self.beginning(of: end) + .hours(24))
+        }
+    }
+
+    private static func beginning(of year: Int) -> Timestamp {
+        CivilTime.moment(of: CivilDate(year: year, month: 1, day: 1), secondOfDay: 0)
+    }
+}

@@ -1,0 +1,45 @@
+internal import AMText
+
+/// Reports who is on call: at the start, at each change, and again after `ShiftRecord.renewal`.
+struct ShiftReporter: Sendable {
+    private let longestPause: GoDuration
+    /// The last record of each on-call receiver. Shape: in the order of the configuration.
+    private var latest: [ShiftRecord] = []
+    /// When to call `review`; nil: only after a change of the configuration.
+    var wakeAt: SteadyTime? = SteadyTime(nanoseconds: .min)
+
+    init(_ limits: Limits) { longestPause = limits.longestReviewPause }
+
+    mutating func review(_ schedules: [Schedule], at now: Now) -> [ShiftRecord] {
+        let (old, moment) = (latest, now.wall)
+        var known = Dictionary(old.map { (ByteKey($0.receiver), $0) }) { first, _ in first }
+        var records: [ShiftRecord] = []
+        latest = schedules.map { schedule in
+            let limit = moment + ShiftRecord.longest
+            var record = ShiftRecord(
+                receiver: schedule.name, participant: schedule.participant(at: moment),
+                cover: schedule.cover(at: moment).map(ShiftRecord.Cover.init), startsAt: moment,
+                endsAt: schedule.endOfPeriod(after: moment, until: limit) ?? limit)
+            if let last = known.removeValue(forKey: ByteKey(schedule.name)) {
+                let holds =
+                    last.startsAt <= moment && moment < min(last.endsAt, last.startsAt + ShiftRecord.renewal)
+                if holds, last.isSameShift(as: record), last.endsAt <= record.endsAt { return last }
+                // The review comes a little after a planned handover.
+                if last.endsAt <= moment, moment - last.endsAt < longestPause {
+                    record.startsAt = last.endsAt
+                }
+                record.isHandover = !last.participant.sameBytes(as: record.participant)
+            }
+            records.append(record)
+            return record
+        }
+        // A record without a length ends the shift of a receiver that is gone.
+        for last in old where known[ByteKey(last.receiver)] != nil {
+            records.append(
+                ShiftRecord(
+                    receiver: last.receiver, participant: last.participant, startsAt: moment, endsAt: moment))
+        }
+        wakeAt = latest.map { now.steady + min($0.endsAt - moment, longestPause) }.min()
+        return records
+    }
+}

@@ -1,0 +1,65 @@
+// The shifts of an on-call receiver, and the overrides that change them.
+
+import { unique } from "./collections.js";
+
+/**
+ * @param {ApiOnCall | undefined} schedule
+ * @returns {Shift[]}
+ */
+export function shiftsOf(schedule) {
+  return (schedule?.shifts ?? []).map(({ member, startsAt, endsAt, override }) => ({
+    member,
+    replaces: override?.replaces === member ? undefined : override?.replaces,
+    from: startsAt ? Date.parse(startsAt) : -Infinity,
+    to: endsAt ? Date.parse(endsAt) : Infinity,
+  }));
+}
+
+/**
+ * Joins the shifts that one participant has in a row.
+ * @param {Shift[]} shifts
+ */
+export function joinShifts(shifts) {
+  /** @type {Shift[]} */
+  const joined = [];
+  for (const shift of shifts) {
+    const last = joined.at(-1);
+    if (last?.member === shift.member) last.to = shift.to;
+    else joined.push({ ...shift });
+  }
+  return joined;
+}
+
+/**
+ * Its participants, and those who stand in for them.
+ * @param {ApiOnCall} schedule
+ */
+export const peopleOf = ({ members, shifts }) => unique([...members, ...shifts.map(({ member }) => member)]);
+
+/**
+ * Those to whom the user may give shifts of a schedule, its own participants first; empty if the user may
+ * not.
+ * @param {ApiOnCall} schedule
+ * @param {ApiOnCall[]} all
+ */
+export function standInsFor(schedule, all) {
+  const members = unique([schedule, ...all].flatMap((one) => one.members));
+  return members.filter((member) => schedule.standIns?.includes(member) ?? true);
+}
+
+/**
+ * Those that name the receiver or, without a receiver, one of its participants or stand-ins; by their start.
+ * @param {ApiOnCall} schedule
+ * @param {Silence[]} overrides
+ */
+export function overridesOf({ receiver, members }, overrides) {
+  const people = new Set(members);
+  /** @param {Silence} override */
+  const concerns = ({ labels }) =>
+    labels.amserver_on_call ? labels.amserver_on_call === receiver : people.has(labels.amserver_member);
+  for (let known = -1; known < people.size; ) {
+    known = people.size;
+    for (const { standIn } of overrides.filter(concerns)) if (standIn) people.add(standIn);
+  }
+  return overrides.filter(concerns).sort((a, b) => a.startsAt - b.startsAt);
+}
