@@ -32,6 +32,9 @@ struct RememberedAlerts {
         let entries = tables.logEntries(of: flush.groupKey, tables.route(of: flush.group))
         let newer = entries.filter { $0.timestamp > absence.begin }
         let (known, endedMeanwhile) = (Set(entries.flatMap(\.firing)), Set(newer.flatMap(\.resolved)))
+        // A flush has seen these end, but the receiver was not told.
+        let untold = Dictionary(
+            entries.flatMap { entry in entry.stillOpen.map { ($0, entry.timestamp) } }, uniquingKeysWith: max)
         var (kept, listed) = ([Int](), [AlertTimes]())
         var hasNews = false
         for position in flush.remaining {
@@ -42,7 +45,7 @@ struct RememberedAlerts {
                 continue
             }
             if isDoubted, tables.isUnconfirmed(alert.times, at: now) {
-                if known.contains(alert.hash) {
+                if known.contains(alert.hash) || untold[alert.hash] ?? .zero >= alert.times.startsAt {
                     listed.append(alert.times)
                     kept.append(position)
                     continue

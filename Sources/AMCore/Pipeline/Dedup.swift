@@ -9,6 +9,7 @@ package import AMText
 /// | none, and a notification failed | none firing, with `notify_missed` | all alerts resolved |
 /// | without firing ones | some firing that is not in it | first notification |
 /// | with firing ones | some firing that is not in it | new alerts added |
+/// | newer than the flush | none firing, and the resolved ones are not open in it | – |
 /// | with firing ones | none firing | all alerts resolved, even without `send_resolved` |
 /// | without firing ones | none firing, and some resolved that is still open in it | all alerts resolved |
 /// | without firing ones | none firing otherwise | – |
@@ -65,13 +66,12 @@ package struct Dedup: Sendable {
             return previous.firing.isEmpty ? .firstNotification : .newAlertsAdded
         }
         if firing.isEmpty {
-            let hasNewEnds = !Self.contains(previous.resolved, all: resolved)
-            // A peer has reported these ends since the flush began, and alerts that have begun meanwhile.
-            if previous.timestamp > now, !resolved.isEmpty, !hasNewEnds { return nil }
-            let endsOpenAlert =
-                !previous.stillOpen.isEmpty && !Set(previous.stillOpen).isDisjoint(with: resolved)
-            return !previous.firing.isEmpty || endsOpenAlert || makesUp && hasNewEnds
-                ? .allAlertsResolved : nil
+            // What fires in an entry that a peer wrote since the flush began may have begun meanwhile.
+            let isNewer = previous.timestamp > now && !resolved.isEmpty
+            let isOwed =
+                !isNewer && !previous.firing.isEmpty || !Set(previous.openAlerts).isDisjoint(with: resolved)
+                || makesUp && !Self.contains(previous.resolved, all: resolved)
+            return isOwed ? .allAlertsResolved : nil
         }
         if sendResolved, !Self.contains(previous.resolved, all: resolved) { return .someAlertsResolved }
         return previous.timestamp < now - repeatInterval ? .repeatIntervalElapsed : nil

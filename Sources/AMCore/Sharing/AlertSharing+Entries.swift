@@ -46,7 +46,9 @@ extension AlertSharing {
         let hash = AlertRegister.hash(details: alert.details)
         let stamp = HybridStamp(min(times.updatedAt, now.wall) + (isRestored ? .zero : clock.shift))
         var entry = SharedAlert(alert.fingerprint, details: hash, at: now.steady)
-        let own = AlertRegister(origin: OriginTable.own, stamp: stamp, details: hash, times: times)
+        // A stored start is the result of merging. An older register with an earlier one is of another incident.
+        let own = AlertRegister(
+            origin: OriginTable.own, stamp: stamp, details: hash, times: times, followsEnd: isRestored)
         _ = entry.registers.put(own, origins)
         entry.detailsAt = stamp
         entry.isRestored = isRestored

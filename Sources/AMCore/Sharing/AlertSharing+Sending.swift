@@ -39,13 +39,15 @@ extension AlertSharing {
             }
             if isWanted, !entry.isQueued {
                 entry.sendPending(origins, makesOffers: makesOffers)
-                let own = entry.registers[OriginTable.own].map { [$0] } ?? []
+                // A peer that lacks the alert takes it from a record with the body, and must learn of a later end.
+                let sinceOwn = entry.registers.all.drop { $0.origin != OriginTable.own }
+                let registers = sinceOwn.prefix(hasBody ? sinceOwn.count : 1)
                 let body = hasBody ? reader.body(of: slot) : nil
                 if isBehindDisk {
                     entry.batch = lastBatch + 1
-                    changes.add(entry, body, own, origins)
+                    changes.add(entry, body, registers, origins)
                 } else {
-                    refreshes.add(entry, body, own, origins)
+                    refreshes.add(entry, body, registers, origins)
                 }
                 if hasBody { entry.needsBody = false }
                 entry.isOwnSent = true

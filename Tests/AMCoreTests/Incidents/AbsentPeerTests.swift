@@ -30,6 +30,39 @@ import Testing
         #expect(network.listed(1) == [])
     }
 
+    /// The first node still has details to offer, and its own last post says that the alert fires.
+    @Test(arguments: [21.0, 140, 250])
+    func `a new node takes no alert as firing that was resolved at another peer`(lastPost: Double) {
+        var network = SharingNetwork(settings: .simple(wait: 5, interval: 20, repeatAfter: 36_000))
+        for name in ["alpha", "bravo"] { network.add(name) }
+        network.run(to: 20)
+        network.post("A", to: 0, from: 20, until: 260)
+        network.run(to: lastPost)
+        network.post("A", to: 0, from: 20, until: lastPost + 240)
+        network.run(to: lastPost + 30)
+        network.post("A", to: 1, from: 20, until: lastPost + 30)
+        network.run(to: lastPost + 80)
+        network.add("charlie")
+        network.run(to: lastPost + 600)
+        #expect(network.summaries == ["+1 -0", "+0 -1"])
+    }
+
+    @Test func `a restart does not give an incident the start of the one before`() {
+        var network = Self.nodes()
+        network.post("A", to: 1, from: 20, until: 260)
+        network.run(to: 30)
+        network.post("A", to: 2, from: 20, until: 30)
+        network.run(to: 100)
+        network.post("A", to: 2, from: 100, until: 340)
+        network.run(to: 130)
+        let before = network.listed(2)
+        network.kill(2)
+        network.run(to: 140)
+        network.start(2)
+        network.run(to: 200)
+        #expect((0..<3).map(network.listed) == [before, before, before])
+    }
+
     @Test func `without shared alerts, the log tells a node that returns of the end`() {
         var network = Self.nodes(2, shares: false)
         for node in 0..<2 { network.post("A", to: node, from: 20, until: 1_000_000) }

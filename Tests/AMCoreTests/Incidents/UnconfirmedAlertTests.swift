@@ -24,6 +24,20 @@ import Testing
         #expect(scene.pages(until: away + 2000).map(\.withoutTime) == ["team -A all alerts resolved"])
     }
 
+    @Test(arguments: [0.0, 2, 20])
+    func `an alert that has run out does not page after a restart that came before its resolved notification`(
+        late: Double
+    ) {
+        var scene = Self.paged("A")
+        scene.restart(after: 1000)
+        scene.answer = { _ in .refused }
+        while scene.notifications.count < 2, scene.seconds < 2000 { scene.advance(to: scene.seconds + 1) }
+        scene.advance(to: scene.seconds + late)
+        scene.answer = { _ in .delivered(keep: nil) }
+        scene.restart(after: 10)
+        #expect(Set(scene.pages(until: 3000).map(\.withoutTime)) == ["team -A all alerts resolved"])
+    }
+
     @Test func `a short resolve_timeout is not prolonged by the length of the stop`() {
         var settings = Settings.simple(interval: 1)
         settings.resolveTimeout = .seconds(8)
