@@ -126,8 +126,8 @@ check_engine() {
     local hours=${SIM_HOURS:-2} worlds=${SIM_WORLDS:-40}
     say "simulation: $worlds seeds from $first, $hours h each"
     simulate "$first" "$hours" "$worlds"
-    say "simulation: the first $((3 * worlds)) on-call seeds"
-    simulate 1 on-call $((3 * worlds))
+    say "simulation: $((3 * worlds)) on-call seeds from $first"
+    simulate "$first" on-call $((3 * worlds))
     say "simulation: 3 storms from $first"
     simulate "$first" storm 3
 }

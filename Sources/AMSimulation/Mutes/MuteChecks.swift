@@ -80,12 +80,23 @@ struct MuteChecks {
         for message in messages.reversed() {
             let sent = message.notification
             for alert in sent.alerts where later.insert([sent.receiver, "\(alert.fingerprint)"]).inserted {
-                guard !plan.mayForget(message) else { continue }
+                guard !plan.mayForget(message), !isClosedAfterRetention(message) else { continue }
                 require(
                     alert.isResolved, "\(sent.receiver) never got the end", "\(alert.labels)",
                     at: message.second)
             }
         }
+    }
+
+    /// Whether a stop outlasted the retention, and the receiver was then told that the whole group is resolved.
+    /// A resolved alert that waits for the others of its group is kept no longer than that.
+    private func isClosedAfterRetention(_ message: ReceivedNotification) -> Bool {
+        let sent = message.notification
+        let last = messages.last {
+            $0.notification.receiver == sent.receiver && $0.notification.groupKey == sent.groupKey
+        }
+        guard let last, last.notification.reason == .allAlertsResolved else { return false }
+        return last.second - message.second > plan.cluster.retention.inSeconds
     }
 
     /// A repeating silence that has begun has exactly one next occurrence on every node.

@@ -89,8 +89,13 @@ struct ReceiverChecks {
             let isOwed = earlier.last { stop.backupAt == nil || $0.second < knownUntil - 1 }.map {
                 $0.flushSecond < period.upperBound && truth.alert(in: $0)?.isResolved == true
             }
+            // The page is still owed after a restart that came before the alert had run out.
+            let back = plan.restarts.reduce(stop.span.upperBound) { back, restart in
+                (back..<back + TroublePlan.recovery).contains(restart.span.lowerBound)
+                    ? restart.span.upperBound : back
+            }
             return stop.span.upperBound - knownUntil <= Self.longestOwedStop
-                && decided < stop.span.upperBound + TroublePlan.recovery && isOwed ?? true
+                && decided < back + TroublePlan.recovery && isOwed ?? true
         }
     }
 

@@ -179,9 +179,11 @@ struct CallChecks {
         {
             faults.append("\(text), too early for a shift from \(duty.came.earliest.shown)")
         }
+        // After a failure in a cluster, both may wait for the same slot, and leave in it in any order.
+        let slot = record.troubles.cluster.nodes > 1 && hasFailure(before: call.second, in: duty)
         let wasPushed = record.attempts.contains {
             $0.notification.integration.index == 0 && duty.contains($0)
-                && $0.second <= call.second + PagingRecord.travel
+                && $0.second <= call.second + PagingRecord.travel + (slot ? Limits().retrySlot.inSeconds : 0)
         }
         if !wasPushed, !duty.isOpen, carried == nil { faults.append("\(text), before any push message") }
     }
@@ -231,12 +233,17 @@ struct CallChecks {
     /// position.
     private func deadline(_ due: Double, in duty: Duty) -> Double {
         let latest = record.troubles.deadline(due)
-        let lastFlush = due - plan.settings.route.groupInterval.inSeconds - record.troubles.positionWait
-        let hasFailed = record.attempts.contains {
-            $0.isAbout(duty.group) && $0.second < latest && lastFlush < $0.second
+        return latest
+            + (hasFailure(before: due, until: latest, in: duty) ? record.troubles.slots(at: due) : 0)
+    }
+
+    /// Whether an attempt for the group has failed since the last flush before a moment.
+    private func hasFailure(before moment: Double, until end: Double? = nil, in duty: Duty) -> Bool {
+        let lastFlush = moment - plan.settings.route.groupInterval.inSeconds - record.troubles.positionWait
+        return record.attempts.contains {
+            $0.isAbout(duty.group) && $0.second < end ?? moment && lastFlush < $0.second
                 && record.outage(of: $0) != nil
         }
-        return latest + (hasFailed ? record.troubles.slots(at: due) : 0)
     }
 }
 

@@ -73,7 +73,9 @@ struct NoticeChecks {
             faults.append("\(text) was not sent by \(latest.shown)")
         }
         for (first, second) in zip(told, told.dropFirst())
-        where !record.mayRepeat(first, second, dueAt: shift.span.lowerBound) {
+        where !record.mayRepeat(first, second, dueAt: shift.span.lowerBound)
+            && !record.troubles.forgetful.touches(from: first.second, to: second.second)
+        {
             faults.append("\(text) was sent twice: at \(first.second.shown) and \(second.second.shown)")
         }
     }
