@@ -1312,6 +1312,9 @@ components:
       properties:
         alert: {$ref: "#/components/schemas/Alert"}
         acknowledgedBy: {type: string}
+        unconfirmed:
+          type: boolean
+          description: Present if no sender has repeated the alert since the server was down.
         groups: {type: array, items: {$ref: "#/components/schemas/ExplainedGroup"}}
     GroupMembers:
       type: object

@@ -76,6 +76,8 @@ public struct APIExplanation: Sendable, Hashable {
     public var groups: [Group]
     /// Who has acknowledged the alert; empty: nobody.
     public var acknowledgedBy = ""
+    /// Whether no sender has repeated the alert since the server was down. Then it causes no page.
+    public var isUnconfirmed = false
 }
 
 // JSON.
@@ -85,6 +87,7 @@ extension APIExplanation {
         for group in try members.objects("groups") { groups.append(try Group(group)) }
         self.init(alert: try APIAlert(try members.object("alert")), groups: groups)
         acknowledgedBy = try members.text("acknowledgedBy")
+        isUnconfirmed = try members.bool("unconfirmed", absent: false)
     }
 }
 

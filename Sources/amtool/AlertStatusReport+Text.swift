@@ -20,6 +20,9 @@ extension OutputFormats {
         } else {
             out += paint(report.labels.description, .bold) + ": no such alert now; if it fired:\n"
         }
+        if report.isUnconfirmed {
+            out += " - unconfirmed: no sender has repeated it since the server was down, so it pages nobody\n"
+        }
         out += lines(holding: report).map { " - \(VisibleText.shown($0))\n" }.joined()
         for status in report.groups {
             out +=
@@ -107,6 +110,7 @@ extension OutputFormats {
         var out = JSONObject()
         if let alert = report.alert { out.object("alert", alert.json) }
         out.map("labels", report.labels.labels.map { ($0.name, $0.value) })
+        out.boolIfTrue("unconfirmed", report.isUnconfirmed)
         out.objects("silences", report.silences.map(\.json))
         out.objects("inhibitors", report.inhibitors.map(\.json))
         out.objects("groups", report.groups.map(object))

@@ -23,6 +23,7 @@ struct AlertStatusReport {
     var silences: [APISilence]
     var inhibitors: [APIAlert]
     var groups: [GroupStatus]
+    var isUnconfirmed = false
 }
 
 /// Makes status reports from a server's alerts, silences and configuration.
@@ -35,8 +36,8 @@ struct AlertStatusFinder {
     var silences: [APISilence] = []
 
     /// The report on an alert of the server.
-    /// - Parameter groups: Nil: the server does not report groups.
-    func report(on alert: APIAlert, groups: [APIExplanation.Group]?) -> AlertStatusReport {
+    /// - Parameter explanation: Nil: the server gives none.
+    func report(on alert: APIAlert, explanation: APIExplanation?) -> AlertStatusReport {
         let labels = LabelSet(alert.labels.pairs.map { Label($0.name, $0.value) })
         return AlertStatusReport(
             labels: labels, alert: alert,
@@ -44,7 +45,8 @@ struct AlertStatusFinder {
             inhibitors: alert.status.inhibitedBy.compactMap { fingerprint in
                 alerts.first { $0.fingerprint == fingerprint }
             },
-            groups: groups.map { groupStatuses(of: labels, in: $0) } ?? groupStatuses(of: labels))
+            groups: explanation.map { groupStatuses(of: labels, in: $0.groups) } ?? groupStatuses(of: labels),
+            isUnconfirmed: explanation?.isUnconfirmed ?? false)
     }
 
     /// What the report on an alert with these labels would be.

@@ -43,7 +43,7 @@ extension Tool {
         }
         var reports: [AlertStatusReport] = []
         for (place, alert) in alerts.enumerated() {
-            reports.append(finder.report(on: alert, groups: explained.map { $0[place].groups }))
+            reports.append(finder.report(on: alert, explanation: explained?[place]))
         }
         if isMeantAsLabels {
             reports.append(finder.report(on: Self.set(try Self.labels(matchers, orElse: ""))))

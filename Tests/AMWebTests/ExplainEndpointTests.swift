@@ -1,4 +1,6 @@
 import AMBytes
+import AMCore
+import AMText
 import Testing
 
 @Suite struct ExplainEndpointTests {
@@ -30,6 +32,23 @@ import Testing
                 + "[\"always\"],\"receiver\":\"db\",\"state\":\"unprocessed\",\"integrations\":["
                 + "{\"name\":\"webhook\",\"index\":0},{\"name\":\"webhook\",\"index\":1}]}," + head + rest
                 + "[],\"receiver\":\"all\",\"state\":\"unprocessed\",\"integrations\":[]}]}]\n")
+    }
+
+    @Test func `an alert from before a long stop is unconfirmed until it is posted again`() throws {
+        var server = try TestServer(file: Self.file)
+        let stop = server.now.wall - .hours(2)
+        var disk = JournalContents()
+        disk.aliveAt = stop
+        disk.alerts[0] = AlertRow(
+            body: AlertBody(labels: ["alertname": "A"], annotations: [:], generatorURL: ""),
+            times: AlertTimes(startsAt: stop, endsAt: stop + .minutes(4), updatedAt: stop), groups: [])
+        server.value = Alertmanager(
+            options: EngineOptions(dispatchAt: server.now.steady), settings: server.value.settings,
+            recovered: disk, randomSource: SeededRandom(seed: 1), now: server.now)
+        let explain = HTTPRequest("GET", "/api/amserver/v1/explain")
+        #expect(text(server.answer(explain)).contains("\"unconfirmed\":true"))
+        _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
+        #expect(!text(server.answer(explain)).contains("unconfirmed"))
     }
 
     @Test func `invalid queries are rejected, and no alerts give an empty list`() throws {

@@ -41,7 +41,8 @@ import Testing
         {"name":"slack","index":1,"failed":{"at":"2026-01-01T11:00:01.000Z","error":"refused"}}]}
         """
 
-    private static func machine(isAMServer: Bool, hasAlert: Bool = true) -> FakeMachine {
+    private static func machine(isAMServer: Bool, hasAlert: Bool = true, members: String = "") -> FakeMachine
+    {
         FakeMachine { _, target, _ in
             switch target.prefix(while: { $0 != "?" }) {
             case "/status":
@@ -51,7 +52,8 @@ import Testing
                 return (200, !target.contains("filter") ? "[\(down),\(slow)]" : hasAlert ? "[\(slow)]" : "[]")
             case "http://localhost:9093/api/amserver/v1/explain":
                 return isAMServer
-                    ? (200, "[{\"alert\":\(slow),\"groups\":[\(group)]}]") : (404, "404 page not found")
+                    ? (200, "[{\"alert\":\(slow),\(members)\"groups\":[\(group)]}]")
+                    : (404, "404 page not found")
             default: return (500, "")
             }
         }
@@ -69,6 +71,13 @@ import Testing
         """
     private static let timing =
         "group_wait 30s, group_interval 5m, repeat_interval 4h; mute_time_intervals always"
+
+    @Test func `an alert that the server only remembers is shown as unconfirmed`() async {
+        let machine = Self.machine(isAMServer: true, members: "\"unconfirmed\":true,")
+        #expect(await machine.run("alert", "explain", "Slow").out.contains("\n - unconfirmed: no sender"))
+        #expect(
+            await machine.run("alert", "explain", "Slow", "-o", "json").out.contains("\"unconfirmed\":true"))
+    }
 
     @Test func `groups, notifications and the next flush come from an AMServer node`() async {
         let machine = Self.machine(isAMServer: true)

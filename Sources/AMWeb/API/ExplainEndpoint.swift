@@ -45,6 +45,9 @@ private struct ExplanationList: ResponseWriter {
         if let name = statuses.status(of: slot).acknowledgedBy {
             JSONText.append("acknowledgedBy", name, to: &out)
         }
+        if view.alerts[Int(slot)]?.times.isUnconfirmed == true {
+            out.append(contentsOf: ",\"unconfirmed\":true".utf8)
+        }
         out.append(contentsOf: ",\"groups\":[".utf8)
         for (i, group) in view.explain(slot, at: now).enumerated() {
             if i > 0 { out.append(UInt8(ascii: ",")) }
