@@ -3,8 +3,8 @@ import AMSystem
 /// Decides which requests or connections start, so that they are bounded and one owner's trouble stays its
 /// own. An owner is usually one integration of one receiver.
 ///
-/// - The requests of one owner to one host form a lane, and start in the order of their arrival. Lanes take
-///   turns.
+/// - The requests of one owner to one host form a lane, and start in the order of their arrival. Lanes are
+///   served round-robin.
 /// - The lanes of a host divide `perHost` evenly. What a lane has under way does not count against the
 ///   others, and each may have one request.
 /// - Half of `total` is kept for lanes with nothing under way; see `ceiling`.
@@ -55,7 +55,7 @@ package final class FairQueue<Item> {
     private var lanes: [Key: Lane] = [:]
     private var owners: [String: Load] = [:]
     private var hosts: [String: Load] = [:]
-    /// Lanes that wait for their turn: those with nothing under way, and the others.
+    /// Lanes that wait: those with nothing under way, and the others.
     private var idleLanes: [Lane] = []
     private var busyLanes = FIFOQueue<Lane>()
     package private(set) var running = 0
@@ -68,7 +68,7 @@ package final class FairQueue<Item> {
         self.mostWaiting = mostWaiting
     }
 
-    /// Adds a request; `next` returns it when its turn has come. Returns: nil if too many wait.
+    /// Adds a request; `next` returns it when it may start. Returns: nil if too many wait.
     package func add(_ item: Item, owner: String, host: String) -> Ticket? {
         guard waiting < mostWaiting || (owners[owner]?.waiting ?? 0) < perHost else { return nil }
         let lane = lane(Key(owner: owner, host: host))
@@ -99,7 +99,7 @@ package final class FairQueue<Item> {
         if lane.running == 0, !lane.hasNext { close(lane) } else { lineUp(lane) }
     }
 
-    // MARK: Turns
+    // MARK: The next request
 
     /// Up to how many requests of all lanes this lane may start one. The fewer its owner and its host have,
     /// the more: neither the many owners of one host nor the many hosts of one owner can take the last ones.
@@ -121,11 +121,11 @@ package final class FairQueue<Item> {
     }
 
     private func nextIdleLane() -> Lane? {
-        guard running < total, let turn = idleLanes.firstIndex(where: { running < ceiling($0) }) else {
+        guard running < total, let index = idleLanes.firstIndex(where: { running < ceiling($0) }) else {
             return nil
         }
-        idleLanes[turn].isAmongIdle = false
-        return idleLanes.remove(at: turn)
+        idleLanes[index].isAmongIdle = false
+        return idleLanes.remove(at: index)
     }
 
     private func nextBusyLane() -> Lane? {

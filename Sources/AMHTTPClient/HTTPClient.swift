@@ -6,8 +6,8 @@ import Synchronization
 
 /// Sends HTTP requests. One thread of its own handles all of them.
 ///
-/// The requests in progress are limited, and their owners take turns (`FairQueue`), so that a service that
-/// hangs does not delay the others.
+/// The requests in progress are limited, and their owners are served round-robin (`FairQueue`), so that a
+/// service that hangs does not delay the others.
 /// Connections are reused for requests with the same options, over HTTP/2 where the server offers it.
 package final class HTTPClient: Sendable {
     package typealias Outcome = Result<IncomingResponse, TransportFailure>

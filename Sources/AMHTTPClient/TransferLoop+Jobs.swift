@@ -4,7 +4,7 @@ import AMText
 import CCurl
 
 extension TransferLoop {
-    /// Accepts a request: starts it, or lets it wait for its turn.
+    /// Accepts a request: starts it, or lets it wait in the queue.
     func accept(_ command: TransferCommand.Sending) {
         let place: QueuedRequest.Place
         do {
@@ -33,7 +33,7 @@ extension TransferLoop {
         return place
     }
 
-    /// Lets the request's current hop wait for its turn.
+    /// Lets the request's current hop wait in the queue.
     private func route(_ job: QueuedRequest) {
         if let obstacle = job.hop.url.obstacle {
             var failure = job.failure(.setup, obstacle)
@@ -41,18 +41,18 @@ extension TransferLoop {
             finish(job, .failure(failure))
             return
         }
-        job.ticket = turns.add(job, owner: job.request.owner, host: job.place.origin)
+        job.ticket = queue.add(job, owner: job.request.owner, host: job.place.origin)
         if job.ticket == nil {
             finish(job, .failure(job.failure(.connection, "too many requests are waiting")))
         }
     }
 
-    /// Starts the requests whose turn has come.
+    /// Starts the requests that the queue admits.
     func pump() {
-        while let job = turns.next() { launch(job) }
+        while let job = queue.next() { launch(job) }
     }
 
-    /// Sends a request whose turn has come, or lets it wait for the next file that it needs.
+    /// Sends a request that the queue admits, or lets it wait for the next file that it needs.
     func launch(_ job: QueuedRequest) {
         let profile = profile(for: job.request.options)
         if let path = profile.paths.first(where: { !job.files.has($0) }) {
@@ -141,10 +141,10 @@ extension TransferLoop {
         transfer.profile.idle.append(transfer)
     }
 
-    /// Separates a request from its turn and its transfer. If the transfer had not ended, its connection must
-    /// not be reused.
+    /// Separates a request from the queue and its transfer. If the transfer had not ended, its connection
+    /// must not be reused.
     private func detach(_ job: QueuedRequest) {
-        if let ticket = job.ticket.take() { turns.remove(ticket) }
+        if let ticket = job.ticket.take() { queue.remove(ticket) }
         if let reading = job.awaited.take() { readings[reading]?.remove(job.id) }
         endTransfer(of: job)
     }

@@ -23,7 +23,7 @@ final class TransferLoop {
     var profiles: [HTTPClientOptions: ClientProfile] = [:]
     /// The profile of the last request, which the next one often shares.
     var lastProfile: ClientProfile?
-    let turns: FairQueue<QueuedRequest>
+    let queue: FairQueue<QueuedRequest>
     /// The origins with a transfer in progress.
     var hosts: [String: HostConnections] = [:]
     var jobs: [SendID: QueuedRequest] = [:]
@@ -49,7 +49,7 @@ final class TransferLoop {
         roots = AuthorityBundle(environment: environment)
         self.dials = dials
         self.files = files
-        turns = FairQueue(total: limits.total, perHost: limits.perHost, mostWaiting: limits.waiting)
+        queue = FairQueue(total: limits.total, perHost: limits.perHost, mostWaiting: limits.waiting)
         am_curlm_set_long(multi, CURLMOPT_PIPELINING, Int(CURLPIPE_MULTIPLEX))
         am_curlm_set_long(multi, CURLMOPT_MAXCONNECTS, limits.idleConnections)
         // libcurl closes an unused connection if a new one would exceed this limit.

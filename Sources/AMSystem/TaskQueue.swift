@@ -1,41 +1,41 @@
-/// The tasks of one party. Queues take turns at the threads of `Tasks`, so that thousands of tasks in one of
-/// them delay a task in another one by a few steps only.
+/// The tasks of one party. Queues share the threads of `Tasks` round-robin, so that thousands of tasks in one
+/// of them delay a task in another one by a few steps only.
 package final class TaskQueue: TaskExecutor {
     private struct State {
         var jobs = FIFOQueue<UnownedJob>()
-        /// The turns that this queue has at the threads, or waits for.
-        var turns = 0
+        /// How many threads this queue uses or waits for.
+        var threads = 0
     }
 
     private let state = ConditionLock(State())
     private let threads: ThreadPool
-    private let mostTurns: Int
+    private let mostThreads: Int
 
-    package convenience init() { self.init(threads: Tasks.threads, mostTurns: Tasks.threadCount) }
+    package convenience init() { self.init(threads: Tasks.threads, mostThreads: Tasks.threadCount) }
 
-    /// A queue that uses up to `mostTurns` of these threads at a time.
-    package init(threads: ThreadPool, mostTurns: Int) {
+    /// A queue that uses up to `mostThreads` of these threads at a time.
+    package init(threads: ThreadPool, mostThreads: Int) {
         self.threads = threads
-        self.mostTurns = mostTurns
+        self.mostThreads = mostThreads
     }
 
     package func enqueue(_ job: consuming ExecutorJob) {
         let job = UnownedJob(job)
-        let needsTurn = state.withLock { state in
+        let needsThread = state.withLock { state in
             state.jobs.append(job)
-            guard state.turns < mostTurns else { return false }
-            state.turns += 1
+            guard state.threads < mostThreads else { return false }
+            state.threads += 1
             return true
         }
-        if needsTurn { threads.run { self.takeTurn() } }
+        if needsThread { threads.run { self.runNextJob() } }
     }
 
-    private func takeTurn() {
+    private func runNextJob() {
         state.withLock { $0.jobs.popFirst() }?.runSynchronously(on: asUnownedTaskExecutor())
-        let needsTurn = state.withLock { state in
-            if state.jobs.isEmpty { state.turns -= 1 }
+        let needsThread = state.withLock { state in
+            if state.jobs.isEmpty { state.threads -= 1 }
             return !state.jobs.isEmpty
         }
-        if needsTurn { threads.run { self.takeTurn() } }
+        if needsThread { threads.run { self.runNextJob() } }
     }
 }

@@ -23,7 +23,7 @@ package enum Tasks {
         Task.detached(executorPreference: threads, operation: body)
     }
 
-    /// Starts a task that takes turns with those of other queues.
+    /// Starts a task that shares the threads with those of other queues.
     @discardableResult
     package static func start(
         in queue: TaskQueue, _ body: @escaping @Sendable () async -> Void

@@ -116,7 +116,7 @@ package struct WebRoute: Sendable {
     package var countsSize: Bool
     /// Whether the request is counted even if the limit of concurrent requests rejects it.
     package var isAPI: Bool
-    /// Whether the request waits for its turn instead of counting against the limit of concurrent requests.
+    /// Whether the request waits in a queue instead of counting against the limit of concurrent requests.
     /// A response that is ready does not wait.
     package var isQueued = false
     package var log: [LogLine]

@@ -46,7 +46,7 @@ import Testing
         #expect(hang(1, "pager", at: "gateway", in: queue) == 1)
     }
 
-    @Test func `owners take turns`() throws {
+    @Test func `owners are served round-robin`() throws {
         let queue = FairQueue<Int>(total: 1, perHost: 1)
         let tickets = ["a", "a", "a", "b", "b", "c"].enumerated().map {
             queue.add($0.offset, owner: $0.element, host: "h")

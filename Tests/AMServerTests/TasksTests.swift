@@ -33,12 +33,12 @@ import Testing
         #expect(ended.withLock { $0 } == 200)
     }
 
-    @Test func `queues of tasks take turns`() async {
+    @Test func `queues of tasks are served round-robin`() async {
         let threads = ThreadPool(count: 1)
         let (gate, order) = (Latch(), ConditionLock<[String]>([]))
         threads.run { gate.wait() }
         let (busy, other) = (
-            TaskQueue(threads: threads, mostTurns: 1), TaskQueue(threads: threads, mostTurns: 1)
+            TaskQueue(threads: threads, mostThreads: 1), TaskQueue(threads: threads, mostThreads: 1)
         )
         var tasks = (0..<100).map { _ in Tasks.start(in: busy) { order.withLock { $0.append("busy") } } }
         tasks.append(Tasks.start(in: other) { order.withLock { $0.append("other") } })

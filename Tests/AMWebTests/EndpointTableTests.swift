@@ -77,7 +77,7 @@ struct EndpointTableTests {
             ])
     }
 
-    @Test func `probes and the requests of pages wait for their turn`() {
+    @Test func `probes and the requests of pages wait in a queue`() {
         let queued = Endpoint.all.filter(\.isQueued).map(\.path)
         let probes = ["/-/healthy", "/-/ready"]
         #expect(Set(queued) == Set(Endpoint.ownAPI.map(\.path) + probes))

@@ -87,7 +87,8 @@ package struct OutgoingRequest: Sendable {
     package var keptBodyLimit: Int
     /// The name under which its connections are counted; empty: they are not counted.
     package var dialer = ""
-    /// Whose request it is. Owners take turns, so that one whose requests hang does not delay the others.
+    /// Whose request it is. Owners are served round-robin, so that one whose requests hang does not delay the
+    /// others.
     package var owner = ""
 
     package init(

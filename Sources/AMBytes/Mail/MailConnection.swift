@@ -26,7 +26,8 @@ package struct MailServer: Sendable {
     /// The time limit for the server's first reply, from the connection; nil: none of its own. Unit:
     /// milliseconds.
     package var greetingMilliseconds: Int?
-    /// Whose connection it is. Owners take turns, so that one whose mails hang does not delay the others.
+    /// Whose connection it is. Owners are served round-robin, so that one whose mails hang does not delay the
+    /// others.
     package var owner = ""
 
     package init(

@@ -31,7 +31,7 @@ enum SOCKS {
         }
         guard bytes.count >= length else { return nil }
         guard bytes.count == length || bytes[1] != 0 else {
-            throw TransportFailure(.connection, "the proxy talks out of turn")
+            throw TransportFailure(.connection, "the proxy sends data before it is asked")
         }
         defer { bytes = [] }
         return bytes[1]

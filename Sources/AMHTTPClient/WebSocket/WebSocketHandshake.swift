@@ -114,7 +114,9 @@ package struct WebSocketHandshake: Sendable {
 
     private mutating func tunnelIsOpen() throws(TransportFailure) -> [Step] {
         // These bytes would count as encrypted without being so.
-        guard received.isEmpty else { throw TransportFailure(.connection, "the proxy talks out of turn") }
+        guard received.isEmpty else {
+            throw TransportFailure(.connection, "the proxy sends data before it is asked")
+        }
         return upgrade()
     }
 

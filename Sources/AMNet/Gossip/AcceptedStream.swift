@@ -83,7 +83,7 @@ final class AcceptedStream {
         }
     }
 
-    /// It is this node's turn to respond, within the time limit.
+    /// This node must respond now, within the time limit.
     private func awaitReply() {
         idleSince = .distantFuture
         connection.limit(deadline)

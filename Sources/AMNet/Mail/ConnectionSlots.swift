@@ -3,17 +3,17 @@ import AMSystem
 import AMText
 import Synchronization
 
-/// Limits the open connections with mail servers. Tasks wait for their turns as `FairQueue` decides.
+/// Limits the open connections with mail servers. Tasks wait as `FairQueue` decides.
 final class ConnectionSlots: Sendable {
     private struct State {
         let queue: FairQueue<Promise<Void>>
         var tickets: [Int: FairQueue<Promise<Void>>.Ticket] = [:]
         var lastSlot = 0
 
-        /// Takes the tasks whose turn has come.
+        /// Takes the tasks that the queue admits.
         func granted() -> [Promise<Void>] {
             var granted: [Promise<Void>] = []
-            while let turn = queue.next() { granted.append(turn) }
+            while let grant = queue.next() { granted.append(grant) }
             return granted
         }
     }
@@ -27,14 +27,14 @@ final class ConnectionSlots: Sendable {
     /// Waits for a slot, which must be passed to `leave` when the connection is closed.
     /// Returns: nil if `end` came first, or the task was cancelled.
     func enter(owner: String, host: String, until end: SteadyTime) async -> Int? {
-        let turn = Promise<Void>()
+        let grant = Promise<Void>()
         let (slot, granted) = state.withLock { state -> (Int, [Promise<Void>]) in
             state.lastSlot += 1
-            state.tickets[state.lastSlot] = state.queue.add(turn, owner: owner, host: host)
+            state.tickets[state.lastSlot] = state.queue.add(grant, owner: owner, host: host)
             return (state.lastSlot, state.granted())
         }
-        for turn in granted { turn.fulfil(()) }
-        if await turn.value(until: end) != nil { return slot }
+        for grant in granted { grant.fulfil(()) }
+        if await grant.value(until: end) != nil { return slot }
         leave(slot)
         return nil
     }
@@ -45,6 +45,6 @@ final class ConnectionSlots: Sendable {
             if let ticket = state.tickets.removeValue(forKey: slot) { state.queue.remove(ticket) }
             return state.granted()
         }
-        for turn in granted { turn.fulfil(()) }
+        for grant in granted { grant.fulfil(()) }
     }
 }

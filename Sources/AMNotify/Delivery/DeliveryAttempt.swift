@@ -66,7 +66,7 @@ package enum DeliveryAttempt {
             ending.question = receipt.question
             ending.question?.hide = { seen.hide($0) }
             ending.question?.request.dialer = kind
-            // Owners take turns, so questions that hang delay no notification.
+            // Owners are served round-robin, so questions that hang delay no notification.
             ending.question?.request.owner = "status of " + owner
             return ending
         } catch {

@@ -99,8 +99,8 @@ final class SlackListener: Sendable {
         line?.socket.observe { $0.close() }
     }
 
-    /// Presses take turns, so that the second of two finds the acknowledgement of the first. One that was
-    /// confirmed is finished even if its socket is closed meanwhile.
+    /// Presses are handled one at a time, so that the second of two finds the acknowledgement of the first.
+    /// One that was confirmed is finished even if its socket is closed meanwhile.
     private func acknowledge(_ press: SlackPress) {
         state.withLock { state in
             state.lastPress = Tasks.start { [self, earlier = state.lastPress] in

@@ -21,7 +21,7 @@ final class NotificationSender: Sendable {
 
     /// The notifications of one integration.
     private struct Queue {
-        /// Integrations take turns at the threads, so that slow templates delay only their own.
+        /// Integrations share the threads round-robin, so that slow templates delay only their own.
         let tasks = TaskQueue()
         var attempts = 0
         var waiting = FIFOQueue<Indirect<Notification>>()

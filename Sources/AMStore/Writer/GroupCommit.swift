@@ -5,7 +5,7 @@ import AMText
 ///
 /// - Changes that nobody waits for, such as the outcome of a notification, wait a few milliseconds.
 /// - An answer or a notification does not wait, if the last commit had only one.
-/// - Two clients that post request after request would take turns at the disk, each waiting for the commit of
+/// - Two clients that post request after request would alternate at the disk, each waiting for the commit of
 ///   the other. So after a commit with several waiters, the first one waits a moment for a second.
 struct GroupCommit: Sendable {
     private let unawaited: GoDuration

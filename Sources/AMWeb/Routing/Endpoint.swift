@@ -37,7 +37,7 @@ struct Endpoint: Sendable {
     let tail: String
     let access: Access
     let feature: Feature?
-    /// Whether requests wait for their turn, instead of being refused by the limit of concurrent requests.
+    /// Whether requests wait in a queue, instead of being refused by the limit of concurrent requests.
     let isQueued: Bool
     private let isOfOwnAPI: Bool
     private let handler: Handler

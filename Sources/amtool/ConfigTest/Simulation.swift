@@ -36,7 +36,7 @@ struct Simulation {
     private struct Sender {
         let alert: TestSuite.Alert
         /// The index of its current window or post.
-        var turn = 0
+        var index = 0
         /// The time of the next post; nil: there is none.
         var nextAt: Timestamp?
         /// The decoded first post; later ones differ only in their times.
@@ -249,13 +249,13 @@ extension Simulation {
         var posted = PlainAlert(
             labels: alert.labels, annotations: alert.annotations, generatorURL: alert.generatorURL)
         if !alert.posts.isEmpty {
-            posted.startsAt = alert.posts[sender.turn].startsAt
-            posted.endsAt = alert.posts[sender.turn].endsAt
-            sender.turn += 1
-            sender.nextAt = sender.turn < alert.posts.count ? alert.posts[sender.turn].at : nil
+            posted.startsAt = alert.posts[sender.index].startsAt
+            posted.endsAt = alert.posts[sender.index].endsAt
+            sender.index += 1
+            sender.nextAt = sender.index < alert.posts.count ? alert.posts[sender.index].at : nil
             return posted
         }
-        let window = alert.fires[sender.turn]
+        let window = alert.fires[sender.index]
         let isOpen = window.to == TestSuite.Alert.open
         let isFiring = isOpen || at < window.to
         posted.startsAt = window.from
@@ -263,10 +263,10 @@ extension Simulation {
         var next = at + setup.resend
         if isFiring && !isOpen { next = min(next, window.to) }
         // An alert that fires again is no longer sent as resolved.
-        let begin = sender.turn + 1 < alert.fires.count ? alert.fires[sender.turn + 1].from : nil
+        let begin = sender.index + 1 < alert.fires.count ? alert.fires[sender.index + 1].from : nil
         let isOver = !isFiring && next > window.to + Self.resolvedRetention
         if let begin, isOver || next >= begin {
-            sender.turn += 1
+            sender.index += 1
             sender.nextAt = begin
         } else {
             sender.nextAt = isOver ? nil : next

@@ -64,9 +64,9 @@ extension OutputFormats {
         case .member(let action, let name, let address): return (.init("member " + action), name, [address])
         case .other(let kind):
             if let mute = record.mute { return describe(mute) }
-            guard let turn = record.turn else { return (.init(kind), "", []) }
-            let cover = turn.override.map { ["for " + $0.replaces, Self.note($0.createdBy, $0.comment)] }
-            return (.init("on call", .blue), turn.member, [turn.receiver] + (cover ?? []))
+            guard let shift = record.turn else { return (.init(kind), "", []) }
+            let cover = shift.override.map { ["for " + $0.replaces, Self.note($0.createdBy, $0.comment)] }
+            return (.init("on call", .blue), shift.member, [shift.receiver] + (cover ?? []))
         }
     }
 

@@ -102,7 +102,7 @@ import Testing
         server.stop()
     }
 
-    @Test func `when more hosts have requests than the limit allows, they take turns`() async {
+    @Test func `when more hosts have requests than the limit allows, they are served round-robin`() async {
         let servers = (0..<6).map { _ in LoopbackServer { _ in .answer(200) } }
         var limits = ClientLimits()
         limits.total = 2

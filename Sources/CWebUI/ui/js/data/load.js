@@ -137,7 +137,7 @@ async function fetchGroups() {
 
 /** Null if nothing has changed. */
 async function fetchSilences() {
-  // Under load API v2 refuses requests, while those to our own API wait their turn.
+  // Under load API v2 refuses requests, while those to our own API wait in a queue.
   const response = await request(`${isAlertmanager ? API_V2 : API_OWN}/silences?expired=false`, {
     headers: { "If-None-Match": silencesTag },
   });
