@@ -384,6 +384,7 @@ paths:
     get:
       operationId: getBeat
       summary: Send a beat, from a job that can only fetch a URL
+      description: A chat's preview of this URL is a beat too.
       tags: [On-call]
       x-right: send
       parameters:
@@ -643,6 +644,9 @@ paths:
     get:
       operationId: listSilencesWithWarnings
       summary: List silences, and say which of them can match no alert
+      description: >-
+        The server checks the first 1,000 silences that have two matchers for one label, and none with more than
+        64 matchers or 4 KiB of values.
       tags: [Silences]
       x-right: read
       parameters:
@@ -713,6 +717,10 @@ paths:
     get:
       operationId: openStream
       summary: Receive server-sent events that say when to ask again
+      description: >-
+        `alerts` and `silences` follow a change of these, and `notifications` an attempt to notify. `status`
+        follows a reload, and a change of the cluster, the storage's health, the failing integrations or the active
+        time intervals. A new stream gets all four at once.
       tags: [Server]
       x-right: read
       x-feature: stream
@@ -1373,7 +1381,9 @@ components:
             at: {$ref: "#/components/schemas/Time"}
             firing: {$ref: "#/components/schemas/Count"}
             resolved: {$ref: "#/components/schemas/Count"}
-            reason: {type: string}
+            reason:
+              type: string
+              description: Outside on-call, it is missing if a peer sent it or the server has restarted since.
         repeatAt:
           $ref: "#/components/schemas/Time"
           description: When it is repeated if nothing changes. Not in explanations.

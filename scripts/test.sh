@@ -103,6 +103,7 @@ check_modules() {
     AM_TESTS=$(basename --multiple Tests/*Tests | grep -vxE 'AMCoreTests|AMGossipTests|SimulationTests' | paste -sd,)
     export AM_TESTS+=,amsim
     must "build" scripts/swift.sh debug build --build-tests --explicit-target-dependency-import-check error || return
+    must "generated pages of the manual" scripts/docs.sh --check && passed=$((passed + 1))
     say "tests"
     # Two processes, one for each core.
     local network='^(AMNet|AMServer|AMClient)Tests\.' others

@@ -30,4 +30,20 @@ import Testing
         try await client.expire(id)
         #expect(names == ["DiskFull"] && id == "id")
     }
+
+    /// docs/reference/api.md shows ManualExample.swift.
+    @Test func `the example in the manual names the alerts that its silence mutes`() async throws {
+        let alerts = """
+            [{"labels": {"alertname": "DiskFull"}, "status": {"state": "suppressed", "silencedBy": ["id"]}},
+             {"labels": {"alertname": "Other"}, "status": {"state": "active", "silencedBy": []}}]
+            """
+        let client = try AlertmanagerClient(
+            "http://localhost:9093", options: ClientOptions(), timeout: { 1000 }
+        ) { request in
+            let body = request.method == "GET" ? alerts : #"{"silenceID": "id"}"#
+            return .success(IncomingResponse(status: 200, body: Array(body.utf8)))
+        }
+        let muted = try await silence(instance: "db1", from: APITime(seconds: 1_790_000_000), with: client)
+        #expect(muted == ["DiskFull"])
+    }
 }

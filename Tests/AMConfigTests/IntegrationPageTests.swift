@@ -10,22 +10,23 @@ import Testing
 struct IntegrationPageTests {
     private static let kinds = IntegrationCatalogue.known.kinds
 
-    /// The keys that the page lists, by section.
-    /// Shape: `slack_configs`, `slack_configs.fields`, `http_config`; the keys in their order.
+    /// The keys that the page lists, by table. A row may have several.
+    /// Shape: `slack_configs` or `http_config`, with sorted keys such as `fields` and `fields[].title`.
     private static func tables() throws -> [String: [String]] {
         var tables: [String: [String]] = [:]
         var section = ""
         for line in try VectorFile.text("../../docs/reference/integrations.md").split(separator: "\n") {
             guard line.hasPrefix("| `") else { continue }
-            let key = String(line.dropFirst(3).prefix { $0 != "`" })
+            let cell = line.dropFirst().prefix { $0 != "|" }
+            let keys = cell.split { "`, ".contains($0) }.map(String.init)
             if line.hasSuffix("` | type | default | meaning |") {
-                section = key
+                section = keys[0]
                 tables[section] = []
             } else {
-                tables[section]?.append(key)
+                tables[section]?.append(contentsOf: keys)
             }
         }
-        return tables
+        return tables.mapValues { $0.sorted() }
     }
 
     /// Entries that have the key at the end of a path: each key above it holds an object, or a list of them.
@@ -46,14 +47,20 @@ struct IntegrationPageTests {
     @Test func `the page names exactly the keys of each integration`() throws {
         let tables = try Self.tables()
         let shared = try #require(tables["KIND_configs"])
-        let wrong = Self.kinds.filter { tables["\($0.name)_configs", default: []] + shared != $0.keys() }
-            .map(\.name)
+        let wrong = Self.kinds.filter { kind in
+            let own = tables["\(kind.name)_configs", default: []].filter { !$0.contains(".") }
+            let common = shared.filter { kind.name != "email" || $0 != "http_config" }
+            return Set(own + common) != Set(kind.keys())
+        }
+        .map(\.name)
         #expect(Self.kinds.count >= 18 && wrong.isEmpty, "run make docs for \(wrong)")
     }
 
     @Test func `every key of an object in an integration exists`() throws {
         let paths = try Self.tables().flatMap { section, keys in
-            section.contains(".") ? keys.map { section.split(separator: ".").map(String.init) + [$0] } : []
+            keys.filter { $0.contains(".") }.map { key in
+                [section] + key.split { ".[]".contains($0) }.map(String.init)
+            }
         }
         let wrong = paths.filter { !Self.isKnown($0) }.map { $0.joined(separator: ".") }
         #expect(paths.count > 60 && wrong.isEmpty, "\(wrong.sorted())")
@@ -61,12 +68,12 @@ struct IntegrationPageTests {
 
     @Test func `the page names exactly the keys of an HTTP client`() throws {
         let tables = try Self.tables()
-        #expect(tables["http_config"] == HTTPClientSettings.section.fields.map(\.key))
-        #expect(tables["basic_auth"] == BasicAuthSettings.section.fields.map(\.key))
-        #expect(tables["authorization"] == AuthorizationSettings.section.fields.map(\.key))
-        #expect(tables["oauth2"] == OAuth2Settings.section.fields.map(\.key))
-        #expect(tables["tls_config"] == TLSClientSettings.section.fields.map(\.key))
-        #expect(tables["http_headers"] == HeaderSettings.section.fields.map(\.key))
+        #expect(tables["http_config"] == HTTPClientSettings.section.fields.map(\.key).sorted())
+        #expect(tables["basic_auth"] == BasicAuthSettings.section.fields.map(\.key).sorted())
+        #expect(tables["authorization"] == AuthorizationSettings.section.fields.map(\.key).sorted())
+        #expect(tables["oauth2"] == OAuth2Settings.section.fields.map(\.key).sorted())
+        #expect(tables["tls_config"] == TLSClientSettings.section.fields.map(\.key).sorted())
+        #expect(tables["http_headers"] == HeaderSettings.section.fields.map(\.key).sorted())
     }
 
     @Test func `check-config accepts the example of each integration`() throws {

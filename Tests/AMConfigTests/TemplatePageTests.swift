@@ -25,11 +25,11 @@ struct TemplatePageTests {
         let set = try TemplateLoading(zones: SystemZones.database).load(
             [], files: FileAccess(read: { _ in [] }, glob: { _ in [] }))
         var count = 0
-        for cells in page.split(separator: "\n").map(Self.cells) where cells.count == 4 {
-            guard cells[2].hasPrefix("`{{") else { continue }
-            let template = set.compile(Self.code(cells[2]), as: .text)
+        for cells in page.split(separator: "\n").map(Self.cells) where cells.count == 2 {
+            guard cells[0].hasPrefix("`{{") else { continue }
+            let template = set.compile(Self.code(cells[0]), as: .text)
             let text = try template.render(.object(data), at: Timestamp.zero)
-            #expect(text.string == Self.code(cells[3]), "\(cells[0])")
+            #expect(text.string == Self.code(cells[1]), "\(cells[0])")
             count += 1
         }
         #expect(count > 25)

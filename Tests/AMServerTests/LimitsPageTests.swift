@@ -81,11 +81,11 @@ import Testing
             ("pause between attempts", ["0.5 s", "\(engine.longestRetry.nanoseconds / 1_000_000_000) s"]),
             ("`--cluster.label`", [count(GossipLimits.label)]),
             ("`--cluster.peer-name`", [count(GossipLimits.name)]),
-            ("members that are known", [count(GossipLimits.knownNodes)]),
+            ("nodes that are known", [count(GossipLimits.knownNodes)]),
             ("a stream |", [mebibytes(GossipLimits.stream), mebibytes(GossipLimits.userState)]),
             ("packets that wait", [count(gossip.waitingPackets), mebibytes(gossip.waitingPacketBytes)]),
             ("streams of others", [count(gossip.accepted)]),
-            ("members that share alerts", [count(engine.sharing.peers)]),
+            ("nodes that share alerts", [count(engine.sharing.peers)]),
             ("changes that wait for the disk", [count(journal.waitingChanges)]),
             ("write-ahead log", [count(journal.longestLog)]),
         ]

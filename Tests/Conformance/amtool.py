@@ -245,18 +245,18 @@ bogus --help
 
 # The start of a command, and why the clients differ there.
 INTENDED = {
-    "alert query node=~n(": "a first argument with one of `= ! ~ { }` that is no matcher",
+    "alert query node=~n(": "The first argument has one of `= ! ~ { }`, but is no matcher",
     "alert query {node=n1}": "`{a=b,c=d}` as an argument",
-    "alert query node='n1'": "warnings of the old parser, of features, `--verbose`",
+    "alert query node='n1'": "Warnings and `--verbose`",
     "silence update {first} -q": "`-q` of `silence update`",
     "silence import -w 0": "`silence import -w 0`",
-    "-o extended config": "`-o extended` of `config show`",
+    "-o extended config": "`-q` of `silence update`, `-o extended` of `config show`",
     "--timeout 0 cluster": "`--timeout=0`",
-    "--timeout=-1s cluster": "a negative `--timeout`",
-    "--completion-bash": "`ack`, `oncall`, `history`",
-    "--completion-bash config": "`config test`, `config diff`",
-    "--completion-bash silence": "`silence extend ID... 2h`, `silence export`, `silence preview MATCHERS`",
-    "config routes --config.file am.yml": "the warning that `--config.file` overrides the URL",
+    "--timeout=-1s cluster": "`--timeout=0`, a negative `--timeout`",
+    "--completion-bash": "Shell completion",
+    "--completion-bash config": "Shell completion",
+    "--completion-bash silence": "Shell completion",
+    "config routes --config.file am.yml": "The warning that `--config.file` overrides the URL",
 }
 
 

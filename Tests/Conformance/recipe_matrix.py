@@ -1,4 +1,4 @@
-"""Sets up examples/integrations/matrix.yml as docs/reference/chats.md says, against Synapse.
+"""Sets up examples/integrations/matrix.yml as the manual says, against Synapse.
 
 recipe_matrix.py AMSERVER
 """

@@ -1,7 +1,6 @@
 # DingTalk
 #
-# Posts each notification as Markdown to a custom robot of a DingTalk group.
-# Only AMServer has it; see [chats](chats.md).
+# Posts Markdown to a custom robot of a group. Only an empty line or a list item begins a new line.
 route:
   receiver: dingtalk
 receivers:

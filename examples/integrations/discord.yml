@@ -1,6 +1,7 @@
 # Discord
 #
-# Posts each notification as an embed to a Discord webhook, and waits until Discord confirms the message.
+# Posts an embed to a webhook. Discord takes 256 characters of `title`, 4,096 of `message` and 2,000 of
+# `content`.
 route:
   receiver: discord
 receivers:

@@ -1,7 +1,6 @@
 # Email
 #
-# Sends each notification as an e-mail. Everything but a wrong address or template is retried. If the server
-# refuses one of several recipients, the others [still get the mail](#partial-deliveries).
+# Sends a mail, also [with OAuth 2.0](#mail-with-oauth-20).
 global:
   smtp_smarthost: mail.example.org:587
   smtp_from: alertmanager@example.org

@@ -1,7 +1,6 @@
 # Feishu and Lark
 #
-# Posts each notification as a card to a custom bot of a group in Feishu or Lark.
-# Only AMServer has it; see [chats](chats.md).
+# Posts a card to a custom bot of a group.
 route:
   receiver: feishu
 receivers:

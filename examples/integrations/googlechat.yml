@@ -1,7 +1,6 @@
 # Google Chat
 #
-# Posts each notification to a webhook of a space in Google Chat.
-# Only AMServer has it; see [chats](chats.md).
+# Posts to a webhook of a space.
 route:
   receiver: googlechat
 receivers:

@@ -1,6 +1,6 @@
 # incident.io
 #
-# Posts each notification to an HTTP alert source of incident.io.
+# Posts up to 512 KiB to an HTTP alert source.
 route:
   receiver: incidentio
 receivers:

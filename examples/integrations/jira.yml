@@ -1,7 +1,7 @@
 # Jira
 #
-# Creates an issue for each group of alerts, updates it, resolves it and reopens it. A connection that breaks
-# is not retried, so that no second issue is created.
+# Creates an issue for each group, and updates, resolves and reopens it. Its description has at most 32,767
+# characters.
 global:
   jira_api_url: https://example.atlassian.net/rest/api/3
 route:

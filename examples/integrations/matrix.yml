@@ -1,7 +1,7 @@
 # Matrix
 #
-# Posts each notification to a room of Matrix, without encryption.
-# Only AMServer has it; see [chats](chats.md).
+# Posts to a room, without encryption. Make a user for the server, let it join the room, and take its token
+# from `POST /_matrix/client/v3/login`.
 route:
   receiver: matrix
 receivers:

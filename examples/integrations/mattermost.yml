@@ -1,6 +1,6 @@
 # Mattermost
 #
-# Posts each notification to an incoming webhook of Mattermost.
+# Posts up to 16,383 characters to an incoming webhook.
 route:
   receiver: mattermost
 receivers:

@@ -1,7 +1,6 @@
 # Microsoft Teams (connector)
 #
-# Posts each notification as a message card to an Office 365 connector of Microsoft Teams. These connectors
-# ended in May 2026: use `msteamsv2_configs`.
+# Posts a card to an Office 365 connector. These ended in May 2026, so use `msteamsv2_configs`.
 route:
   receiver: teams
 receivers:

@@ -1,6 +1,6 @@
 # Microsoft Teams (workflow)
 #
-# Posts each notification as an adaptive card to a workflow of Microsoft Teams.
+# Posts an adaptive card of up to 28,000 bytes to a workflow.
 route:
   receiver: teams
 receivers:

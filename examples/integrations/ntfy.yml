@@ -1,7 +1,8 @@
 # ntfy
 #
-# Publishes each notification to a topic of ntfy, which pushes it to telephones.
-# Only AMServer has it; see [chats](chats.md).
+# Publishes to a topic. `server_url` has no default, because the public server shows a topic to whoever guesses
+# its name. For `ack_button`, a proxy must pass `/ack/` without a login, or the app takes the login page for a
+# success.
 route:
   receiver: ntfy
 receivers:

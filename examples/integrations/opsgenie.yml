@@ -1,8 +1,8 @@
 # OpsGenie
 #
-# Creates an OpsGenie alert for each group of alerts, updates it and closes it. OpsGenie ends on 5 April
-# 2027; Jira Service Management creates and closes alerts in the same way at
-# `https://api.atlassian.com/jsm/ops/integration/`, but may refuse `update_alerts`.
+# Creates an alert for each group, and updates and closes it. OpsGenie ends on 5 April 2027. Jira Service
+# Management takes the same requests at `https://api.atlassian.com/jsm/ops/integration/`, but may refuse
+# `update_alerts`.
 global:
   opsgenie_api_key_file: /etc/amserver/opsgenie-key
 route:

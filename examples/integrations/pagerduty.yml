@@ -1,7 +1,6 @@
 # PagerDuty
 #
-# Triggers a PagerDuty incident for each group of alerts, updates it and resolves it. A routing key uses
-# version 2 of the Events API, a service key version 1.
+# Triggers an incident for each group, and updates and resolves it. An event has at most 512,000 bytes.
 route:
   receiver: pagerduty
 receivers:

@@ -1,6 +1,6 @@
 # Pushover
 #
-# Sends each notification to the devices of a Pushover user or group.
+# Pushes to the devices of a user or group.
 route:
   receiver: pushover
 receivers:

@@ -1,6 +1,6 @@
 # Rocket.Chat
 #
-# Posts each notification as a message to a channel of Rocket.Chat.
+# Posts to a channel.
 global:
   rocketchat_api_url: https://chat.example.org/
 route:

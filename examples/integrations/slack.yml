@@ -1,6 +1,6 @@
 # Slack
 #
-# Posts each notification as a message to Slack, through an incoming webhook or with the bot token of an app.
+# Posts through an incoming webhook, or with the bot token of an app.
 route:
   receiver: slack
 receivers:

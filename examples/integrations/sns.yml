@@ -1,6 +1,6 @@
 # Amazon SNS
 #
-# Publishes each notification to a topic, a phone number or an endpoint of Amazon SNS.
+# Publishes to a topic, a phone number or an endpoint.
 route:
   receiver: sns
 receivers:

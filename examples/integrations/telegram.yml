@@ -1,6 +1,6 @@
 # Telegram
 #
-# Sends each notification as a message of a Telegram bot. All errors are retried.
+# Sends up to 4,096 characters as a bot.
 route:
   receiver: telegram
 receivers:

@@ -1,7 +1,6 @@
 # Twilio
 #
-# Sends each notification as a text message, or calls a telephone and says it.
-# Only AMServer has it; see [calls and text messages](on-call-rules.md#calls-and-text-messages).
+# Sends a text message of up to 1,600 characters, or [calls a phone](on-call-rules.md#calls-and-text-messages).
 global:
   twilio_account_sid: AC00000000000000000000000000000000
   twilio_auth_token_file: /etc/amserver/twilio-token

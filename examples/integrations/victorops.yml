@@ -1,6 +1,6 @@
 # VictorOps
 #
-# Creates a VictorOps (Splunk On-Call) incident for each group of alerts, updates it and resolves it.
+# Creates an incident in Splunk On-Call for each group, and updates and resolves it.
 global:
   victorops_api_key_file: /etc/amserver/victorops-key
 route:

@@ -1,6 +1,6 @@
 # Webex
 #
-# Posts each notification as a message to a space of Webex.
+# Posts to a space.
 route:
   receiver: webex
 receivers:

@@ -1,7 +1,6 @@
 # Webhook
 #
-# Posts each notification as JSON to a URL. The [format of the message](#webhook-message) is that of
-# Alertmanager. With [other keys](chats.md#webhooks), it sends what another service expects.
+# Posts JSON to a URL, or [what another service expects](#webhooks).
 route:
   receiver: webhook
 receivers:

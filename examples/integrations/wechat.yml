@@ -1,6 +1,6 @@
 # WeChat Work
 #
-# Sends each notification to members of a WeChat Work corporation.
+# Sends up to 2,048 bytes as an application of a corporation.
 global:
   wechat_api_secret_file: /etc/amserver/wechat-secret
   wechat_api_corp_id: ww1234567890abcdef

@@ -1,7 +1,6 @@
 # WeCom
 #
-# Posts each notification to a group robot of WeCom. [WeChat Work](#wechat-work) sends as an application instead.
-# Only AMServer has it; see [chats](chats.md).
+# Posts to a group robot.
 route:
   receiver: wecom
 receivers:

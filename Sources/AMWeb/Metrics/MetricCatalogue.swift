@@ -1,11 +1,17 @@
 /// Every metric of the program. Names, kinds and labels are interface; help texts may change.
+/// `make docs` copies each help text into the manual, followed by the doc comment.
 enum MetricCatalogue {
     // Alerts and groups.
-    static let alerts = gauge("alertmanager_alerts", "Alerts in groups by state.")
+    /// `state` is `active`, `suppressed` or `unprocessed`.
+    static let alerts = gauge("alertmanager_alerts", "Alerts in groups.")
+    /// By `status` and `version`.
     static let received = counter("alertmanager_alerts_received_total", "Alerts received, invalid ones too.")
     static let invalid = counter("alertmanager_alerts_invalid_total", "Alerts received that were not valid.")
+    /// By `code`.
     static let refusedPosts = counter(
-        "amserver_alert_posts_refused_total", "Posts of alerts and beats that were not let in, by status.")
+        "amserver_alert_posts_refused_total",
+        "Posts of alerts and beats refused for their credentials or rate.")
+    /// By `alertname` with the feature `alert-names-in-metrics`.
     static let limited = counter(
         "alertmanager_alerts_limited_total", "Alerts dropped by the limit per alert name.")
     static let alertLimit = gauge("alertmanager_alerts_per_alert_limit", "The limit per alert name; 0: none.")
@@ -27,29 +33,39 @@ enum MetricCatalogue {
     static let integrations = gauge("alertmanager_integrations", "Integrations of these receivers.")
 
     // Notifications.
+    /// By `integration`.
     static let notifications = counter("alertmanager_notifications_total", "Notifications attempted.")
+    /// By `integration`. `reason` is `authError`, `clientError`, `contextCanceled`, `contextDeadlineExceeded`,
+    /// `rateLimited`, `serverError` or `other`.
     static let notificationsFailed = counter(
-        "alertmanager_notifications_failed_total", "Notifications that failed, by reason.")
+        "alertmanager_notifications_failed_total", "Notifications that failed.")
+    /// By `integration`.
     static let requests = counter(
         "alertmanager_notification_requests_total", "Requests that send notifications, repeated ones too.")
+    /// By `integration`.
     static let requestsFailed = counter(
         "alertmanager_notification_requests_failed_total", "Requests that send notifications and failed.")
+    /// By `integration`.
     static let templateFallbacks = counter(
         "alertmanager_notification_template_fallbacks_total",
         "Fields of messages whose template failed: sent with the plain facts in their place, or left out.")
     static let refusedRecipients = counter(
         "amserver_mail_refused_recipients_total",
         "Recipients whom mail servers refused, while others got the mail.")
+    /// By `integration`.
     static let latency = histogram(
         "alertmanager_notification_latency_seconds", "Duration of each request that sends a notification.")
+    /// By `receiver` and `integration`, for the first 1,000.
     static let lastSuccess = gauge(
         "alertmanager_notification_last_success_timestamp_seconds",
         "When an integration of a receiver last sent a notification, in seconds since 1970.")
+    /// `reason` is `silence`, `inhibition`, `mute_time_interval` or `active_time_interval`.
     static let suppressed = counter(
-        "alertmanager_notifications_suppressed_total", "Alerts taken out of notifications, by reason.")
+        "alertmanager_notifications_suppressed_total", "Alerts left out of notifications.")
 
     // Silences.
-    static let silences = gauge("alertmanager_silences", "Silences by state.")
+    /// `state` is `active`, `pending` or `expired`.
+    static let silences = gauge("alertmanager_silences", "Stored silences.")
     static let silencesState = gauge("alertmanager_silences_state_size", "Silences that are kept.")
     static let expiredSilenceIDs = gauge(
         "amserver_expired_silence_ids", "Silences past their retention of which the id is still kept.")
@@ -103,14 +119,17 @@ enum MetricCatalogue {
         "alertmanager_nflog_gossip_messages_propagated_total", "Entries of peers that were passed on.")
 
     // Configuration and build.
+    /// Nodes with equal files have equal values.
     static let configHash = gauge("alertmanager_config_hash", "Hash of the current configuration file.")
     static let reloadSuccessful = gauge(
         "alertmanager_config_last_reload_successful", "Whether the last attempt to load succeeded.")
     static let reloadTime = gauge(
         "alertmanager_config_last_reload_success_timestamp_seconds", "When loading last succeeded.")
+    /// See [the list](configuration.md#problems-that-the-server-reports).
     static let configProblems = gauge(
         "amserver_config_problems",
         "Mistakes in the configuration that cost notifications or acknowledgements.")
+    /// `version` is that of the compatible Alertmanager.
     static let buildInfo = gauge("alertmanager_build_info", "Always 1; the labels say what was built.")
     static let ownBuildInfo = gauge("amserver_build_info", "Always 1; the version and commit of AMServer.")
 
@@ -158,6 +177,7 @@ enum MetricCatalogue {
         "amserver_snapshot_files_unreadable", "Files of Alertmanager's state that cannot be read.")
     static let safeStart = gauge(
         "amserver_safe_start", "Whether the lower limit on all alerts of a safe start is in force.")
+    /// See [too many alerts](failures.md#too-many-alerts).
     static let totalLimit = gauge("amserver_alerts_limit", "The limit on all alerts; 0: none.")
     static let totalLimitUsed = gauge(
         "amserver_alerts_limit_used", "What the stored alerts count against the limit on all alerts.")
@@ -169,22 +189,29 @@ enum MetricCatalogue {
         "amserver_log_lines_dropped_total", "Log lines dropped because the output was too slow.")
     static let mailboxDepth = gauge("amserver_mailbox_depth", "Inputs that wait for the engine.")
     static let deliveriesInFlight = gauge("amserver_deliveries_in_flight", "Notifications being sent.")
+    /// By `integration`. Each node counts the same ones.
     static let waiting = gauge(
         "amserver_notifications_waiting", "Notifications that wait for the pause of their integration.")
+    /// By `integration`. They do not count as failed notifications.
     static let unanswered = counter(
         "amserver_calls_unanswered_total", "Notifications by a call that nobody has answered.")
     static let turns = counter("amserver_turns_total", "Turns of the engine.")
     static let inputs = counter("amserver_inputs_total", "Inputs processed by the engine.")
     static let acknowledged = gauge(
         "amserver_alerts_acknowledged", "Firing alerts that are acknowledged and not muted.")
+    /// By `integration`, only on the nodes that fetch presses.
     static let ackChannelUp = gauge(
         "amserver_ack_channel_up", "Whether the presses of an integration's buttons reach this node.")
+    /// By `if`. Integrations with `after` count too.
     static let escalations = counter(
         "amserver_escalations_total", "Notifications delivered because an escalation step was due.")
+    /// By `receiver` and `member`.
     static let onCall = gauge(
         "amserver_on_call", "Whether a participant of an on-call receiver is on call now.")
+    /// By `heartbeat`.
     static let heartbeatMissing = gauge(
         "amserver_heartbeat_missing", "Whether the last beat of a heartbeat is older than its timeout.")
+    /// By `heartbeat`.
     static let heartbeatSeen = gauge(
         "amserver_heartbeat_last_seen_timestamp_seconds", "When the last beat came; 0: never.")
     static let alertsStored = gauge("amserver_alerts_stored", "Alerts in memory, resolved ones too.")

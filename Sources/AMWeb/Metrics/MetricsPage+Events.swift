@@ -36,21 +36,27 @@ extension MetricCatalogue {
         "amserver_history_damaged_total", "Damaged blocks and files of the history that were found.")
     static let historyRetention = gauge(
         "amserver_history_retention_seconds", "How long the history keeps records while it has room.")
+    /// By [`share`](history.md#storage).
     static let historyOldest = gauge(
         "amserver_history_oldest_record_timestamp_seconds", "The time to which the history reaches back.")
+    /// By `share`.
     static let historyEvicted = counter(
         "amserver_history_evicted_bytes_total", "Records that were deleted early because the history is full."
     )
 
+    /// By `event_type`, `output` and `result`. A webhook's `output` includes the path of its URL.
     static let eventsRecorded = counter("alertmanager_events_recorded_total", "Events handed to an output.")
     static let eventBytes = counter(
         "alertmanager_event_recorder_bytes_written_total", "Bytes of the events that an output accepted.")
     static let eventQueue = gauge(
         "alertmanager_event_recorder_queue_length", "Events that wait for the slowest output.")
+    /// By `event_type`.
     static let eventsDropped = counter(
         "alertmanager_events_dropped_total", "Events that the queue of an output dropped.")
+    /// By `output`.
     static let eventOutputDrops = counter(
         "alertmanager_event_output_drops_total", "Events that an output or its queue dropped.")
+    /// By `output` and `error_type`.
     static let kafkaErrors = counter(
         "alertmanager_event_kafka_produce_errors_total", "Events that could not be delivered to Kafka.")
 

@@ -113,8 +113,11 @@ import Testing
     }
 
     @Test func `the examples of the manual have no findings`() throws {
-        let examples = try VectorFile.text("../../docs/reference/chats.md").split(separator: "```yaml\n")
-            .dropFirst()
-        #expect(examples.map { Self.findings(String($0.prefix { $0 != "`" })) } == [[], [], []])
+        let page = try VectorFile.text("../../docs/reference/integrations.md")
+        let recipes = try #require(page.split(separator: "\n## ").first { $0.hasPrefix("Webhooks\n") })
+        let examples =
+            recipes.split(separator: "```yaml\n").dropFirst().map { String($0.prefix { $0 != "`" }) }
+            + [try VectorFile.text("../../examples/integrations/dingtalk.yml")]
+        #expect(examples.map { Self.findings($0) } == [[], [], []])
     }
 }

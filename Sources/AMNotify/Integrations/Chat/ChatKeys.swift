@@ -8,7 +8,7 @@ struct ChatKeys: Sendable {
     var http: HTTPClientSettings?
     /// The title, as plain text of one line. At most 200 characters are sent.
     var title = ""
-    /// The message, in the [markup of the service](chats.md#the-services).
+    /// The message, in the [markup of the service](#chats).
     var message = ""
 
     static let fields: [Field<ChatKeys>] = [

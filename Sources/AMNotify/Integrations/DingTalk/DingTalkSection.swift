@@ -8,7 +8,7 @@ struct DingTalkSection: ChatSection {
     var secret = Secret()
     /// A file that contains the secret. It is read at each attempt.
     var secretFile = ""
-    /// Whom to [mention](chats.md#mentions), separated by commas: user ids, phone numbers or `all`.
+    /// Whom to [mention](#mentions), separated by commas: user ids, phone numbers or `all`.
     var mentions = ""
 
     static let kind = "dingtalk"

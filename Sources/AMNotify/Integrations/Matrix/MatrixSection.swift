@@ -13,7 +13,7 @@ struct MatrixSection: ChatSection {
     var accessTokenFile = ""
     /// What clients show in place of title and message. It is left out if the request would be too large.
     var html = ""
-    /// Whom to [mention](chats.md#mentions), separated by commas: `@user:server` or `all`.
+    /// Whom to [mention](#mentions), separated by commas: `@user:server` or `all`.
     var mentions = ""
 
     static let kind = "matrix"

@@ -17,7 +17,7 @@ struct NtfySection: ChatSection {
     var tags = ""
     /// The URL that a tap on the notification opens.
     var clickURL = ""
-    /// Whether the notification has a [button that acknowledges](chats.md#ntfy) its alerts.
+    /// Whether the notification has a [button that acknowledges](on-call-rules.md#buttons) its alerts.
     var ackButton = false
     /// How long the button acknowledges; at most `24h`.
     var buttonDuration = GoDuration.zero

@@ -18,7 +18,7 @@ package struct WebhookSection: Sendable {
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
     /// JSON instead of the usual body. All strings in it are templates, and their results are
-    /// [read as YAML](chats.md#payload).
+    /// [read as YAML](#payload).
     package var payload = YAMLValue.null
     /// Whether the strings in `payload` stay strings. Default: `false`.
     var payloadAsText: Bool?
@@ -30,9 +30,9 @@ package struct WebhookSection: Sendable {
     var contentType = ""
     /// The fields of a form that is sent instead of the usual body. The server encodes them.
     var form: [String: String] = [:]
-    /// A regular expression that the body of a response must [contain](chats.md#refusals-inside-a-200).
+    /// A regular expression that the body of a response must [contain](#refusals-inside-a-200).
     var successPattern = ""
-    /// `whsec_` and Base64: the secret that [signs](chats.md#signatures) each attempt.
+    /// `whsec_` and Base64: the secret that [signs](#signatures) each attempt.
     var signingSecret = Secret()
     /// A file that contains the secret. It is read at each attempt.
     var signingSecretFile = ""
