@@ -82,9 +82,23 @@ run_tests() {
         "${@:3}" </dev/null >"$logs/$1" 2>&1
 }
 
+# Prints a log of tests without the messages that one started or passed. Such a message has several lines if the
+# test's argument has. If the run did not end, the last test that started is the one that crashed or hangs.
+without_progress() {
+    awk '
+        /^◇ / { starting = 1; last = "" }
+        starting { last = last $0 "\n"; starting = !/ started\.$/; quiet = 1; next }
+        /^(✔|✘) Test run with / { last = "" }
+        /^✔ / { quiet = 1; next }
+        /^↳ / && quiet { next }
+        { quiet = 0; print }
+        END { printf "%s", last }
+    ' "$1"
+}
+
 # Prints what went wrong in a run of tests, and adds its counts. $1: the name of its log. $2: its exit status.
 report_tests() {
-    grep -vE ' (started|passed after)' "$logs/$1" | grep -vE '^(◇|↳|✔)' | tail -400
+    without_progress "$logs/$1" | tail -400
     count_tests "$logs/$1" "$2"
     echo "tests: $passed passed, $failed failed"
 }
