@@ -4,8 +4,8 @@
 #   make test                     lint, build, test, simulate; ends with "N passed, N failed"
 #   make test-ui                  lint and test the web interface, in Chromium too (make bench-ui measures it)
 #   make sim SEED=7 HOURS=4       one simulated cluster (COUNT=100: that many seeds from SEED on)
-#   make soak SCALE=30            an accelerated life of a cluster: does anything grow with its events?
-#   make soak-receivers MINUTES=10           notify 10,000 groups while one receiver hangs and one fails
+#   make wear SCALE=30            an accelerated life of a cluster: does anything grow with its events?
+#   make soak MINUTES=10          notify 10,000 groups while one receiver hangs and one fails
 #   make conform ARGS=mesh        compare with Alertmanager: clusters of both; without ARGS: everything
 #   make conform ARGS="stories --seed 7 --count 1"      one random story against both programs
 #   make bench                    measure one server beside Alertmanager
@@ -16,7 +16,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
-.PHONY: build test test-ui test-release sim run fuzz bench bench-ui bench-mesh conform soak soak-receivers demo format lint docs release setup
+.PHONY: build test test-ui test-release sim run fuzz bench bench-ui bench-mesh conform wear soak demo format lint docs release setup
 
 SERVER := .build-release/release/amserver
 
@@ -77,10 +77,10 @@ bench-mesh: $(SERVER)
 conform: $(SERVER)
 	@AMSERVER=$(SERVER) Tests/Conformance/run.sh $(ARGS)
 
-soak: $(if $(AMSERVER),,$(SERVER))
+wear: $(if $(AMSERVER),,$(SERVER))
 	@Tests/Conformance/wear.sh $(or $(AMSERVER),$(SERVER)) --scale $(SCALE) $(ARGS)
 
-soak-receivers: $(SERVER)
+soak: $(SERVER)
 	@Tests/Conformance/soak.py $(SERVER) --minutes $(MINUTES) $(ARGS)
 
 format:

@@ -63,7 +63,7 @@ jobs:
 
       - name: Run the accelerated life of a cluster
         if: matrix.check == 'wear'
-        run: make soak
+        run: make wear
 
       - name: Restore the inputs that earlier runs found useful
         if: matrix.check == 'fuzzers'
