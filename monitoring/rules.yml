@@ -20,9 +20,9 @@ groups:
         for: 20m
         labels: {severity: critical}
         annotations:
-          summary: Members have different configurations
+          summary: Nodes have different configurations
           description: >-
-            The members of {{ $labels.job }} may route the same alert differently. Give them the same file
+            The nodes of {{ $labels.job }} may route the same alert differently. Give them the same file
             and reload them.
 
       - alert: AlertmanagerFailedToSendAlerts
@@ -46,9 +46,9 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Notifications fail on every member that sends them
+          summary: Notifications fail on every node that sends them
           description: >-
-            No member of {{ $labels.job }} delivers reliably by {{ $labels.integration }}. Try the receiver
+            No node of {{ $labels.job }} delivers reliably by {{ $labels.integration }}. Try the receiver
             with amserver test-receiver.
 
       - alert: AlertmanagerMembersInconsistent
@@ -58,9 +58,9 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: A member does not see all others
+          summary: A node does not see all others
           description: >-
-            {{ $labels.instance }} counts {{ $value }} members, so notifications may repeat and silences may
+            {{ $labels.instance }} counts {{ $value }} nodes, so notifications may repeat and silences may
             be missing. Check the cluster port for TCP and UDP.
 
       - alert: AlertmanagerClusterFailedPeers
@@ -77,9 +77,9 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: At least half of the members are down
+          summary: At least half of the nodes are down
           description: >-
-            {{ $value | humanizePercentage }} of the members of {{ $labels.job }} do not answer Prometheus.
+            {{ $value | humanizePercentage }} of the nodes of {{ $labels.job }} do not answer Prometheus.
 
       - alert: AlertmanagerClusterCrashlooping
         expr: |
@@ -89,9 +89,9 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: At least half of the members keep restarting
+          summary: At least half of the nodes keep restarting
           description: >-
-            Members of {{ $labels.job }} started five times or more in ten minutes. Read the last line of
+            Nodes of {{ $labels.job }} started five times or more in ten minutes. Read the last line of
             their log, and check their memory limit.
 
   - name: amserver
