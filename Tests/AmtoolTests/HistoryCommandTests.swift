@@ -84,6 +84,19 @@ import Testing
         #expect(await machine.run("history").out.contains(end))
     }
 
+    @Test(arguments: [
+        (["amserver_on_call": "duty"], "duty"), (["amserver_member": "one"], "one"),
+        (["amserver_on_call": "duty", "amserver_member": "one"], "one in duty"),
+    ])
+    func `an override says whose shifts it takes`(labels: [String: String], whose: String) async {
+        let matchers = labels.map { #"{"name":"\#($0)","value":"\#($1)","isRegex":false}"# }.sorted()
+        let record =
+            #"{"time":"2026-01-01T11:00:00Z","kind":"silence","action":"created","#
+            + #""matchers":[\#(matchers.joined(separator: ","))],"annotations":{"amserver_override":"two"}}"#
+        let out = await FakeMachine { _, _, _ in (200, #"{"records":[\#(record)]}"#) }.run("history").out
+        #expect(out.contains("two takes the shifts of \(whose)  "), "\(out)")
+    }
+
     @Test func `a page by two channels counts once, and the watchdog and a handover not at all`() async {
         let records = [
             ("Down", "twilio[0]", "not acknowledged"), ("Down", "pushover[0]", "first notification"),

@@ -49,19 +49,18 @@ extension OutputFormats {
             )
         case .silence(let action, let silence):
             let kind = silence.isAcknowledgement ? "ack" : silence.isOverride ? "override" : "silence"
-            let matchers = silence.matchers.map { (try? Matcher($0))?.description ?? $0.name }
             let isPending = silence.startsAt.moment > record.time.moment
             let start = isPending ? "from \(date(silence.startsAt, zone)) " : ""
             let times = action == "expired" ? "" : start + "until " + date(silence.endsAt, zone)
             return (
                 .init("\(kind) \(action)", .blue),
-                ((silence.standIn.map { ["\($0) takes"] } ?? []) + matchers).joined(separator: " "),
+                Self.subject(of: silence),
                 [times] + Self.people(record, action, silence) + [isExtended ? silence.id : ""]
             )
         case .config("loaded"): return (.init("server started"), "", [])
         case .config("failed"): return (.init("reload failed", .red), "", Self.requester(record))
         case .config(let action): return (.init(action), "", Self.requester(record))
-        case .member(let action, let name, let address): return (.init("member " + action), name, [address])
+        case .member(let action, let name, let address): return (.init("node " + action), name, [address])
         case .other(let kind):
             if let mute = record.mute { return describe(mute) }
             guard let shift = record.turn else { return (.init(kind), "", []) }
@@ -89,6 +88,17 @@ extension OutputFormats {
         guard mute.isMuted else { return (.init("no longer muted"), subject, [route]) }
         let intervals = "by the time interval " + mute.timeIntervals.joined(separator: " and ")
         return (.init("muted", .blue), subject, [route, intervals])
+    }
+
+    /// Its matchers, or for an override whose shifts it takes.
+    private static func subject(of silence: PostableSilence) -> String {
+        guard let standIn = silence.standIn else {
+            return silence.matchers.map { (try? Matcher($0))?.description ?? $0.name }.joined(separator: " ")
+        }
+        let names = [Override.participantLabel, Override.receiverLabel].compactMap { label in
+            silence.matchers.first { $0.name == label }?.value
+        }
+        return "\(standIn) takes the shifts of " + names.joined(separator: " in ")
     }
 
     private static func note(_ author: String, _ comment: String) -> String {
