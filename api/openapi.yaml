@@ -488,6 +488,49 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/NotServed"}
 
+  /api/amserver/v1/inbound/{name}:
+    post:
+      operationId: postInbound
+      summary: Send a body that an entry of `inbound_webhooks` turns into alerts
+      tags: [Alerts]
+      x-right: send
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+      requestBody:
+        description: JSON if it begins with `{` or `[`, whatever its content type. Another body is a form.
+        required: true
+        content:
+          application/json: {schema: {}}
+      responses:
+        "200": {description: All alerts of the body are stored.}
+        "400": {$ref: "#/components/responses/InboundRefused"}
+        "404": {$ref: "#/components/responses/UnknownInbound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/inbound-url:
+    get:
+      operationId: getInboundURL
+      summary: Get the signed URL of an inbound webhook, for services that can set no header
+      description: Without `--web.ack-key-file` the answer is 404.
+      tags: [Alerts]
+      x-right: send
+      parameters:
+        - {name: name, in: query, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The URL. It works as long as the key file has the key that signed it.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [url]
+                properties:
+                  url: {type: string}
+        "404": {$ref: "#/components/responses/UnknownInbound"}
+        default: {$ref: "#/components/responses/NotServed"}
+
   /api/amserver/v1/inhibitions:
     get:
       operationId: listInhibitions
@@ -762,6 +805,36 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Calendar"}
         "403": {$ref: "#/components/responses/CalendarRefused"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /inbound/{token}:
+    parameters:
+      - name: token
+        in: path
+        required: true
+        description: >-
+          The end of an inbound webhook's URL. Its signature takes the place of user and password. The path
+          exists only with `--web.ack-key-file`.
+        schema: {type: string}
+    post:
+      operationId: postSignedInbound
+      summary: Send a body to an inbound webhook, from a service that can set no header
+      tags: [Alerts]
+      x-right: send
+      security: []
+      requestBody:
+        description: JSON if it begins with `{` or `[`, whatever its content type. Another body is a form.
+        required: true
+        content:
+          application/json: {schema: {}}
+      responses:
+        "200": {description: All alerts of the body are stored.}
+        "400": {$ref: "#/components/responses/InboundRefused"}
+        "403":
+          description: The signature is wrong.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        "404": {$ref: "#/components/responses/UnknownInbound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/NotServed"}
 
   /ack/{token}:
@@ -1080,6 +1153,12 @@ components:
           schema: {type: string}
     CalendarRefused:
       description: The signature is wrong.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+    InboundRefused:
+      description: Nothing of the body is taken. The text names the setting and the cause.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+    UnknownInbound:
+      description: No entry of `inbound_webhooks` has this name.
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     UnknownTurns:
       description: The configuration has no such on-call receiver or participant.

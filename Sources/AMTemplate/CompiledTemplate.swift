@@ -56,8 +56,9 @@ package struct CompiledTemplate: Sendable {
 
     /// Renders the template within a function that another rendering calls, and shares the limits of that
     /// rendering.
+    /// - Parameter root: The value of `$`; nil: the data.
     package func render(
-        _ data: TemplateValue, within context: RenderContext
+        _ data: TemplateValue, root: TemplateValue? = nil, within context: RenderContext
     ) throws(TemplateError) -> TemplateText {
         switch content {
         case .empty: return ""
@@ -68,7 +69,7 @@ package struct CompiledTemplate: Sendable {
             }
             context.nesting += 1
             defer { context.nesting -= 1 }
-            return try TemplateRenderer.render(image, data, context)
+            return try TemplateRenderer.render(image, data, root: root ?? data, context)
         }
     }
 }

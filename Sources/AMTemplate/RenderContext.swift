@@ -32,6 +32,9 @@ package final class RenderContext {
     package let data: TemplateValue
     /// An object of the caller for its own functions.
     package let attachment: AnyObject?
+    /// Whether a missing member is the empty text, which in turn has no members and no elements. Templates of
+    /// notifications follow Go instead.
+    let isMissingEmpty: Bool
     /// What is left of the limits. Renderings within functions share them.
     var limits: RenderLimits
     /// What is left of the total length of texts. Unit: bytes.
@@ -44,13 +47,14 @@ package final class RenderContext {
 
     package init(
         data: TemplateValue, now: Timestamp, limits: RenderLimits,
-        attachment: AnyObject? = nil
+        attachment: AnyObject? = nil, isMissingEmpty: Bool = false
     ) {
         self.now = now
         self.data = data
         self.limits = limits
         textsLeft = limits.texts
         self.attachment = attachment
+        self.isMissingEmpty = isMissingEmpty
     }
 }
 

@@ -34,6 +34,12 @@ extension TemplateRenderer {
             return Boxed(value: object.field(place))
         case nil: break
         }
+        if context.isMissingEmpty {
+            if case .map(let map) = receiver.value {
+                return Boxed(value: map.value(TemplateText(name.text)) ?? .text(""))
+            }
+            if receiver.value.isEmpty { return Boxed(value: .text("")) }
+        }
         switch receiver.value {
         case .map(let map):
             return Boxed(
@@ -155,6 +161,8 @@ extension TemplateRenderer {
             if type.isNillable { return type.zero }
             throw failure("invalid value; expected \(type.name)")
         case .string(_, let own) where own === type: return value
+        case .string(let text, _) where text.isEmpty && type.kind == .list && context.isMissingEmpty:
+            return type.zero
         case .pointer(let object) where type.kind != .interface:
             if type.accepts(object.type) { return .object(object) }
         default:

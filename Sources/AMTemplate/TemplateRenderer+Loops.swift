@@ -19,6 +19,7 @@ extension TemplateRenderer {
         case .int(let number, let type): (elements, count) = (.signed(type), Int(max(0, number)))
         case .uint(let number, let type):
             (elements, count) = (.unsigned(type), Int(min(number, UInt64(Int.max))))
+        case .string(let text, _) where text.isEmpty && context.isMissingEmpty: (elements, count) = (.list, 0)
         case .nothing, .null:
             counter = Int(target)
             return

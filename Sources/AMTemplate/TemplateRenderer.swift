@@ -81,11 +81,11 @@ struct TemplateRenderer {
 
     /// Renders the first program of an image.
     static func render(
-        _ image: LinkedTemplates, _ data: TemplateValue, _ context: RenderContext
+        _ image: LinkedTemplates, _ data: TemplateValue, root: TemplateValue, _ context: RenderContext
     ) throws(TemplateError) -> TemplateText {
         var renderer = TemplateRenderer(image, data, context)
         renderer.out.reserveCapacity(1024)
-        renderer.openVariables(data)
+        renderer.openVariables(root)
         defer { context.limits.steps = renderer.steps }
         try renderer.run()
         return TemplateText(renderer.out)
@@ -234,7 +234,7 @@ extension TemplateRenderer {
         case .string(let text, _):
             try checkOutput(adding: text.count)
             return text.append(to: &out)
-        case .nothing, .null: out.append(contentsOf: "<no value>".utf8)
+        case .nothing, .null: if !context.isMissingEmpty { out.append(contentsOf: "<no value>".utf8) }
         case .pointer(let object): GoFormat.append(.object(object), to: &out, limit: left)
         default: GoFormat.append(value, to: &out, limit: left)
         }

@@ -67,6 +67,14 @@ package enum TemplateValue: Sendable {
         }
     }
 
+    /// Whether it is no value, or a text, a list or a map with nothing in it.
+    package var isEmpty: Bool {
+        switch self {
+        case .nothing, .null, .string, .list, .map: !isTrue
+        default: false
+        }
+    }
+
     /// Whether a condition treats the value as true: everything but missing values, false, zeros and empty
     /// values. A struct is always true.
     /// Source: Go text/template IsTrue.

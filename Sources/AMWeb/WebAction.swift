@@ -14,6 +14,8 @@ package struct ConfigurationStatus: Sendable {
     package var failure: (at: Timestamp, text: String)?
     /// What is probably wrong with the current configuration.
     package var warnings: [String] = []
+    /// By name.
+    package var inboundWebhooks: [String: any InboundConverter] = [:]
     /// When the current configuration was loaded.
     package var loadedAt: Timestamp
     package init(original: String, hash: UInt64, isCurrent: Bool, loadedAt: Timestamp) {
@@ -70,6 +72,10 @@ package indirect enum WebAction: Sendable {
     case read(@Sendable (ResponseContext) -> HTTPResponse)
     /// Take a view and perform the returned action, on a thread for readers: decoding a body may take long.
     case decode(@Sendable (ResponseContext) -> WebAction)
+    /// The same, but never on the thread of the connection: templates can make much of a small body.
+    case convert(@Sendable (ResponseContext) -> WebAction)
+    /// Count and log the body that an inbound webhook has refused, then send the response.
+    case refuse(RefusedBodies.Refusal, HTTPResponse)
     /// Take a view with all alerts and perform the returned action, on a thread for readers.
     case inspect(@Sendable (ResponseContext) -> WebAction)
     /// Submit the input to the engine, then send the response that is built from the reply.
@@ -85,6 +91,8 @@ package indirect enum WebAction: Sendable {
         case .answer(let response): .answer(change(response))
         case .read(let make): .read { change(make($0)) }
         case .decode(let next): .decode { next($0).mapAnswer(change) }
+        case .convert(let next): .convert { next($0).mapAnswer(change) }
+        case .refuse(let refusal, let response): .refuse(refusal, change(response))
         case .inspect(let next): .inspect { next($0).mapAnswer(change) }
         case .input(let make, let answer): .input(make) { change(answer($0)) }
         case .reload(let user, let answer): .reload(user: user) { change(answer($0)) }
@@ -96,10 +104,13 @@ package indirect enum WebAction: Sendable {
 /// The route of a request whose access is not checked yet. Query and body are read only after that check.
 package struct RouteMatch: Sendable {
     package let access: Access
+    /// Whether the request brings alerts or a beat, which are lost if it is denied.
+    package internal(set) var isFromSender: Bool
     package let route: @Sendable (Caller) -> WebRoute
 
     init(_ access: Access, route: @escaping @Sendable (Caller) -> WebRoute) {
         self.access = access
+        isFromSender = access.right == .send
         self.route = route
     }
 

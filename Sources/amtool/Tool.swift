@@ -45,6 +45,8 @@ struct Tool: Sendable {
         case "oncall overrides": try await listOverrides()
         case "oncall calendar": try await showCalendarURL()
         case "heartbeat": try await heartbeat()
+        case "inbound test": try testInbound()
+        case "inbound url": try await showInboundURL()
         case "check-config": try checkConfig()
         case "history": try await showHistory()
         case "cluster show": try await showCluster()

@@ -125,7 +125,7 @@ struct TestServer {
         let route = match.route(caller)
         log += route.log
         if let refusal = concurrencyLimit.enter(method: request.method) { return security.marked(refusal) }
-        let answer = perform(route.action)
+        let answer = perform(route.action, request)
         concurrencyLimit.leave(method: request.method)
         var size = 0
         if case .bytes(let body) = answer.body { size = body.count }
@@ -154,11 +154,14 @@ struct TestServer {
         ResponseContext(view: value.view(), now: now, configuration: configuration) { $0.route.route.labels }
     }
 
-    private mutating func perform(_ action: WebAction) -> HTTPResponse {
+    private mutating func perform(_ action: WebAction, _ request: HTTPRequest) -> HTTPResponse {
         switch action {
         case .answer(let answer): return answer
         case .read(let make): return make(context)
-        case .decode(let next), .inspect(let next): return perform(next(context))
+        case .decode(let next), .convert(let next), .inspect(let next): return perform(next(context), request)
+        case .refuse(let refusal, let answer):
+            if let line = http.refusedBodies.note(refusal, of: request, at: now.steady) { log.append(line) }
+            return answer
         case .input(let make, let answer):
             let id = RequestID(number: nextRequest)
             nextRequest += 1

@@ -32,13 +32,15 @@ UNKNOWN_ID = "0fe17737-81ec-487d-92c0-77a077b71815"
 UNSEEN = {
     # These need a disk that fails or is damaged, or an overloaded server.
     *("postAlerts 503", "postSilence 503", "expireSilence 500", "expireSilence 503", "acknowledgeByLink 503"),
-    *("postBeat 503", "getBeat 503"),
+    *("postBeat 503", "getBeat 503", "postInbound 503", "postSignedInbound 503"),
     *("Status.journal", "Status.warnings", "HistoryPage.warning", "ExportError.error"),
     *("ServerDetails.storage.failure", "ServerDetails.history.damaged", "ServerDetails.history.failure"),
     # A silence with several sets of matchers, which only a peer can send.
     *("listSilences 500", "listSilencesWithWarnings 500", "getSilence 500"),
     # The URL of a calendar whose receiver a reload has removed; calendar_feed.py has that.
     "getCalendar 404",
+    # The URL of an inbound webhook that a reload has removed.
+    "postSignedInbound 404",
     # A mail server that refuses one of several recipients.
     "NotificationRecord.unreached",
     # A day, 135 seconds or 15 seconds must pass.
@@ -79,6 +81,7 @@ receivers:
   - {api_url: 'HOOK/refuse', account_sid: AC1, auth_token: secret, from: '+15005550006', to: '+15005550002'}
 - {name: robot, webhook_configs: [{url: 'HOOK/chat', pause: 1h}]}
 heartbeats: [{name: backup, timeout: 25h}, {name: prometheus, matchers: [alertname=Watchdog], timeout: 1h}]
+inbound_webhooks: [{name: uptime, for_each: checks, labels: {alertname: '{{ .name }}'}, lasts: 1h}]
 inhibit_rules:
 - {name: node, source_matchers: [alertname=NodeDown], target_matchers: [severity!=critical], equal: [node]}
 time_intervals:
@@ -324,6 +327,16 @@ def hand_over(node: Client) -> None:
         node.send(method, calendar.replace("/calendar/", "/calendar/AAAA"), 403)
 
 
+def send_inbound(node: Client) -> None:
+    signed = urlsplit(node.get(OWN + "inbound-url?name=uptime")["url"]).path
+    node.send("GET", OWN + "inbound-url?name=other", 404)
+    for path in (OWN + "inbound/uptime", signed):
+        node.send("POST", path, body={"checks": []})
+        node.send("POST", path, 400, body={"checks": [{}]})
+    node.send("POST", OWN + "inbound/other", 404, body={})
+    node.send("POST", signed + "A", 403, body={})
+
+
 def reload(node: Client) -> None:
     node.send("POST", "/-/reload")
     node.server.write("alertmanager.yml", "route: {receiver: nobody}")
@@ -415,6 +428,7 @@ def play(program: str, contract: Contract, stack: ExitStack) -> None:
     make_mistakes(node)
     acknowledge(node, link)
     hand_over(node)
+    send_inbound(node)
     reload(node)
     read_history(node, peer)
     # A node that has started without its state does not know the alerts of the link.

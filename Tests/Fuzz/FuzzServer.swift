@@ -85,9 +85,10 @@ struct FuzzServer: Sendable {
             $0.route.route.labels
         }
         switch action {
-        case .answer(let answer): drain(answer)
+        case .answer(let answer), .refuse(_, let answer): drain(answer)
         case .read(let make): drain(make(context))
-        case .decode(let next), .inspect(let next): return perform(next(context), &value, now)
+        case .decode(let next), .convert(let next), .inspect(let next):
+            return perform(next(context), &value, now)
         case .input(let make, let answer):
             let id = RequestID(number: 9)
             let turn = value.turn([make(id)], at: now)

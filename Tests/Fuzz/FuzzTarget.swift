@@ -40,6 +40,7 @@ struct FuzzTarget: Sendable {
         FuzzTarget(name: "silences", summary: "POST /api/v2/silences, then a turn and a read of the list") {
             FuzzServer.shared.post("/api/v2/silences", $0)
         },
+        FuzzTarget(name: "inbound", summary: "bodies of inbound webhooks", body: InboundBodies.convert),
         FuzzTarget(name: "ack-link", summary: "key files and tokens of links", body: AckLinks.read),
         FuzzTarget(name: "ack-form", summary: "the fields of a signed token, and the form behind its link") {
             FuzzServer.shared.press($0)

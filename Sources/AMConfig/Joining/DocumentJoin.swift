@@ -25,6 +25,7 @@ struct DocumentJoin {
             "templates": .appended,
             "silence_policy": .once,
             "heartbeats": .named("heartbeat"),
+            "inbound_webhooks": .named("inbound webhook"),
         ]
     }
 

@@ -16,6 +16,7 @@ struct DocumentSettings: Sendable {
     var added = AddedEntries()
     var silencePolicy: SilencePolicy?
     var heartbeats: [HeartbeatSettings] = []
+    var inboundWebhooks: [InboundWebhookSettings] = []
 
     /// The section of the whole file, with the integrations of a catalogue.
     static func section<Integration>(_ catalogue: IntegrationCatalogue<Integration>) -> Section<
@@ -45,6 +46,10 @@ struct DocumentSettings: Sendable {
                 Field(
                     "heartbeats", \.heartbeats,
                     .deferred(.list(HeartbeatSettings.section.type, named: "[]config.Heartbeat"))
+                ).own(),
+                Field(
+                    "inbound_webhooks", \.inboundWebhooks,
+                    .deferred(.list(InboundWebhookSettings.section.type, named: "[]config.InboundWebhook"))
                 ).own(),
             ]
         ) { (document, _) throws(ConfigError) in
@@ -87,7 +92,8 @@ struct DocumentSettings: Sendable {
             try route.checkTimeIntervals(known)
         }
         try checkOnCall(intervals: known)
-        try checkHeartbeats()
+        try NameInURL.checkUnique(heartbeats.map(\.name), of: "heartbeat", in: "heartbeats")
+        try NameInURL.checkUnique(inboundWebhooks.map(\.name), of: "inbound webhook", in: "inbound_webhooks")
     }
 
     /// Runs a check of a value; its errors get the path of the value.

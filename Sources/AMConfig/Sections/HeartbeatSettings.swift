@@ -10,8 +10,6 @@ struct HeartbeatSettings: Sendable {
     var annotations: [String: String] = [:]
 
     private static let shortestTimeout = GoDuration.seconds(10)
-    /// Limit: a beat must fit into one packet between nodes. Unit: characters.
-    private static let longestName = 200
 
     static let section = Section(
         "config.Heartbeat", zero: HeartbeatSettings(),
@@ -27,15 +25,7 @@ struct HeartbeatSettings: Sendable {
     }
 
     private func check(_ dialect: MatcherDialect) throws(ConfigError) {
-        if name.isEmpty { throw ConfigError("missing name in heartbeat") }
-        // In a URL, `.` and `..` stand for other paths.
-        guard name.utf8.allSatisfy(Self.isAllowedInName), name.count <= Self.longestName, name != ".",
-            name != ".."
-        else {
-            throw ConfigError(
-                "invalid heartbeat name \(Quote.quote(name)): it is part of a URL, and may have up to "
-                    + "\(Self.longestName) letters, digits, _, - and .", at: ConfigPath().key("name"))
-        }
+        try NameInURL.check(name, of: "heartbeat")
         let which = "heartbeat \(Quote.quote(name))"
         guard let timeout else { throw ConfigError("missing timeout in \(which)") }
         if timeout < Self.shortestTimeout {
@@ -54,32 +44,11 @@ struct HeartbeatSettings: Sendable {
         }
     }
 
-    private static func isAllowedInName(_ byte: UInt8) -> Bool {
-        switch Unicode.Scalar(byte) {
-        case "a"..."z", "A"..."Z", "0"..."9", "_", "-", ".": true
-        default: false
-        }
-    }
-
     /// The heartbeat for the engine.
     var heartbeat: Heartbeat {
         Heartbeat(
             name: name, matchers: matchers, timeout: timeout ?? .zero,
             labels: LabelSet(labels.map { Label($0.key, $0.value) }),
             annotations: LabelSet(annotations.map { Label($0.key, $0.value) }))
-    }
-}
-
-extension DocumentSettings {
-    func checkHeartbeats() throws(ConfigError) {
-        var names: Set<String> = []
-        for (index, name) in heartbeats.map(\.name).enumerated() {
-            let path = ConfigPath().key("heartbeats").index(index)
-            // The section does not check an entry that is null.
-            if name.isEmpty { throw ConfigError("missing name in heartbeat", at: path) }
-            guard names.insert(name).inserted else {
-                throw ConfigError("heartbeat \(Quote.quote(name)) is not unique", at: path.key("name"))
-            }
-        }
     }
 }

@@ -54,7 +54,7 @@ package struct AckKeys: Sendable {
     /// time of sending, little-endian. Seconds are counted from the year 1. So it ends in a letter: apps
     /// leave a last `-` or `_` out of a link. Unit: bytes.
     private static let widths = [8, 4, 5, 4, 5]
-    private static let signatureLength = 16
+    static let signatureLength = 16
     private static let linkPrefix = "amserver ack 1"
 
     /// Shape: at least one.

@@ -63,6 +63,11 @@ package struct ConfigCheck: Sendable {
         } catch {
             return refused(error, sources, path)
         }
+        do throws(ConfigError) {
+            _ = try InboundWebhook.all(of: configuration, zones: options.environment.zones)
+        } catch {
+            return unreadable(path, error.text)
+        }
         var checked = CheckedConfig(path: path, found: CheckedConfig.Found(configuration))
         checked.warnings = configuration.warnings
         checked.ownKeys = configuration.ownKeys

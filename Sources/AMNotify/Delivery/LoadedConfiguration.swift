@@ -17,6 +17,8 @@ package final class LoadedConfiguration: Sendable {
     package let collector: TraceCollector?
     /// Where the presses of buttons in Slack and Telegram come from.
     package let ackSources: AckSources
+    /// By name.
+    package let inboundWebhooks: [String: InboundWebhook]
     private let integrations: [IntegrationID: any Integration]
     private let labels: RouteLabels
     private let redactor: SecretRedactor
@@ -29,7 +31,8 @@ package final class LoadedConfiguration: Sendable {
     package init(
         _ configuration: Configuration<any Integration>, _ resources: IntegrationResources,
         receivers: Set<String>? = nil, collector: TraceCollector? = nil, ackKeys: AckKeys? = nil,
-        offersLinks: Bool = true, problems: [ReviewFinding] = []
+        offersLinks: Bool = true, problems: [ReviewFinding] = [],
+        inboundWebhooks: [String: InboundWebhook] = [:]
     ) throws(ReceiverError) {
         var settings = configuration.settings
         settings.contentHash = Self.hash(configuration.source)
@@ -38,6 +41,7 @@ package final class LoadedConfiguration: Sendable {
         self.settings = settings
         self.collector = collector
         self.offersLinks = offersLinks
+        self.inboundWebhooks = inboundWebhooks
         eventRecorder = configuration.eventRecorder
         original = configuration.original
         statusWarnings = problems.map(\.sentence) + configuration.statusWarnings

@@ -14,6 +14,7 @@ struct ConfigurationFile: Sendable {
     private let options: ServerOptions
     private let loader: ConfigurationLoader<any Integration>
     private let templateLoading: TemplateLoading
+    private let zones: ZoneDatabase
     private let log: @Sendable (LogLine) -> Void
 
     init(
@@ -21,6 +22,7 @@ struct ConfigurationFile: Sendable {
         log: @escaping @Sendable (LogLine) -> Void
     ) {
         self.options = options
+        self.zones = zones
         self.log = log
         loader = ConfigurationLoader(
             catalogue: .known, environment: DecodingEnvironment(dialect: features.dialect, zones: zones))
@@ -68,6 +70,7 @@ struct ConfigurationFile: Sendable {
         for line in configuration.warnings { log(line) }
         let templates = TemplateCache(try loadTemplates(configuration))
         try checkTemplates(configuration, templates)
+        let inboundWebhooks = try inboundWebhooks(of: configuration)
         let used = Set(configuration.usedReceivers)
         for receiver in configuration.receivers where !used.contains(receiver.name) {
             let words = "skipping creation of receiver not referenced by any route"
@@ -83,7 +86,7 @@ struct ConfigurationFile: Sendable {
             loaded = try LoadedConfiguration(
                 configuration, IntegrationResources(files: .system, cache: templates),
                 collector: collector, ackKeys: ackKeys, offersLinks: !options.interface.isReadOnly,
-                problems: problems)
+                problems: problems, inboundWebhooks: inboundWebhooks)
         } catch {
             throw LoadFailure(step: .applying, text: error.text)
         }
@@ -94,6 +97,16 @@ struct ConfigurationFile: Sendable {
     private func read() throws(LoadFailure) -> Configuration<any Integration> {
         do throws(ConfigError) {
             return try loader.load(path: options.configFile, adding: options.configAdditions, files: .system)
+        } catch {
+            throw LoadFailure(step: .reading, text: error.text)
+        }
+    }
+
+    private func inboundWebhooks(
+        of configuration: Configuration<any Integration>
+    ) throws(LoadFailure) -> [String: InboundWebhook] {
+        do throws(ConfigError) {
+            return try InboundWebhook.all(of: configuration, zones: zones)
         } catch {
             throw LoadFailure(step: .reading, text: error.text)
         }

@@ -20,6 +20,7 @@ final class ConfigurationStore: Sendable {
                 original: configuration.original, hash: configuration.settings.contentHash, isCurrent: true,
                 loadedAt: SystemClock.now().wall)
             status.warnings = configuration.statusWarnings
+            status.inboundWebhooks = configuration.inboundWebhooks
         }
     }
 

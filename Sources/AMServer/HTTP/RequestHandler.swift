@@ -71,7 +71,7 @@ final class RequestHandler: @unchecked Sendable {
     ) {
         switch decision {
         case .denied(let answer):
-            if match.access.right == .send {
+            if match.isFromSender {
                 let now = SystemClock.now().steady
                 let line = lock.inside { metrics.refusedPosts.note(request, refusedWith: answer, at: now) }
                 if let line { log(line) }
@@ -142,6 +142,15 @@ final class RequestHandler: @unchecked Sendable {
                 perform(next(engine.context(of: engine.views.bareView)), request, finish)
             }
             if request.body.count <= Self.smallBody { decode() } else { decoders.run(decode) }
+        case .convert(let next):
+            decoders.run { [self] in perform(next(engine.context(of: engine.views.bareView)), request, finish)
+            }
+        case .refuse(let refusal, let response):
+            let now = SystemClock.now().steady
+            if let line = lock.inside({ metrics.refusedBodies.note(refusal, of: request, at: now) }) {
+                log(line)
+            }
+            finish(response)
         case .inspect(let next): read { [self] in perform(next($0), request, finish) }
         case .input(let make, let answer):
             if !engine.inbox.submit(make, reply: { finish(answer($0)) }) {
@@ -163,7 +172,9 @@ final class RequestHandler: @unchecked Sendable {
             readers.run { [self] in
                 var context = engine.context(of: view)
                 context.buttonWarnings = engine.services.ackChannels.warnings
-                context.senderWarnings = lock.inside { metrics.refusedPosts.warnings(at: context.now.steady) }
+                context.senderWarnings = lock.inside { [now = context.now.steady] in
+                    metrics.refusedPosts.warnings(at: now) + metrics.refusedBodies.warnings(at: now)
+                }
                 context.configuration.warnings += accessControl.problems
                 use(context)
             }

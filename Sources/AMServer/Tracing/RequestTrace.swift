@@ -56,11 +56,12 @@ struct RequestTrace: Sendable {
         (self.api, operation, step) = (api, api.context.begin(known.name), known.step)
     }
 
-    /// The path without the token of an acknowledgement link, which is a secret.
+    /// The path without the token of a signed URL, which is a secret.
     private static func path(of request: HTTPRequest) -> String {
         let parts = request.target.prefix { $0 != "?" }.split(
             separator: "/", omittingEmptySubsequences: false)
-        let shown = parts.dropLast().lastIndex(of: "ack").map { parts[...$0] + ["{token}"] } ?? parts[...]
+        let stem = parts.dropLast().lastIndex { ["ack", "calendar", "inbound"].contains($0) }
+        let shown = stem.map { parts[...$0] + ["{token}"] } ?? parts[...]
         return shown.joined(separator: "/")
     }
 

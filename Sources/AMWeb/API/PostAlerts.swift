@@ -61,7 +61,7 @@ enum PostAlerts {
     }
 
     @Sendable
-    private static func answer(_ reply: Reply) -> HTTPResponse {
+    static func answer(_ reply: Reply) -> HTTPResponse {
         switch reply {
         case .alerts(let refusals) where !refusals.isEmpty:
             Responses.problem(400, refusals.joined(separator: "\n"))

@@ -19,6 +19,7 @@ package struct HTTPMetrics: Sendable {
     /// Scrapes that are being answered; the caller counts them.
     package var scrapesInFlight = 0
     package var refusedPosts = RefusedPosts()
+    package var refusedBodies = RefusedBodies()
 
     private static let sizeBounds: [Double] = [100, 1000, 10_000, 100_000, 1e6, 1e7, 1e8]
     private static let methods: Set<String> = [

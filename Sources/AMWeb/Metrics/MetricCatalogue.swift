@@ -11,6 +11,9 @@ enum MetricCatalogue {
     static let refusedPosts = counter(
         "amserver_alert_posts_refused_total",
         "Posts of alerts and beats refused for their credentials or rate.")
+    /// By `webhook`, which is empty for an unknown name, and `reason`.
+    static let refusedBodies = counter(
+        "amserver_inbound_refused_total", "Posts that inbound webhooks have refused.")
     /// By `alertname` with the feature `alert-names-in-metrics`.
     static let limited = counter(
         "alertmanager_alerts_limited_total", "Alerts dropped by the limit per alert name.")

@@ -20,6 +20,7 @@ struct MetricsPage {
         addLog(&page)
         addOnCall(&page)
         addHeartbeats(&page)
+        addInboundWebhooks(&page)
         for (kind, count) in context.view.waitingCounts {
             page.add(MetricCatalogue.waiting, Double(count), labels: [("integration", kind)])
         }

@@ -42,6 +42,8 @@ extension Endpoint {
         Endpoint(.get, ownRoot + "heartbeats/{name}", access: .user(.send), HeartbeatsEndpoint.beat),
         Endpoint(.post, ownRoot + "heartbeats/{name}", access: .user(.send), HeartbeatsEndpoint.beat),
         Endpoint(.get, ownRoot + "history", access: .user(.read), feature: .history, HistoryEndpoint.get),
+        Endpoint(.post, InboundEndpoint.postPath, access: .user(.send), InboundEndpoint.post),
+        Endpoint(.get, InboundEndpoint.urlPath, access: .user(.send), InboundEndpoint.url),
         Endpoint(
             .get, ownRoot + "inhibitions", access: .user(.read), feature: "inhibitions",
             InhibitionsEndpoint.get),
@@ -71,6 +73,8 @@ extension Endpoint {
         Endpoint(.post, callPath, access: .signed(.silence), CallEndpoint.post),
         Endpoint(.get, CalendarEndpoint.path + ":token", access: .signed(.read), CalendarEndpoint.signed),
         Endpoint(.head, CalendarEndpoint.path + ":token", access: .signed(.read), CalendarEndpoint.signed),
+        Endpoint(
+            .post, InboundEndpoint.signedPath + ":token", access: .signed(.send), InboundEndpoint.signed),
     ]
 
     /// `PageRouter` finds these.

@@ -55,7 +55,8 @@ struct Endpoint: Sendable {
         tail = String(path.dropFirst(stem.count).drop { $0 != "/" })
         isOfOwnAPI = path.hasPrefix(Self.ownRoot)
         // A probe that is refused because others read would have a healthy server restarted.
-        isQueued = isOfOwnAPI || access == .open
+        // Alerts do not wait behind the requests of pages.
+        isQueued = isOfOwnAPI && path != InboundEndpoint.postPath || access == .open
     }
 
     var hasParameter: Bool { stem != path }

@@ -21,7 +21,9 @@ enum LinkRouter {
         }
         guard let endpoint = endpoints.first(where: { $0.method == request.method }) else {
             return RouteMatch(first.access) { _ in
-                var answer = AckPage.notice(405, "Method not allowed", "Open this link in a browser.")
+                let advice =
+                    first.method == "POST" ? "This address takes only POST." : "Open this link in a browser."
+                var answer = AckPage.notice(405, "Method not allowed", advice)
                 answer.headers.add("Allow", endpoints.map(\.method).sorted().joined(separator: ", "))
                 return WebRoute(.answer(answer), handler: first.path)
             }

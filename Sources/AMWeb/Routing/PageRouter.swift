@@ -61,9 +61,11 @@ struct PageRouter {
             return RouteMatch(.user(.read)) { _ in serve(known, path) }
         }
         let parameter = path.dropFirst(prefix.count + known.path.count).prefix { $0 != "/" }
-        return RouteMatch(endpoint.access) { caller in
+        var match = RouteMatch(endpoint.access) { caller in
             endpoint.route(EndpointCall(app, request, target, parameter: String(parameter), caller: caller))
         }
+        if endpoint.path == InboundEndpoint.urlPath { match.isFromSender = false }
+        return match
     }
 
     /// A redirect or an error.

@@ -85,7 +85,10 @@ struct RouteAccessTests {
             Set(Endpoint.all.filter(isChosen).map(\.path))
         }
         #expect(paths { $0.access == .open } == ["/-/healthy", "/-/ready"])
-        #expect(paths { $0.access.isSigned } == ["/ack/:token", "/ack/:token/call", "/calendar/:token"])
+        #expect(
+            paths { $0.access.isSigned } == [
+                "/ack/:token", "/ack/:token/call", "/calendar/:token", "/inbound/:token",
+            ])
         #expect(
             paths { $0.access.right == .read && !["GET", "HEAD"].contains($0.method) } == [
                 "/api/amserver/v1/routes/test", "/api/amserver/v1/silences/preview",

@@ -1,0 +1,38 @@
+internal import AMText
+
+/// The name of a heartbeat or an inbound webhook, which is the last segment of its URL.
+enum NameInURL {
+    /// Limit: a beat must fit into one packet between nodes. Unit: characters.
+    private static let longest = 200
+
+    /// - Parameter kind: What errors call the entry.
+    static func check(_ name: String, of kind: String) throws(ConfigError) {
+        if name.isEmpty { throw ConfigError("missing name in \(kind)") }
+        // In a URL, `.` and `..` stand for other paths.
+        guard name.utf8.allSatisfy(isAllowed), name.count <= longest, name != ".", name != ".." else {
+            throw ConfigError(
+                "invalid \(kind) name \(Quote.quote(name)): it is part of a URL, and may have up to "
+                    + "\(longest) letters, digits, _, - and .", at: ConfigPath().key("name"))
+        }
+    }
+
+    /// - Parameter key: The top-level key of the list.
+    static func checkUnique(_ names: [String], of kind: String, in key: String) throws(ConfigError) {
+        var seen: Set<String> = []
+        for (index, name) in names.enumerated() {
+            let path = ConfigPath().key(key).index(index)
+            // A section does not check an entry that is null.
+            if name.isEmpty { throw ConfigError("missing name in \(kind)", at: path) }
+            guard seen.insert(name).inserted else {
+                throw ConfigError("\(kind) \(Quote.quote(name)) is not unique", at: path.key("name"))
+            }
+        }
+    }
+
+    private static func isAllowed(_ byte: UInt8) -> Bool {
+        switch Unicode.Scalar(byte) {
+        case "a"..."z", "A"..."Z", "0"..."9", "_", "-", ".": true
+        default: false
+        }
+    }
+}

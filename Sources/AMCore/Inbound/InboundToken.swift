@@ -1,0 +1,24 @@
+internal import AMBytes
+
+/// The end of an inbound webhook's signed URL: the signature, then the name. It lasts as long as its key.
+package struct InboundToken: Sendable {
+    private static let prefix = "amserver inbound 1"
+
+    package let text: String
+
+    package init(_ text: String) { self.text = text }
+
+    package init(signing name: String, with keys: AckKeys) {
+        text = keys.token(signing: Array(name.utf8), prefix: Self.prefix)
+    }
+
+    /// The name in it, whether or not it is signed; nil: the text is no token.
+    package var claimedName: String? {
+        // The last character has spare bits, and only the spelling that was handed out counts.
+        guard let bytes = try? Base64.unpaddedURL.decode(text), Base64.unpaddedURL.encode(bytes) == text
+        else { return nil }
+        return String(decoding: bytes.dropFirst(AckKeys.signatureLength), as: UTF8.self)
+    }
+
+    package func isSigned(by keys: AckKeys) -> Bool { keys.content(of: text, prefix: Self.prefix) != nil }
+}

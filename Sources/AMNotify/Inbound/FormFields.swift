@@ -1,0 +1,88 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// Reads a form, URL-encoded or in parts. Unlike `URLQuery` it takes what a sender has failed to escape, such
+/// as the `;` and the `%` of `disk; 97% full`, because a refusal would lose the alert.
+enum FormFields {
+    typealias Field = (name: String, value: String)
+
+    /// Limit: as many as the parameters of a query.
+    private static let most = 10_000
+
+    static func isWhiteSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (0x09...0x0D).contains(byte) }
+
+    static func read(_ body: [UInt8]) throws(InboundFault) -> [Field] {
+        let start = body.firstIndex { !isWhiteSpace($0) } ?? 0
+        let text = body[start..<(body.lastIndex { !isWhiteSpace($0) } ?? -1) + 1]
+        let fields = text.starts(with: "--".utf8) ? try parts(text) : encoded(text)
+        if fields.isEmpty { throw InboundFault("the body is neither JSON nor a form with name=value") }
+        if fields.count > most { throw InboundFault("the form has more than \(most) fields") }
+        return fields
+    }
+
+    private static func encoded(_ text: ArraySlice<UInt8>) -> [Field] {
+        guard text.contains(UInt8(ascii: "=")) else { return [] }
+        return text.split(separator: UInt8(ascii: "&"), maxSplits: most).map { pair in
+            let equals = pair.firstIndex(of: UInt8(ascii: "=")) ?? pair.endIndex
+            return (unescaped(pair[..<equals]), unescaped(pair[equals...].dropFirst()))
+        }
+    }
+
+    /// Source: the URL standard, application/x-www-form-urlencoded parsing.
+    private static func unescaped(_ text: ArraySlice<UInt8>) -> String {
+        var (rest, out) = (text, [UInt8]())
+        while let byte = rest.popFirst() {
+            if byte == UInt8(ascii: "%"), let high = rest.first.flatMap(hexDigit),
+                let low = rest.dropFirst().first.flatMap(hexDigit)
+            {
+                out.append(UInt8(high << 4 | low))
+                rest.removeFirst(2)
+            } else {
+                out.append(byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
+            }
+        }
+        return GoUTF8.string(out)
+    }
+
+    /// The first line is the boundary. Source: RFC 7578.
+    private static func parts(_ text: ArraySlice<UInt8>) throws(InboundFault) -> [Field] {
+        var rest = text
+        let boundary = nextLine(&rest)
+        let lastBoundary = boundary + "--".utf8
+        var fields: [Field] = []
+        while fields.count <= most {
+            var name = ""
+            while case let header = nextLine(&rest), !header.isEmpty { name = self.name(in: header) ?? name }
+            let start = rest.startIndex
+            var (end, line) = (start, ArraySlice<UInt8>())
+            while true {
+                if rest.isEmpty { throw InboundFault("the multipart form lacks its last boundary") }
+                line = nextLine(&rest)
+                if line == boundary || line == lastBoundary { break }
+                end = line.endIndex
+            }
+            fields.append((name, GoUTF8.string(Array(text[start..<end]))))
+            if line == lastBoundary { break }
+        }
+        return fields
+    }
+
+    /// Takes a line with its end, and returns it without.
+    private static func nextLine(_ rest: inout ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        let line = rest.prefix { $0 != 0x0A }
+        rest = rest[line.endIndex...].dropFirst()
+        return line.last == 0x0D ? line.dropLast() : line
+    }
+
+    /// The name in `Content-Disposition: form-data; name="status"`; nil: it is another header.
+    private static func name(in header: ArraySlice<UInt8>) -> String? {
+        let key = "Content-Disposition:"
+        guard GoUTF8.string(Array(header.prefix(key.utf8.count))).equalsIgnoringASCIICase(key) else {
+            return nil
+        }
+        let parameter = header.split(separator: UInt8(ascii: ";"), maxSplits: 8)
+            .map { $0.drop(while: isWhiteSpace) }.first { $0.starts(with: "name=".utf8) }
+        return parameter.map { GoUTF8.string(Array($0.dropFirst(5).filter { $0 != UInt8(ascii: "\"") })) }
+    }
+}

@@ -1,0 +1,88 @@
+package import AMConfig
+package import AMCore
+internal import AMTemplate
+package import AMText
+
+/// An entry of `inbound_webhooks` with its templates compiled. It turns a body into alerts.
+package final class InboundWebhook: InboundConverter {
+    /// The template of one key.
+    struct Template: Sendable {
+        /// As errors name it: `labels.alertname`.
+        let key: String
+        /// That of the label or the annotation.
+        let name: String
+        let compiled: CompiledTemplate
+    }
+
+    let name: String
+    let listPath: [String]?
+    /// Shape: sorted by name.
+    let labels: [Template]
+    let annotations: [Template]
+    let generatorURL: Template
+    let resolved: Template
+    let lasts: GoDuration
+
+    /// Those of a configuration, by name.
+    /// Throws: the first template that cannot be compiled, with its place.
+    package static func all<Integration>(of configuration: Configuration<Integration>, zones: ZoneDatabase)
+        throws(ConfigError) -> [String: InboundWebhook]
+    {
+        guard !configuration.inboundWebhooks.isEmpty else { return [:] }
+        let cache = TemplateCache(TemplateSet(functions: InboundFunctions.table(zones: zones)))
+        var all: [String: InboundWebhook] = [:]
+        for (index, settings) in configuration.inboundWebhooks.enumerated() {
+            all[settings.name] = try InboundWebhook(settings) { (keys, text) throws(ConfigError) in
+                let (key, compiled) = (keys.joined(separator: "."), cache.compile(text, as: .text))
+                let undefined = compiled.undefinedReferences.first.map {
+                    "template \(Quote.quote($0)) is not defined; the files of templates are for notifications"
+                }
+                guard let problem = compiled.failure?.message ?? undefined else {
+                    return Template(key: key, name: keys[keys.count - 1], compiled: compiled)
+                }
+                let path = keys.reduce(ConfigPath().key("inbound_webhooks").index(index)) { $0.key($1) }
+                let place = configuration.places.nearest(to: path).map { "\($0.words): " } ?? ""
+                throw ConfigError("\(place)inbound webhook \(Quote.quote(settings.name)): \(key): \(problem)")
+            }
+        }
+        return all
+    }
+
+    private init(
+        _ settings: InboundWebhookSettings,
+        compile: (_ keys: [String], String) throws(ConfigError) -> Template
+    ) throws(ConfigError) {
+        name = settings.name
+        listPath = settings.listPath
+        lasts = settings.lasts
+        labels = try settings.labels.sorted(by: <).map { (label) throws(ConfigError) in
+            try compile(["labels", label.key], label.value)
+        }
+        annotations = try settings.annotations.sorted(by: <).map { (annotation) throws(ConfigError) in
+            try compile(["annotations", annotation.key], annotation.value)
+        }
+        generatorURL = try compile(["generator_url"], settings.generatorURL)
+        resolved = try compile(["resolved"], settings.resolved)
+    }
+
+    /// All alerts of a body, or none.
+    /// Returns: also sentences about what was left out of them.
+    package func alerts(from body: [UInt8], at now: Timestamp) throws(InboundFault)
+        -> (alerts: [PlainAlert], warnings: [String])
+    {
+        var conversion = try InboundConversion(body, for: self, at: now)
+        let alerts = try conversion.alerts()
+        return (alerts, conversion.warnings)
+    }
+
+    package func batch(from body: [UInt8], at now: Timestamp) throws(InboundFault) -> AlertBatch {
+        let (alerts, warnings) = try alerts(from: body, at: now)
+        var batch = AlertBatch(alerts: alerts, now: now)
+        batch.log += warnings.map {
+            LogLine(
+                .warn, "Left out a part of an inbound webhook's body", component: "api",
+                [LogField("webhook", name), LogField("err", $0)])
+        }
+        return batch
+    }
+}

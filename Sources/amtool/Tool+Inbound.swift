@@ -1,0 +1,129 @@
+import AMClient
+import AMConfig
+import AMCore
+import AMNotify
+import AMText
+
+// `amtool inbound`.
+extension Tool {
+    func showInboundURL() async throws(ToolError) {
+        let client = try await client()
+        do throws(ClientError) {
+            write(try await client.inboundURL(options.argument) + "\n")
+        } catch {
+            guard error.kind == .refused(status: 404) else { throw ToolError(error.description) }
+            throw ToolError(
+                error.message.hasPrefix("404")
+                    ? "this needs AMServer's inbound webhooks, which the server at this URL does not have"
+                    : error.message)
+        }
+    }
+
+    func testInbound() throws(ToolError) {
+        let (webhook, route) = try inboundWebhook(named: options.argument)
+        let body = try inboundBody()
+        let alerts: [PlainAlert]
+        do throws(InboundFault) {
+            let converted = try webhook.alerts(from: body, at: system.now())
+            alerts = converted.alerts
+            for text in converted.warnings { warn("Warning: \(text).") }
+        } catch {
+            throw ToolError("the server would refuse this body: \(error.text)", hasBlankLine: false)
+        }
+        let routed = alerts.map {
+            RoutedAlert(alert: $0, receivers: RouteTree.receivers(of: route, for: $0.labels))
+        }
+        if options.output == .json { return write(OutputFormats.list(routed.map(\.json))) }
+        write(routed.isEmpty ? "No alerts.\n" : routed.map(\.text).joined(separator: "\n"))
+    }
+
+    private func inboundWebhook(named name: String) throws(ToolError) -> (InboundWebhook, Route) {
+        try checkFile(options.configFile)
+        let all: [String: InboundWebhook]
+        let route: Route
+        do throws(ConfigError) {
+            let loader = ConfigurationLoader<any Integration>(catalogue: .known, environment: decoding)
+            let configuration = try loader.load(
+                path: options.configFile, adding: additions, files: system.files)
+            for line in configuration.warnings { log(line) }
+            all = try InboundWebhook.all(of: configuration, zones: system.zones())
+            route = configuration.settings.route
+        } catch {
+            throw ToolError(error.text, hasBlankLine: false)
+        }
+        guard let webhook = all[name] else {
+            let known = all.isEmpty ? "none" : all.keys.sorted().joined(separator: ", ")
+            throw ToolError(
+                "no inbound webhook is named \(Quote.quote(name)); the configuration has \(known)",
+                hasBlankLine: false)
+        }
+        return (webhook, route)
+    }
+
+    /// The bytes as they are, which is how the server would get them.
+    private func inboundBody() throws(ToolError) -> [UInt8] {
+        guard options.secondArgument.isEmpty else {
+            return try system.readWhole(options.secondArgument).get()
+        }
+        guard system.hasInput() else { throw ToolError("give a file with the body, or pipe one in") }
+        return try system.readWhole(ToolEnvironment.standardInputPath).get()
+    }
+}
+
+private struct RoutedAlert {
+    var alert: PlainAlert
+    var receivers: [String]
+
+    var text: String {
+        let life = (alert.endsAt ?? .zero) - (alert.startsAt ?? .zero)
+        let state = life == .zero ? "resolved" : "firing for \(life.prometheusText)"
+        let source = alert.generatorURL.isEmpty ? [] : ["  generator URL: \(alert.generatorURL)"]
+        let annotations = alert.annotations.labels.map { "    \($0.name): \(Quote.quote($0.value))" }
+        var lines = ["\(alert.labels)", "  \(state)", "  receivers: \(receivers.joined(separator: ", "))"]
+        lines += source + (annotations.isEmpty ? [] : ["  annotations:"]) + annotations
+        return lines.map { VisibleText.line($0) + "\n" }.joined()
+    }
+
+    /// `POST /api/v2/alerts` takes it, and ignores the receivers.
+    var json: JSONObject {
+        var out = JSONObject()
+        out.map("labels", alert.labels.labels.map { ($0.name, $0.value) })
+        out.map("annotations", alert.annotations.labels.map { ($0.name, $0.value) })
+        out.textIfAny("startsAt", alert.startsAt?.apiText() ?? "")
+        out.textIfAny("endsAt", alert.endsAt?.apiText() ?? "")
+        out.textIfAny("generatorURL", alert.generatorURL)
+        out.objects("receivers", receivers.map { JSONObject(sorting: [("name", $0)]) })
+        return out
+    }
+}
+
+extension ToolOptions {
+    static var inbound: ToolCommand {
+        let name = ToolCommand.Argument.one(
+            "name", \.argument, isRequired: true, help: "The name of the entry in inbound_webhooks.")
+        return group(
+            "inbound", "Try inbound webhooks, and print their URLs.",
+            [
+                leaf(
+                    "test",
+                    """
+                    Print the alerts that a body becomes, and their receivers, without a server. Exit code 1: \
+                    the server would refuse the body.
+                    """,
+                    flags: [.string("config.file", \.configFile, help: "The configuration.").required()]
+                        + additionFlags,
+                    arguments: [
+                        name,
+                        .one(
+                            "body", \.secondArgument,
+                            help: "A file with JSON or a form. Default: standard input."),
+                    ]),
+                leaf(
+                    "url",
+                    """
+                    Print the signed URL of an inbound webhook, for services that can set no header. Whoever \
+                    has it can send alerts through this webhook.
+                    """, arguments: [name]),
+            ])
+    }
+}

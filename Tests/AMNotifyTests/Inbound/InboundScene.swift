@@ -1,0 +1,32 @@
+import AMConfig
+import AMCore
+import AMNotify
+import AMText
+
+/// Loads inbound webhooks and gives them bodies.
+enum InboundScene {
+    static let now = Timestamp(seconds: 1_795_248_000)
+
+    static func webhooks(file: String) throws(ConfigError) -> [String: InboundWebhook] {
+        let zones = ZoneDatabase { _ in nil }
+        let loader = ConfigurationLoader<any Integration>(
+            catalogue: .known, environment: DecodingEnvironment(dialect: .fallback, zones: zones))
+        return try InboundWebhook.all(of: try loader.load(Array(file.utf8), folder: "/"), zones: zones)
+    }
+
+    static func file(_ entries: String) -> String {
+        "route: {receiver: r}\nreceivers: [{name: r}]\ninbound_webhooks: [\(entries)]"
+    }
+
+    /// - Parameter keys: Those of an entry, beside `name` and `lasts`.
+    static func alerts(_ keys: String, _ body: String) throws -> (alerts: [PlainAlert], warnings: [String]) {
+        let all = try webhooks(file: file("{name: a, lasts: 1h, \(keys)}"))
+        return try all["a"]?.alerts(from: Array(body.utf8), at: now) ?? ([], [])
+    }
+
+    /// What a template makes of a body.
+    static func text(_ template: String, _ body: String) throws -> String? {
+        try alerts("labels: {a: b}, annotations: {text: '\(template)'}", body).alerts.first?.annotations[
+            "text"]
+    }
+}
