@@ -314,6 +314,25 @@ groups:
             {{ $labels.instance }} does not let posts of alerts or beats in, so they notify nobody. Its status
             page names the sender and the reason.
 
+      - alert: AMServerInboundBodyRefused
+        expr: increase(amserver_inbound_refused_total{reason!="signature"}[15m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: An inbound webhook has lost an alert
+          description: >-
+            {{ $labels.instance }} has refused a post to the inbound webhook {{ or $labels.webhook "of an unknown name" }}.
+            Its log has the cause and the body.
+
+      # Only a warning, because anybody who reaches /inbound/ can cause it.
+      - alert: AMServerInboundSignatureWrong
+        expr: increase(amserver_inbound_refused_total{reason="signature"}[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A post to an inbound webhook has a wrong signature
+          description: >-
+            {{ $labels.instance }} has refused it. If a key was removed from --web.ack-key-file, give the
+            sender the URL that amtool inbound url prints.
+
       - alert: AMServerConfigProblem
         expr: amserver_config_problems > 0
         for: 10m

@@ -23,6 +23,7 @@ DROPPED_EVENTS = 'alertmanager_events_dropped_total{event_type="notification"}'
 REFUSED_EVENTS = 'alertmanager_events_recorded_total{event_type="notification",output="o",result="error"}'
 OUTPUT_DROPS = 'alertmanager_event_output_drops_total{output="o"}'
 KAFKA_ERRORS = 'alertmanager_event_kafka_produce_errors_total{output="o",error_type="timeout"}'
+INBOUND = 'amserver_inbound_refused_total{webhook="uptime",reason="body"}'
 
 # Half an hour of a healthy member, in promtool's notation.
 HEALTHY = {
@@ -37,6 +38,7 @@ HEALTHY = {
     "alertmanager_alerts_invalid_total": "5x30",
     "alertmanager_alerts_limited_total": "5x30",
     'amserver_alert_posts_refused_total{code="401"}': "5x30",
+    INBOUND: "5x30",
     "amserver_config_problems": "0x30",
     'alertmanager_notifications_total{integration="slack"}': "0+10x30",
     FAILED: "5x30",
@@ -84,6 +86,8 @@ FAULTS = [
     ("alertmanager_cluster_failed_peers", "1x30", 1, "AlertmanagerClusterFailedPeers"),
     ("alertmanager_alerts_invalid_total", "0+1x30", 1, "AMServerInvalidAlerts"),
     ('amserver_alert_posts_refused_total{code="401"}', "0+1x30", 1, "AMServerSenderRefused"),
+    (INBOUND, "0x25 1x4", 1, "AMServerInboundBodyRefused"),
+    (INBOUND.replace("body", "signature"), "0x25 1x4", 1, "AMServerInboundSignatureWrong"),
     ("amserver_config_problems", "1x30", 1, "AMServerConfigProblem"),
     ("alertmanager_alerts_limited_total", "0+1x30", 1, "AMServerAlertsDropped"),
     (FAILED, "0+1x30", 2, "AlertmanagerFailedToSendAlerts"),
