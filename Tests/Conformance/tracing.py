@@ -172,6 +172,17 @@ def check_reloads(program: str, collector: Collector) -> None:
     assert len(collector.named("POST /api/v2/alerts")) == 1
 
 
+def check_signed_urls(program: str, collector: Collector) -> None:
+    tracing = {"endpoint": f"127.0.0.1:{collector.plain_port}", "insecure": True, "sampling_fraction": 1}
+    server = Server(program, configuration(collector, tracing), ["--cluster.listen-address="]).start()
+    try:
+        for stem in ("ack", "calendar", "inbound"):
+            server.request("POST", f"/{stem}/secret-token")
+    finally:
+        server.stop()
+    assert collector.named("POST /inbound/{token}") and "secret-token" not in str(collector.spans)
+
+
 def names(collector: Collector) -> set[str]:
     """The names of the spans, and of their attributes about alerting."""
     found: set[str] = set()
@@ -201,6 +212,8 @@ def main(keys: Path, program: str, alertmanager: str | None = None) -> None:
     print("ok: a Unix socket")
     check_reloads(program, Collector(keys))
     print("ok: reloads and sampling")
+    check_signed_urls(program, Collector(keys))
+    print("ok: spans hide the tokens of signed URLs")
     if alertmanager:
         theirs = Collector(keys)
         use_everything(alertmanager, theirs, {"endpoint": f"127.0.0.1:{theirs.plain_port}", "insecure": True})

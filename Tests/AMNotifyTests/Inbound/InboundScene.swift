@@ -7,11 +7,16 @@ import AMText
 enum InboundScene {
     static let now = Timestamp(seconds: 1_795_248_000)
 
-    static func webhooks(file: String) throws(ConfigError) -> [String: InboundWebhook] {
-        let zones = ZoneDatabase { _ in nil }
+    private static let zones = ZoneDatabase { _ in nil }
+
+    static func load(_ file: String) throws(ConfigError) -> Configuration<any Integration> {
         let loader = ConfigurationLoader<any Integration>(
             catalogue: .known, environment: DecodingEnvironment(dialect: .fallback, zones: zones))
-        return try InboundWebhook.all(of: try loader.load(Array(file.utf8), folder: "/"), zones: zones)
+        return try loader.load(Array(file.utf8), folder: "/")
+    }
+
+    static func webhooks(file: String) throws(ConfigError) -> [String: InboundWebhook] {
+        try InboundWebhook.all(of: try load(file), zones: zones)
     }
 
     static func file(_ entries: String) -> String {

@@ -131,6 +131,13 @@ struct InboundWebhookTests {
         #expect(error?.text.contains(text) == true, "\(error?.text ?? "")")
     }
 
+    @Test func `the key is named as our own, and printed so that it reads again`() throws {
+        let loaded = try InboundScene.load(InboundScene.file("{name: a, lasts: 1h, \(Self.each)}"))
+        #expect(loaded.ownKeys.map(\.name) == ["inbound_webhooks"])
+        #expect(loaded.original.contains("for_each: data.checks"))
+        #expect(try InboundScene.load(loaded.original).original == loaded.original)
+    }
+
     @Test func `a damaged body gives valid alerts or a short refusal`() throws {
         let keys = """
             {name: a, lasts: 1h, labels: {a: '{{ .name }}{{ .checks }}'}, generator_url: '{{ .url }}', \
