@@ -67,8 +67,8 @@ extension Alertmanager {
         return .hold(until: sendAt)
     }
 
-    /// Holds a step until the nodes before this one have had their time. The delivery may have waited for a
-    /// flush from before the step was due, and then the nodes ahead have not had their time.
+    /// Holds a step, or the page at the end of a mute, until the nodes ahead have had their time. The delivery
+    /// may have waited for its position before it was due.
     ///
     /// If another escalation has begun during the wait, the step is dropped: it would come early, and pass
     /// for the step of the new one.
@@ -79,8 +79,7 @@ extension Alertmanager {
         {
             return .drop
         }
-        guard case .step(_, _, let dueAt, _) = flush.deliveries[i].role, dueAt <= now.wall,
-            flush.deliveries[i].reason.escalation != nil, flush.deliveries[i].attempts == 0,
+        guard let dueAt = flush.dueTime(of: i), dueAt <= now.wall, flush.deliveries[i].attempts == 0,
             let sendAt = ownTime(after: dueAt, in: flush)
         else { return .pass }
         return .hold(until: sendAt)
@@ -90,5 +89,16 @@ extension Alertmanager {
     private func ownTime(after moment: Timestamp, in flush: Flush) -> SteadyTime? {
         let sendAt = now.steady + (moment - now.wall) + positionWait
         return now.steady < sendAt && sendAt < flush.deadline ? sendAt : nil
+    }
+}
+
+extension Flush {
+    /// When a delivery became due on all nodes at once; nil: it follows this node's own timer.
+    fileprivate func dueTime(of i: Int) -> Timestamp? {
+        if case .step(_, _, let dueAt, _) = deliveries[i].role, deliveries[i].reason.escalation != nil {
+            return dueAt
+        }
+        guard deliveries[i].reason == .noLongerMuted, case .onCall(_, let marks) = plan else { return nil }
+        return marks.map(\.freedAt).max()
     }
 }

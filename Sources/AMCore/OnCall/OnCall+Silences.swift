@@ -70,8 +70,15 @@ extension OnCall {
         -> GoDuration?
     {
         guard var silence = tables.silences.slots[Int(number)] else { return nil }
-        guard node.mayChangeSilences else { return limits.reviewDelay }
         if now.wall < silence.startsAt { return silence.startsAt - now.wall }
+        guard node.mayChangeSilences else {
+            // A resolved alert may be collected meanwhile, and its end would not count.
+            if var watch = silenceWatches[number], silence.terms.quietPeriod != nil {
+                _ = observe(silence, &watch, tables)
+                silenceWatches[number] = watch
+            }
+            return limits.reviewDelay
+        }
         if let days = silence.annotations[SilenceAnnotation.repetition], passOn(days, from: silence, tables) {
             silence.annotations.set(SilenceAnnotation.repetition, to: nil)
             silence.annotations.set(SilenceAnnotation.usualTimes, to: nil)

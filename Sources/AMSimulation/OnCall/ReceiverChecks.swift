@@ -5,8 +5,9 @@ internal import AMText
 /// resolved notification for one that fires, and a page for each new incident.
 /// Unit of all times: seconds of the run.
 struct ReceiverChecks {
-    /// An alert of which nobody was notified is still notified after a stop of this length.
-    private static let longestOwedStop = 3_600.0
+    /// An alert of which nobody was notified is still notified after a stop of an hour. A node knows the
+    /// length of a stop only to the age of its last sign of life.
+    private static let longestOwedStop = 3_600 + Limits().signOfLifeAge.inSeconds
 
     private(set) var faults: [String] = []
     private let plan: TroublePlan

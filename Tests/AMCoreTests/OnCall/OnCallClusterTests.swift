@@ -31,6 +31,14 @@ struct OnCallClusterTests {
             ])
     }
 
+    /// The acknowledgement makes both nodes flush at 60 and at 160, and the second one waits until 175.
+    @Test(arguments: [165, 174, 175] as [Int64])
+    func `a mute that ends while a node waits for its position is notified once`(end: Int64) {
+        var scene = Self.scene()
+        scene.turn(1, [.setSilence(SilenceDraft("A", 60...end, SilenceDraft.acknowledging), scene.request())])
+        #expect(Self.pages(&scene, until: 250).count { $0.contains("no longer muted") } == 1)
+    }
+
     @Test func `an acknowledgement that a node cannot write reaches its peer`() {
         var scene = Self.scene()
         scene.turn(1, [.journal(failure: "full")])

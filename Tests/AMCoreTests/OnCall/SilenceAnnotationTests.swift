@@ -34,6 +34,21 @@ struct SilenceAnnotationTests {
         #expect(scene.pages(until: 3_000) == [] && scene.disk.silences[id]?.endsAt == scene.wall(2_300))
     }
 
+    @Test func `a silence counts from an end that was collected while the journal could not write`() {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.alertGCInterval = .seconds(10)
+        var scene = EngineScene(.simple(interval: 10), options: options)
+        let id = scene.set(SilenceDraft("A", 0...9_000, ["amserver_until_resolved": "5m"]), at: 0)
+        scene.fire("A", at: 10)
+        scene.advance(to: 50)
+        scene.turn([.journal(failure: "full")])
+        scene.resolve("A", at: 100)
+        scene.advance(to: 200)
+        scene.turn([.journal(failure: nil)])
+        scene.advance(to: 1_000)
+        #expect(scene.disk.silences[id]?.endsAt == scene.wall(400))
+    }
+
     @Test func `ending the running occurrence keeps the series, ending the pending one ends it`() throws {
         var scene = Self.scene()
         let id = scene.set(SilenceDraft("A", 0...600, ["amserver_repeat": "tue,Thursday"]), at: 30)
