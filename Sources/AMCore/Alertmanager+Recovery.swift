@@ -55,8 +55,12 @@ extension Alertmanager {
         restoreMutedEnds()
         // With the first sign of life, or the next start would take these alerts for ones that timed out.
         writeRefreshes()
-        for at in 0..<tables.groups.slots.count where tables.groups.slots[at]?.alerts.isEmpty == true {
-            dropGroup(UInt32(at))
+        for at in 0..<UInt32(tables.groups.slots.count) where tables.groups.slots[Int(at)] != nil {
+            if tables.groups[at].alerts.isEmpty {
+                dropGroup(at)
+            } else if tables.lacksFirstNotification(at, at: now.wall) {
+                schedule(at, in: .zero)
+            }
         }
     }
 

@@ -84,12 +84,15 @@ extension Alertmanager {
         dropGroup(at)
     }
 
-    /// A group waits no longer than its route says now, and not at all if the reload may have mended its receiver.
+    /// A group waits no longer than its route says now. It does not wait at all if the reload may have mended its
+    /// receiver, added an integration or ended a mute.
     private mutating func refreshGroup(_ at: UInt32) {
         guard let group = tables.groups.slots[Int(at)] else { return }
         let route = tables.routes.entries[group.route].route
         let usual = group.wasFlushed ? route.groupInterval : route.groupWait
-        let longest = group.hasFailed && group.flush == nil ? .zero : usual
+        let longest =
+            group.flush == nil && (group.hasFailed || tables.lacksFirstNotification(at, at: now.wall))
+            ? .zero : usual
         if group.dueAt - now.steady > longest { schedule(at, in: longest) }
         refreshFlush(at)
     }

@@ -49,13 +49,18 @@ struct Absence: Sendable {
             if !isShort(limits) { times.isUnconfirmed = true }
             return times
         }
-        // The journal may lack the last refresh, so a timeout just before the absence counts as one in it.
-        let lag = isInGroup ? limits.refreshLag : .zero
-        guard !stored.isEndedBySender, stored.endsAt + lag > begin else { return times }
+        let doubt = isInGroup ? doubtfulTime(of: stored, limits) : .zero
+        guard !stored.isEndedBySender, stored.endsAt + doubt > begin else { return times }
         // It inhibits meanwhile, so a long `resolve_timeout` counts only for senders that rely on it.
         let life = max(stored.endsAt - stored.updatedAt, limits.unconfirmedLife)
         times.endsAt = end.wall + max(min(life, resolveTimeout), repeatTime(of: stored))
         (times.isTimeout, times.isUnconfirmed) = (true, true)
         return times
+    }
+
+    /// For how long before the absence a timeout counts as one in it. The journal may lack the last refresh, and
+    /// the node may still have been waiting for a slow sender after an earlier absence.
+    private func doubtfulTime(of times: AlertTimes, _ limits: Limits) -> GoDuration {
+        !times.isUnconfirmed && times.endsAt - times.updatedAt > senderGrace ? senderGrace : limits.refreshLag
     }
 }

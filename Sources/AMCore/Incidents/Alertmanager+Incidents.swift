@@ -98,10 +98,29 @@ extension Alertmanager {
 }
 
 extension Tables {
+    /// Whether a group is past its `group_wait` and has an alert to notify of, and an integration has yet to get
+    /// its first notification. A new configuration can cause that, and Alertmanager then notifies at once.
+    func lacksFirstNotification(_ at: UInt32, at now: Timestamp) -> Bool {
+        let (group, own) = (groups[at], ownRecipient(of: route(of: at), at: now))
+        guard group.wasFlushed else { return false }
+        let isUntold = own.integrations.contains { integration in
+            let id = IntegrationID(integration, of: own)
+            let last = group.lastNotifications.first { $0.integration == id }
+            return integration.after == .zero && last?.success?.firing ?? 0 == 0
+        }
+        return isUntold && settings.intervals(muting: route(of: at).route, at: now).isEmpty
+            && group.alerts.contains { !isResolved($0, at: now) && !isSuppressed($0, at: now) }
+    }
+
+    /// Whether a silence or another alert mutes an alert.
+    private func isSuppressed(_ slot: UInt32, at moment: Timestamp) -> Bool {
+        silences.slots.muting(of: alerts[slot], at: moment).isSilenced
+            || inhibitor(of: slot, at: moment) != nil
+    }
+
     /// Whether a silence, another alert, or a time interval of one of its routes mutes an alert.
     fileprivate func isMuted(_ slot: UInt32, at moment: Timestamp) -> Bool {
-        if silences.slots.muting(of: alerts[slot], at: moment).isSilenced { return true }
-        if inhibitor(of: slot, at: moment) != nil { return true }
+        if isSuppressed(slot, at: moment) { return true }
         return routeSets.lists[Int(alerts[slot].routeSet)].contains {
             !settings.intervals(muting: routes.entries[$0].route, at: moment).isEmpty
         }

@@ -53,23 +53,21 @@ struct PlainChecks {
         guard let last = messages.last(where: { truth.alert(in: $0) != nil }),
             truth.alert(in: last)?.isResolved == false, !plan.mayForget(last),
             !truth.muted.touches(from: last.flushSecond, to: .infinity),
-            !wasClosedByEmptyNode(after: last, truth)
+            !wasClosedByEmptyNode(after: last)
         else { return }
         faults.append("the end was never sent: \(truth.timeline.labels), last sent at \(last.second.shown)")
     }
 
-    /// Whether a node that had missed the end of an alert, and came back empty, reported the whole group as
-    /// resolved before the sender repeated that end.
-    private func wasClosedByEmptyNode(after last: ReceivedNotification, _ truth: AlertTruth) -> Bool {
+    /// Whether a node that came back empty reported the whole group as resolved before the sender had repeated
+    /// all its alerts.
+    private func wasClosedByEmptyNode(after last: ReceivedNotification) -> Bool {
         let next = messages.first {
             $0.second > last.second && $0.notification.groupKey == last.notification.groupKey
         }
-        guard let next, next.notification.reason == .allAlertsResolved,
-            let end = truth.period(at: next.flushSecond)?.upperBound
-        else { return false }
+        guard let next, next.notification.reason == .allAlertsResolved else { return false }
         return plan.restarts.contains {
             let back = $0.span.upperBound
-            return $0.isEmpty && $0.machine == next.machine && end < back
+            return $0.isEmpty && $0.machine == next.machine
                 && (back..<back + Prometheus.resend + 1).contains(next.flushSecond)
         }
     }

@@ -191,7 +191,8 @@ struct EscalationChecks {
         let decided = message.flushSecond
         // A count may begin at the very time of an event, and these times are rounded.
         let start = decided - step.after.inSeconds + 0.001
-        guard !group.plan.troubles.forgetful.touches(from: start, to: decided) else { return }
+        guard !group.plan.troubles.forgetful.touches(from: start, to: decided), !knowsOneSender(message)
+        else { return }
         let hasFailed = group.pages.contains { attempt in
             attempt.second <= start + 0.1 && group.outage(of: attempt) != nil
                 && !group.deliveredPages(in: attempt.second...Double.infinity).contains {
@@ -202,6 +203,19 @@ struct EscalationChecks {
             faults.append(
                 "\(name(of: step)) was sent too early at \(message.second.shown) by node \(message.machine)")
         }
+    }
+
+    /// Whether an empty node has heard only the sender that gives a later start, which no acknowledgement holds.
+    private func knowsOneSender(_ message: ReceivedNotification) -> Bool {
+        let isNew = group.restarts.contains {
+            $0.isEmpty && $0.machine == message.machine
+                && (0..<Prometheus.resend).contains(message.flushSecond - $0.span.upperBound)
+        }
+        return isNew
+            && group.firings.contains { firing in
+                guard let alert = firing.alert(in: message), alert.isFree else { return false }
+                return alert.startsAt > World.moment(firing.span.lowerBound + group.plan.troubles.lag + 1)
+            }
     }
 
     private mutating func checkOnce(

@@ -115,6 +115,18 @@ import Testing
         #expect(scene.pages(until: 590) == [])
     }
 
+    @Test func `an alert that runs out just after an absence waits for its sender over a second restart`() {
+        var scene = EngineScene(.simple())
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 60)
+        scene.restart(after: 175)
+        scene.advance(to: 330)
+        scene.restart(after: 30)
+        scene.advance(to: 480)
+        scene.post(["alertname": "A"], from: 0, until: 720)
+        #expect(scene.pages(until: 700) == [])
+    }
+
     @Test func `a new alert does not wait for the senders of others after a standstill`() {
         var scene = EngineScene(.simple(groupBy: .names([])))
         scene.post(["alertname": "A"], until: 240)

@@ -133,6 +133,40 @@ import Testing
         #expect(scene.sent == ["10.0 +A - first notification"])
     }
 
+    enum Cause: CaseIterable { case newIntegration, removedInhibition }
+
+    @Test(arguments: Cause.allCases, [false, true])
+    func `a page that a new configuration makes due does not wait for the group's interval`(
+        cause: Cause, isRestart: Bool
+    ) throws {
+        let plain = Settings.simple(wait: 10, interval: 3_600)
+        var (before, after) = (plain, plain)
+        switch cause {
+        case .newIntegration:
+            after.receivers[0].integrations.append(
+                IntegrationRef(kind: "slack", index: 0, sendResolved: true))
+        case .removedInhibition:
+            let (source, target) = (
+                try Matcher(name: "alertname", op: .equal, value: "B"),
+                try Matcher(name: "alertname", op: .equal, value: "A")
+            )
+            before.inhibitRules = [InhibitRule(name: "", source: [source], target: [target], equal: [])]
+        }
+        var scene = EngineScene(before)
+        for name in ["A", "B"] { scene.post(["alertname": name], until: 9_000) }
+        scene.advance(to: 100)
+        let sent = scene.notifications.count
+        if isRestart {
+            scene.value = Alertmanager(
+                options: EngineOptions(dispatchAt: scene.now.steady), settings: after, recovered: scene.disk,
+                randomSource: SeededRandom(seed: 2), now: scene.now)
+        }
+        scene.turn([isRestart ? .wake : .reload(after, generation: 1)])
+        scene.advance(to: 3_000)
+        #expect(
+            scene.notifications.dropFirst(sent).map(\.at) == (cause == .newIntegration ? [100, 100] : [100]))
+    }
+
     @Test func `alerts that change routes leave one group for another, and the others stay`() {
         var scene = EngineScene(.simple(interval: 20, groupBy: .names([])))
         for i in 0..<40 { scene.post(["alertname": i % 4 == 0 ? "A" : "B", "i": "\(i)"], until: 1000) }
