@@ -683,6 +683,24 @@ paths:
         "422": {$ref: "#/components/responses/Invalid"}
         default: {$ref: "#/components/responses/NotServed"}
 
+  /api/amserver/v1/shadow:
+    get:
+      operationId: getShadow
+      summary: Show where a server with `--shadow` differs from its peers
+      tags: [Notifications]
+      x-right: read
+      x-feature: shadow
+      responses:
+        "200":
+          description: The result so far.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Shadow"}}
+        "404":
+          description: The server is no shadow.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Reason"}}
+        default: {$ref: "#/components/responses/NotServed"}
+
   /api/amserver/v1/silences:
     get:
       operationId: listSilencesWithWarnings
@@ -1573,6 +1591,34 @@ components:
               medium: {$ref: "#/components/schemas/Medium"}
               at: {$ref: "#/components/schemas/Time"}
               if: {$ref: "#/components/schemas/EscalationCondition"}
+    Shadow:
+      type: object
+      additionalProperties: false
+      required: [since, same, pending, differences, counts, peers]
+      properties:
+        since: {$ref: "#/components/schemas/Time", description: The first start as a shadow.}
+        same: {type: integer, description: The shadow's notifications that the peers have sent too.}
+        pending: {type: integer, description: The notifications that wait for the other side.}
+        differences:
+          description: The latest 250 of each kind, the oldest first.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [kind, time, receiver, integration, groupKey, reason]
+            properties:
+              kind: {enum: [only-theirs, only-ours, other-alerts, would-fail]}
+              time: {$ref: "#/components/schemas/Time"}
+              receiver: {type: string}
+              integration: {type: string, description: "Such as `slack[0]`."}
+              groupKey: {type: string}
+              reason: {type: string, description: What the shadow decided.}
+        counts:
+          description: The number of all differences, by kind.
+          type: object
+          additionalProperties: {type: integer}
+        peers: {$ref: "#/components/schemas/Names", description: The nodes that it reaches now.}
+        warmUpEndsAt: {$ref: "#/components/schemas/Time", description: Absent while it reaches no peer.}
     Heartbeat:
       description: While it is missing, the alert `{alertname="HeartbeatMissing", heartbeat=NAME}` fires.
       type: object

@@ -53,6 +53,7 @@ extension Alertmanager {
         tellOnCall(.regrouped)
         configureQueues()
         restoreMutedEnds()
+        restoreShadow()
         // With the first sign of life, or the next start would take these alerts for ones that timed out.
         writeRefreshes()
         for at in 0..<UInt32(tables.groups.slots.count) where tables.groups.slots[Int(at)] != nil {

@@ -18,7 +18,9 @@ extension Alertmanager {
         counters.logMaintenance += 1
         collectSilences()
         counters.forgetReceivers(except: tables.routes.receiverNames)
-        for key in tables.notificationLog.collect(now: now.wall, except: keysInUse()) {
+        let living = keysInUse()
+        let expired = tables.notificationLog.collect(now: now.wall, except: living)
+        for key in shadow?.maintain(except: living, tables, at: now.wall) ?? expired {
             out.changes.append(.dropLogEntry(key: key))
         }
         if options.exportsFiles { pending.add(.effect(.export(snapshot()))) }
@@ -86,7 +88,7 @@ extension Alertmanager {
             all.append(.alert(slot: UInt32(slot), row))
         }
         for silence in tables.silences.all + tables.silences.expiredIDs.rows { all.append(.silence(silence)) }
-        for entry in tables.notificationLog.all { all.append(.logEntry(entry)) }
+        for entry in storedLog.all { all.append(.logEntry(entry)) }
         all.append(.stateFiles(stateFiles))
         return all
     }

@@ -50,6 +50,8 @@ package struct Alertmanager: Sendable {
     var cluster: Cluster?
     /// Alerts shared with other AMServer nodes; nil: none are shared.
     var sharing: AlertSharing?
+    /// nil: the node is no shadow.
+    var shadow: Shadow?
     var standstill = StandstillWatch()
     var owedEnds = OwedEnds()
     /// The notifications that this node sent most recently, if it is in a cluster.
@@ -96,12 +98,17 @@ package struct Alertmanager: Sendable {
         backpressure = Backpressure(options.limits)
         heartbeats = Heartbeats(settings.heartbeats, options.limits, at: now)
         handovers = Handovers(options.limits, at: now)
-        events = EventReporter(options.events, options.limits)
+        events = EventReporter(options.events, options.limits, isShadow: options.shadow != nil)
         tracer = Tracer(seededBy: randomSource, alertLimit: options.limits.tracedAlerts)
         nameLimit = AlertnameLimit(limit: options.perAlertnameLimit)
         alertLimit = AlertLimit(options.totalAlertLimit, options.limits.overload)
-        cluster = options.cluster.map { Cluster($0, options.limits, at: now) }
-        if let settings = options.cluster, settings.sharesAlerts {
+        cluster = options.cluster.map {
+            Cluster($0, options.limits, isShadow: options.shadow != nil, at: now)
+        }
+        shadow = options.shadow.map {
+            Shadow($0, peerTimeout: options.cluster?.peerTimeout ?? .zero, at: now)
+        }
+        if let settings = options.cluster, settings.sharesAlerts, shadow == nil {
             sharing = AlertSharing(
                 own: settings.gossip.name, limits: options.limits.sharing,
                 configuration: tables.settings.contentHash, at: now)
@@ -135,6 +142,7 @@ package struct Alertmanager: Sendable {
         // After the timers, so that a page at the handover leaves first.
         if !isStopping, let due = handovers.wakeAt, due <= now.steady { reviewHandovers() }
         events?.reviewIfDue(tables, at: now)
+        if shadow != nil { reviewShadow() }
         removeOutdatedTimers()
         _ = tables.labels.recycle()
         endTurn(durableUpTo: durableUpTo)
@@ -164,7 +172,7 @@ package struct Alertmanager: Sendable {
     private var ownWakeAt: SteadyTime? {
         let groups = earliest(
             earliest(timers.first, events?.wakeAt), backpressure.wakeAt.map { max($0, now.steady) })
-        let watches = earliest(heartbeats.wakeAt, alertLimit.wakeAt)
+        let watches = earliest(earliest(heartbeats.wakeAt, alertLimit.wakeAt), shadow?.wakeAt)
         return earliest(earliest(groups, watches), earliest(handovers.wakeAt, sharing?.wakeAt))
     }
 
@@ -210,6 +218,8 @@ package struct Alertmanager: Sendable {
             expireSilence(id: id, request, user: user, permission)
         case .beat(let name, let request): takeBeat(name, request)
         case .delivered(let outcome): take(outcome)
+        case .rehearsed(let notification, let failure):
+            shadow?.noteRehearsal(of: notification, failure: failure)
         case .finalStatus(let status): take(status)
         case .fetching(let source, let hasFailed): noteFetching(source, hasFailed: hasFailed)
         case .reload(let settings, let generation): reload(settings, generation: generation)
@@ -304,7 +314,7 @@ package struct Alertmanager: Sendable {
             routes: tables.routes, routedAt: routedAt, counters: counters, journalFailure: journalFailure,
             isDispatching: now.steady >= options.dispatchAt, takenAt: now,
             logEntryCount: tables.notificationLog.count, logEntries: tables.notificationLog.slots,
-            cluster: cluster?.view(at: now, warnings: sharing?.health.warnings ?? []))
+            cluster: cluster?.view(at: now, warnings: sharing?.health.warnings ?? []), shadow: shadow?.view)
     }
 
     /// A view with the configuration in force and no alerts, groups or silences, for decoders of requests.

@@ -32,6 +32,10 @@ package struct EngineOptions: Sendable {
     package var cluster: ClusterSettings?
     /// Whether the two snapshot files of Alertmanager are written at each maintenance and at the stop.
     package var exportsFiles = false
+    /// nil: the node is no shadow.
+    package var shadow: ShadowOptions?
+    /// Whether the journal is that of a shadow, and the node is none any more.
+    package var isPromoted = false
 
     /// Creates the default options.
     package init(dispatchAt: SteadyTime) { self.dispatchAt = dispatchAt }

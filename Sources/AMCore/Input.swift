@@ -21,6 +21,8 @@ package enum Input: Sendable {
     case beat(String, RequestID)
     /// An attempt to send a notification ended.
     case delivered(DeliveryOutcome)
+    /// A shadow has rendered a notification, and `failure` says which template failed. The outcome follows.
+    indirect case rehearsed(Notification, failure: String?)
     /// A service has said what became of a notification that it had accepted.
     indirect case finalStatus(FinalStatus)
     /// This node has given up fetching the presses of an integration's buttons, or fetches them again.
@@ -106,6 +108,8 @@ package struct Turn: Sendable {
     package var events: [EventBatch] = []
     /// The spans that ended, while tracing is on.
     package var spans: [TraceSpan] = []
+    /// The result of a shadow, if it has changed.
+    package var shadowResult: ShadowResult?
     /// When to call the next turn at the latest; replaces the time that an earlier turn returned. nil: when
     /// there is input.
     package var wakeAt: SteadyTime?

@@ -10,7 +10,8 @@ import AMWeb
 final class Server: Sendable {
     private let services: Services
     private let engine: RunningEngine
-    private let ackChannels: AckChannels
+    /// nil: the server is a shadow.
+    private let ackChannels: AckChannels?
     private let reloader: Reloader
     private let handler: RequestHandler
     private let web: HTTPServer
@@ -23,13 +24,14 @@ final class Server: Sendable {
     /// Starts everything.
     /// Throws: `StartFailure` with the text that Alertmanager writes. Nothing that matters is left running
     /// then.
-    init(_ options: ServerOptions, features: FeatureFlags, sink: LogSink, zones: ZoneDatabase)
+    init(_ given: ServerOptions, features: FeatureFlags, sink: LogSink, zones: ZoneDatabase)
         throws(StartFailure)
     {
         let started = SystemClock.now()
         let log: @Sendable (LogLine) -> Void = { sink.write($0) }
 
         // First all that a user can get wrong. Of several mistakes, the first in this order is reported.
+        let options = try given.resolvingShadow()
         try options.checkIntervals()
         let journal = try SQLiteJournal.start(options)
         let inbox = Inbox()
@@ -50,9 +52,9 @@ final class Server: Sendable {
 
         // Then the engine, which notifies from here on.
         let engine = RunningEngine(services, inbox, journal, cluster, file, configuration)
-        let ackChannels = AckChannels(engine)
+        let ackChannels = services.clients.map { AckChannels(engine, $0) }
         let reloader = Reloader { users in
-            defer { ackChannels.update() }
+            defer { ackChannels?.update() }
             interface.reload(log: log)
             return engine.reload(by: users, after: access.reload)
         }
@@ -73,7 +75,7 @@ final class Server: Sendable {
             throw StartFailure(listening: error, options)
         }
         for line in accessControl.startLines(addresses: addresses) { log(line) }
-        ackChannels.update()
+        ackChannels?.update()
     }
 
     /// Reloads the configuration in the background, one reload after the other.
@@ -83,7 +85,7 @@ final class Server: Sendable {
     func stop() {
         services.log(LogLine(.info, "Shutting down gracefully"))
         // First, so that the services send the presses to other nodes.
-        ackChannels.stop()
+        ackChannels?.stop()
         web.stop(deadlineMilliseconds: Self.drainMilliseconds)
         handler.stop()
         Self.stop(engine, services)
@@ -93,7 +95,7 @@ final class Server: Sendable {
     /// The engine needs clients and sockets to its end: it leaves the cluster, and sends its last events.
     private static func stop(_ engine: RunningEngine, _ services: Services) {
         engine.stop()
-        services.clients.stop()
+        services.clients?.stop()
         engine.cluster?.stop()
     }
 }

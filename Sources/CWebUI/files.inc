@@ -39,6 +39,9 @@ static const unsigned char ui_css_report_css[] = {
 static const unsigned char ui_css_routes_css[] = {
 #embed "ui/css/routes.css"
 };
+static const unsigned char ui_css_shadow_css[] = {
+#embed "ui/css/shadow.css"
+};
 static const unsigned char ui_css_signs_css[] = {
 #embed "ui/css/signs.css"
 };
@@ -393,6 +396,9 @@ static const unsigned char ui_js_pages_routes_tree_js[] = {
 static const unsigned char ui_js_pages_settings_js[] = {
 #embed "ui/js/pages/settings.js"
 };
+static const unsigned char ui_js_pages_shadow_js[] = {
+#embed "ui/js/pages/shadow.js"
+};
 static const unsigned char ui_js_pages_silence_form_fields_js[] = {
 #embed "ui/js/pages/silence-form/fields.js"
 };
@@ -459,6 +465,7 @@ static const am_webui_file files[] = {
     {"css/receiver.css", "text/css; charset=utf-8", ui_css_receiver_css, sizeof ui_css_receiver_css},
     {"css/report.css", "text/css; charset=utf-8", ui_css_report_css, sizeof ui_css_report_css},
     {"css/routes.css", "text/css; charset=utf-8", ui_css_routes_css, sizeof ui_css_routes_css},
+    {"css/shadow.css", "text/css; charset=utf-8", ui_css_shadow_css, sizeof ui_css_shadow_css},
     {"css/signs.css", "text/css; charset=utf-8", ui_css_signs_css, sizeof ui_css_signs_css},
     {"css/silence-form.css", "text/css; charset=utf-8", ui_css_silence_form_css, sizeof ui_css_silence_form_css},
     {"css/silences.css", "text/css; charset=utf-8", ui_css_silences_css, sizeof ui_css_silences_css},
@@ -577,6 +584,7 @@ static const am_webui_file files[] = {
     {"js/pages/routes/test.js", "text/javascript; charset=utf-8", ui_js_pages_routes_test_js, sizeof ui_js_pages_routes_test_js},
     {"js/pages/routes/tree.js", "text/javascript; charset=utf-8", ui_js_pages_routes_tree_js, sizeof ui_js_pages_routes_tree_js},
     {"js/pages/settings.js", "text/javascript; charset=utf-8", ui_js_pages_settings_js, sizeof ui_js_pages_settings_js},
+    {"js/pages/shadow.js", "text/javascript; charset=utf-8", ui_js_pages_shadow_js, sizeof ui_js_pages_shadow_js},
     {"js/pages/silence-form/fields.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_fields_js, sizeof ui_js_pages_silence_form_fields_js},
     {"js/pages/silence-form/matchers.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_matchers_js, sizeof ui_js_pages_silence_form_matchers_js},
     {"js/pages/silence-form/page.js", "text/javascript; charset=utf-8", ui_js_pages_silence_form_page_js, sizeof ui_js_pages_silence_form_page_js},

@@ -49,6 +49,7 @@ struct Tool: Sendable {
         case "inbound url": try await showInboundURL()
         case "check-config": try checkConfig()
         case "history": try await showHistory()
+        case "shadow": try await showShadow()
         case "cluster show": try await showCluster()
         case "config show": try await showConfig()
         case "config diff": try await diffConfigs()

@@ -23,7 +23,7 @@ import Testing
             options, try FeatureFlags(options.features), TestLog().sink(), ZoneFiles.database(),
             externalURL: "http://127.0.0.1", started: SystemClock.now())
         // The receiver has no integrations.
-        services.clients.stop()
+        services.clients?.stop()
         let file = ConfigurationFile(options, services.features, services.zones, log: services.log)
         let configuration = try file.loadFirst()
         _ = RunningEngine(services, inbox, try SQLiteJournal.start(options), nil, file, configuration)

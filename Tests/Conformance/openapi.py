@@ -106,6 +106,10 @@ grants:
 - {to: [group:db], can: [silence], matchers: ['alertname=~"DiskFull|Slow"']}
 - {to: [group:db], can: [override], matchers: [alertname=DiskFull]}
 """.replace("HASH", hashlib.sha256(b"token").hexdigest())
+BROKEN_TEMPLATE = """
+route: {receiver: chat, group_wait: 1ms, group_interval: 100ms, repeat_interval: 1ms}
+receivers: [{name: chat, webhook_configs: [{url: 'http://127.0.0.1:9/{{ template "missing" . }}'}]}]
+"""
 POLICY = """
 silence_policy: {max_duration: 1h, comment_pattern: main, require_one_of: [alertname], max_alerts: 9}
 """
@@ -386,6 +390,15 @@ def use_rights(member: Client) -> None:
     member.send("GET", "/sign-in", 302)
 
 
+def compare(shadow: Client) -> None:
+    shadow.server.write("alertmanager.yml", BROKEN_TEMPLATE)
+    shadow.send("POST", "/-/reload")
+    shadow.wait(OWN + "shadow", lambda result: "warmUpEndsAt" in result)
+    shadow.send("POST", V2 + "alerts", body=[alert("OnlyHere", "db")])
+    shadow.wait(OWN + "shadow", lambda result: result["differences"])
+    shadow.get(OWN + "shadow")
+
+
 def play(program: str, contract: Contract, stack: ExitStack) -> None:
     hook = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", 0), Hook))
     threading.Thread(target=hook.serve_forever, daemon=True).start()
@@ -431,6 +444,9 @@ def play(program: str, contract: Contract, stack: ExitStack) -> None:
     send_inbound(node)
     reload(node)
     read_history(node, peer)
+    node.send("GET", OWN + "shadow", 404)
+    trial = ("--shadow", "--shadow.warm-up=0s", "--cluster.peer=" + address)
+    compare(start({}, *cluster, *trial, "--cluster.listen-address=127.0.0.1:0"))
     # A node that has started without its state does not know the alerts of the link.
     start({}, "--cluster.listen-address=").send("POST", link, 409)
     restricted = start(

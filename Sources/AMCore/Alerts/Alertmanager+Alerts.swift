@@ -94,6 +94,7 @@ extension Alertmanager {
         tables.inhibition.add(&tables.alerts[slot], slot: slot, probe, tables.labels)
         tables.labels.addSlot(slot: slot, run: probe.run)
         alertLimit.add(body, at: slot)
+        shadow?.alertStored(slot, tables)
         return (slot, matched)
     }
 

@@ -19,10 +19,13 @@ extension Alertmanager {
         case .merge(let message): merge(message)
         case .membersChanged:
             if let cluster { events?.nodesChanged(cluster.peers, own: cluster.settings.gossip.name) }
+            if let peers = cluster?.peers { shadow?.peersChanged(peers) }
             let peers = cluster?.metadata.filter(\.card.sharesAlerts).map(\.name) ?? []
             share(.peers(peers, makesOffers: cluster?.knowOffers(peers) == true))
             for index in queues.all.indices { tellQueue(index, .changed) }
-        case .missedAlerts: share(.compare)
+        case .missedAlerts:
+            share(.compare)
+            shadow?.loseContact()
         case .resume:
             reviewHeartbeats(all: true)
             resumeNotifications()

@@ -5,7 +5,8 @@ internal import AMText
 extension Alertmanager {
     /// The silences and the notification log as they are now.
     func snapshot() -> ClusterSnapshot {
-        ClusterSnapshot(silences: tables.silences.all, entries: onCall.entriesForPeers(tables, at: now.wall))
+        let entries = shadow?.peersLog.stored ?? onCall.entriesForPeers(tables, at: now.wall)
+        return ClusterSnapshot(silences: tables.silences.all, entries: entries)
     }
 
     /// Merges a message of another node. Its key says what it contains.
@@ -44,8 +45,10 @@ extension Alertmanager {
             let fields = [LogField("err", failure)]
             log(LogLine(.warn, "merge state", component: "cluster", fields))
         }
-        merge(silences: state.silences, state.silenceBytes)
-        merge(entries: state.entries, state.entryBytes)
+        // A shadow passes on no state, because it may be that of its own files.
+        merge(silences: state.silences, shadow == nil ? state.silenceBytes : [])
+        merge(entries: state.entries, shadow == nil ? state.entryBytes : [])
+        shadow?.stateMerged(at: now)
         pass(.merged)
     }
 
@@ -101,19 +104,28 @@ extension Alertmanager {
         if let newest = entries.map(\.timestamp).max() { pass(.newest(newest)) }
         for var entry in entries {
             checkCrossing(entry)
-            guard LogMerge.isNews(entry, known: tables.notificationLog[entry.key], now: now.wall) else {
-                continue
+            if shadow != nil {
+                if observe(entry) { isChanged = true }
+            } else if adopt(&entry) {
+                events?.entryMerged(entry, tables)
+                isChanged = true
             }
-            onCall.carryOpenAlerts(into: &entry, tables)
-            guard write(entry, isShared: false) else { continue }
-            tellOnCall(.entryMerged(entry.key))
-            tellQueue(about: entry)
-            heartbeats.entryMerged(entry.key, at: now)
-            events?.entryMerged(entry, tables)
-            isChanged = true
         }
         if isChanged {
             pass(.forward(data, kind: .entries, subject: entries.count == 1 ? entries[0].key.text : nil))
         }
+    }
+
+    /// Completes an entry of another node, and puts it into the log if it is new. Returns: whether it was.
+    mutating func adopt(_ entry: inout LogEntry) -> Bool {
+        guard LogMerge.isNews(entry, known: tables.notificationLog[entry.key], now: now.wall) else {
+            return false
+        }
+        onCall.carryOpenAlerts(into: &entry, tables)
+        guard write(entry, isShared: false) else { return false }
+        tellOnCall(.entryMerged(entry.key))
+        tellQueue(about: entry)
+        heartbeats.entryMerged(entry.key, at: now)
+        return true
     }
 }

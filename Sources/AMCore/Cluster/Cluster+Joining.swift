@@ -56,6 +56,13 @@ extension Cluster {
         return true
     }
 
+    /// Exchanges the whole state with a member that is no shadow.
+    mutating func exchangeStates(using random: inout SeededRandom) {
+        let members = peers.filter { !$0.name.hasPrefix(ShadowOptions.namePrefix) }
+        guard !isLeaving, let member = members.randomElement(using: &random) else { return }
+        _ = join(member.endpoint, .catchUp)
+    }
+
     /// A join ended.
     mutating func joinEnded(_ endpoint: Endpoint, _ failure: String?) {
         catchUp?.ended(endpoint, isFailure: failure != nil)

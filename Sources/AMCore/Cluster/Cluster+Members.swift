@@ -7,6 +7,8 @@ extension Cluster {
     mutating func perform(_ action: GossipAction) {
         switch action {
         case .send, .dial, .answer, .close: actions.append(.transport(action))
+        case .askState where isShadow:
+            events.append(.localState(ClusterSnapshot(silences: [], entries: []).encoded()))
         case .askState: actions.append(.encodeState)
         case .deliver(let bytes): actions.append(.merge(bytes))
         case .deliverState(let bytes, let isJoin):
@@ -88,7 +90,7 @@ extension Cluster {
     func view(at now: Now, warnings others: [String]) -> ClusterView {
         ClusterView(
             name: membership.settings.name.description, isReady: settling.isReady, peers: peers,
-            position: position, healthScore: membership.healthScore, failedPeers: failed.count,
+            position: membership.position, healthScore: membership.healthScore, failedPeers: failed.count,
             queuedUpdates: membership.queuedUpdates, gossip: membership.counts, counters: counters,
             warnings: (warnings.all(since: now.steady + limits.warningKept * -1) + others).sorted())
     }
@@ -98,7 +100,7 @@ extension Cluster {
         membership.checkInvariants()
         var faults: [String] = []
         if !events.isEmpty { faults.append("events for the membership are left") }
-        if peers.count != membership.liveCount || position != membership.position {
+        if peers.count != membership.liveCount || position != (isShadow ? 0 : membership.position) {
             faults.append("the list of peers is out of date")
         }
         faults += outboxFaults

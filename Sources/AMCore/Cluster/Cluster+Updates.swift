@@ -23,7 +23,7 @@ extension Cluster {
     /// Forwards a received message unchanged. Long messages are not forwarded, because their sender sends
     /// them to all members.
     mutating func forward(_ data: [UInt8], _ kind: ClusterUpdate.Kind, _ subject: String?) {
-        guard data.count <= limits.gossipMessage else { return }
+        guard !data.isEmpty, data.count <= limits.gossipMessage else { return }
         broadcast(ClusterCodec.encodePart(key: kind.key, data: data), kind, subject)
         switch kind {
         case .silences: counters.silencesPropagated += 1

@@ -8,6 +8,8 @@ internal import AMText
 struct Cluster: Sendable {
     let settings: ClusterSettings
     let limits: Limits
+    /// A shadow looks like an Alertmanager without state, sends no change of its own, and waits for no member.
+    let isShadow: Bool
     private(set) var membership: Membership
     var counters = ClusterCounters()
     /// Live members, this node included.
@@ -91,13 +93,14 @@ struct Cluster: Sendable {
         var failures: [String] = []
     }
 
-    init(_ settings: ClusterSettings, _ limits: Limits, at now: Now) {
+    init(_ settings: ClusterSettings, _ limits: Limits, isShadow: Bool = false, at now: Now) {
         self.settings = settings
+        self.isShadow = isShadow
         self.limits = limits
         self.now = now
         var gossip = settings.gossip
-        gossip.metadata =
-            PeerMetadata(sharesAlerts: settings.sharesAlerts, knowsOffers: settings.knowsOffers).bytes
+        let card = PeerMetadata(sharesAlerts: settings.sharesAlerts, knowsOffers: settings.knowsOffers)
+        gossip.metadata = isShadow ? [] : card.bytes
         membership = Membership(gossip)
     }
 
@@ -112,11 +115,12 @@ struct Cluster: Sendable {
         case .start: start()
         case .gossip(let event): events.append(event)
         case .lookedUp(let found): join(found)
-        case .publish(let update): publish(update)
+        case .publish(let update): if !isShadow { publish(update) }
         case .forward(let data, let kind, let subject): forward(data, kind, subject)
         case .relay(let data, let kind, let name): relay(data, kind, to: name)
         case .share(let data, let alerts, let names, let isCompact):
             share(data, alerts: alerts, to: names, isCompact: isCompact)
+        case .exchangeStates: exchangeStates(using: &random)
         case .merged:
             undecoded = max(0, undecoded - 1)
             checkCaughtUp()
@@ -178,7 +182,7 @@ struct Cluster: Sendable {
             guard member.name != own, let card = PeerMetadata(member.metadata) else { return nil }
             return (member.name, card)
         }
-        position = membership.position
+        position = isShadow ? 0 : membership.position
         keepOutboxes(for: live.map(\.name).filter { $0 != own })
         actions.append(.membersChanged)
     }

@@ -18,6 +18,8 @@ enum ClusterInput: Sendable {
     /// Send a message with so many alerts to AMServer nodes, each on its own stream. `isCompact`: it holds
     /// little but hashes and differences, so compressing it would not pay.
     case share([UInt8], alerts: Int, to: [NodeName], isCompact: Bool)
+    /// Exchange the whole state with one member.
+    case exchangeStates
     /// The state of another node is merged.
     case merged
     /// The newest timestamp in the records of another member.

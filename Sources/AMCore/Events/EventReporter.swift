@@ -5,6 +5,8 @@ internal import AMText
 struct EventReporter: Sendable {
     /// Whether it also reports what recurs with every post and every flush.
     private let reportsAll: Bool
+    /// The attempts of a shadow are only pretended, and are not reported.
+    private let isShadow: Bool
     /// The events of this turn.
     private var latest: [Event] = []
     /// By slot: the end that was reported for an alert that timed out and is still in a group.
@@ -21,13 +23,15 @@ struct EventReporter: Sendable {
     var groupsByKey: GroupKeyIndex?
 
     /// nil: events are off.
-    init?(_ scope: EventScope, _ limits: Limits) {
+    init?(_ scope: EventScope, _ limits: Limits, isShadow: Bool = false) {
         guard scope != .off else { return nil }
+        self.isShadow = isShadow
         reportsAll = scope == .all
         shifts = ShiftReporter(limits)
     }
 
     mutating func add(_ event: Event) {
+        if isShadow, case .notification(let sent) = event, case .own = sent.origin { return }
         guard case .notification(var sent) = event, let media, !media.isEmpty else {
             return latest.append(event)
         }

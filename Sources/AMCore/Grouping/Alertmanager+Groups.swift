@@ -87,10 +87,11 @@ extension Alertmanager {
         if flush == nil, !group.queued.isEmpty || group.hasFailed {
             flush = FlushRow(startedAt: now.wall, done: [])
         }
-        return GroupRow(
+        let row = GroupRow(
             number: group.number, route: tables.routes.entries[group.route].identity,
             labels: texts ?? tables.labels.texts.set(group.labels), dueAt: group.dueWall,
             wasFlushed: group.wasFlushed, flush: flush, missed: group.missed, watch: onCall.watches[at])
+        return shadow == nil ? row : row.withoutPretence(at: now.wall)
     }
 
     /// Removes alerts from a group that has sent their resolved notification.

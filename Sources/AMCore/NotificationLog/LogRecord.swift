@@ -165,11 +165,14 @@ extension NotificationLog {
 }
 
 extension Alertmanager {
-    /// Puts an entry into the notification log and the journal, unless a newer one is known.
+    /// Puts an entry into the notification log and the journal, unless a newer one is known. The entries
+    /// of a shadow stay in memory.
     /// - Parameter isShared: Whether it is sent to the peers.
     @discardableResult
     mutating func write(_ entry: LogEntry, isShared: Bool = true) -> Bool {
+        if isShared { shadow?.noteOwn(entry, tables, at: now) }
         guard tables.notificationLog.put(entry) else { return false }
+        guard shadow == nil else { return true }
         out.changes.append(.logEntry(entry))
         if isShared { publishWhenWritten(.entry(entry)) }
         return true

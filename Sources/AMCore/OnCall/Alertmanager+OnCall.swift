@@ -34,7 +34,8 @@ extension Alertmanager {
 
     var nodeCondition: NodeCondition {
         NodeCondition(
-            mayChangeSilences: journalFailure == nil && cluster?.isHoldingNotifications != true,
+            mayChangeSilences: journalFailure == nil && cluster?.isHoldingNotifications != true
+                && shadow == nil,
             gapNoticedAt: standstill.gap?.noticedAt,
             isAlone: cluster.map { $0.peers.count + $0.failed.count <= 1 } ?? true,
             hasFailedPeers: cluster?.failed.count ?? 0 > 0, sharesAlerts: sharing != nil)

@@ -13,7 +13,7 @@ struct SilenceWatch: Sendable {
 
 /// How far a node can rely on what it knows of silences and alerts.
 struct NodeCondition {
-    /// False while its journal cannot write, or while the others may know later versions.
+    /// False while its journal cannot write, while the others may know later versions, and for a shadow.
     var mayChangeSilences: Bool
     /// When it last noticed that it may have missed posts.
     var gapNoticedAt: SteadyTime?

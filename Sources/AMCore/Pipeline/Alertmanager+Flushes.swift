@@ -77,6 +77,7 @@ extension Alertmanager {
             flush.stage += 1
         }
         events?.flushPassedMutes(flush, tables)
+        shadow?.flushPassedMutes(flush)
         tables.groups[flush.group].noteStates(of: flush, unmuted: active)
     }
 

@@ -34,6 +34,8 @@ package struct AlertmanagerView: Sendable {
     package var logEntries: Chunked<LogEntry?>
     /// The cluster; nil: the node runs alone.
     package var cluster: ClusterView?
+    /// nil: the node is no shadow.
+    package var shadow: ShadowView?
 }
 
 /// The distinct lists of routes that alerts match.

@@ -28,11 +28,12 @@ final class AckChannels: Sendable {
 
     private let state = Mutex(State())
     private let engine: RunningEngine
+    private let sockets: WebSocketClient
     private let acknowledger: Acknowledger
     private var monitor: AckChannelMonitor { engine.services.ackChannels }
 
-    init(_ engine: RunningEngine) {
-        self.engine = engine
+    init(_ engine: RunningEngine, _ clients: NetworkClients) {
+        (self.engine, sockets) = (engine, clients.sockets)
         acknowledger = Acknowledger(engine)
     }
 
@@ -112,8 +113,7 @@ final class AckChannels: Sendable {
             return Running(handle: handle, obstacle: obstacle)
         }
         let context = AckChannelContext(wanted, handle, acknowledger, engine)
-        let sockets = engine.services.clients.sockets
-        let task = Tasks.start {
+        let task = Tasks.start { [sockets] in
             if wanted.connection.channel == .slack {
                 await SlackListener(context, sockets).run()
             } else {

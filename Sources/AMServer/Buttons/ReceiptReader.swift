@@ -14,7 +14,7 @@ final class ReceiptReader: Sendable {
 
     /// Call it when a configuration is in force.
     func start(ifNeededBy configuration: LoadedConfiguration, _ engine: RunningEngine) {
-        guard !configuration.receiptSources.isEmpty else { return }
+        guard engine.services.clients != nil, !configuration.receiptSources.isEmpty else { return }
         task.withLock { task in
             guard task == nil else { return }
             task = Tasks.start {

@@ -33,7 +33,7 @@ struct ClusterSetup {
                 throw GossipTransportError(
                     "create memberlist: could not use \(Quote.quote(options.label)) as a label: too long")
             }
-            guard options.peerName.utf8.count <= GossipLimits.name else {
+            guard (options.namePrefix + options.peerName).utf8.count <= GossipLimits.name else {
                 throw GossipTransportError("the peer name is longer than \(GossipLimits.name) bytes")
             }
             var settings = GossipTransportSettings(host: addresses.host, port: addresses.port)
@@ -103,8 +103,8 @@ struct ClusterSetup {
 
     private static func name(_ options: ClusterOptions, _ started: Timestamp) -> NodeName {
         var generator = SecureRandom()
-        return NodeName(
-            options.peerName.isEmpty ? ULID.make(at: started, using: &generator) : options.peerName)
+        let name = options.peerName.isEmpty ? ULID.make(at: started, using: &generator) : options.peerName
+        return NodeName(options.namePrefix + name)
     }
 
     /// The address that peers connect to. A node without peers that finds no such address stays reachable on

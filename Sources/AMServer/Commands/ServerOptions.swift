@@ -41,6 +41,8 @@ struct ServerOptions {
     var flagValues: [String: [String]] = [:]
     var memoryRatio = 0.0
     var cluster = ClusterOptions()
+    var isShadow = false
+    var shadowWarmUp = GoDuration.zero
     var features = ""
     var logLevel = LogLevel.info
     var logForm = LogSink.Form.logfmt
@@ -56,6 +58,8 @@ struct ClusterOptions {
     var listenAddress = ""
     var advertiseAddress = ""
     var peerName = ""
+    /// Put before the name of the node. No flag sets it.
+    var namePrefix = ""
     var peers: [String] = []
     var peerTimeout = GoDuration.zero
     var resolveTimeout = GoDuration.zero
@@ -84,7 +88,8 @@ extension ServerOptions {
                 the state and the history (see check-config --help, test-receiver --help, export-state \
                 --help, backup --help).
                 """)
-        command.flags = stateFlags + historyFlags + webFlags + interfaceFlags + clusterFlags + logFlags
+        command.flags =
+            stateFlags + historyFlags + webFlags + interfaceFlags + clusterFlags + shadowFlags + logFlags
         if program == DebianFlags.program { command.flags = DebianFlags.adapt(command.flags) }
         command.flags = command.flags.map { $0.recorded(in: \.flagValues) }
         return FlagSet(command, version: version, initial: ServerOptions())

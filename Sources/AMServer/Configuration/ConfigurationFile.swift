@@ -1,3 +1,4 @@
+import AMBytes
 import AMConfig
 import AMCore
 import AMNotify
@@ -76,16 +77,19 @@ struct ConfigurationFile: Sendable {
             let words = "skipping creation of receiver not referenced by any route"
             log(LogLine(.info, words, component: "configuration", [LogField("receiver", receiver.name)]))
         }
-        let ackKeys = try readAckKeys()
+        let ackKeys = options.isShadow ? try ackKeysOfShadow() : try readAckKeys()
         if ackKeys == nil { try refuseButtons(configuration.settings) }
-        let collector = try collector(configuration.tracing)
+        let collector = try collector(options.isShadow ? nil : configuration.tracing)
         let problems = logProblems(of: configuration, templates)
         let loaded: LoadedConfiguration
         do throws(LoadedConfiguration.ReceiverError) {
             // A server that refuses acknowledgements must offer no link in its messages.
             loaded = try LoadedConfiguration(
-                configuration, IntegrationResources(files: .system, cache: templates),
-                collector: collector, ackKeys: ackKeys, offersLinks: !options.interface.isReadOnly,
+                configuration,
+                IntegrationResources(
+                    files: options.isShadow ? .system.withMadeUpFiles : .system, cache: templates),
+                collector: collector, ackKeys: ackKeys,
+                offersLinks: !options.interface.isReadOnly || options.isShadow,
                 problems: problems, inboundWebhooks: inboundWebhooks)
         } catch {
             throw LoadFailure(step: .applying, text: error.text)
@@ -136,6 +140,17 @@ struct ConfigurationFile: Sendable {
         } catch {
             throw LoadFailure(
                 step: .reading, text: "--web.ack-key-file: \(options.ackKeyFile): \(error.text)")
+        }
+    }
+
+    /// A shadow needs keys to render buttons. Without their file they are made up.
+    private func ackKeysOfShadow() throws(LoadFailure) -> AckKeys {
+        if let keys = try? readAckKeys() { return keys }
+        var generator = SecureRandom()
+        do throws(AckKeys.Invalid) {
+            return try AckKeys(file: (0..<64).map { _ in UInt8.random(in: 0x41...0x5A, using: &generator) })
+        } catch {
+            throw LoadFailure(step: .applying, text: error.text)
         }
     }
 

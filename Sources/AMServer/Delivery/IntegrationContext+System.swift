@@ -8,15 +8,18 @@ import AMSystem
 import AMText
 
 extension IntegrationContext {
-    /// The context in which integrations run on this machine.
+    /// The context in which integrations run on this machine. Without clients, no request or mail can leave it.
     init(
-        _ clients: NetworkClients, _ fallbacks: TemplateFallbacks, _ refusedRecipients: RefusedRecipients,
+        _ clients: NetworkClients?, _ fallbacks: TemplateFallbacks, _ refusedRecipients: RefusedRecipients,
         externalURL: String, ackBaseURL: String? = nil, zone: Zone,
         log: @escaping @Sendable (LogLine) -> Void
     ) {
-        let client = clients.http
+        let (client, files) = (clients?.http, clients?.http.files ?? SecretFiles())
         self.init(
             http: { request in
+                guard let client else {
+                    return .failure(TransportFailure(.setup, "nothing can be sent from here"))
+                }
                 do throws(TransportFailure) {
                     return .success(try await client.send(request))
                 } catch {
@@ -24,7 +27,7 @@ extension IntegrationContext {
                 }
             },
             readFile: { path in
-                await client.files.read(path).mapError { TextFailure($0.text, isTimeout: $0.isLate) }
+                await files.read(path).mapError { TextFailure($0.text, isTimeout: $0.isLate) }
             },
             externalURL: externalURL, userAgent: "Alertmanager/\(ProgramVersion.compatible)",
             millisecondsLeft: { notification in
@@ -45,6 +48,6 @@ extension IntegrationContext {
         localZone = zone
         noteTemplateFailure = { fallbacks.note($0, $1) }
         noteRefusedRecipient = { refusedRecipients.note($0, $1, $2) }
-        mail = clients.mailConnector(zone)
+        if let clients { mail = clients.mailConnector(zone) }
     }
 }

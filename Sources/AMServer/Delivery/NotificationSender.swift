@@ -10,6 +10,9 @@ import Synchronization
 /// An attempt takes about 20 kB and its body, and only a few at a time get a connection. So in a burst, the notifications
 /// of an integration wait for its earlier attempts, and reuse their memory.
 final class NotificationSender: Sendable {
+    typealias Attempt =
+        @Sendable (LoadedConfiguration, Notification, IntegrationContext) async -> DeliveryAttempt.Ending
+
     /// Limit: the attempts of one integration before notifications wait; twice the requests to one host.
     /// Attempts count by their `weight`.
     static let mostAttempts = 128
@@ -45,18 +48,21 @@ final class NotificationSender: Sendable {
     private let configurations: ConfigurationStore
     private let context: IntegrationContext
     private let spans: SpanExporter?
+    private let attempt: Attempt
     private let follow: @Sendable (StatusQuestion, Notification) -> Void
     private let report: @Sendable (DeliveryOutcome) -> Void
 
     /// - Parameter follow: Gets a notification that was accepted, if its service can say what became of it.
     init(
         _ configurations: ConfigurationStore, in context: IntegrationContext, spans: SpanExporter? = nil,
+        attempt: Attempt? = nil,
         follow: @escaping @Sendable (StatusQuestion, Notification) -> Void = { _, _ in },
         report: @escaping @Sendable (DeliveryOutcome) -> Void
     ) {
         self.configurations = configurations
         self.context = context
         self.spans = spans
+        self.attempt = attempt ?? { await $0.deliver($1, in: $2) }
         self.follow = follow
         self.report = report
     }
@@ -125,8 +131,10 @@ final class NotificationSender: Sendable {
             let configuration = configurations.configuration(of: notification.generation)
             let trace = spans.flatMap { DeliveryTrace(notification, $0) }
             let context = trace?.traced(context) ?? context
-            let ending =
-                await configuration?.deliver(notification, in: context) ?? .notConfigured(notification)
+            let ending: DeliveryAttempt.Ending =
+                if let configuration { await attempt(configuration, notification, context) } else {
+                    .notConfigured(notification)
+                }
             trace?.finish(ending.result)
             if let question = ending.question { follow(question, notification) }
             outcome = DeliveryOutcome(

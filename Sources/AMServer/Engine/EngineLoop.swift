@@ -70,6 +70,7 @@ final class EngineLoop {
             engine.journal.addWaiters(turn.waiters)
         }
         if !turn.spans.isEmpty { engine.spans.export(turn.spans) }
+        if let result = turn.shadowResult { engine.shadowStorage.save(result) }
         for batch in turn.events { engine.events.submit(batch) }
         for effect in turn.effects { perform(effect) }
         unwrittenParts.removeAll { $0 <= durableUpTo || value.journalFailure != nil }

@@ -55,7 +55,7 @@ extension RunningEngine {
         server.droppedLogLines = services.droppedLogLines()
         server.droppedSpans = spans.lostCount
         server.ackChannels = services.ackChannels.states
-        server.dials = services.clients.dials
+        server.dials = services.clients?.dials ?? [:]
         (server.history, server.eventRecorder) = (events.history?.stats, events.recorder?.stats)
         let written = exporter.tallies
         (server.silenceSnapshots, server.entrySnapshots) = (written.silences, written.entries)

@@ -21,6 +21,7 @@ final class RunningEngine: Sendable {
 
     let journal: JournalMonitor
     let exporter: SnapshotExporter
+    let shadowStorage: ShadowStorage
 
     let sender: NotificationSender
     private let inquiries: StatusInquiries
@@ -50,16 +51,20 @@ final class RunningEngine: Sendable {
         integrationContext = IntegrationContext(
             clients, fallbacks, refusedRecipients, externalURL: services.externalURL,
             ackBaseURL: services.ackBaseURL, zone: services.zones.local, log: log)
-        spans = SpanExporter(send: { clients.http.send($0, completion: $1) }, log: log)
+        spans = SpanExporter(send: { clients?.http.send($0, completion: $1) }, log: log)
         spans.use(configuration.collector)
         let inquiries = StatusInquiries(in: integrationContext) { inbox.submit(.finalStatus($0)) }
         self.inquiries = inquiries
         sender = NotificationSender(
-            configurations, in: integrationContext, spans: spans, follow: { inquiries.start($0, about: $1) },
+            configurations, in: integrationContext, spans: spans,
+            attempt: services.options.isShadow ? NotificationSender.rehearsal(reportingTo: inbox) : nil,
+            follow: { inquiries.start($0, about: $1) },
             report: { inbox.submit(.delivered($0)) })
         events = EventConsumers(services, cluster?.settings, configuration)
 
-        let options = EngineOptions(services, cluster: cluster?.settings, events: events.scope)
+        var options = EngineOptions(services, cluster: cluster?.settings, events: events.scope)
+        shadowStorage = ShadowStorage(folder: database.directory, log: log)
+        shadowStorage.prepare(&options, services.options, hangs: database.hangs)
         let value = Self.restore(options, configuration.settings, from: database, log: log)
         exporter = SnapshotExporter(
             SnapshotFiles(directory: database.directory, database.options), files: value.stateFiles, inbox,
@@ -108,7 +113,7 @@ final class RunningEngine: Sendable {
             let generation = configurations.add(configuration)
             inbox.submitAndWait(.reload(configuration.settings, generation: generation))
             // Tokens that were issued for an earlier configuration may not be valid for this one.
-            services.clients.http.forgetTokens()
+            services.clients?.http.forgetTokens()
             receipts.start(ifNeededBy: configuration, self)
             events.reloaded(configuration, by: users)
             return .done
@@ -124,6 +129,7 @@ final class RunningEngine: Sendable {
         inquiries.stop()
         receipts.stop()
         inbox.stop()
+        shadowStorage.close()
         events.close(isDiskHanging: journal.isAbandoned)
         spans.stop()
     }

@@ -20,9 +20,8 @@ struct EventConsumers: Sendable {
                 folder: options.storagePath, node: cluster?.gossip.name.description ?? "", options.history,
                 log: services.log)
         }
-        if services.features.recordsEvents {
-            recorder = EventRecorder(
-                configuration.eventRecorder, client: services.clients.http, log: services.log)
+        if services.features.recordsEvents, let client = services.clients?.http {
+            recorder = EventRecorder(configuration.eventRecorder, client: client, log: services.log)
         }
         note(.loaded)
     }

@@ -17,7 +17,8 @@ final class Services: Sendable {
     /// The number of log lines that were dropped because their reader was too slow.
     let droppedLogLines: @Sendable () -> UInt64
     let budget: DescriptorBudget
-    let clients: NetworkClients
+    /// nil: the server is a shadow. All that could open a connection to others than its peers needs these.
+    let clients: NetworkClients?
     let ackChannels: AckChannelMonitor
 
     init(
@@ -33,13 +34,16 @@ final class Services: Sendable {
         log = { sink.write($0) }
         droppedLogLines = sink.droppedLines
         budget = DescriptorBudget.current(hasPeers: options.hasCluster)
-        clients = NetworkClients(environment: ProcessEnvironment.proxiesAndTrust, budget: budget)
+        clients =
+            options.isShadow
+            ? nil : NetworkClients(environment: ProcessEnvironment.proxiesAndTrust, budget: budget)
         ackChannels = AckChannelMonitor(log: log)
     }
 
     /// Opens the descriptors that sending needs. Call this before the web server starts: from then on, its
     /// clients may use all descriptors that their budget allows.
     func prepare() {
+        guard let clients else { return }
         clients.prepare()
         if let cause = HTTPClient.libraryFailure {
             log(LogLine(.error, "Notifications over HTTP will fail", [LogField("err", cause)]))

@@ -13,6 +13,7 @@ extension World {
         case .beat(let name, _): "beat \(name)"
         case .delivered(let outcome): "delivered \(outcome.id.number) \(outcome.result)"
         case .fetching(let source, let hasFailed): "fetching of \(source), failed: \(hasFailed)"
+        case .rehearsed: "rehearsed"
         case .finalStatus(let status): "final status \(status.failure ?? "without a failure")"
         case .reload(_, let generation): "reload \(generation)"
         case .journal(let failure): "journal \(failure ?? "writes")"

@@ -272,7 +272,7 @@ extension SnapshotFiles {
 
     /// Replaces a file in one step. The temporary name is always the same, so that a crash leaves at most one
     /// such file.
-    private func replace(_ name: String, with bytes: [UInt8]) throws(Failure) -> SnapshotFileStamps.Mark {
+    func replace(_ name: String, with bytes: [UInt8]) throws(Failure) -> SnapshotFileStamps.Mark {
         let newPath = path(name) + ".amserver-new"
         let file = calls.createScratchFile(newPath)
         guard file >= 0 else { throw failure("open", name, errno, at: newPath) }

@@ -4,6 +4,8 @@ package import AMText
 package struct InterfaceOptions: Sendable {
     /// Whether requests that change silences are refused.
     package var isReadOnly = false
+    /// Whether that is because the server is a shadow.
+    package var isShadow = false
     /// The header in which a proxy names the user; empty: none.
     package var userHeader = ""
     /// The most open event streams.

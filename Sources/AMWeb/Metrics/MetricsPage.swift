@@ -21,6 +21,7 @@ struct MetricsPage {
         addOnCall(&page)
         addHeartbeats(&page)
         addInboundWebhooks(&page)
+        addShadow(&page)
         for (kind, count) in context.view.waitingCounts {
             page.add(MetricCatalogue.waiting, Double(count), labels: [("integration", kind)])
         }

@@ -55,6 +55,7 @@ extension Endpoint {
             CalendarEndpoint.url),
         Endpoint(.get, ownRoot + "routes", access: .user(.read), feature: "routes", RoutesEndpoint.tree),
         Endpoint(.post, ownRoot + "routes/test", access: .user(.read), RoutesEndpoint.test),
+        Endpoint(.get, ownRoot + "shadow", access: .user(.read), feature: .shadow, ShadowEndpoint.get),
         Endpoint(.get, ownRoot + "silences", access: .user(.read), SilencesEndpoint.listWithWarnings),
         Endpoint(
             .post, ownRoot + "silences/preview", access: .user(.read), feature: "preview",
@@ -101,4 +102,5 @@ extension Endpoint.Feature {
     }
     fileprivate static let history = Self("history") { app, _ in app.storage.history != nil }
     fileprivate static let onCall = Self("oncall") { _, view in !view.settings.schedules.isEmpty }
+    fileprivate static let shadow = Self("shadow") { _, view in view.shadow != nil }
 }

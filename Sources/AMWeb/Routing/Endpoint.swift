@@ -81,7 +81,7 @@ struct Endpoint: Sendable {
     private func perform(_ call: inout EndpointCall) -> WebAction {
         // In a call, the refusal must be spoken.
         if access.right == .silence, call.options.interface.isReadOnly, path != Self.callPath {
-            return .answer(readOnlyRefusal)
+            return .answer(readOnlyRefusal(isShadow: call.options.interface.isShadow))
         }
         do throws(APIError) {
             if isOfOwnAPI { try call.reader.checkQuery() }
@@ -91,10 +91,14 @@ struct Endpoint: Sendable {
         }
     }
 
-    private var readOnlyRefusal: HTTPResponse {
-        access.isSigned
+    private func readOnlyRefusal(isShadow: Bool) -> HTTPResponse {
+        let reason =
+            isShadow
+            ? "this server is a shadow (--shadow): change silences at another node"
+            : "this server is read-only (--web.read-only)"
+        return access.isSigned
             ? AckPage.notice(403, "This server is read-only", "Alerts cannot be acknowledged here.")
-            : Responses.problem(403, "this server is read-only (--web.read-only)")
+            : Responses.problem(403, reason)
     }
 }
 

@@ -237,6 +237,25 @@ interface ApiHeartbeat {
   missing: boolean;
 }
 
+type ShadowKind = "only-theirs" | "only-ours" | "other-alerts" | "would-fail";
+
+interface ApiShadow {
+  since: string;
+  same: number;
+  pending: number;
+  differences: {
+    kind: ShadowKind;
+    time: string;
+    receiver: string;
+    integration: string;
+    groupKey: string;
+    reason: string;
+  }[];
+  counts: Record<ShadowKind, number>;
+  peers: string[];
+  warmUpEndsAt?: string;
+}
+
 interface NotificationRecord {
   kind: "notification";
   time: string;

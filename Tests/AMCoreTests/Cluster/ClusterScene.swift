@@ -23,6 +23,7 @@ struct ClusterScene {
         var hasLeftAt: Double?
         var events: [AMCore.Event] = []
         var exports: [ClusterSnapshot] = []
+        var shadowResult: ShadowResult?
         /// Broken invariants that were found after turns.
         var faults: [String] = []
     }
@@ -55,6 +56,8 @@ struct ClusterScene {
     var settings: Settings
     /// The result of sending a node's notification; nil: there is none.
     var answer: (Int, Notification, Double) -> DeliveryOutcome.Result? = { _, _, _ in .delivered(keep: nil) }
+    /// What a shadow finds when it renders a notification.
+    var templateFailure: String?
     /// How long an attempt takes. Unit: seconds.
     var deliveryTime = 0.01
     /// Notifications in the order in which they were sent.
@@ -134,7 +137,8 @@ struct ClusterScene {
     }
 
     /// Starts a new process from the node's disk.
-    mutating func restart(_ number: Int) {
+    mutating func restart(_ number: Int, change: (inout EngineOptions) -> Void = { _ in }) {
+        change(&nodes[number].options)
         nodes[number].process += 1
         nodes[number].isUp = true
         nodes[number].hasLeftAt = nil
@@ -254,6 +258,7 @@ struct ClusterScene {
             nodes[number].faults += nodes[number].value.brokenInvariants()
         }
         nodes[number].wakeAt = turn.wakeAt
+        if let result = turn.shadowResult { nodes[number].shadowResult = result }
         nodes[number].events += turn.events.flatMap(\.events)
         for change in turn.changes { nodes[number].disk.apply(change) }
         for effect in turn.effects { perform(effect, number) }
@@ -268,6 +273,9 @@ struct ClusterScene {
         case .reply(let id, let reply): nodes[number].replies[id] = reply
         case .deliver(let notification):
             notifications.append((seconds, number, notification))
+            if nodes[number].options.shadow != nil {
+                answer(number, .rehearsed(notification, failure: templateFailure))
+            }
             if let result = answer(number, notification, seconds) {
                 let outcome = DeliveryOutcome(id: notification.id, result: result, seconds: deliveryTime)
                 answer(number, .delivered(outcome), in: Int64(deliveryTime * 1e9))

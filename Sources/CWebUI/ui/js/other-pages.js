@@ -5,6 +5,7 @@ import { HistoryPage } from "./pages/history/page.js";
 import { OnCallPage } from "./pages/on-call/page.js";
 import { RoutesPage } from "./pages/routes/page.js";
 import { SettingsPage } from "./pages/settings.js";
+import { ShadowPage } from "./pages/shadow.js";
 import { SilenceFormPage } from "./pages/silence-form/page.js";
 import { SilencesPage } from "./pages/silences/list.js";
 import { SilencePage } from "./pages/silences/silence.js";
@@ -18,6 +19,7 @@ export const OTHER_PAGES = {
   oncall: OnCallPage,
   routes: RoutesPage,
   status: StatusPage,
+  shadow: ShadowPage,
   settings: SettingsPage,
   board: BoardPage,
 };

@@ -3,6 +3,7 @@
 import { icon, textButton } from "../components/controls.js";
 import { now } from "../data/clock.js";
 import { connection } from "../data/connection.js";
+import { address } from "../data/navigation.js";
 import { calendar, settings } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
@@ -20,7 +21,18 @@ export function banners(onlyOutage) {
   return h(
     "aside",
     { "aria-label": "Problems" },
+    store.has("shadow") && shadowBanner(),
     outage ? outageBanner(outage) : [sessionBanner(), !onlyOutage && [failureBanners(), watchdogBanner()]],
+  );
+}
+
+function shadowBanner() {
+  return h(
+    "div.banner.shadow",
+    icon("info"),
+    h("strong", h("a", { href: "#/shadow" }, "This server is a shadow and sends nothing")),
+    h("span.not-phone", "What it shows as notified was only pretended."),
+    address.page !== "shadow" && h("a.link.not-phone", { href: "#/shadow" }, "Compare with the cluster"),
   );
 }
 

@@ -15,6 +15,7 @@ const PAGES = [
   [/^\/on-call$/, "oncall"],
   [/^\/routes$/, "routes"],
   [/^\/status$/, "status"],
+  [/^\/shadow$/, "shadow"],
   [/^\/settings$/, "settings"],
   [/^\/board$/, "board"],
 ];

@@ -1,0 +1,60 @@
+internal import AMText
+
+/// Passes inputs to the shadow and performs its actions, and takes over from one.
+extension Alertmanager {
+    /// The notification log that the journal and the snapshot file have.
+    var storedLog: NotificationLog { shadow?.peersLog ?? tables.notificationLog }
+
+    mutating func reviewShadow() {
+        let hasSettled = cluster?.settling.isReady == true
+        for action in shadow?.review(hasSettled: hasSettled, tables, at: now) ?? [] {
+            switch action {
+            case .askPeer: pass(.exchangeStates)
+            case .save(let result): out.shadowResult = result
+            case .log(let line): log(line)
+            }
+        }
+    }
+
+    /// Puts an entry of a peer into the peers' log. The shadow's own log gets it too if it is a beat or another
+    /// record, or from before the end of the warm-up.
+    /// Returns: whether it was new.
+    mutating func observe(_ received: LogEntry) -> Bool {
+        guard LogMerge.isNews(received, known: shadow?.peersLog[received.key], now: now.wall) else {
+            return false
+        }
+        var entry = received
+        entry.stillOpen = entry.publishedOpen
+        shadow?.notePeers(entry, tables, at: now)
+        out.changes.append(.logEntry(entry))
+        events?.entryMerged(entry, tables)
+        let isNotification = !entry.firing.isEmpty || entry.key.isOfGroup
+        if !isNotification || shadow?.judges(entry.timestamp) == false { _ = adopt(&entry) }
+        return true
+    }
+
+    /// Call after all alerts are restored.
+    mutating func restoreShadow() {
+        shadow?.peersLog = tables.notificationLog
+        guard options.isPromoted else { return }
+        // The groups have released resolved alerts for notifications that were only pretended. Those that the
+        // peers' log lists as firing return, as if their senders had repeated them.
+        for slot in 0..<UInt32(tables.alerts.slots.count) {
+            guard let times = tables.alerts.slots[Int(slot)]?.times, times.isResolved(at: now.wall) else {
+                continue
+            }
+            let joins = setTimes(slot, times)
+            if joins { writeTimes(slot, old: times, joins: true) }
+        }
+    }
+}
+
+extension GroupRow {
+    /// The row as a shadow stores it. It has no escalation that a pretended page began, and a start flushes it at
+    /// once, because the notification may be owed.
+    func withoutPretence(at now: Timestamp) -> GroupRow {
+        GroupRow(
+            number: number, route: route, labels: labels, dueAt: dueAt, wasFlushed: wasFlushed,
+            flush: wasFlushed ? FlushRow(startedAt: now, done: []) : nil)
+    }
+}

@@ -1,0 +1,149 @@
+internal import AMText
+
+/// A notification of one side, with what is needed to judge it. Alerts are named by their hashes.
+struct ComparedNotification: Sendable {
+    enum Side: Sendable { case shadow, peers }
+
+    let side: Side
+    let key: LogKey
+    let time: Timestamp
+    /// nil: the peers do not say.
+    let reason: NotifyReason?
+    let firing: Set<UInt64>
+    /// Empty if the integration does not report them.
+    let resolved: Set<UInt64>
+    /// The firing alerts that are news to the receiver, and the resolved ones that it knew as firing.
+    private let began: Set<UInt64>
+    private let ended: Set<UInt64>
+    /// The entry before it, and the other side's last one when it was made.
+    private let previous: LogEntry?
+    let otherSide: LogEntry?
+    private(set) var timing: ComparisonTiming
+    /// The earliest time at which its flush may have begun.
+    var flushedAfter: Timestamp
+
+    /// Whether it has yet to be judged.
+    var isOpen = true
+    var isPaired = false
+    /// Whether its template has failed.
+    var hasFailed = false
+    private(set) var sampledAt: Timestamp?
+    /// The alerts that this node has seen as the notification has them, and those that it has seen otherwise.
+    private var agreed: Set<UInt64> = []
+    private var disagreed: Set<UInt64> = []
+
+    /// nil: nothing was sent for the entry.
+    init?(
+        _ entry: LogEntry, by side: Side, reason: NotifyReason?, after previous: LogEntry?,
+        beside otherSide: LogEntry?, _ timing: ComparisonTiming, _ tables: Tables
+    ) {
+        (self.side, key, time, self.reason) = (side, entry.key, entry.timestamp, reason)
+        (self.previous, self.otherSide, self.timing) = (previous, otherSide, timing)
+        let integration = tables.settings.receivers.first { $0.name.sameBytes(as: entry.key.receiver) }?
+            .integration(entry.key.integrationID)
+        (firing, resolved) = (
+            Set(entry.firing), integration?.sendResolved == false ? [] : Set(entry.resolved)
+        )
+        guard !firing.isEmpty || !resolved.isEmpty else { return nil }
+        switch reason {
+        case .acknowledged, .noLongerMuted, .notAcknowledged, .notificationFailed, .handover: began = firing
+        default: began = firing.subtracting(previous?.firing ?? [])
+        }
+        ended = resolved.intersection(previous?.openAlerts ?? [])
+        flushedAfter = entry.timestamp - timing.waiting
+        if let last = [previous?.timestamp, otherSide?.timestamp].compactMap(\.self).max() {
+            self.timing.allowForNewGroup(sinceLastEntry: time - last)
+        }
+        guard side == .peers, let previous else { return }
+        // An entry lives for two of its author's repeat intervals, unless the retention is shorter.
+        let halfLife = GoDuration(nanoseconds: (entry.expiresAt - time).nanoseconds / 2)
+        self.timing.repeatInterval = min(timing.repeatInterval, max(halfLife, time - previous.timestamp))
+    }
+
+    /// A new group waits for `group_wait`. Half of it is left for the delays of its senders.
+    mutating func estimateFlush(_ known: KnownAlerts, _ tables: Tables) {
+        guard previous?.firing.isEmpty != false,
+            let oldest = firing.compactMap({ known.start(of: $0, tables) }).min()
+        else { return }
+        let waited = oldest + GoDuration(nanoseconds: timing.groupWait.nanoseconds / 2)
+        flushedAfter = min(max(flushedAfter, waited), time)
+    }
+
+    /// Whether it tells the receiver nothing new.
+    var isRepetition: Bool { reason.map { $0 == .repeatIntervalElapsed } ?? (began.isEmpty && ended.isEmpty) }
+
+    /// When the other side's time is over.
+    var dueAt: Timestamp { time + (isRepetition ? timing.repeatWindow : timing.window) }
+
+    func isInWindow(of other: Self) -> Bool {
+        other.side != side && (other.time - time).magnitude <= max(timing.window, other.timing.window)
+    }
+
+    /// Whether both tell the receiver the same. Alertmanager also lists ends that their senders repeat.
+    func hasAlerts(of other: Self) -> Bool {
+        firing == other.firing && ended.isSubset(of: other.resolved) && other.ended.isSubset(of: resolved)
+    }
+
+    /// The alerts that the other side has not reported, although the timers do not explain it. Shape: sorted.
+    ///
+    /// | an alert is explained if | because |
+    /// | --- | --- |
+    /// | a partner lists it in the same state | that is a flush earlier or later |
+    /// | its state here did not last | the other flush may have missed it |
+    /// | it fires, the other side had listed it, and it is no news or back from an interruption | only one flush saw that |
+    /// | it has ended, and was muted lately | the other flush may have dropped it |
+    /// | it has ended, and the other side has not listed it as firing | its beginning was judged |
+    func unexplained(by partners: [Self], _ known: KnownAlerts) -> [UInt64] {
+        let lately = time - timing.window * 2
+        let followsClosely = previous.map { $0.timestamp >= lately } ?? false
+        let (listed, newIncidents) = (Set(otherSide?.openAlerts ?? []), Set(previous?.stillOpen ?? []))
+        func lasted(_ hash: UInt64) -> Bool { !agreed.contains(hash) || !disagreed.contains(hash) }
+        let ofFiring = firing.sorted().filter { hash in
+            guard lasted(hash), !partners.contains(where: { $0.firing.contains(hash) }) else { return false }
+            guard listed.contains(hash), !isRepetition else { return true }
+            let isBack = followsClosely || known.wasInterrupted(hash, since: lately)
+            return began.contains(hash) && (!isBack || newIncidents.contains(hash))
+        }
+        let ofEnded = ended.sorted().filter { hash in
+            guard lasted(hash), !partners.contains(where: { $0.resolved.contains(hash) }) else {
+                return false
+            }
+            return listed.contains(hash)
+                ? !known.wasInterrupted(hash, since: lately) : otherSide == nil && !followsClosely
+        }
+        return ofFiring + ofEnded
+    }
+
+    /// When to call `sample` again; nil: the other side has had its flush.
+    var nextSampleAt: Timestamp? {
+        guard let sampledAt else { return time }
+        let end = time + timing.lasting
+        return sampledAt < end ? min(sampledAt + timing.samplePause, end) : nil
+    }
+
+    /// Compares alerts with what this node knows of them. The first time, it also looks back to the flush.
+    mutating func sample(_ hashes: [UInt64], _ known: inout KnownAlerts, _ tables: Tables, at now: Timestamp)
+    {
+        // When a repetition is due, the tables no longer tell how its alerts were.
+        guard !isRepetition || nextSampleAt != nil else { return }
+        for hash in hashes {
+            let fires = firing.contains(hash)
+            func agrees(at moment: Timestamp) -> Bool {
+                known.standing(of: hash, for: key, at: moment, tables, now: now).fits(firing: fires)
+            }
+            let start = fires ? known.start(of: hash, tables) : nil
+            let wasSo = sampledAt == nil && agrees(at: min(max(flushedAfter, start ?? flushedAfter), time))
+            let isSo = agrees(at: min(now, time + timing.lasting))
+            if wasSo || isSo { agreed.insert(hash) }
+            if !isSo { disagreed.insert(hash) }
+            if agreed.contains(hash), disagreed.contains(hash) { known.noteInterruption(of: hash, at: now) }
+        }
+        sampledAt = now
+    }
+
+    func difference(_ kind: ShadowDifference.Kind, _ reason: String) -> ShadowDifference {
+        ShadowDifference(
+            kind, at: time, receiver: key.receiver, integration: "\(key.integration)[\(key.index)]",
+            groupKey: key.groupKey, reason: reason)
+    }
+}

@@ -1,0 +1,159 @@
+internal import AMText
+
+/// Pairs the notifications of a shadow with those of the peers, and judges those that stay alone.
+///
+/// | a notification | verdict |
+/// | --- | --- |
+/// | has a partner with the same alerts | same, at once |
+/// | is a repetition, and the other side has an entry within `repeatWindow` | no difference |
+/// | has no unexplained alert when its window is over | same if it has a partner, and else none |
+/// | has one, and a partner that is not paired | other alerts |
+/// | has one otherwise | only ours, or only theirs |
+///
+/// Only the shadow's notifications count as the same, so several of the peers may pair with one. Gossip can
+/// lose an entry or a silence, so no difference is reported before a peer has sent its whole state.
+struct Comparison: Sendable {
+    enum Verdict: Sendable {
+        case same
+        case different(ShadowDifference)
+    }
+
+    struct Review {
+        var verdicts: [Verdict] = []
+        var nextAt: Timestamp?
+        /// Set if a peer's state is needed: the shortest time since the last request for one.
+        var asksAfter: GoDuration?
+
+        fileprivate mutating func comeBack(at time: Timestamp) { nextAt = min(nextAt ?? time, time) }
+    }
+
+    /// The recent notifications of one group and integration. Shape: in the order of their arrival.
+    private struct Track: Sendable {
+        var all: [ComparedNotification] = []
+        var reviewAt = Timestamp.zero
+    }
+
+    private var tracks: [LogKey: Track] = [:]
+    /// How many notifications are kept, and how many of them are not judged yet.
+    private(set) var count = 0
+    private(set) var pending = 0
+    /// When the whole state of a peer last arrived.
+    var informedAt = Timestamp.zero
+
+    mutating func add(_ notification: ComparedNotification) -> [Verdict] {
+        var verdicts: [Verdict] = []
+        change(notification.key) { track in
+            var new = notification
+            Self.pair(&new, with: &track.all, &verdicts)
+            if new.isOpen, new.isRepetition, let entry = new.otherSide,
+                new.time - entry.timestamp <= new.timing.repeatWindow
+            {
+                Self.close(&new, isSame: new.firing.isSubset(of: entry.openAlerts), &verdicts)
+            }
+            for i in track.all.indices where track.all[i].side != new.side && track.all[i].isRepetition {
+                let isSame = track.all[i].firing.isSubset(of: new.firing)
+                Self.close(&track.all[i], isSame: isSame, &verdicts)
+            }
+            track.all.append(new)
+            track.reviewAt = .zero
+        }
+        return verdicts
+    }
+
+    /// Pairs a new notification with those that have the same alerts.
+    private static func pair(
+        _ new: inout ComparedNotification, with earlier: inout [ComparedNotification],
+        _ verdicts: inout [Verdict]
+    ) {
+        for i in earlier.indices.reversed()
+        where new.isInWindow(of: earlier[i]) && new.hasAlerts(of: earlier[i]) {
+            if !earlier[i].isPaired, !new.isPaired || new.side == .shadow {
+                (earlier[i].isPaired, new.isPaired) = (true, true)
+                close(&earlier[i], isSame: true, &verdicts)
+            }
+            if new.isPaired || new.side == .peers { close(&new, isSame: true, &verdicts) }
+        }
+    }
+
+    private static func close(
+        _ notification: inout ComparedNotification, isSame: Bool, _ verdicts: inout [Verdict]
+    ) {
+        if notification.isOpen, isSame, notification.side == .shadow { verdicts.append(.same) }
+        notification.isOpen = false
+    }
+
+    /// Looks at the alerts of the notifications that wait, and judges those whose time is over.
+    mutating func review(_ known: inout KnownAlerts, _ tables: Tables, at now: Timestamp) -> Review {
+        var (review, due) = (Review(), [(text: String, key: LogKey)]())
+        // any order, those that are due are sorted
+        for (key, track) in tracks {
+            if track.reviewAt <= now {
+                due.append((key.text, key))
+            } else {
+                review.comeBack(at: track.reviewAt)
+            }
+        }
+        let informedAt = informedAt
+        for (_, key) in due.sorted(by: { $0.text.precedesByBytes($1.text) }) {
+            change(key) { track in
+                var next: [Timestamp] = []
+                for i in track.all.indices where track.all[i].isOpen {
+                    let again = Self.judge(i, of: &track.all, informedAt, &known, tables, at: now, &review)
+                    if let again { next.append(again) }
+                }
+                track.all.removeAll { !$0.isOpen && $0.timing.keptUntil($0.time) <= now }
+                next += track.all.filter { !$0.isOpen }.map { $0.timing.keptUntil($0.time) }
+                guard let first = next.min() else { return }
+                track.reviewAt = first
+                review.comeBack(at: first)
+            }
+        }
+        return review
+    }
+
+    /// Returns: when to look at it again; nil: it is judged.
+    private static func judge(
+        _ i: Int, of all: inout [ComparedNotification], _ informedAt: Timestamp, _ known: inout KnownAlerts,
+        _ tables: Tables, at now: Timestamp, _ review: inout Review
+    ) -> Timestamp? {
+        var one = all[i]
+        defer { all[i] = one }
+        let near = all.indices.filter { one.isInWindow(of: all[$0]) }
+        let partners = near.map { all[$0] }
+        one.sample(one.unexplained(by: partners, known), &known, tables, at: now)
+        let alerts = partners.contains(where: \.hasFailed) ? [] : one.unexplained(by: partners, known)
+        let free = near.filter { !all[$0].isPaired }
+            .min { (all[$0].time - one.time).magnitude < (all[$1].time - one.time).magnitude }
+        if alerts.isEmpty {
+            if one.side == .shadow {
+                if now < one.dueAt { return one.dueAt }
+                // The partner may have alerts that this one lacks.
+                if let free, all[free].isOpen { return all[free].dueAt }
+                if let free { (all[free].isPaired, one.isPaired) = (true, true) }
+            }
+            close(&one, isSame: one.isPaired, &review.verdicts)
+            return nil
+        }
+        if now < one.dueAt { return min(one.nextSampleAt ?? one.dueAt, one.dueAt) }
+        guard informedAt >= one.dueAt - one.timing.tolerance else {
+            review.asksAfter = min(review.asksAfter ?? one.timing.askPause, one.timing.askPause)
+            return now
+        }
+        one.isOpen = false
+        if let free {
+            (all[free].isPaired, all[free].isOpen, one.isPaired) = (true, false, true)
+        }
+        let words = DifferenceWords(one, alerts: alerts, known, tables, at: now)
+        review.verdicts.append(.different(free == nil ? words.withoutPartner : words.otherAlerts))
+        return nil
+    }
+
+    private mutating func change(_ key: LogKey, _ body: (inout Track) -> Void) {
+        var track = tracks.removeValue(forKey: key) ?? Track()
+        let before = (count: track.all.count, pending: track.all.count(where: \.isOpen))
+        body(&track)
+        count += track.all.count - before.count
+        pending += track.all.count(where: \.isOpen) - before.pending
+        if !track.all.isEmpty { tracks[key] = track }
+    }
+}

@@ -1,0 +1,115 @@
+internal import AMText
+
+/// What a flush of this node would do with an alert, for one group and integration.
+enum AlertStanding: Sendable {
+    case unknown
+    /// Its routes lead to other groups or receivers.
+    case routedElsewhere(UInt32)
+    case inhibited(by: UInt32)
+    case muted(by: [String])
+    case silenced(by: Silence)
+    case firing
+    case resolved
+
+    /// Whether a notification could list the alert as firing, or as resolved.
+    func fits(firing: Bool) -> Bool {
+        switch self {
+        case .firing: firing
+        case .resolved, .unknown: !firing
+        case .routedElsewhere, .inhibited, .muted, .silenced: false
+        }
+    }
+}
+
+/// The alerts of this node by the hashes with which log entries name them.
+struct KnownAlerts: Sendable {
+    private struct Known: Sendable {
+        let fingerprint: Fingerprint
+        /// When it was last seen muted, or in a state that did not last.
+        var interruptedAt = Timestamp.zero
+    }
+
+    private var byAlertHash: [UInt64: Known] = [:]
+
+    mutating func add(_ slot: UInt32, _ tables: Tables) {
+        let hash = tables.hash(of: slot)
+        if byAlertHash[hash] == nil {
+            byAlertHash[hash] = Known(fingerprint: tables.alerts[slot].fingerprint)
+        }
+    }
+
+    mutating func removeUnknown(_ tables: Tables) {
+        // any order, it stays a dictionary
+        byAlertHash = byAlertHash.filter { tables.alerts.find($0.value.fingerprint) != nil }
+    }
+
+    mutating func noteInterruption(of hash: UInt64, at moment: Timestamp) {
+        byAlertHash[hash]?.interruptedAt = moment
+    }
+
+    func wasInterrupted(_ hash: UInt64, since moment: Timestamp) -> Bool {
+        byAlertHash[hash].map { $0.interruptedAt >= moment } ?? false
+    }
+
+    func slot(of hash: UInt64, _ tables: Tables) -> UInt32? {
+        byAlertHash[hash].flatMap { tables.alerts.find($0.fingerprint) }
+    }
+
+    func start(of hash: UInt64, _ tables: Tables) -> Timestamp? {
+        slot(of: hash, tables).map { tables.alerts[$0].times.startsAt }
+    }
+
+    /// The route whose times apply to an entry: its own if this configuration has it, or else one of its alerts.
+    func route(of entry: LogEntry, _ tables: Tables) -> Route {
+        let slot = (entry.firing + entry.resolved).lazy.compactMap { self.slot(of: $0, tables) }.first
+        let ofAlert = slot.map(tables.matchedRoutes) ?? []
+        let own =
+            ofAlert.first { $0.notifies(entry.key) } ?? tables.routes.entries.first { $0.notifies(entry.key) }
+        return (own ?? ofAlert.first ?? tables.routes.entries[0]).route
+    }
+
+    /// The standing of an alert at a moment that may be past, as far as the tables still tell.
+    func standing(of hash: UInt64, for key: LogKey, at moment: Timestamp, _ tables: Tables, now: Timestamp)
+        -> AlertStanding
+    {
+        guard let slot = slot(of: hash, tables) else { return .unknown }
+        // An alert fires even if its start is in the future.
+        func hadBegun(_ slot: UInt32) -> Bool {
+            let start = tables.alerts[slot].times.startsAt
+            return start <= moment || start > now
+        }
+        let labels = tables.labels.texts.set(tables.alerts[slot].labels)
+        let route = tables.matchedRoutes(of: slot).first { entry in
+            entry.notifies(key)
+                && GroupKey.text(routeKey: entry.key, labels: entry.route.groupBy.groupLabels(of: labels))
+                    .sameBytes(as: key.groupKey)
+        }
+        guard let route else { return .routedElsewhere(slot) }
+        if let source = tables.inhibitor(of: slot, at: moment), hadBegun(source) {
+            return .inhibited(by: source)
+        }
+        let intervals = tables.settings.intervals(muting: route.route, at: moment)
+        if !intervals.isEmpty { return .muted(by: intervals) }
+        var silence: Silence?
+        _ = tables.silences.slots.muting(of: tables.alerts[slot], at: moment) { found, effect in
+            if effect == .mutes { silence = silence ?? found }
+        }
+        if let silence { return .silenced(by: silence) }
+        return hadBegun(slot) && !tables.isResolved(slot, at: moment) ? .firing : .resolved
+    }
+}
+
+extension Tables {
+    /// The routes that an alert matches.
+    func matchedRoutes(of slot: UInt32) -> [RouteTable.Entry] {
+        routeSets.lists[Int(alerts[slot].routeSet)].map { routes.entries[$0] }
+    }
+}
+
+extension RouteTable.Entry {
+    /// Whether its groups may have log entries with this key.
+    fileprivate func notifies(_ logKey: LogKey) -> Bool {
+        logKey.groupKey.utf8.starts(with: "\(key):".utf8)
+            && recipient(named: logKey.receiver).integration(logKey.integrationID) != nil
+    }
+}

@@ -1,0 +1,192 @@
+internal import AMText
+
+/// What a shadow asks the engine to do.
+enum ShadowAction: Sendable {
+    /// Exchange the whole state with a peer.
+    case askPeer
+    case save(ShadowResult)
+    case log(LogLine)
+}
+
+/// The state of a node that runs beside a cluster, decides everything and sends nothing.
+///
+/// There are two notification logs. The one in the tables, by which the node decides, is in memory only. The
+/// journal has `peersLog` in its place, so a later start knows nothing of what was only pretended.
+struct Shadow: Sendable {
+    /// Limit: the notifications that are kept for the comparison.
+    static let mostNotifications = 100_000
+
+    var peersLog = NotificationLog()
+    private var result: ShadowResult
+    private var isSaved: Bool
+    private var comparison = Comparison()
+    private var known = KnownAlerts()
+    /// The notifications whose log entries are about to be written.
+    private var rehearsed: [LogKey: Rehearsed] = [:]
+
+    private let warmUp: GoDuration
+    private let peerTimeout: GoDuration
+    private var peers: [String] = []
+    /// A peer that has just left may have made the others wait.
+    private var mostPeers = 0
+    /// When the warm-up ends; nil: it begins with the next state of a peer.
+    private var warmUntil: Timestamp?
+    /// When the cluster settled. The flushes that have waited for that are late.
+    private var settledAt: Timestamp?
+    private var askedAt: SteadyTime?
+    private(set) var wakeAt: SteadyTime?
+    /// What the next review returns.
+    private var actions: [ShadowAction] = []
+
+    private struct Rehearsed {
+        var reason: NotifyReason
+        var flushedAt: Timestamp
+        var failure: String?
+    }
+
+    init(_ options: ShadowOptions, peerTimeout: GoDuration, at now: Now) {
+        result = options.earlier ?? ShadowResult(since: now.wall)
+        isSaved = options.earlier != nil
+        (warmUp, self.peerTimeout) = (options.warmUp, peerTimeout)
+    }
+
+    var view: ShadowView {
+        ShadowView(result: result, pending: comparison.pending, peers: peers, judgesAfter: warmUntil)
+    }
+
+    /// Whether a notification of this time is judged. An earlier one of the peers counts as the shadow's own.
+    func judges(_ time: Timestamp) -> Bool {
+        guard let warmUntil, let settledAt else { return false }
+        return time > max(warmUntil, settledAt)
+    }
+
+    // MARK: The cluster
+
+    mutating func peersChanged(_ nodes: [ClusterView.Peer]) {
+        peers = nodes.map(\.name).filter { !$0.hasPrefix(ShadowOptions.namePrefix) }
+        mostPeers = max(mostPeers, peers.count)
+        if peers.isEmpty { loseContact() }
+    }
+
+    /// The node may have missed alerts or entries, so nothing that waits can be judged.
+    mutating func loseContact() {
+        (warmUntil, mostPeers) = (nil, peers.count)
+        comparison = Comparison()
+    }
+
+    /// The whole state of a peer is merged.
+    mutating func stateMerged(at now: Now) {
+        guard !peers.isEmpty else { return }
+        if warmUntil == nil {
+            warmUntil = now.wall + warmUp
+            let fields = [LogField("peers", .list(peers)), LogField("duration", .duration(warmUp))]
+            actions.append(.log(LogLine(.info, "The warm-up begins", component: "shadow", fields)))
+        }
+        comparison.informedAt = now.wall
+        wakeAt = now.steady
+    }
+
+    // MARK: Alerts
+
+    mutating func alertStored(_ slot: UInt32, _ tables: Tables) { known.add(slot, tables) }
+
+    /// Call when a flush has passed the stages that remove alerts.
+    mutating func flushPassedMutes(_ flush: Flush) {
+        guard flush.remaining.count < flush.snapshot.count else { return }
+        let unmuted = Set(flush.remaining)
+        for i in flush.snapshot.indices where !unmuted.contains(i) {
+            known.noteInterruption(of: flush.snapshot[i].hash, at: flush.startedAt.wall)
+        }
+    }
+
+    /// Removes what has expired. Returns: the keys of the entries that the peers' log has lost.
+    mutating func maintain(except living: Set<UInt64>, _ tables: Tables, at now: Timestamp) -> [LogKey] {
+        known.removeUnknown(tables)
+        // any order, it stays a dictionary
+        rehearsed = rehearsed.filter { now - $0.value.flushedAt < .hours(1) }
+        return peersLog.collect(now: now, except: living)
+    }
+
+    // MARK: Notifications
+
+    /// A notification was rendered. Its log entry follows.
+    mutating func noteRehearsal(of notification: Notification, failure: String?) {
+        for part in notification.parts {
+            rehearsed[LogKey(part.groupKey, IntegrationID(part))] = Rehearsed(
+                reason: part.reason, flushedAt: part.flushedAt, failure: failure)
+        }
+    }
+
+    /// Takes an entry that this node has made, before it is in its log.
+    mutating func noteOwn(_ entry: LogEntry, _ tables: Tables, at now: Now) {
+        guard let made = rehearsed.removeValue(forKey: entry.key),
+            var own = ComparedNotification(
+                entry, by: .shadow, reason: made.reason, after: tables.notificationLog[entry.key],
+                beside: peersLog[entry.key], timing(of: entry, tables), tables)
+        else { return }
+        own.flushedAfter = made.flushedAt
+        own.isOpen = judges(made.flushedAt)
+        if own.isOpen, let failure = made.failure {
+            record([.different(own.difference(.wouldFail, failure))])
+            (own.isOpen, own.hasFailed) = (false, true)
+        }
+        add(own, at: now)
+    }
+
+    /// Takes an entry of the peers that is new, and puts it into their log.
+    mutating func notePeers(_ entry: LogEntry, _ tables: Tables, at now: Now) {
+        defer { _ = peersLog.put(entry) }
+        let timing = timing(of: entry, tables)
+        guard judges(entry.timestamp) || now.wall < timing.keptUntil(entry.timestamp),
+            var theirs = ComparedNotification(
+                entry, by: .peers, reason: entry.reason, after: peersLog[entry.key],
+                beside: tables.notificationLog[entry.key], timing, tables)
+        else { return }
+        theirs.isOpen = judges(entry.timestamp)
+        theirs.estimateFlush(known, tables)
+        add(theirs, at: now)
+    }
+
+    private func timing(of entry: LogEntry, _ tables: Tables) -> ComparisonTiming {
+        ComparisonTiming(known.route(of: entry, tables), peers: mostPeers, peerTimeout: peerTimeout)
+    }
+
+    private mutating func add(_ notification: ComparedNotification, at now: Now) {
+        record(comparison.add(notification))
+        wakeAt = earliest(wakeAt, now.steady + ComparisonTiming.shortestPause)
+    }
+
+    private mutating func record(_ verdicts: [Comparison.Verdict]) {
+        for verdict in verdicts {
+            isSaved = false
+            switch verdict {
+            case .same: result.same += 1
+            case .different(let difference): result.add(difference)
+            }
+        }
+    }
+
+    // MARK: Reviews
+
+    /// Judges what is due. Call at the end of each turn.
+    mutating func review(hasSettled: Bool, _ tables: Tables, at now: Now) -> [ShadowAction] {
+        if hasSettled, settledAt == nil { settledAt = now.wall }
+        if comparison.count > Self.mostNotifications {
+            loseContact()
+            let words = "Too many notifications wait for the comparison, so they are dropped"
+            actions += [.log(LogLine(.warn, words, component: "shadow")), .askPeer]
+        }
+        if let due = wakeAt, due <= now.steady {
+            let review = comparison.review(&known, tables, at: now.wall)
+            record(review.verdicts)
+            wakeAt = review.nextAt.map { now.steady + max($0 - now.wall, ComparisonTiming.shortestPause) }
+            if let pause = review.asksAfter, askedAt.map({ now.steady - $0 >= pause }) ?? true {
+                askedAt = now.steady
+                actions.append(.askPeer)
+            }
+        }
+        if !isSaved { actions.append(.save(result)) }
+        isSaved = true
+        return exchange(&actions, with: [])
+    }
+}

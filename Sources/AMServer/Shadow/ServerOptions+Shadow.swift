@@ -1,0 +1,44 @@
+import AMCore
+import AMText
+import AMWeb
+
+extension ServerOptions {
+    static var shadowFlags: [Flag<ServerOptions>] {
+        [
+            .toggle(
+                "shadow", \.isShadow,
+                help: """
+                    Run beside the cluster of --cluster.peer, send nothing, and compare the notifications with \
+                    those of its nodes.
+                    """),
+            .value(
+                "shadow.warm-up", \.shadowWarmUp, default: "5m",
+                help: "How long a shadow compares nothing after it has found the peers."
+            ) { text in
+                guard let time = try? GoDuration.parseFlag(text), time >= .zero else {
+                    throw FlagError(
+                        "--shadow.warm-up must be a duration such as 5m, not \(Quote.quote(text))")
+                }
+                return time
+            },
+        ]
+    }
+
+    /// The options with all that `--shadow` implies.
+    /// Throws: a shadow has nothing to compare with.
+    func resolvingShadow() throws(StartFailure) -> ServerOptions {
+        guard isShadow else { return self }
+        guard hasCluster else {
+            throw StartFailure(
+                "--shadow needs a cluster to compare with, but --cluster.listen-address is empty")
+        }
+        guard cluster.peers.contains(where: { !$0.isEmpty }) else {
+            throw StartFailure(
+                "--shadow needs a peer to compare with: give its address with --cluster.peer")
+        }
+        var options = self
+        (options.interface.isReadOnly, options.interface.isShadow) = (true, true)
+        options.cluster.namePrefix = ShadowOptions.namePrefix
+        return options
+    }
+}

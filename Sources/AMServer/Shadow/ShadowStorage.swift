@@ -1,0 +1,103 @@
+import AMCore
+import AMStore
+import AMSystem
+import AMText
+
+/// Keeps the result of a shadow in the storage folder. It is written on a thread of its own, and results that arrive
+/// meanwhile replace each other.
+final class ShadowStorage: Sendable {
+    private struct State {
+        var waiting: ShadowResult?
+        var isRunning = false
+        var isClosed = false
+    }
+
+    /// The pause after a write, and after one that has failed.
+    private static let pauses = (success: GoDuration.milliseconds(200), failure: GoDuration.seconds(5))
+    private static let longestStop = GoDuration.seconds(5)
+
+    private let state = ConditionLock(State())
+    private let file: ShadowFile
+    private let log: @Sendable (LogLine) -> Void
+
+    init(folder: String, log: @escaping @Sendable (LogLine) -> Void) {
+        (file, self.log) = (ShadowFile(directory: folder), log)
+    }
+
+    /// Tells the engine whether it is a shadow, or was one at the last start.
+    /// - Parameter hangs: Whether the volume does not answer.
+    func prepare(_ engine: inout EngineOptions, _ options: ServerOptions, hangs: Bool) {
+        if options.isShadow {
+            engine.shadow = ShadowOptions(warmUp: options.shadowWarmUp, earlier: hangs ? nil : read())
+            note(.info, "This server is a shadow: it sends nothing")
+        } else if !hangs, file.exists {
+            engine.isPromoted = true
+            note(.info, "This server was a shadow, and sends notifications from now on")
+            SystemThread.detached { [self] in removeFile() }
+        }
+    }
+
+    /// Has the result written; does not wait for it.
+    func save(_ result: ShadowResult) {
+        let isFirst = state.withLock { state in
+            state.waiting = result
+            return !exchange(&state.isRunning, with: true)
+        }
+        if isFirst { SystemThread.detached { [self] in run() } }
+    }
+
+    /// Waits for the last result to be written.
+    func close() {
+        state.change { $0.isClosed = true }
+        if state.wait(until: SystemClock.steady() + Self.longestStop, { $0.isRunning ? nil : true }) == nil {
+            note(.error, "The disk does not answer: the result of the shadow is not up to date")
+        }
+    }
+
+    private func run() {
+        var lastFailure: FileFailure?
+        while let result = next() {
+            do throws(FileFailure) {
+                try file.write(result)
+                lastFailure = nil
+            } catch {
+                if error != lastFailure {
+                    note(.error, "The result of the shadow cannot be written", [LogField("err", error.text)])
+                }
+                lastFailure = error
+                state.withLock { if !$0.isClosed { $0.waiting = $0.waiting ?? result } }
+            }
+            let pause = lastFailure == nil ? Self.pauses.success : Self.pauses.failure
+            _ = state.wait(until: SystemClock.steady() + pause) { $0.isClosed ? true : nil }
+        }
+    }
+
+    private func next() -> ShadowResult? {
+        state.change { state in
+            state.isRunning = state.waiting != nil
+            return state.waiting.take()
+        }
+    }
+
+    private func read() -> ShadowResult? {
+        do throws(FileFailure) {
+            return try file.read(at: SystemClock.wall())
+        } catch {
+            let fields = [LogField("file", ShadowFile.name), LogField("err", error.text)]
+            note(.error, "The result of the shadow cannot be read, so the comparison begins anew", fields)
+            return nil
+        }
+    }
+
+    private func removeFile() {
+        do throws(FileFailure) {
+            try file.remove()
+        } catch {
+            note(.warn, "The result of the shadow cannot be removed", [LogField("err", error.text)])
+        }
+    }
+
+    private func note(_ level: LogLevel, _ message: String, _ fields: [LogField] = []) {
+        log(LogLine(level, message, component: "shadow", fields))
+    }
+}

@@ -1,0 +1,145 @@
+import AMBytes
+import AMText
+import Testing
+
+@testable import AMServer
+
+/// A shadow beside a member, on the loopback interface.
+@Suite(.serialized, .timeLimit(.minutes(3))) struct ShadowServerTests {
+    private static let route = "/api/amserver/v1/shadow"
+    private static let quick = [
+        "--cluster.listen-address=127.0.0.1:0", "--cluster.gossip-interval=20ms",
+        "--cluster.settle-timeout=0s",
+    ]
+
+    private static func json(_ node: TestNode, _ target: String) async throws -> JSONValue {
+        try JSONValue(parsing: Array(try await node.get(target).text.utf8))
+    }
+
+    /// Starts a shadow of a member, and returns when it judges.
+    private static func shadow(
+        _ configuration: String, of member: TestNode, _ flags: [String] = [],
+        in folder: TestFolder = TestFolder()
+    ) async throws -> TestNode {
+        let address =
+            try await json(member, "/api/v2/status")["cluster"]?["peers"]?[0]?["address"]?.string ?? ""
+        let own = ["--shadow", "--shadow.warm-up=0s", "--cluster.peer-name=a", "--cluster.peer=\(address)"]
+        let node = try TestNode(configuration, quick + own + flags, in: folder)
+        while try await json(node, route)["warmUpEndsAt"] == nil { await Task.yield() }
+        return node
+    }
+
+    /// Posts new alerts until the result has what is wanted. A process that stalls judges nothing of that time.
+    private static func post(to nodes: [TestNode], until holds: (JSONValue) -> Bool) async throws -> JSONValue
+    {
+        for number in 0... {
+            for node in nodes { _ = try await node.post("Alert\(number)") }
+            for _ in 0..<200 {
+                let result = try await json(nodes[0], route)
+                if holds(result) { return result }
+            }
+        }
+        preconditionFailure("the time limit ends the test")
+    }
+
+    @Test(arguments: [
+        ([String](), "--cluster.listen-address is empty"),
+        (["--cluster.listen-address=127.0.0.1:0"], "give its address with --cluster.peer"),
+    ])
+    func `a shadow without a member does not start`(flags: [String], text: String) {
+        let failure = #expect(throws: StartFailure.self) {
+            try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", ["--shadow"] + flags)
+        }
+        #expect(failure?.text.contains(text) == true)
+    }
+
+    @Test func `it sends nothing, keeps its result, and pages what is owed when it is promoted`() async throws
+    {
+        let (theirs, ours, folder) = (try TestReceiver(), try TestReceiver(), TestFolder())
+        let member = try TestNode(TestNode.configuration(theirs), Self.quick + ["--cluster.peer-name=z"])
+        #expect(try await member.get(Self.route).status == 404)
+        let pretended = TestNode.configuration(ours, path: "/pretended")
+        var shadow = try await Self.shadow(pretended, of: member, in: folder)
+        let result = try await Self.post(to: [shadow, member]) { $0["same"]?.integer ?? 0 > 0 }
+        #expect(
+            try await Self.json(member, "/api/v2/status")["cluster"]?["peers"]?[1]?["name"]?.string == "~a")
+        #expect(try await shadow.metric(#"amserver_shadow_notifications_total{outcome="same"}"#) ?? 0 > 0)
+        let refusal = try await shadow.silence("X")
+        #expect(refusal.status == 403 && refusal.text.contains("--shadow"))
+        shadow.server.stop()
+
+        shadow = try await Self.shadow(pretended, of: member, in: folder)
+        let kept = try await Self.json(shadow, Self.route)
+        #expect(kept["since"] == result["since"] && kept["same"]?.integer ?? 0 > 0)
+        member.server.stop()
+        _ = try await shadow.post("Owed")
+        while try await !shadow.get("/api/amserver/v1/groups?filter=alertname=Owed").text.contains(
+            "first notif")
+        {
+            await Task.yield()
+        }
+        shadow.server.stop()
+
+        let promoted = try TestNode(TestNode.configuration(ours, path: "/real"), in: folder)
+        defer { promoted.server.stop() }
+        while let request = await ours.next() {
+            #expect(request.target == "/real")
+            if String(decoding: request.body, as: UTF8.self).contains("Owed") { break }
+        }
+    }
+
+    @Test func `it needs no secret file, and reports the templates that fail`() async throws {
+        let url = "http://127.0.0.1:9/"
+        let broken = #"'{{ template "missing" . }}'"#
+        let configuration = """
+            route: {receiver: team, group_by: [alertname], group_wait: 1ms}
+            tracing: {client_type: http, endpoint: '127.0.0.1:9', tls_config: {ca_file: /missing/ca}}
+            receivers:
+            - name: team
+              webhook_configs:
+              - {url_file: /missing/url, success_pattern: stored, http_config: {tls_config: {ca_file: /missing/ca}}}
+              - {url: '\(url)', signing_secret_file: /missing/key}
+              - {url: '\(url){{ template "missing" . }}'}
+              telegram_configs:
+              - {api_url: '\(url)', bot_token_file: /missing/token, chat_id_file: /missing/chat, ack_button: true}
+              - {api_url: '\(url)', bot_token_file: /missing/token, chat_id_file: /missing/chat, message: \(broken)}
+              slack_configs:
+              - {api_url_file: /missing/url}
+              - {api_url_file: /missing/url, title: \(broken)}
+              pagerduty_configs: [{url: '\(url)', routing_key_file: /missing/key}]
+              rocketchat_configs: [{api_url: '\(url)', token_file: /missing/token, token_id_file: /missing/id}]
+              email_configs:
+              - {to: a@localhost, from: b@localhost, smarthost: '127.0.0.1:9', auth_username: b, auth_password_file: /missing/p}
+            """
+        let member = try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", Self.quick)
+        defer { member.server.stop() }
+        let shadow = try await Self.shadow(configuration, of: member, ["--web.ack-key-file=/missing/keys"])
+        defer { shadow.server.stop() }
+        func failed(_ result: JSONValue) -> Set<String> {
+            let all = result["differences"]?.array ?? []
+            return Set(
+                all.filter { $0["kind"]?.string == "would-fail" }.compactMap { $0["integration"]?.string })
+        }
+        // The others wait for the members' notification.
+        let result = try await Self.post(to: [shadow]) {
+            failed($0).count >= 3 && $0["pending"]?.integer ?? 0 >= 7
+        }
+        #expect(failed(result) == ["webhook[2]", "telegram[1]", "slack[1]"])
+        #expect(
+            result["differences"]?.array?.allSatisfy { $0["reason"]?.string?.contains("missing") == true }
+                == true)
+    }
+
+    @Test(arguments: ["", #"{"version":1,"since":"2026-01-01T00:00:00Z","same":3,"differ"#, "[]"])
+    func `a damaged result is set aside, and the comparison begins anew`(content: String) async throws {
+        let (configuration, folder) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestFolder())
+        folder.makeFolder("data")
+        folder.write("data/shadow.json", content)
+        let member = try TestNode(configuration, Self.quick)
+        defer { member.server.stop() }
+        let shadow = try await Self.shadow(configuration, of: member, in: folder)
+        defer { shadow.server.stop() }
+        #expect(try await Self.json(shadow, Self.route)["same"]?.integer == 0)
+        #expect(shadow.log.all.contains { $0.contains("begins anew") && $0.contains("shadow.json.damaged-") })
+    }
+}
