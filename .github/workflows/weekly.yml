@@ -31,6 +31,9 @@ jobs:
       - name: Play 1,000 new stories against both programs
         if: ${{ !cancelled() }}
         run: make conform ARGS="stories --seed $((GITHUB_RUN_NUMBER * 1000)) --count 1000"
+      - name: Run a shadow beside three Alertmanagers
+        if: ${{ !cancelled() }}
+        run: make conform ARGS=shadow
 
   long:
     name: ${{ matrix.check }}

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Compares AMServer with Alertmanager, then runs the tests that only AMServer can pass.
-#   run.sh [api] [notify] [amtool] [import] [kill9] [disk] [openapi] [tracing] [signatures] [calls] [buttons] [calendar] [stories] [mesh]     default: all except import
+#   run.sh [api] [notify] [amtool] [import] [kill9] [disk] [openapi] [tracing] [signatures] [calls] [buttons] [calendar] [stories] [mesh] [shadow]     default: all except import
 #   run.sh [recipes] [tenants] [tenants-cost] [matrix] [kubernetes]     the examples against real programs; default: the first two
-#   run.sh stories|mesh [--OPTION…]     the options are those of stories.py or mesh.py
+#   run.sh stories|mesh|shadow [--OPTION…]     the options are those of stories.py, mesh.py or shadow.py
 # AMSERVER, AMTOOL, ORIGINAL and ORIGINAL_AMTOOL are paths of alertmanager programs; the last two are for Alertmanager. Exit code 1:
 # a test failed, or there is a difference that differences.tsv does not list.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/setup.sh"
 here=$root/Tests/Conformance
-[ $# -gt 0 ] || set -- api notify amtool kill9 disk openapi tracing signatures calls buttons calendar stories mesh recipes tenants
+[ $# -gt 0 ] || set -- api notify amtool kill9 disk openapi tracing signatures calls buttons calendar stories mesh shadow recipes tenants
 options=()
 if [[ ${2:-} == --* ]]; then
     options=("${@:2}")
@@ -23,7 +23,7 @@ amserver=${AMSERVER:-}
 }
 alertmanager=${ORIGINAL:-}
 client=${AMTOOL:-}
-case " $* " in *" amtool "* | *" import "* | *" recipes "*)
+case " $* " in *" amtool "* | *" import "* | *" recipes "* | *" shadow "*)
     [ -n "$client" ] || {
         build_release amtool
         client=$(dirname "$server")/amtool
@@ -31,7 +31,7 @@ case " $* " in *" amtool "* | *" import "* | *" recipes "*)
     ;;
 esac
 alertmanager_client=${ORIGINAL_AMTOOL:-}
-case " $* " in *" api "* | *" notify "* | *" amtool "* | *" import "* | *" stories "* | *" mesh "*)
+case " $* " in *" api "* | *" notify "* | *" amtool "* | *" import "* | *" stories "* | *" mesh "* | *" shadow "*)
     [ -n "$alertmanager" ] || {
         fetch_original && alertmanager=$original/usr/bin/prometheus-alertmanager ||
             echo "Alertmanager cannot be fetched: the parts that need it are skipped" >&2
@@ -61,7 +61,7 @@ part() {
 }
 
 for name in "$@"; do
-    case $name in api | notify | amtool | import | stories) [ -n "$alertmanager" ] || {
+    case $name in api | notify | amtool | import | stories | shadow) [ -n "$alertmanager" ] || {
         printf '\n== %s: skipped, there is no Alertmanager\n' "$name"
         continue
     } ;; esac
@@ -125,8 +125,15 @@ for name in "$@"; do
         ;;
     stories) part "random stories" "$here/stories.py" "$amserver" "$alertmanager" "${options[@]}" ;;
     mesh) part "clusters" "$here/mesh.py" "$amserver" "${alertmanager:--}" "${options[@]}" ;;
+    shadow)
+        need_packages strace
+        use_python_packages "$root/.build-conform" "$here/requirements.txt"
+        fetch_original
+        PATH=$original/usr/bin:$PATH
+        part "a shadow" "$here/shadow.py" "$amserver" "$client" "$alertmanager" "${options[@]}"
+        ;;
     *)
-        echo "there is no part $name; there are api, notify, amtool, import, kill9, disk, openapi, tracing, signatures, calls, buttons, calendar, stories, mesh, recipes, tenants, tenants-cost, matrix and kubernetes" >&2
+        echo "there is no part $name; there are api, notify, amtool, import, kill9, disk, openapi, tracing, signatures, calls, buttons, calendar, stories, mesh, shadow, recipes, tenants, tenants-cost, matrix and kubernetes" >&2
         exit 2
         ;;
     esac
