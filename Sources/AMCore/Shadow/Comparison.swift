@@ -40,6 +40,8 @@ struct Comparison: Sendable {
     /// When the whole state of a peer last arrived.
     var informedAt = Timestamp.zero
 
+    func has(_ key: LogKey) -> Bool { tracks[key] != nil }
+
     mutating func add(_ notification: ComparedNotification) -> [Verdict] {
         var verdicts: [Verdict] = []
         change(notification.key) { track in

@@ -136,11 +136,10 @@ struct Shadow: Sendable {
     /// Takes an entry of the peers that is new, and puts it into their log.
     mutating func notePeers(_ entry: LogEntry, _ tables: Tables, at now: Now) {
         defer { _ = peersLog.put(entry) }
-        let timing = timing(of: entry, tables)
-        guard judges(entry.timestamp) || now.wall < timing.keptUntil(entry.timestamp),
+        guard judges(entry.timestamp) || comparison.has(entry.key),
             var theirs = ComparedNotification(
                 entry, by: .peers, reason: entry.reason, after: peersLog[entry.key],
-                beside: tables.notificationLog[entry.key], timing, tables)
+                beside: tables.notificationLog[entry.key], timing(of: entry, tables), tables)
         else { return }
         theirs.isOpen = judges(entry.timestamp)
         theirs.estimateFlush(known, tables)

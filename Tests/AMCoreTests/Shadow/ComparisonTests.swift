@@ -1,5 +1,6 @@
 import AMCore
 import AMText
+import Glibc
 import Testing
 
 /// What a shadow reports, and what it does not.
@@ -150,7 +151,8 @@ import Testing
     }
 
     /// The shadow starts later, so the timers of the groups `A` and `B` differ. The others come and go.
-    @Test(arguments: UInt64(1)...3)
+    /// `SHADOW_SEEDS` asks for more runs.
+    @Test(arguments: 1...(getenv("SHADOW_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 3))
     func `timers that began at other moments make no difference`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         var settings = ShadowScene.settings()

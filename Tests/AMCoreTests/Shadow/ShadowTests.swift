@@ -53,6 +53,34 @@ import Testing
         #expect(scene.cluster.nodes[0].disk.logEntries.isEmpty)
     }
 
+    @Test func `it leaves a silence that ends itself to the others`() {
+        var scene = ShadowScene()
+        let draft = SilenceDraft(
+            matchers: [.init(name: "alertname", value: "A", op: .equal)], startsAt: scene.cluster.wall(20),
+            endsAt: scene.cluster.wall(1000), createdBy: "me", comment: "c",
+            annotations: [SilenceAnnotation.untilResolved: "5s"])
+        scene.fire("A", at: [shadow])
+        let request = scene.cluster.request()
+        scene.cluster.turn(0, [.setSilence(draft, request)])
+        scene.run(to: 40)
+        let marks = scene.cluster.nodes.flatMap(\.disk.silences.values).map {
+            $0.annotations[SilenceAnnotation.matched]
+        }
+        #expect(marks == [nil, nil, nil])
+    }
+
+    @Test func `it takes the beats that the others get`() {
+        var settings = ShadowScene.settings()
+        settings.heartbeats = [Heartbeat(name: "job", matchers: [], timeout: .hours(1), labels: [:])]
+        var scene = ShadowScene(settings)
+        let request = scene.cluster.request()
+        scene.cluster.turn(0, [.beat("job", request)])
+        scene.run(to: 25)
+        #expect(
+            scene.cluster.nodes[shadow].value.view().heartbeats.map(\.lastSeen) == [scene.cluster.wall(20)])
+        #expect(scene.view?.pending == 0)
+    }
+
     @Test func `its log begins as a copy of theirs`() {
         var scene = ShadowScene(members: ShadowScene.settings())
         scene.fire("A", at: ShadowScene.members)
