@@ -57,6 +57,14 @@ package final class Decoding {
         ownKeys.append(OwnKey(name: name, typeName: type, place: SourceLocation(node)))
     }
 
+    /// Decides about a key of the current section that is `Field.partlyOwn`.
+    /// - Parameter refusal: Alertmanager's error text; nil: it takes the key as it is used here.
+    package func settleOwnKey(_ name: String, refusal: String?) {
+        while let last = ownKeys.lastIndex(where: { $0.name == name && $0.refusal == nil }) {
+            if refusal == nil { ownKeys.remove(at: last) } else { ownKeys[last].refusal = refusal }
+        }
+    }
+
     package func node(_ index: Int32) -> YAMLNode { document.nodes[Int(index)] }
 
     /// Decodes a node into a value. False: a type error was recorded.

@@ -232,6 +232,11 @@ package struct Field<Owner: Sendable>: Sendable {
         return field
     }
 
+    /// The same field, as one that Alertmanager refuses in some uses. The section's check says whether this is
+    /// one, with `Decoding.settleOwnKey`.
+    @_semantics("optimize.sil.specialize.generic.never")
+    package func partlyOwn() -> Field { own() }
+
     /// The same field, with an engine for its templates that depends on the rest of the section.
     @_semantics("optimize.sil.specialize.generic.never")
     package func executed(as engine: @escaping @Sendable (Owner) -> ConfiguredTemplate.Engine) -> Field {

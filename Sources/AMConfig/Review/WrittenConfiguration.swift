@@ -24,7 +24,10 @@ package struct OwnKey: Sendable, Hashable {
     /// The name of the section's type in Alertmanager's error texts.
     package let typeName: String
     package let place: SourceLocation
+    /// Why Alertmanager refuses this use of a key that it knows; nil: it does not know the key.
+    var refusal: String?
 
+    package var reason: String { refusal ?? "field \(name) not found in type \(typeName)" }
     /// Alertmanager's error text for it.
-    package var errorText: String { "line \(place.line): field \(name) not found in type \(typeName)" }
+    package var errorText: String { "line \(place.line): \(reason)" }
 }

@@ -74,7 +74,7 @@ extension CheckedConfig {
         for key in ownKeys {
             text +=
                 "\(path):\(key.place.line):\(key.place.column): Alertmanager refuses this: "
-                + "field \(key.name) not found in type \(key.typeName)\n"
+                + "\(key.reason)\n"
         }
         return text.isEmpty ? "" : text + "\n"
     }

@@ -29,11 +29,7 @@ package struct SlackButton: Sendable {
 
     /// Asks for the address of a new socket.
     package var addressRequest: OutgoingRequest {
-        let base = connection.url.prefix { $0 != "?" && $0 != "#" }
-        let segments = base.split(separator: "/", omittingEmptySubsequences: false)
-        // The first three are the scheme, nothing, and the host.
-        let url = (segments.prefix(max(3, segments.count - 1)) + ["apps.connections.open"]).joined(
-            separator: "/")
+        let url = SlackMethod.url(of: "apps.connections.open", beside: connection.url)
         var request = connection.post(JSONObject(), to: url, within: 20)
         request.options.authorization = .credentials(type: "Bearer", .inline(connection.token))
         return request

@@ -71,28 +71,17 @@ struct SlackLayout: Sendable {
             })
     }
 
-    /// The rendered channel, and the body of the request.
-    ///
     /// The message is sent even if a template fails, including that of the channel: webhooks have a channel
     /// of their own.
-    /// - Parameter posted: The message to update; nil: a new one is posted.
-    func message(
-        _ rendering: Rendering, replacing posted: SlackResponse.Message?
-    ) -> (channel: String, body: [UInt8]) {
+    func message(_ rendering: Rendering) -> SlackMessage {
         let attachment = attachment(rendering)
-        let rendered = rendering.optional(channel, "channel")
-        let channel = posted?.channel ?? rendered
-        var body = JSONObject()
-        body.textIfAny("channel", channel)
-        body.textIfAny("ts", posted?.timestamp ?? "")
-        body.textIfAny("username", rendering.optional(username, "username"))
-        body.textIfAny("icon_emoji", rendering.optional(iconEmoji, "icon_emoji"))
-        body.textIfAny("icon_url", rendering.optional(iconURL, "icon_url"))
-        body.boolIfTrue("link_names", linksNames)
-        body.textIfAny("text", rendering.message(messageText, "message_text"))
         let button = rendering.notification.buttonToken.map { [SlackButton.attachment(token: $0)] }
-        body.objects("attachments", [attachment] + (button ?? []))
-        return (channel, body.body())
+        return SlackMessage(
+            channel: rendering.optional(channel, "channel"),
+            username: rendering.optional(username, "username"),
+            iconEmoji: rendering.optional(iconEmoji, "icon_emoji"),
+            iconURL: rendering.optional(iconURL, "icon_url"), linksNames: linksNames,
+            text: rendering.message(messageText, "message_text"), attachments: [attachment] + (button ?? []))
     }
 
     private func attachment(_ rendering: Rendering) -> JSONObject {

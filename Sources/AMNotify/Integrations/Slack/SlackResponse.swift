@@ -10,6 +10,8 @@ enum SlackResponse {
         /// Its time, which is unique within the channel.
         var timestamp: String
         var channel: String
+        /// Whether Slack has put it into a thread.
+        var isReply = false
     }
 
     /// The message that was posted; nil: Slack does not say where it is.
@@ -36,7 +38,14 @@ enum SlackResponse {
             throw refusal(body["error"]?.string ?? "")
         }
         guard let timestamp = body["ts"]?.string, !timestamp.isEmpty else { return nil }
-        return Message(timestamp: timestamp, channel: body["channel"]?.string ?? "")
+        return Message(
+            timestamp: timestamp, channel: body["channel"]?.string ?? "",
+            isReply: body["message"]?["thread_ts"]?.string?.isEmpty == false)
+    }
+
+    /// Whether a refusal says that the message to update was deleted.
+    static func isAboutDeletedMessage(_ failure: DeliveryFailure) -> Bool {
+        failure.text.hasSuffix(refusal("message_not_found").text)
     }
 
     /// Temporary errors. Source: Slack, "chat.postMessage", "Rate limits".

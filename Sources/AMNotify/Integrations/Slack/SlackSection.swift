@@ -60,9 +60,12 @@ package struct SlackSection: Sendable {
     package var markdownIn: [String] = []
     /// Buttons below the attachment. Nil: a null entry, which is skipped.
     package var actions: [SlackActionSection?] = []
-    /// Whether to update the group's message instead of posting a new one. Needs a bot token, and `api_url`
-    /// set to `https://slack.com/api/chat.postMessage`.
+    /// Whether to update the group's message instead of posting a new one. Needs `app_token`, or an `api_url`
+    /// that ends in `/chat.postMessage`.
     package var updatesMessage = false
+    /// Whether later notifications of a group reply in the thread of its first message. Needs the same as
+    /// `update_message`.
+    package var postsToThread = false
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
     var button = AckButtonKeys()
@@ -102,8 +105,10 @@ extension SlackSection: IntegrationSection {
     package static let section = Section(
         "config.plain", zero: SlackSection(), defaults: .standard,
         fields: access + texts + AckButtonKeys.fields.map { Field($0, in: \.button) } + socket
-    ) { (slack, _) throws(ConfigError) in
+    ) { (slack, decoding) throws(ConfigError) in
         try slack.check()
+        let isRefused = slack.updatesMessage && slack.apiURL?.text != updatableURL
+        decoding.settleOwnKey("update_message", refusal: isRefused ? updateRefusal : nil)
     }
 
     private static let access: [Field<SlackSection>] = [
@@ -141,7 +146,8 @@ extension SlackSection: IntegrationSection {
         Field(
             "actions", \.actions,
             .list(.optional(SlackActionSection.section.type), named: "[]*config.SlackAction")),
-        Field("update_message", \.updatesMessage, .bool, print: .always),
+        Field("update_message", \.updatesMessage, .bool, print: .always).partlyOwn(),
+        Field("post_updates_to_thread", \.postsToThread, .bool).own(),
         Field("timeout", \.timeout, .goDuration, print: .always),
     ]
 
@@ -150,8 +156,10 @@ extension SlackSection: IntegrationSection {
         Field("socket_token_file", \.socketTokenFile, .string).own(),
     ]
 
-    /// The only URL whose messages can be updated.
+    /// The only URL whose messages Alertmanager updates. It refuses others, and crashes without one.
     private static let updatableURL = "https://slack.com/api/chat.postMessage"
+    private static let updateRefusal =
+        "update_message can only be used with bot tokens. api_url must be set to \(updatableURL)"
 
     private var hasToken: Bool { !appToken.isEmpty || !appTokenFile.isEmpty }
 
@@ -169,14 +177,17 @@ extension SlackSection: IntegrationSection {
         try KeyConflict.unlessAtMostOne(
             [apiURL != nil || !apiURLFile.isEmpty, hasToken],
             "api_url/api_url_file & app_token/app_token_file")
-        // Alertmanager crashes when there is no URL here.
-        if updatesMessage && apiURL?.text != Self.updatableURL {
+    }
+
+    /// Updates and replies name a message, and only Slack's Web API says which one it has posted.
+    private func checkReturnsMessages() throws(ConfigError) {
+        if hasToken || apiURL.map({ SlackMethod.isPostMessage($0.text) }) == true { return }
+        if postsToThread {
             throw ConfigError(
-                """
-                update_message can only be used with bot tokens. api_url must be set to \
-                \(Self.updatableURL)
-                """)
+                "post_updates_to_thread needs app_token, or an api_url that ends in /chat.postMessage: "
+                    + "an incoming webhook returns no message id to reply to")
         }
+        if updatesMessage { throw ConfigError(Self.updateRefusal) }
     }
 
     /// Source: config.Config.UnmarshalYAML.
@@ -225,6 +236,7 @@ extension SlackSection: IntegrationSection {
         guard global.supply(&apiURL, file: &apiURLFile, from: Global.apiURL, Global.apiURLFile) else {
             throw ConfigError("no Slack API URL nor App token set either inline or in a file")
         }
+        try checkReturnsMessages()
     }
 
     package mutating func resolvePaths(in folder: String) { http?.resolvePaths(in: folder) }

@@ -7,7 +7,7 @@ internal import AMText
 ///
 /// The body of the response decides, not its status. Every error of sending is retried. A message whose
 /// markup Telegram refuses is sent without markup. If the chat was migrated, the message goes to the new
-/// one.
+/// one. With threads, a reply that Telegram refuses is sent as the new first message.
 package struct Telegram: ButtonIntegration {
     private let apiURL: String
     private let client: HTTPClientOptions
@@ -17,12 +17,24 @@ package struct Telegram: ButtonIntegration {
     private let message: MessageTemplate
     private let isSilent: Bool
     private let parseMode: String
+    private let hasThreads: Bool
     let ackSource: AckSource?
 
     /// The ID of the chat, or the file that contains it.
     private enum Chat: Sendable {
         case number(Int64)
         case file(String)
+    }
+
+    /// A message with what a remedy may change about it.
+    private struct Draft {
+        var text: TelegramText
+        var chat: Int64
+        /// nil: the group has none in this topic.
+        var first: TelegramFirstMessage?
+
+        /// The id of the message to which it replies.
+        var repliesTo: Int64? { first?.chat == chat ? first?.id : nil }
     }
 
     /// Throws: the client's settings are invalid, or there is no URL, for which Alertmanager crashes.
@@ -37,6 +49,7 @@ package struct Telegram: ButtonIntegration {
             section.parseMode == "HTML" ? resources.html(section.message) : resources.text(section.message)
         isSilent = section.disableNotifications
         parseMode = section.parseMode
+        hasThreads = section.threading.isEnabled
         ackSource =
             section.button.isOn
             ? AckSource(channel: .telegram, url: apiURL, client: client, token: token) : nil
@@ -52,14 +65,17 @@ package struct Telegram: ButtonIntegration {
         case .url(let inline): token = inline
         case .file(let path): token = try await Self.read(path, context)
         }
-        var message = (text: text, chat: try await chatID(context))
+        let first = hasThreads ? TelegramFirstMessage(notification) : nil
+        var message = Draft(
+            text: text, chat: try await chatID(context), first: first?.topic == threadID ? first : nil)
         let url = "\(apiURL)/bot\(token)/sendMessage"
         let sender = AttemptHTTPClient(notification, over: context, by: client).withUserAgent(
             AttemptHTTPClient.libraryAgent)
-        var answer = try await Self.send(
-            body(message.text, chat: message.chat, for: notification), to: url, sender)
+        var answer = try await Self.send(body(message, for: notification), to: url, sender)
         var remedies: [TelegramResponse.Remedy] = []
-        while let remedy = TelegramResponse.remedy(answer), !remedies.contains(remedy), remedies.count < 3 {
+        while let remedy = TelegramResponse.remedy(answer, isReply: message.repliesTo != nil),
+            !remedies.contains(remedy), remedies.count < 3
+        {
             remedies.append(remedy)
             switch remedy {
             case .plainText:
@@ -73,12 +89,19 @@ package struct Telegram: ButtonIntegration {
                     .warn, "The chat has a new number, to be written into the configuration", notification,
                     fields)
                 message.chat = chat
+            case .noReply:
+                context.log(
+                    .warn, "The message in Telegram cannot be replied to, a new one is sent", notification,
+                    [LogField("err", TelegramResponse.description(answer))])
+                message.first = nil
             }
-            answer = try await Self.send(
-                body(message.text, chat: message.chat, for: notification), to: url, sender)
+            answer = try await Self.send(body(message, for: notification), to: url, sender)
         }
         try TelegramResponse.check(answer)
-        return Receipt()
+        guard hasThreads else { return Receipt() }
+        if notification.endsThread { return Receipt(keep: []) }
+        guard message.repliesTo == nil, let id = TelegramResponse.messageID(answer) else { return Receipt() }
+        return Receipt(keep: TelegramFirstMessage(id: id, chat: message.chat, topic: threadID).values)
     }
 
     private static func send(
@@ -117,17 +140,22 @@ package struct Telegram: ButtonIntegration {
         return marked(rendering.shortened(whole, of: message) { marked($0).plain.fits }).plain.cut
     }
 
-    private func body(_ text: TelegramText, chat: Int64, for notification: Notification) -> [UInt8] {
+    private func body(_ message: Draft, for notification: Notification) -> [UInt8] {
         var body = JSONObject()
-        body.text("chat_id", String(chat))
+        body.text("chat_id", String(message.chat))
         if isSilent || notification.reason == .acknowledged { body.text("disable_notification", "true") }
         body.text("disable_web_page_preview", "true")
         if threadID != 0 { body.text("message_thread_id", String(threadID)) }
-        body.textIfAny("parse_mode", text.parseMode)
+        body.textIfAny("parse_mode", message.text.parseMode)
         if let token = notification.buttonToken {
             body.value("reply_markup", TelegramPoll.keyboard(token: token))
         }
-        body.text("text", text.text)
+        if let id = message.repliesTo {
+            var reply = JSONObject()
+            reply.integer("message_id", id)
+            body.object("reply_parameters", reply)
+        }
+        body.text("text", message.text.text)
         return body.body()
     }
 

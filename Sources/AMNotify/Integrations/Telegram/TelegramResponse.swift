@@ -10,15 +10,24 @@ enum TelegramResponse {
         case plainText
         /// Send it to this chat, to which the other one was migrated.
         case chat(Int64)
+        /// Send it as a message of its own, because the one that it replies to may be gone.
+        case noReply
     }
 
     /// The correction; nil: none is known, or the message was accepted.
     /// Source: Telegram Bot API, "ResponseParameters".
-    static func remedy(_ body: [UInt8]) -> Remedy? {
+    static func remedy(_ body: [UInt8], isReply: Bool) -> Remedy? {
         guard let json = try? JSONValue(parsing: body), json["ok"]?.bool != true else { return nil }
         if let chat = json["parameters"]?["migrate_to_chat_id"]?.integer { return .chat(Int64(chat)) }
         let words = description(body).lowercased()
-        return aboutMarkup.contains { words.contains($0) } ? .plainText : nil
+        if aboutMarkup.contains(where: { words.contains($0) }) { return .plainText }
+        // Telegram has changed the words of this error several times.
+        return isReply && json["error_code"]?.integer == 400 ? .noReply : nil
+    }
+
+    /// The id of the message that was sent; nil: the response has none.
+    static func messageID(_ body: [UInt8]) -> Int64? {
+        (try? JSONValue(parsing: body))?["result"]?["message_id"]?.integer.map(Int64.init)
     }
 
     /// Parts of the errors that markup causes, in small letters.

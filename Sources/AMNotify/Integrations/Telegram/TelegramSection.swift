@@ -26,9 +26,23 @@ package struct TelegramSection: Sendable {
     package var disableNotifications = false
     /// The markup of the message: `HTML`, `Markdown`, `MarkdownV2`, or empty for plain text.
     package var parseMode = ""
+    /// Whether later notifications of a group reply to its first message.
+    package var threading = Threading()
     var button = AckButtonKeys()
 
+    /// How messages are joined to threads.
+    package struct Threading: Sendable, Hashable {
+        /// Whether the messages of an incident form a thread.
+        package var isEnabled = false
+    }
+
     private init() {}
+}
+
+extension TelegramSection.Threading {
+    fileprivate static let section = Section.bare(
+        "telegram.ThreadingConfig", zero: TelegramSection.Threading(),
+        fields: [Field("enabled", \.isEnabled, .bool)])
 }
 
 extension TelegramSection: IntegrationSection {
@@ -59,6 +73,7 @@ extension TelegramSection: IntegrationSection {
             Field("message", \.message, .template).executed { $0.parseMode == "HTML" ? .html : .text },
             Field("disable_notifications", \.disableNotifications, .bool),
             Field("parse_mode", \.parseMode, .string),
+            Field("threading", \.threading, Threading.section.type).own(),
         ] + AckButtonKeys.fields.map { Field($0, in: \.button) }
     ) { (telegram, _) throws(ConfigError) in
         try telegram.check()

@@ -1,0 +1,162 @@
+import AMBytes
+import AMConfig
+import AMCore
+import AMNotify
+import AMTesting
+import AMText
+import Testing
+
+/// Later notifications of a group as replies to its first message.
+@Suite struct SlackThreadTests {
+    private static let first = values("1.1")
+    private static let threaded = #"{"ok":true,"channel":"C1","ts":"2.2","message":{"thread_ts":"1.1"}}"#
+    private static let unthreaded = #"{"ok":true,"channel":"C1","ts":"2.2","message":{"ts":"2.2"}}"#
+
+    private static func values(_ timestamp: String, channel: String = "#a") -> [LogEntry.ReceiverPair] {
+        [("amserver_channel", channel), ("channelId", "C1"), ("threadTs", timestamp)].map {
+            LogEntry.ReceiverPair(key: $0, value: .text($1))
+        }
+    }
+
+    private static func refusal(_ error: String) -> String { #"{"ok":false,"error":"\#(error)"}"# }
+
+    private static func slack(_ more: String = "", reply: String = threaded, update: String = #"{"ok":true}"#)
+        throws -> Attempts
+    {
+        let entry = "app_token: t, app_url: 'http://h/api/chat.postMessage', post_updates_to_thread: true"
+        return try Attempts("slack", "{\(entry), channel: '#a'\(more)}") { request in
+            let isReply = StrictService.json(request)["thread_ts"] != nil
+            return Attempts.response(
+                200, request.url == "http://h/api/chat.update" ? update : isReply ? reply : unthreaded)
+        }
+    }
+
+    /// Where each request has put its message.
+    private static func places(_ attempts: Attempts) -> [String] {
+        attempts.sent.map { request in
+            let body = StrictService.json(request)
+            let words = [
+                body["channel"]?.string, body["thread_ts"]?.string.map { "reply to \($0)" },
+                body["ts"]?.string.map { "update of \($0)" },
+                body["reply_broadcast"]?.bool == true ? "in channel" : nil,
+            ]
+            return words.compactMap(\.self).joined(separator: " ")
+        }
+    }
+
+    private static func load(_ entry: String, global: String = "") throws -> Configuration<any Integration> {
+        try load(
+            file:
+                "global: {\(global)}\nroute: {receiver: a}\nreceivers: [{name: a, slack_configs: [\(entry)]}]"
+        )
+    }
+
+    private static func load(file: String) throws -> Configuration<any Integration> {
+        let environment = DecodingEnvironment(dialect: .fallback, zones: ZoneDatabase { _ in nil })
+        return try ConfigurationLoader(catalogue: .known, environment: environment)
+            .load(Array(file.utf8), folder: "/")
+    }
+
+    @Test func `the first message is posted in the channel and kept`() async throws {
+        let slack = try Self.slack()
+        #expect(await slack.attempt() == "delivered")
+        #expect(Self.places(slack) == ["#a"] && slack.kept == Self.values("2.2"))
+    }
+
+    @Test(arguments: NotifyReason.examples)
+    func `only what pages nobody anew stays in the thread`(reason: NotifyReason) async throws {
+        let quiet: [NotifyReason] = [
+            .repeatIntervalElapsed, .someAlertsResolved, .allAlertsResolved, .acknowledged,
+        ]
+        let slack = try Self.slack()
+        #expect(await slack.attempt(kept: Self.first, reason: reason) == "delivered")
+        #expect(Self.places(slack) == ["C1 reply to 1.1" + (quiet.contains(reason) ? "" : " in channel")])
+        #expect(slack.kept == (reason == .allAlertsResolved ? [] : nil))
+    }
+
+    @Test func `a reply that Slack posts in the channel is the new first message`() async throws {
+        let slack = try Self.slack(", update_message: true", reply: Self.unthreaded)
+        #expect(await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed) == "delivered")
+        #expect(Self.places(slack) == ["C1 reply to 1.1"] && slack.kept == Self.values("2.2"))
+    }
+
+    @Test(arguments: ["cannot_reply_to_message", "restricted_action_thread_locked", "channel_not_found"])
+    func `a reply that is refused is posted as the new first message`(error: String) async throws {
+        let slack = try Self.slack(reply: Self.refusal(error))
+        #expect(await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed) == "delivered")
+        #expect(Self.places(slack) == ["C1 reply to 1.1", "#a"] && slack.kept == Self.values("2.2"))
+    }
+
+    @Test func `a reply that fails for a moment is tried again as a reply`() async throws {
+        let slack = try Self.slack(", update_message: true", reply: Self.refusal("internal_error"))
+        #expect(await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed).hasPrefix("retry"))
+        #expect(Self.places(slack) == ["C1 reply to 1.1"])
+    }
+
+    @Test func `another channel gets a thread of its own`() async throws {
+        let slack = try Self.slack()
+        _ = await slack.attempt(kept: Self.values("1.1", channel: "#former"), reason: .newAlertsAdded)
+        #expect(Self.places(slack) == ["#a"] && slack.kept == Self.values("2.2"))
+    }
+
+    @Test func `the first message is kept current as well`() async throws {
+        let slack = try Self.slack(", update_message: true")
+        #expect(await slack.attempt(kept: Self.first, reason: .newAlertsAdded) == "delivered")
+        #expect(
+            Self.places(slack) == ["C1 reply to 1.1 in channel", "C1 update of 1.1"] && slack.kept == nil)
+        let attachments = slack.sent.map { StrictService.json($0)["attachments"] }
+        #expect(attachments[0] != nil && attachments[0] == attachments[1])
+    }
+
+    @Test(arguments: [
+        ("ratelimited", 2, false), ("edit_window_closed", 1, false), ("message_not_found", 1, true),
+    ])
+    func `a failed update never repeats the reply`(error: String, updates: Int, endsThread: Bool) async throws
+    {
+        let slack = try Self.slack(", update_message: true", update: Self.refusal(error))
+        let result = await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed)
+        #expect(result.hasPrefix("partial: the first message of the thread") && result.hasSuffix(error))
+        #expect(
+            Self.places(slack) == ["C1 reply to 1.1"] + Array(repeating: "C1 update of 1.1", count: updates))
+        #expect(slack.kept == (endsThread ? [] : nil))
+        let waited = slack.sent.dropFirst().map(\.timeoutMilliseconds) + slack.pauses
+        #expect(waited.reduce(0, +) < 9_000)
+    }
+
+    @Test(arguments: ["post_updates_to_thread", "update_message"])
+    func `the keys need an address that returns the message`(key: String) throws {
+        let api = "'http://h/api/chat.postMessage'"
+        for (entry, global) in [
+            ("app_token: t", ""), ("app_token_file: f", ""), ("api_url: \(api)", ""),
+            ("channel: c", "slack_app_token: t"), ("channel: c", "slack_api_url: \(api)"),
+        ] {
+            #expect(try Self.load("{\(entry), \(key): true}", global: global).ownKeys.map(\.name) == [key])
+        }
+        let hook = "'https://hooks.slack.com/services/T/B/x'"
+        for (entry, global) in [
+            ("api_url: \(hook)", ""), ("api_url_file: f", ""), ("channel: c", "slack_api_url: \(hook)"),
+            ("api_url: \(hook)", "slack_app_token: t"),
+        ] {
+            let error = #expect(throws: ConfigError.self) {
+                try Self.load("{\(entry), \(key): true}", global: global)
+            }
+            #expect(error?.text.hasPrefix(key) == true && error?.text.contains("/chat.postMessage") == true)
+        }
+    }
+
+    @Test func `only those updates are reported that Alertmanager refuses`() throws {
+        let usual = "{api_url: 'https://slack.com/api/chat.postMessage', update_message: true}"
+        let entries = [
+            usual, "{app_token: t, update_message: true}", "{app_token: t, update_message: false}", usual,
+        ]
+        let keys = try Self.load(entries.joined(separator: ",\n ")).ownKeys
+        #expect(keys.map(\.place.line) == [4])
+        #expect(keys.first?.reason.hasPrefix("update_message can only be used with bot tokens") == true)
+    }
+
+    @Test func `the example of the guide loads`() throws {
+        let example = try VectorFile.text("../../docs/guides/threads.md").split(separator: "```")[1]
+        let keys = try Self.load(file: String(example.dropFirst("yaml".count))).ownKeys.map(\.name)
+        #expect(keys == ["post_updates_to_thread", "update_message", "threading"])
+    }
+}
