@@ -140,7 +140,7 @@ extension AlertmanagerClient {
 
 // JSON.
 extension APIHistoryRecord {
-    fileprivate init(_ value: JSONValue) throws(ClientError) {
+    package init(_ value: JSONValue) throws(ClientError) {
         let members = try ResponseMembers(value, place: "records")
         json = value
         time = try members.time("time")

@@ -45,6 +45,14 @@ extension ToolOptions {
                     "config.old-dir", \.oldConfigFolder,
                     help: "The --config.dir of the current configuration, if it has another. Empty: none."
                 ) { $0 }.placeholder("DIR"),
+                .value(
+                    "replay", \.replaySpan,
+                    help: "Play this much of the server's history through both, and count notifications."
+                ) { $0 }.placeholder("DURATION"),
+                .value(
+                    "replay-file", \.replayFile,
+                    help: "Play an export of the history (format=ndjson) instead. -: standard input."
+                ) { $0.isEmpty ? "-" : $0 }.placeholder("<filename>"),
             ] + additionFlags,
             arguments: [
                 .one("old", \.argument, isRequired: true, help: "The current configuration."),

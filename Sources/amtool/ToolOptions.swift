@@ -73,6 +73,8 @@ struct ToolOptions {
     var asksServer = true
     /// Nil: both sides have the folder of `additions`.
     var oldConfigFolder: String?
+    var replaySpan: String?
+    var replayFile = ""
 
     // For templates.
     var templateGlobs: [String] = []

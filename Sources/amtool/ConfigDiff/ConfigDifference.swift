@@ -120,8 +120,7 @@ extension ConfigDifference {
 
     private func plural(_ count: Int) -> String { count == 1 ? noun : noun + "s" }
 
-    /// Shape: one line.
-    var json: String {
+    var json: JSONObject {
         var out = JSONObject()
         out.text("old", old)
         out.text("new", new)
@@ -153,6 +152,6 @@ extension ConfigDifference {
                     })
                 return one
             })
-        return String(decoding: out.body(), as: UTF8.self)
+        return out
     }
 }

@@ -22,10 +22,16 @@ extension Tool {
             labels = SampleAlerts([old.settings, new.settings]).all
             origin = .samples
         }
+        let replay = try await replay(old.settings, new.settings)
         let difference = ConfigDifference(old, new, labels, from: origin, at: system.now())
-        write(
-            options.output == .json ? VisibleText.json(difference.json) : difference.text(formats),
-            isPainted: true)
+        if options.output == .json {
+            var json = difference.json
+            if let replay { json.object("replay", replay.json) }
+            write(OutputFormats.line(json))
+        } else {
+            let played = replay.map { "\n" + $0.text(formats, in: system.zones().local) }
+            write(difference.text(formats) + (played ?? ""), isPainted: true)
+        }
         if !difference.isSame { throw ToolError("", hasBlankLine: false, code: 1) }
     }
 

@@ -46,9 +46,7 @@ struct Simulation {
     private let setup: Setup
     private let test: TestSuite.Test
     private let environment: Environment
-    private var value: Alertmanager
-    private var now: Now
-    private var wakeAt: SteadyTime?
+    private var engine: SimulatedEngine
     private var senders: [Sender]
     /// The next post of each sender, by index.
     private var posts = MomentQueue()
@@ -78,17 +76,7 @@ struct Simulation {
         self.test = test
         environment = Environment(test.start)
         telephones = SimulatedTelephones(test.calls)
-        now = Now(wall: test.start, steady: SteadyTime(nanoseconds: 1_000_000_000))
-        var options = EngineOptions(dispatchAt: now.steady)
-        options.dialect = setup.dialect
-        options.logLevel = .error
-        // Without a journal, these periodic writes have no use.
-        options.limits.aliveInterval = .hours(24 * 365)
-        options.limits.refreshLag = .hours(24 * 365)
-        value = Alertmanager(
-            options: options, settings: setup.configuration.settings, randomSource: SeededRandom(seed: 5),
-            now: now)
-        wakeAt = now.steady
+        engine = SimulatedEngine(setup.configuration.settings, dialect: setup.dialect, at: test.start)
         beats = BeatSchedule(test, setup.configuration.settings)
         silences = test.silences.enumerated().sorted {
             ($0.element.window.from, $0.offset) > ($1.element.window.from, $1.offset)
@@ -102,9 +90,11 @@ struct Simulation {
         }
     }
 
+    private var now: Now { engine.now }
+
     mutating func play() async -> Outcome {
         while let next = nextMoment, next <= test.end {
-            now = Now(wall: next, steady: now.steady + (next - now.wall))
+            engine.advance(to: next)
             environment.now.withLock { $0 = next }
             // An acknowledgement needs the alerts that begin at the same time.
             var inputs = dueAlerts()
@@ -120,7 +110,7 @@ struct Simulation {
 
     /// The time of the next event; nil: there is none.
     private var nextMoment: Timestamp? {
-        var next = wakeAt.map { max(now.wall, now.wall + ($0 - now.steady)) }
+        var next = engine.nextTimer
         func note(_ moment: Timestamp?) {
             if let moment { next = min(next ?? moment, moment) }
         }
@@ -141,24 +131,10 @@ struct Simulation {
     private mutating func turn(_ first: [Input]) async {
         var inputs = first
         while !inputs.isEmpty {
-            let turn = value.turn(inputs, at: now)
-            wakeAt = turn.wakeAt
-            var notifications: [Notification?] = []
-            var positions: [DeliveryID: Int] = [:]
-            for effect in turn.effects {
-                switch effect {
-                case .deliver(let notification):
-                    positions[notification.id] = notifications.count
-                    notifications.append(notification)
-                case .cancel(let id):
-                    if let position = positions[id] { notifications[position] = nil }
-                case .reply(let id, .refused(let text)):
-                    outcome.refusals.append(SourceError(places[id.number], text))
-                default: break
-                }
-            }
+            let (notifications, refusals) = engine.turn(inputs)
+            outcome.refusals += refusals.map { SourceError(places[$0.request.number], $0.text) }
             inputs = []
-            for case let notification? in notifications {
+            for notification in notifications {
                 inputs.append(.delivered(await deliver(notification)))
             }
         }
@@ -189,7 +165,7 @@ extension Simulation {
         while let press = presses.last, press.at <= now.wall {
             presses.removeLast()
             do throws(SourceError) {
-                let draft = try press.draft(after: outcome.notified, in: value.view())
+                let draft = try press.draft(after: outcome.notified, in: engine.value.view())
                 await turn([.setSilence(draft, request(for: press.place))])
             } catch {
                 outcome.refusals.append(error)
@@ -199,7 +175,7 @@ extension Simulation {
 
     private mutating func endedCalls() -> [Input] {
         telephones.take(until: now.wall).flatMap { ended -> [Input] in
-            guard let (place, draft) = ended.acknowledgement(in: value)
+            guard let (place, draft) = ended.acknowledgement(in: engine.value)
             else { return [.finalStatus(ended.status)] }
             return [.setSilence(draft, request(for: place)), .finalStatus(ended.status)]
         }
@@ -237,7 +213,7 @@ extension Simulation {
             return batch
         }
         let batch = AlertBatch(
-            alerts: [posted], now: now.wall, resolveTimeout: value.settings.resolveTimeout,
+            alerts: [posted], now: now.wall, resolveTimeout: engine.value.settings.resolveTimeout,
             dialect: setup.dialect)
         sender.batch = batch
         return batch

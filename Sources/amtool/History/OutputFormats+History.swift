@@ -21,7 +21,7 @@ extension OutputFormats {
         return table([Self.header("Time", "Event", "Subject", "Details")] + rows)
     }
 
-    private func date(_ time: APITime, _ zone: Zone) -> String {
+    func date(_ time: APITime, _ zone: Zone) -> String {
         let period = zone.period(at: time.moment)
         return dates.format(
             time.moment, offsetSeconds: period.offsetSeconds, abbreviation: period.abbreviation)

@@ -79,7 +79,7 @@ extension Tool {
         query.limit = 2000
         if flags.showsSummary {
             var summary = HistorySummary(of: try matchers())
-            try await readHistory(query) { records in
+            try await readHistory(query, from: client()) { records in
                 for record in records { summary.add(record) }
                 return true
             }
@@ -89,7 +89,7 @@ extension Tool {
         // One more than the limit tells whether there are more.
         query.limit = min(flags.limit, query.limit) + 1
         var records: [APIHistoryRecord] = []
-        try await readHistory(query) { page in
+        try await readHistory(query, from: client()) { page in
             records += page
             return records.count <= flags.limit
         }
@@ -98,10 +98,9 @@ extension Tool {
     }
 
     /// Passes page after page to `take`, as long as it returns true.
-    private func readHistory(_ query: APIHistoryQuery, take: ([APIHistoryRecord]) -> Bool)
-        async throws(ToolError)
-    {
-        let client = try await client()
+    func readHistory(
+        _ query: APIHistoryQuery, from client: AlertmanagerClient, take: ([APIHistoryRecord]) -> Bool
+    ) async throws(ToolError) {
         var query = query
         var warnings: Set<String> = []
         do throws(ClientError) {

@@ -1,0 +1,112 @@
+import AMClient
+import AMCore
+import AMText
+
+/// What a replay needs of the history, from the server or from an export.
+struct RecordedPast {
+    struct Entry {
+        enum Content {
+            case fired(Fingerprint, startsAt: Timestamp)
+            case resolved(Fingerprint, startsAt: Timestamp, endsAt: Timestamp)
+            /// A delivered notification, with the alerts that it lists as firing.
+            case notified(firing: [Fingerprint], NotifyReason?, took: GoDuration)
+            /// A version of a silence.
+            case silence(Silence, isNew: Bool)
+            case muted(bySilence: String)
+            case serverStarted
+        }
+
+        let time: Timestamp
+        let content: Content
+    }
+
+    /// What the server has now. It includes what began before its history did.
+    struct Present {
+        var alerts: [(alert: Fingerprint, since: Timestamp)] = []
+        var silences: [Silence] = []
+    }
+
+    /// Shape: in the order in which they were added.
+    private var entries: [Entry] = []
+    private(set) var labels: [Fingerprint: LabelSet] = [:]
+    /// The times of the oldest and the newest record; nil: there is none.
+    private(set) var span: ClosedRange<Timestamp>?
+    /// nil: it is an export.
+    private(set) var present: Present?
+    /// The kinds of the records that were left out: those of a later version, or damaged ones.
+    private(set) var unknownKinds: Set<String> = []
+    /// The records of alerts whose labels are not those that the server has hashed.
+    private(set) var alteredAlerts = 0
+
+    /// The server lists the newest record first; a file may have been sorted since.
+    var oldestFirst: [Entry] {
+        let isAscending = entries.count > 1 && entries[0].time < entries[entries.count - 1].time
+        return (isAscending ? entries : entries.reversed()).sorted { $0.time < $1.time }
+    }
+
+    mutating func add(_ record: APIHistoryRecord) {
+        // Records of shifts are kept for far longer than the others.
+        guard record.turn == nil else { return }
+        let time = record.time.moment
+        span = min(span?.lowerBound ?? time, time)...max(span?.upperBound ?? time, time)
+        if let content = content(of: record) { entries.append(Entry(time: time, content: content)) }
+    }
+
+    mutating func add(alerts: [APIAlert], silences: [APISilence]) {
+        var present = Present()
+        for alert in alerts {
+            // A start that the server has made up may lie ahead.
+            present.alerts.append((note(alert.labels), min(alert.startsAt.moment, alert.updatedAt.moment)))
+        }
+        present.silences = silences.map { Silence($0.content, changedAt: $0.updatedAt.moment) }
+        self.present = present
+    }
+
+    private mutating func content(of record: APIHistoryRecord) -> Entry.Content? {
+        switch record.content {
+        case .alert(let recorded, let start, let end):
+            let alert = note(recorded.labels)
+            if Fingerprint(hex: recorded.fingerprint) ?? alert != alert { alteredAlerts += 1 }
+            guard let end else { return .fired(alert, startsAt: start.moment) }
+            return .resolved(alert, startsAt: start.moment, endsAt: end.moment)
+        case .notification(let sent) where sent.outcome == "delivered":
+            let firing = sent.alerts.filter { $0.status == "firing" }.map { note($0.labels) }
+            let took = GoDuration.milliseconds(Int64(min(max(sent.seconds, 0), 86_400) * 1000))
+            return .notified(firing: firing, NotifyReason(rawValue: sent.reason), took: took)
+        case .silence(let action, let silence):
+            return .silence(Silence(silence, changedAt: record.time.moment), isNew: action == "created")
+        case .config("loaded"): return .serverStarted
+        case .notification, .config, .member: return nil
+        case .other(let kind):
+            if record.mute == nil { unknownKinds.insert(kind) }
+            return record.mute?.silence.map { .muted(bySilence: $0.id) }
+        }
+    }
+
+    private mutating func note(_ recorded: APILabels) -> Fingerprint {
+        let set = LabelSet(recorded.pairs.filter { !$0.value.isEmpty }.map { Label($0.name, $0.value) })
+        let fingerprint = Fingerprint(of: set)
+        if labels[fingerprint] == nil { labels[fingerprint] = set }
+        return fingerprint
+    }
+}
+
+extension Silence {
+    /// A silence that ends itself or returns loses these rules: the history has what they did.
+    fileprivate init(_ recorded: PostableSilence, changedAt: Timestamp) {
+        let matchers = recorded.matchers.map { matcher in
+            let (same, other): (MatchOperator, MatchOperator) =
+                matcher.isRegex ? (.regexp, .notRegexp) : (.equal, .notEqual)
+            return SilenceMatcher(
+                name: matcher.name, op: matcher.isEqual ? same : other, value: matcher.value)
+        }
+        let rules = [SilenceAnnotation.untilResolved, SilenceAnnotation.repetition]
+        let annotations = recorded.annotations.pairs.filter { !rules.contains($0.name) }
+        self.init(
+            id: recorded.id, matcherSets: [matchers], startsAt: recorded.startsAt.moment,
+            endsAt: recorded.endsAt.moment, updatedAt: changedAt, createdBy: recorded.createdBy,
+            annotations: LabelSet(annotations.map { Label($0.name, $0.value) }),
+            expiresAt: recorded.endsAt.moment
+                + EngineOptions(dispatchAt: SteadyTime(nanoseconds: 0)).retention)
+    }
+}

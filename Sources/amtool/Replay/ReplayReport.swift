@@ -1,0 +1,144 @@
+import AMClient
+import AMCore
+import AMText
+
+/// The result of playing the history through two configurations.
+struct ReplayReport {
+    /// Limit: alerts that the short text shows.
+    private static let mostShown = 3
+    private static let assumptions = [
+        "every delivery succeeds", "silences and acknowledgements come when they came",
+        "older alerts count as notified", "heartbeats are off",
+    ]
+
+    private let inputs: ReplayInputs
+    /// The name of the export; nil: the server was asked.
+    private let file: String?
+    /// Why the result may be wrong.
+    private let warnings: [String]
+    /// Those that were notified. Shape: by name.
+    private let receivers: [(name: String, before: Int, after: Int)]
+    /// The alerts that notified somebody before and nobody after. Shape: by their text.
+    private let unnotified: [LabelSet]
+
+    /// - Parameter wanted: What `--replay` has asked for.
+    init(
+        _ inputs: ReplayInputs, of past: RecordedPast, before: ReplayRun, after: ReplayRun,
+        file: String?, wanted: GoDuration?
+    ) {
+        (self.inputs, self.file) = (inputs, file)
+        warnings = Self.warnings(inputs, past, wanted: wanted)
+        receivers = Set(before.notifications.keys).union(after.notifications.keys).sorted().map {
+            ($0, before.notifications[$0] ?? 0, after.notifications[$0] ?? 0)
+        }
+        unnotified = before.notified.subtracting(after.notified).compactMap { past.labels[$0] }
+            .map { (text: "\($0)", labels: $0) }.sorted { $0.text < $1.text }.map(\.labels)
+    }
+
+    private static func warnings(_ inputs: ReplayInputs, _ past: RecordedPast, wanted: GoDuration?)
+        -> [String]
+    {
+        var found: [String] = []
+        if let wanted, wanted > inputs.window.upperBound - inputs.window.lowerBound {
+            found.append("The history does not reach back \(words(wanted)).")
+        }
+        let lacking = [
+            (inputs.missing.alerts, "notified alert"), (inputs.missing.silences, "muting silence"),
+        ]
+        found += lacking.filter { $0.0 > 0 }.map { "Left out for lack of records: \(counted($0.0, $0.1))." }
+        if !past.unknownKinds.isEmpty {
+            let kinds = past.unknownKinds.sorted().prefix(mostShown).map { Quote.quote($0) }
+            found.append("Left out: records of unknown kinds, such as \(kinds.joined(separator: ", ")).")
+        }
+        if past.alteredAlerts > 0 {
+            found.append("The labels do not fit the fingerprint in \(counted(past.alteredAlerts, "record")).")
+        }
+        return found
+    }
+
+    var json: JSONObject {
+        var out = JSONObject()
+        out.integer("alerts", inputs.alerts.count)
+        out.objects(
+            "receivers",
+            receivers.map { receiver in
+                var one = JSONObject()
+                one.text("name", receiver.name)
+                one.integer("before", receiver.before)
+                one.integer("after", receiver.after)
+                return one
+            })
+        out.objects(
+            "unnotified", unnotified.map { JSONObject(sorting: $0.labels.map { ($0.name, $0.value) }) })
+        out.integer("incidents", inputs.incidentCount)
+        out.integer("silences", inputs.silenceCount)
+        out.integer("recorded", inputs.recordedNotifications)
+        out.text("from", inputs.window.lowerBound.apiText())
+        out.text("to", inputs.window.upperBound.apiText())
+        out.texts("assumptions", Self.assumptions)
+        out.texts("warnings", warnings)
+        return out
+    }
+
+    /// The extended output shows all alerts.
+    func text(_ formats: OutputFormats, in zone: Zone) -> String {
+        let (paint, window) = (formats.paint, inputs.window)
+        let played =
+            "The last \(Self.words(window.upperBound - window.lowerBound))\(file.map { " of \($0)" } ?? "")"
+        let counts =
+            "\(Self.counted(inputs.alerts.count, "alert")), \(Self.counted(inputs.silenceCount, "silence"))"
+        var lines = [paint("\(played) again (\(counts)):", .bold)]
+        lines += (table(paint) + unnotifiedLines(formats)).map { "  " + $0 }
+        let (from, to) = (APITime(window.lowerBound), APITime(window.upperBound))
+        var notes = ["Played the history from \(formats.date(from, zone)) to \(formats.date(to, zone))."]
+        if inputs.recordedNotifications > 0 {
+            let before = Self.grouped(receivers.reduce(0) { $0 + $1.before })
+            let recorded = Self.counted(inputs.recordedNotifications, "notification")
+            notes.append("It has \(recorded), and the old file makes \(before).")
+        }
+        notes.append("Assumed: \(Self.assumptions.joined(separator: "; ")).")
+        lines += [""] + warnings.map { paint($0, .yellow) } + notes.map { paint($0, .faint) }
+        return lines.map { $0 + "\n" }.joined()
+    }
+
+    private func table(_ paint: TerminalStyle) -> [String] {
+        guard !receivers.isEmpty else { return ["Nobody is notified, before or after."] }
+        let rows =
+            [["receiver", "before", "after"]]
+            + receivers.map { [VisibleText.line($0.name), Self.grouped($0.before), Self.grouped($0.after)] }
+        let widths = (0..<3).map { column in rows.map { $0[column].count }.max() ?? 0 }
+        return rows.enumerated().map { index, row in
+            let gaps = zip(widths, row).map { String(repeating: " ", count: $0 - $1.count) }
+            let line = "\(row[0])\(gaps[0])  \(gaps[1])\(row[1])  \(gaps[2])\(row[2])"
+            return paint(line, index > 0 && row[1] != row[2] ? .yellow : nil)
+        }
+    }
+
+    private func unnotifiedLines(_ formats: OutputFormats) -> [String] {
+        guard !unnotified.isEmpty else { return [] }
+        let shown = unnotified.prefix(formats.output == .extended ? .max : Self.mostShown)
+        let rest = unnotified.count - shown.count
+        return [
+            formats.paint("\(Self.counted(unnotified.count, "alert")) would notify nobody any more:", .red)
+        ]
+            + shown.map { "  " + formats.paint("\($0)", nil) }
+            + (rest > 0 ? ["  " + formats.paint("and \(Self.grouped(rest)) more", .faint)] : [])
+    }
+
+    /// `7 days`, `36 hours`: rounded to the largest unit of which it has at least two.
+    private static func words(_ span: GoDuration) -> String {
+        let units: [(name: String, seconds: Double)] = [("day", 86_400), ("hour", 3600), ("minute", 60)]
+        let unit = units.first { span.inSeconds >= 2 * $0.seconds } ?? ("second", 1)
+        return counted(Int(span.inSeconds / unit.seconds + 0.5), unit.name)
+    }
+
+    private static func counted(_ count: Int, _ noun: String) -> String {
+        "\(grouped(count)) \(noun)\(count == 1 ? "" : "s")"
+    }
+
+    /// `5,120`.
+    private static func grouped(_ number: Int) -> String {
+        number < 1000
+            ? String(number) : "\(grouped(number / 1000)),\(String(1000 + number % 1000).dropFirst())"
+    }
+}

@@ -1,0 +1,117 @@
+import AMClient
+import AMConfig
+import AMCore
+import AMText
+
+// `amtool config diff --replay` and `--replay-file`.
+extension Tool {
+    /// Limit: the time that a replay plays. A wrong year in a record would otherwise keep it busy for hours.
+    private static let longestReplay = GoDuration.hours(24 * 400)
+    /// Limit: the alerts that are read of each notification. They only correct ends that were dated back.
+    private static let alertsOfNotification = 10
+
+    /// nil: no replay is asked for.
+    func replay(_ old: Settings, _ new: Settings) async throws(ToolError) -> ReplayReport? {
+        if options.replaySpan == nil && options.replayFile.isEmpty { return nil }
+        var progress = ReplayProgress(system)
+        defer { progress.erase() }
+        do throws(ToolError) {
+            let (span, file) = (try replaySpan(), options.replayFile.isEmpty ? nil : options.replayFile)
+            let (past, window) =
+                if let span, file == nil {
+                    try await pastOfServer(span, &progress)
+                } else {
+                    try pastOfExport(span, &progress)
+                }
+            let (dialect, settling) = (decoding.dialect, max(old.route.settling, new.route.settling))
+            let inputs = try ReplayInputs(past, in: window, settling: settling, dialect)
+            if inputs.alerts.isEmpty, inputs.missing.alerts > 0, let file {
+                throw ToolError("\(file): it has notifications but no alerts; export all kinds of records")
+            }
+            async let before = ReplayRun(inputs, old, dialect) { _ in }
+            let after = ReplayRun(inputs, new, dialect) { progress.show("Playing both files", $0) }
+            return ReplayReport(
+                inputs, of: past, before: await before, after: after,
+                file: file == "-" ? "standard input" : file, wanted: span)
+        } catch {
+            throw ToolError(error.text, hasBlankLine: error.hasBlankLine, code: 2)
+        }
+    }
+
+    private func replaySpan() throws(ToolError) -> GoDuration? {
+        guard let text = options.replaySpan else { return nil }
+        guard let span = try? GoDuration.parseFlag(text), span > .zero,
+            span <= Self.longestReplay
+        else {
+            throw ToolError(
+                "--replay must be a duration such as 12h or 7d, of at most \(Self.longestReplay.prometheusText), "
+                    + "not \(Quote.quote(text))")
+        }
+        return span
+    }
+
+    /// An export is played to its last record.
+    /// - Parameter span: nil: from its first record.
+    private func pastOfExport(
+        _ span: GoDuration?, _ progress: inout ReplayProgress
+    ) throws(ToolError) -> (RecordedPast, ClosedRange<Timestamp>) {
+        let path = options.replayFile == "-" ? ToolEnvironment.standardInputPath : options.replayFile
+        let past = try RecordedPast(export: try system.text(of: path), path: path) {
+            progress.show("Reading the export", $0)
+        }
+        guard let all = past.span else { preconditionFailure("an export without records is refused") }
+        let from = span.map { max(all.lowerBound, all.upperBound - $0) } ?? all.lowerBound
+        guard all.upperBound - from <= Self.longestReplay else {
+            throw ToolError(
+                "\(path): its records are from \(from.apiText()) to \(all.upperBound.apiText()), which is more "
+                    + "than \(Self.longestReplay.prometheusText); choose the last part with --replay")
+        }
+        return (past, from...all.upperBound)
+    }
+
+    private func pastOfServer(
+        _ span: GoDuration, _ progress: inout ReplayProgress
+    ) async throws(ToolError) -> (RecordedPast, ClosedRange<Timestamp>) {
+        let client = try await client(timing: .eachRequest)
+        let now = system.now()
+        var past = RecordedPast()
+        var query = APIHistoryQuery()
+        query.start = APITime(now - span - ReplayInputs.leadIn)
+        query.kinds = ["alert", "notification", "silence", "config"]
+        (query.limit, query.maxAlerts) = (2000, Self.alertsOfNotification)
+        try await readHistory(query, from: client) { records in
+            for record in records { past.add(record) }
+            let reached = now - (past.span?.lowerBound ?? now)
+            progress.show("Reading the history", reached.inSeconds / (span + ReplayInputs.leadIn).inSeconds)
+            return true
+        }
+        // A silence may be much older than the alerts that it mutes.
+        (query.end, query.start, query.kinds) = (query.start, nil, ["silence", "config"])
+        try await readHistory(query, from: client) { records in
+            for record in records { past.add(record) }
+            return true
+        }
+        // A server that has run for long without either still has older records.
+        var oldest = past.span?.lowerBound ?? now
+        (query.kinds, query.limit, query.maxAlerts) = (["alert", "notification"], 1, 0)
+        try await readHistory(query, from: client) { records in
+            oldest = min(oldest, records.first?.time.moment ?? now)
+            return records.isEmpty
+        }
+        let alerts = try await ask { () async throws(ClientError) in try await client.alerts() }
+        let silences = try await ask { () async throws(ClientError) in try await client.silences() }
+        past.add(alerts: alerts, silences: silences)
+        // The server's clock may be a little ahead.
+        let end = min(max(now, past.span?.upperBound ?? now), now + ReplayInputs.leadIn)
+        return (past, min(max(now - span, oldest), end)...end)
+    }
+}
+
+extension Route {
+    /// The time in which it and the routes below it notify of an alert, with their escalation steps.
+    /// Limit: an hour.
+    fileprivate var settling: GoDuration {
+        let own = max(groupWait, groupInterval) + (escalation.map(\.after).max() ?? .zero) + .seconds(1)
+        return min(children.map(\.settling).reduce(own, max), .hours(1))
+    }
+}
