@@ -93,13 +93,14 @@ struct EscalationReview {
             one.escalation != nil && one.entry.timestamp > interruptedAt
                 && alerts(of: one.entry).contains { $0.freeSince <= one.entry.timestamp }
         }.compactMap(\.escalation)
-        guard let earliest = logged.map(\.since).min() else { return }
+        let earliest = logged.map(\.since).min()
         // This node has missed the end of the escalation that it knows.
-        if let own = escalation.unacknowledgedSince, own < earliest,
-            freeAlerts.allSatisfy({ own < $0.freeSince })
+        if let own = escalation.unacknowledgedSince, freeAlerts.allSatisfy({ own < $0.freeSince }),
+            own < earliest ?? sent.compactMap(\.escalation?.since).max() ?? own
         {
             escalation.end()
         }
+        guard let earliest else { return }
         escalation.unacknowledgedSince = min(escalation.unacknowledgedSince ?? earliest, earliest)
         for failure in logged.compactMap(\.failure) where stands(failure) {
             let lookBack = max(failure.since, now - Schedule.horizon)

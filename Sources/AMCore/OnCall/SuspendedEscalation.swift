@@ -5,15 +5,18 @@ internal import AMText
 struct SuspendedEscalation: Sendable {
     let escalation: Escalation
     private let stoppedAt: Timestamp
-    /// The ends of the group's resolved and unconfirmed alerts, by hash.
+    /// The ends of the group's resolved alerts, by hash. An unconfirmed one may have ended just after its last post.
     private var ends: [UInt64: Timestamp] = [:]
 
     init(_ escalation: Escalation, of group: UInt32, _ tables: Tables, at now: Timestamp) {
         (self.escalation, stoppedAt) = (escalation, now)
         for slot in tables.groups[group].alerts {
             let times = tables.alerts[slot].times
-            guard tables.isResolved(slot, at: now) || tables.isUnconfirmed(times, at: now) else { continue }
-            ends[tables.hash(of: slot)] = min(times.endsAt, now)
+            if tables.isUnconfirmed(times, at: now) {
+                ends[tables.hash(of: slot)] = times.updatedAt + .seconds(1)
+            } else if tables.isResolved(slot, at: now) {
+                ends[tables.hash(of: slot)] = min(times.endsAt, now)
+            }
         }
     }
 

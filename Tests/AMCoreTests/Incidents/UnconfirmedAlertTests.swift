@@ -144,6 +144,15 @@ import Testing
         #expect(scene.pages(until: 900).count { $0.contains("team +A") } == 1)
     }
 
+    @Test func `the steps of an incident that began during an absence count from its start`() {
+        var scene = Self.paged("A")
+        scene.restart(after: 1000)
+        scene.advance(to: 1070)
+        scene.post(["alertname": "A"], from: 1050, until: 9000)
+        #expect(!scene.pages(until: 1440).contains { $0.contains("backup") })
+        #expect(scene.pages(until: 1600).contains { $0.contains("backup") })
+    }
+
     @Test func `an incident that begins after a long absence has its own start`() {
         var scene = Self.paged("A")
         scene.restart(after: 300_000)

@@ -74,6 +74,19 @@ struct OnCallClusterTests {
             ])
     }
 
+    /// The third start comes before the peer's next flush, so the last page is that of the second.
+    @Test func `a node that missed two ends of an alert does not escalate by its old time`() {
+        var scene = Self.scene(sharesAlerts: true)
+        scene.kill(0)
+        for (second, end) in [(70.0, 70.0), (250, 9_000), (270, 270), (300, 9_000)] {
+            scene.run(to: second)
+            scene.post(["alertname": "A"], until: end, to: [1])
+        }
+        scene.run(to: 310)
+        scene.restart(0)
+        #expect(Self.pages(&scene, until: 400).filter { $0.contains("backup") } == [])
+    }
+
     @Test(arguments: [0, 1], [0, 1])
     func `an acknowledged alert that ends and fires again pages, whichever nodes get the posts`(
         ending: Int, firing: Int
