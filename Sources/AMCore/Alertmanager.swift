@@ -23,7 +23,7 @@ package struct Alertmanager: Sendable {
     var tables: Tables
     var onCall: OnCall
     var queues = DeliveryQueues()
-    var backpressure: Backpressure
+    var backlog: Backlog
     var heartbeats: Heartbeats
     var handovers: Handovers
     /// nil: no events are reported.
@@ -95,7 +95,7 @@ package struct Alertmanager: Sendable {
         let inhibition = InhibitionRules(settings.inhibitRules, labels: &labels)
         tables = Tables(settings: settings, routes: routes, labels: labels, inhibition: inhibition)
         onCall = OnCall(options, at: now)
-        backpressure = Backpressure(options.limits)
+        backlog = Backlog(options.limits)
         heartbeats = Heartbeats(settings.heartbeats, options.limits, at: now)
         handovers = Handovers(options.limits, at: now)
         events = EventReporter(options.events, options.limits, isShadow: options.shadow != nil)
@@ -154,7 +154,7 @@ package struct Alertmanager: Sendable {
         return turn
     }
 
-    /// Handles the timers that are due and the groups that have waited, as far as one turn may.
+    /// Handles the timers that are due and those that have waited in the backlog, as far as one turn may.
     private mutating func runTimers() {
         var work = 0
         while work < options.limits.timerWork, let item = timers.next(due: now.steady) {
@@ -162,16 +162,16 @@ package struct Alertmanager: Sendable {
             perform(item)
         }
         work = 0
-        while work < options.limits.timerWork, let group = backpressure.next(at: now.steady) {
-            work += weight(ofGroup: group.index)
-            groupIsDue(group, hasWaited: true)
+        while work < options.limits.timerWork, let item = backlog.next(at: now.steady) {
+            work += weight(item)
+            perform(item, hasWaited: true)
         }
     }
 
     /// When the next turn is due for anything but the cluster.
     private var ownWakeAt: SteadyTime? {
         let groups = earliest(
-            earliest(timers.first, events?.wakeAt), backpressure.wakeAt.map { max($0, now.steady) })
+            earliest(timers.first, events?.wakeAt), backlog.wakeAt.map { max($0, now.steady) })
         let watches = earliest(earliest(heartbeats.wakeAt, alertLimit.wakeAt), shadow?.wakeAt)
         return earliest(earliest(groups, watches), earliest(handovers.wakeAt, sharing?.wakeAt))
     }
@@ -267,20 +267,13 @@ package struct Alertmanager: Sendable {
             case .queue(let index): queues.awaitsTimer(index) ? queues.all[index].items.first?.group : nil
             default: nil
             }
-        guard let group else { return Self.itemWeight }
-        return weight(ofGroup: group)
+        return 4 + (group.flatMap { tables.groups.slots[Int($0)]?.alerts.count } ?? 0)
     }
 
-    private func weight(ofGroup index: UInt32) -> Int {
-        Self.itemWeight + (tables.groups.slots[Int(index)]?.alerts.count ?? 0)
-    }
-
-    private static let itemWeight = 4
-
-    private mutating func perform(_ item: TimerQueue.Item) {
+    /// - Parameter hasWaited: Whether it comes back from the backlog.
+    private mutating func perform(_ item: TimerQueue.Item, hasWaited: Bool = false) {
         switch item {
-        case .group(let index, let number, let timer):
-            groupIsDue(Backpressure.DueGroup(index: index, number: number, timer: timer), hasWaited: false)
+        case .group(let index, _, _): if isCurrent(item) { groupIsDue(index, item, hasWaited: hasWaited) }
         case .retry(let flush, let delivery, let attempt): retry(flush, delivery, attempt: attempt)
         case .deadline(let flush): deadlinePassed(flush)
         case .reviewGroup(let index): tellOnCall(.groupIsDue(index, isRegrouping: regrouping != nil))

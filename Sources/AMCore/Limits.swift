@@ -22,11 +22,14 @@ package struct Limits: Sendable {
     /// One turn handles timers until they took so much work. The rest is due in the next turn.
     /// Unit: alerts looked at.
     package var timerWork = 4096
-    /// While each integration of a receiver has so many attempts under way, its groups wait with their
-    /// flushes, but at most for this time. It is twice what the server sends at a time.
-    /// Unit: `Notification.weight`.
-    package var backlog = 256
+    /// While an integration has so many attempts under way, its deliveries wait. It is twice the requests to
+    /// one host. Unit: `Notification.weight`.
+    package var attempts = 128
+    /// While each integration of a receiver has so many, its groups wait with their flushes.
+    package var backlog = 128
+    /// How long they wait at most. The time begins anew whenever `backlogProgress` attempts have ended.
     package var backlogWait: GoDuration = .seconds(1)
+    package var backlogProgress = 1024
     /// So many alerts of a batch or a flush get spans of their own.
     package var tracedAlerts = 128
     /// Alerts are dropped, or moved to other groups after a reload, in slices of at least this size, with

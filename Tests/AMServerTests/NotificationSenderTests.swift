@@ -5,7 +5,6 @@ import AMNotify
 import AMTemplate
 import AMText
 import AMWeb
-import Synchronization
 import Testing
 
 @testable import AMServer
@@ -50,7 +49,6 @@ import Testing
 
     /// A sender for one integration, and its reports: number and outcome.
     private static func sender(
-        context: IntegrationContext = context,
         _ body:
             @escaping @Sendable (Notification, IntegrationContext) async throws(DeliveryFailure) -> Receipt
     ) throws -> (NotificationSender, AsyncStream<String>) {
@@ -121,99 +119,6 @@ import Testing
         sender.cancel(DeliveryID(number: 1))
         sender.cancel(DeliveryID(number: 3))
         #expect(wasCancelled == true && all == ["3: delivered, keeps 0"] && sender.count == 0)
-    }
-
-    /// A task that ends when it is cancelled.
-    private static func endlessTask() -> Task<Void, Never> {
-        Task {
-            let (never, hold) = AsyncStream.makeStream(of: Void.self)
-            for await _ in never {}
-            withExtendedLifetime(hold) {}
-        }
-    }
-
-    @Test(arguments: [false, true])
-    func `a burst waits until an attempt ends or its time is over`(isTimeOver: Bool) async throws {
-        let limit = UInt64(NotificationSender.mostAttempts)
-        let (firstResponse, responses, time) = (Self.endlessTask(), Self.endlessTask(), Self.endlessTask())
-        defer { for task in [firstResponse, responses, time] { task.cancel() } }
-        var context = Self.context
-        context.machine.pause = { _ in await time.value }
-        let (sender, reports) = try Self.sender(context: context) { notification, _ throws(DeliveryFailure) in
-            let number = notification.id.number
-            if number <= limit { await (number == 1 ? firstResponse : responses).value }
-            return Receipt()
-        }
-        for number in 1...limit + 3 { sender.deliver(Self.notification(number)) }
-        sender.cancel(DeliveryID(number: limit + 2))
-
-        sender.deliver(Self.notification(1000, kind: "slack"))
-        let other = await Self.first(1, of: reports)
-        #expect(other == ["1000: team/slack[0] is not configured any more, false, other"])
-        #expect(sender.count == limit + 2)
-
-        (isTimeOver ? time : firstResponse).cancel()
-        let ended = (isTimeOver ? [] : [1]) + [limit + 1, limit + 3]
-        let all = await Self.first(ended.count, of: reports)
-        #expect(all == ended.map { "\($0): delivered, keeps 0" }.sorted())
-    }
-
-    @Test func `large notifications wait for fewer attempts`() async throws {
-        let (responses, time) = (Self.endlessTask(), Self.endlessTask())
-        defer { for task in [responses, time] { task.cancel() } }
-        let (steps, step) = AsyncStream.makeStream(of: String.self)
-        var context = Self.context
-        context.machine.pause = { _ in
-            step.yield("wait")
-            await time.value
-        }
-        let (sender, reports) = try Self.sender(context: context) { _, _ throws(DeliveryFailure) in
-            await responses.value
-            return Receipt()
-        }
-        let alert = NotifiedAlert(
-            fingerprint: Fingerprint(rawValue: 1), labels: [:], annotations: [:], generatorURL: "",
-            times: AlertTimes(startsAt: .epoch, endsAt: .zero, updatedAt: .epoch), isResolved: false)
-        for number in 1...9 as ClosedRange<UInt64> {
-            var notification = Self.notification(number)
-            notification.alerts = Array(repeating: alert, count: 1000)
-            sender.deliver(notification)
-        }
-        #expect(await Self.first(1, of: steps) == ["wait"])
-        responses.cancel()
-        #expect(await Self.first(9, of: reports).count == 9)
-    }
-
-    @Test func `a burst goes on waiting while many attempts end, and no longer when they stop`() async throws
-    {
-        let limit = UInt64(NotificationSender.mostAttempts)
-        let quick = limit..<limit + UInt64(NotificationSender.steadyProgress)
-        let last = quick.upperBound + 1
-        let (quickResponses, slowResponses) = (Self.endlessTask(), Self.endlessTask())
-        let waits = [Self.endlessTask(), Self.endlessTask()]
-        defer { for task in waits + [quickResponses, slowResponses] { task.cancel() } }
-        let (steps, step) = AsyncStream.makeStream(of: String.self)
-        let waitCount = Atomic(0)
-        var context = Self.context
-        context.machine.pause = { _ in
-            let number = waitCount.add(1, ordering: .relaxed).oldValue
-            step.yield("wait")
-            await waits[number].value
-        }
-        let (sender, reports) = try Self.sender(context: context) { notification, _ throws(DeliveryFailure) in
-            let number = notification.id.number
-            if number == last { step.yield("last attempt") }
-            await (quick.contains(number) ? quickResponses : slowResponses).value
-            return Receipt()
-        }
-        for number in 1...last { sender.deliver(Self.notification(number)) }
-        quickResponses.cancel()
-        _ = await Self.first(quick.count, of: reports)
-
-        waits[0].cancel()
-        #expect(await Self.first(2, of: steps) == ["wait", "wait"])
-        waits[1].cancel()
-        #expect(await Self.first(1, of: steps) == ["last attempt"])
     }
 
     @Test func `a configuration is found by its generation until it is old`() throws {

@@ -9,7 +9,7 @@ extension Alertmanager {
     ) {
         delivery.begin(notification.id, at: now.steady)
         attempts.begin(notification, for: owner)
-        backpressure.attemptBegan(of: item.integration, weight: notification.weight)
+        backlog.attemptBegan(of: item.integration, weight: notification.weight)
         var notification = notification
         if !delivery.wasLate { notification.latestDeparture = latestDeparture }
         if outgoing?.unmade.remove(item) != nil {
@@ -59,7 +59,7 @@ extension Alertmanager {
 
     private mutating func forgetAttempt(_ id: DeliveryID) -> AttemptTable.Running? {
         guard let ended = attempts.end(id) else { return nil }
-        backpressure.attemptEnded(of: ended.integration, weight: ended.weight)
+        backlog.attemptEnded(of: ended.integration, weight: ended.weight, at: now.steady)
         return ended
     }
 

@@ -52,6 +52,8 @@ struct Delivery: Sendable {
     private(set) var lastFault: DeliveryFault?
     /// Whether it has waited for the nodes before this one.
     var hasWaitedForPosition = false
+    /// Whether its next attempt has waited in the backlog.
+    var wasInBacklog = false
     /// Whether a notification was not sent in time, so that the stages run again for it.
     private(set) var wasLate = false
     /// Whether it waits only because its last notice of an acknowledgement was just sent.
@@ -119,7 +121,9 @@ struct Delivery: Sendable {
         seen == nil && sent?.positions == positions ? sent : nil
     }
 
-    mutating func begin(_ id: DeliveryID, at now: SteadyTime) { (state, startedAt) = (.delivering(id), now) }
+    mutating func begin(_ id: DeliveryID, at now: SteadyTime) {
+        (state, startedAt, wasInBacklog) = (.delivering(id), now, false)
+    }
 
     /// Counts the attempt under way. The caller decides what follows it.
     mutating func end(_ outcome: DeliveryOutcome) -> Attempt {

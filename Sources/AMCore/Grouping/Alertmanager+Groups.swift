@@ -52,14 +52,8 @@ extension Alertmanager {
 
     /// Begins a flush when a group's timer fires. While another flush runs, it notes that the group is
     /// overdue, unless the new one is urgent or the running one is for a single integration.
-    /// - Parameter hasWaited: Whether it comes back from `Backpressure`.
-    mutating func groupIsDue(_ due: Backpressure.DueGroup, hasWaited: Bool) {
-        let at = due.index
-        guard !isStopping, let group = tables.groups.slots[Int(at)], group.number == due.number,
-            group.timer == due.timer
-        else {
-            return
-        }
+    mutating func groupIsDue(_ at: UInt32, _ timer: TimerQueue.Item, hasWaited: Bool) {
+        let group = tables.groups[at]
         if group.flush != nil, !onCall.isUrgent(group: at), tables.flush(of: at)?.called == nil {
             tables.groups[at].isOverdue = true
         } else if group.flush != nil, cluster?.isHoldingNotifications == true {
@@ -67,7 +61,7 @@ extension Alertmanager {
         } else if hasWaited {
             beginFlush(at, late: now.steady - group.dueAt)
         } else if onCall.isUrgent(group: at)
-            || !backpressure.holds(due, for: tables.routes.entries[group.route].receiver, at: now.steady)
+            || !backlog.holds(timer, for: tables.routes.entries[group.route].receiver, at: now.steady)
         {
             beginFlush(at)
         }

@@ -11,10 +11,7 @@ extension Alertmanager {
             case .leaveInQueue: flush.deliveries[i].state = .queued
             case .hold(let until):
                 flush.deliveries[i].state = .waiting
-                let attempt = flush.deliveries[i].attempts
-                if let until {
-                    timers.add(.retry(flush: flush.number, delivery: i, attempt: attempt), at: until)
-                }
+                if let until { timers.add(flush.retryTimer(of: i), at: until) }
             case .send(var notification):
                 notification.trace = tracer.attemptBegan(notification, flush, i, at: now.wall)
                 let item = flush.itemID(of: i, tables)
@@ -139,9 +136,7 @@ extension Alertmanager {
             of: &delivery, as: flush.itemID(of: i, tables), firing: flush.hashes(i, resolved: false),
             from: delivery.startedAt, atLeast: wait)
         flush.deliveries[i] = delivery
-        if let retryAt {
-            timers.add(.retry(flush: flush.number, delivery: i, attempt: delivery.attempts), at: retryAt)
-        }
+        if let retryAt { timers.add(flush.retryTimer(of: i), at: retryAt) }
     }
 
     private mutating func fail(_ flush: inout Flush, _ i: Int, _ text: String, _ reason: FailureReason) {

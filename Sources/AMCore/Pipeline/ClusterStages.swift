@@ -26,8 +26,7 @@ extension Alertmanager {
     /// Holds a delivery until the nodes before this node have had their time.
     mutating func waitForPosition(_ flush: inout Flush, _ i: Int) -> StageResult {
         if cluster?.catchUp != nil {
-            let attempts = flush.deliveries[i].attempts
-            postponed.append(.retry(flush: flush.number, delivery: i, attempt: attempts))
+            postponed.append(flush.retryTimer(of: i))
             return .hold(until: nil)
         }
         guard let cluster, !flush.deliveries[i].hasWaitedForPosition else { return .pass }

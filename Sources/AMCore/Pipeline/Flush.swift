@@ -80,6 +80,11 @@ struct Flush: Sendable {
         FlushRow(startedAt: startedAt.wall, done: deliveries.indices.filter { deliveries[$0].state == .done })
     }
 
+    /// The timer that runs the stages of a delivery again.
+    func retryTimer(of i: Int) -> TimerQueue.Item {
+        .retry(flush: number, delivery: i, attempt: deliveries[i].attempts)
+    }
+
     /// Whether a delivery waits for this attempt, counted from 0. After the deadline there are no more
     /// attempts.
     func awaits(_ attempt: Int, of i: Int, at now: SteadyTime) -> Bool {

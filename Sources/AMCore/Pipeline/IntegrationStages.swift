@@ -32,6 +32,17 @@ extension Alertmanager {
         return .pass
     }
 
+    /// Holds a delivery once while its integration has too many attempts under way. A queue limits them by itself.
+    mutating func waitInBacklog(_ flush: inout Flush, _ i: Int) -> StageResult {
+        let id = flush.deliveries[i].id
+        guard !flush.deliveries[i].wasInBacklog, backlog.isFull(id), queues.index(of: id) == nil,
+            !flush.sentPositions(of: i).isEmpty
+        else { return .pass }
+        flush.deliveries[i].wasInBacklog = true
+        backlog.hold(flush.retryTimer(of: i), for: id, at: now.steady)
+        return .hold(until: nil)
+    }
+
     /// Leaves a delivery in the queue of its destination, unless that admits it. What is only logged never waits.
     mutating func waitInQueue(_ flush: inout Flush, _ i: Int) -> StageResult {
         guard !queues.all.isEmpty, queues.index(of: flush.deliveries[i].id) != nil,

@@ -55,6 +55,7 @@ enum Pipeline {
         IntegrationStage(name: "ownRoute") { $0.dropIfLeftToOtherRoute($1, $2) },
         IntegrationStage(name: "noticesApart") { $0.pauseBetweenNotices(&$1, $2) },
         IntegrationStage(name: "positionOfStep") { $0.waitForPositionOfStep($1, $2) },
+        IntegrationStage(name: "backlog") { $0.waitInBacklog(&$1, $2) },
         IntegrationStage(name: "paced") { $0.waitInQueue(&$1, $2) },
         IntegrationStage(name: "deliver") { $0.makeNotification(&$1, $2) },
     ]

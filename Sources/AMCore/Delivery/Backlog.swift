@@ -1,0 +1,107 @@
+internal import AMText
+
+/// Holds work back while its notifications could not leave anyway.
+///
+/// An attempt takes about 20 kB and its body, and only a few at a time get a connection. So a delivery waits
+/// here while its integration is full, and a due group while all integrations of its receiver are. Each waits as
+/// its timer, in a few bytes, and `next` returns that timer a second time.
+///
+/// Nothing waits longer than `Limits.backlogWait` unless attempts keep ending quickly, because one integration
+/// may send to several hosts, of which only one hangs.
+struct Backlog: Sendable {
+    /// The groups of one receiver, or the deliveries of one integration.
+    private struct Queue: Sendable {
+        let integrations: [IntegrationID]
+        let holdsGroups: Bool
+        /// Shape: in the order in which they became due.
+        var timers: ArraySlice<(item: TimerQueue.Item, until: SteadyTime)> = []
+        /// Whether the load has halved, and has not filled up since. So timers leave in batches that share a
+        /// commit.
+        var isOpen = false
+        /// The weight of the attempts that have made room for it since `extendedUntil` was set.
+        var progress = 0
+        var extendedUntil = SteadyTime(nanoseconds: 0)
+
+        var dueAt: SteadyTime? {
+            isOpen ? SteadyTime(nanoseconds: 0) : timers.first.map { max($0.until, extendedUntil) }
+        }
+    }
+
+    private let limits: Limits
+    /// The sum of `Notification.weight` of the attempts under way.
+    private var loads: [IntegrationID: Int] = [:]
+    /// Shape: none is empty; those of deliveries come first, because their flushes have begun.
+    private var queues: [Queue] = []
+
+    init(_ limits: Limits) { self.limits = limits }
+
+    /// When the next timer may go on; nil: none waits.
+    var wakeAt: SteadyTime? { queues.lazy.compactMap(\.dueAt).min() }
+
+    /// Whether a delivery would have to wait.
+    func isFull(_ integration: IntegrationID) -> Bool {
+        loads[integration, default: 0] >= limits.attempts
+            || queues.contains { !$0.holdsGroups && $0.integrations[0] == integration }
+    }
+
+    /// Takes the timer of a delivery whose integration is full.
+    mutating func hold(_ timer: TimerQueue.Item, for integration: IntegrationID, at now: SteadyTime) {
+        let known = queues.firstIndex { !$0.holdsGroups && $0.integrations[0] == integration }
+        if known == nil { queues.insert(Queue(integrations: [integration], holdsGroups: false), at: 0) }
+        queues[known ?? 0].timers.append((timer, now + limits.backlogWait))
+        closeFullQueues(of: integration)
+    }
+
+    /// Takes the timer of a group, if that has to wait. Returns: whether it has.
+    mutating func holds(_ timer: TimerQueue.Item, for receiver: Receiver, at now: SteadyTime) -> Bool {
+        guard !loads.isEmpty || !queues.isEmpty else { return false }
+        let integrations = receiver.integrations.map { IntegrationID($0, of: receiver) }
+        let known = queues.firstIndex { $0.holdsGroups && $0.integrations == integrations }
+        guard known != nil || groupsWait(for: integrations) else { return false }
+        if known == nil { queues.append(Queue(integrations: integrations, holdsGroups: true)) }
+        queues[known ?? queues.count - 1].timers.append((timer, now + limits.backlogWait))
+        return true
+    }
+
+    /// Removes and returns a timer that may go on.
+    mutating func next(at now: SteadyTime) -> TimerQueue.Item? {
+        guard let i = queues.firstIndex(where: { $0.dueAt ?? now <= now }) else { return nil }
+        defer { if queues[i].timers.isEmpty { queues.remove(at: i) } }
+        return queues[i].timers.popFirst()?.item
+    }
+
+    mutating func attemptBegan(of integration: IntegrationID, weight: Int) {
+        loads[integration, default: 0] += weight
+        closeFullQueues(of: integration)
+    }
+
+    mutating func attemptEnded(of integration: IntegrationID, weight: Int, at now: SteadyTime) {
+        let load = loads[integration, default: 0] - weight
+        loads[integration] = load > 0 ? load : nil
+        // Only the first queue gets the room, so only its wait may grow.
+        guard let first = queues.firstIndex(where: { $0.integrations.contains(integration) }) else { return }
+        queues[first].progress += weight
+        if queues[first].progress >= limits.backlogProgress {
+            (queues[first].progress, queues[first].extendedUntil) = (0, now + limits.backlogWait)
+        }
+        for i in first..<queues.count
+        where load <= (queues[i].holdsGroups ? limits.backlog : limits.attempts) / 2
+            && queues[i].integrations.contains(integration)
+        {
+            queues[i].isOpen = true
+        }
+    }
+
+    private mutating func closeFullQueues(of integration: IntegrationID) {
+        for i in queues.indices where queues[i].isOpen && queues[i].integrations.contains(integration) {
+            queues[i].isOpen =
+                queues[i].holdsGroups
+                ? !groupsWait(for: queues[i].integrations) : loads[integration, default: 0] < limits.attempts
+        }
+    }
+
+    private func groupsWait(for integrations: [IntegrationID]) -> Bool {
+        !integrations.isEmpty
+            && integrations.allSatisfy { loads[$0, default: 0] >= limits.backlog || isFull($0) }
+    }
+}
