@@ -35,6 +35,7 @@ package struct Alertmanager: Sendable {
     /// When the node started, or when a reload last moved alerts to other routes.
     var routedAt: Timestamp
     var timers = TimerQueue()
+    var workList = WorkList()
     var attempts = AttemptTable()
     /// Set while a queue sends.
     var outgoing: OutgoingMessage?

@@ -6,10 +6,10 @@ extension Alertmanager {
     /// Passes an input to the cluster, if the node does not run alone.
     mutating func pass(_ input: ClusterInput) {
         guard let actions = cluster?.handle(input, at: now, using: &randomSource) else { return }
-        for action in actions { perform(action) }
+        perform(actions.map(FeatureAction.cluster))
     }
 
-    private mutating func perform(_ action: ClusterAction) {
+    mutating func perform(_ action: ClusterAction) {
         switch action {
         case .transport(let action): out.effects.append(.gossip(action))
         case .lookUp(let lookup): out.effects.append(.lookUp(lookup))
@@ -28,7 +28,7 @@ extension Alertmanager {
             shadow?.loseContact()
         case .resume:
             reviewHeartbeats(all: true)
-            resumeNotifications()
+            workList.resumesFlushes = true
         case .log(let line): log(line)
         case .left: pending.add(.effect(.hasLeft))
         }

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// Passes events to the queues and performs their actions. No action begins a flush; only a timer does.
+/// Passes events to the queues and performs their actions.
 extension Alertmanager {
     /// Does nothing if the integration has no queue.
     mutating func tellQueue(of id: IntegrationID, _ event: DeliveryQueue.Event) {
@@ -15,12 +15,11 @@ extension Alertmanager {
     }
 
     mutating func tellQueue(_ index: Int, _ event: DeliveryQueue.Event) {
-        for action in queues.all[index].handle(event, at: now, peerWait: peerWait) {
-            perform(action, ofQueue: index)
-        }
+        let actions = queues.all[index].handle(event, at: now, peerWait: peerWait)
+        perform(actions.map { FeatureAction.queue($0, index: index) })
     }
 
-    private mutating func perform(_ action: DeliveryQueue.Action, ofQueue index: Int) {
+    mutating func perform(_ action: DeliveryQueue.Action, ofQueue index: Int) {
         switch action {
         case .wakeAt(let due): timers.add(.queue(index: index), at: due)
         case .added(let item):

@@ -4,17 +4,20 @@ internal import AMText
 extension Alertmanager {
     mutating func reviewHandovers() {
         let mayNotify = now.steady >= options.dispatchAt && cluster?.isHoldingNotifications != true
-        for action in handovers.review(tables, at: now, positionWait: mayNotify ? positionWait : nil) {
-            switch action {
-            case .send(let id): sendNotice(id)
-            case .withdraw(let id): tellQueue(of: id.integration, .withdrawn(id))
-            case .cancel(let outcome):
-                cancelAttempt(outcome.id)
-                takeOutcomeOfNotice(outcome)
-            case .giveUp(let owed):
-                counters[owed.delivery.id].failed[owed.delivery.lastReason, default: 0] += 1
-                log(owed.logLine(.error, "Notify for alerts failed", failure: owed.delivery.lastFailure))
-            }
+        let actions = handovers.review(tables, at: now, positionWait: mayNotify ? positionWait : nil)
+        perform(actions.map(FeatureAction.handover))
+    }
+
+    mutating func perform(_ action: HandoverAction) {
+        switch action {
+        case .send(let id): sendNotice(id)
+        case .withdraw(let id): tellQueue(of: id.integration, .withdrawn(id))
+        case .cancel(let outcome):
+            cancelAttempt(outcome.id)
+            takeOutcomeOfNotice(outcome)
+        case .giveUp(let owed):
+            counters[owed.delivery.id].failed[owed.delivery.lastReason, default: 0] += 1
+            log(owed.logLine(.error, "Notify for alerts failed", failure: owed.delivery.lastFailure))
         }
     }
 

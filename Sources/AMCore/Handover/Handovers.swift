@@ -79,9 +79,9 @@ struct Handovers: Sendable {
         wakeAt = min(wakeAt ?? time, time)
     }
 
-    /// A notice has entered or left its queue.
+    /// A notice has entered or left its queue. The attempt for which it has left may have begun.
     mutating func setQueued(_ isQueued: Bool, _ id: QueueItem.ID, at now: Now) {
-        guard var one = self[id] else { return }
+        guard var one = self[id], !one.delivery.isDelivering else { return }
         one.delivery.state = isQueued ? .queued : .waiting
         update(one, reviewBy: now.steady)
     }

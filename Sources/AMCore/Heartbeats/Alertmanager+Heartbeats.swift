@@ -7,7 +7,7 @@ extension Alertmanager {
         guard let actions = heartbeats.beat(name, tables, at: now) else {
             return out.effects.append(.reply(request, .notFound))
         }
-        perform(actions)
+        perform(actions.map(FeatureAction.heartbeat))
         pending.add(.confirmBeat(request))
     }
 
@@ -19,26 +19,26 @@ extension Alertmanager {
         out.effects.append(.reply(request, refusal ?? .done))
     }
 
-    mutating func takeBeats(in batch: AlertBatch) { perform(heartbeats.beats(in: batch, tables, at: now)) }
+    mutating func takeBeats(in batch: AlertBatch) {
+        perform(heartbeats.beats(in: batch, tables, at: now).map(FeatureAction.heartbeat))
+    }
 
-    mutating func reloadHeartbeats() { perform(heartbeats.reload(tables, at: now)) }
+    mutating func reloadHeartbeats() { perform(heartbeats.reload(tables, at: now).map(FeatureAction.heartbeat)) }
 
     mutating func reviewHeartbeats(all: Bool = false) {
         guard !isStopping else { return }
         let node = HeartbeatCondition(
             isInformed: cluster?.isHoldingNotifications != true, resumedAt: standstill.gap?.noticedAt)
-        perform(heartbeats.review(all: all, node, tables, at: now))
+        perform(heartbeats.review(all: all, node, tables, at: now).map(FeatureAction.heartbeat))
     }
 
-    private mutating func perform(_ actions: [HeartbeatAction]) {
-        for action in actions {
-            switch action {
-            case .record(let entry): write(entry)
-            case .post(let alert):
-                var batch = AlertBatch(alerts: [alert], now: now.wall, dialect: options.dialect)
-                batch.isOwn = true
-                for posted in batch.alerts { take(posted, batch) }
-            }
+    mutating func perform(_ action: HeartbeatAction) {
+        switch action {
+        case .record(let entry): write(entry)
+        case .post(let alert):
+            var batch = AlertBatch(alerts: [alert], now: now.wall, dialect: options.dialect)
+            batch.isOwn = true
+            for posted in batch.alerts { take(posted, batch) }
         }
     }
 }

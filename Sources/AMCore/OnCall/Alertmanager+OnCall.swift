@@ -5,10 +5,10 @@ extension Alertmanager {
     package static let nothingToAcknowledge = "no firing alert matches, so there is nothing to acknowledge"
 
     mutating func tellOnCall(_ input: OnCallInput) {
-        for action in onCall.handle(input, tables, at: now) { perform(action) }
+        perform(onCall.handle(input, tables, at: now).map(FeatureAction.onCall))
     }
 
-    private mutating func perform(_ action: OnCallAction) {
+    mutating func perform(_ action: OnCallAction) {
         switch action {
         case .reviewGroup(let at, let due): timers.add(.reviewGroup(index: at), at: due)
         case .reviewSilence(let number, let due): timers.add(.reviewSilence(number: number), at: due)
@@ -47,7 +47,7 @@ extension Alertmanager {
     mutating func planOnCall(_ flush: inout Flush) -> StageResult {
         let (plan, actions) = onCall.plan(flush, tables, at: now)
         flush.plan = plan
-        for action in actions { perform(action) }
+        perform(actions.map(FeatureAction.onCall))
         return .pass
     }
 

@@ -59,6 +59,8 @@ extension Alertmanager {
 
     /// Runs the group stages, starting at the one that held the flush. The last one begins the deliveries.
     mutating func passGroupStages(_ flush: inout Flush) {
+        // Its stages rely on the actions that they cause.
+        precondition(!workList.isBusy, "the action of a feature has begun a flush")
         var active = flush.remaining
         for stage in Pipeline.perGroup[flush.stage...] {
             if stage.suppresses == nil || !flush.remaining.isEmpty {

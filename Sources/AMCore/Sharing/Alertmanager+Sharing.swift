@@ -11,10 +11,10 @@ extension Alertmanager {
         else { return }
         now = sharing?.now ?? now
         if let rule = sharing?.endRule { tables.endRule = rule }
-        for action in actions { perform(action) }
+        perform(actions.map(FeatureAction.sharing))
     }
 
-    private mutating func perform(_ action: SharingAction) {
+    mutating func perform(_ action: SharingAction) {
         switch action {
         case .send(let message, let names):
             let withDifferences = cluster?.knowOffers(names) == true
@@ -37,7 +37,7 @@ extension Alertmanager {
     mutating func sendBatch(_ messages: [PeerMessage], to name: NodeName?) {
         sharing?.batchLeaves()
         let names = name.map { [$0] } ?? sharing?.peers ?? []
-        for message in messages { perform(.send(message, to: names)) }
+        perform(messages.map { FeatureAction.sharing(.send($0, to: names)) })
     }
 
     /// Handles a message of another AMServer node.

@@ -1,0 +1,58 @@
+/// What a feature has asked the engine to do.
+enum FeatureAction: Sendable {
+    case cluster(ClusterAction)
+    case sharing(SharingAction)
+    case onCall(OnCallAction)
+    case heartbeat(HeartbeatAction)
+    case handover(HandoverAction)
+    case queue(DeliveryQueue.Action, index: Int)
+}
+
+/// The actions that the engine has yet to perform. Those that an action causes follow it directly.
+struct WorkList: Sendable {
+    /// Whether an action is being performed.
+    private(set) var isBusy = false
+    /// Whether the flushes that have waited for the cluster go on once the list is empty.
+    var resumesFlushes = false
+    /// What the current action has caused so far.
+    private var caused: [FeatureAction] = []
+    /// Shape: none is empty; the next action is the first of the last one.
+    private var batches: [ArraySlice<FeatureAction>] = []
+
+    mutating func add(_ actions: [FeatureAction]) {
+        if caused.isEmpty { caused = actions } else { caused += actions }
+    }
+
+    /// Ends the current action, and begins the one that it returns.
+    mutating func next() -> FeatureAction? {
+        if !caused.isEmpty { batches.append(caused[...]) }
+        caused = []
+        isBusy = !batches.isEmpty
+        guard var batch = batches.popLast() else { return nil }
+        defer { if !batch.isEmpty { batches.append(batch) } }
+        return batch.popFirst()
+    }
+}
+
+extension Alertmanager {
+    /// Performs the actions of a feature, and all that they cause. Called by an action, it only adds them to the
+    /// work list, so that none runs inside another.
+    mutating func perform(_ actions: [FeatureAction]) {
+        guard !actions.isEmpty else { return }
+        workList.add(actions)
+        guard !workList.isBusy else { return }
+        while let next = workList.next() {
+            switch next {
+            case .cluster(let action): perform(action)
+            case .sharing(let action): perform(action)
+            case .onCall(let action): perform(action)
+            case .heartbeat(let action): perform(action)
+            case .handover(let action): perform(action)
+            case .queue(let action, let index): perform(action, ofQueue: index)
+            }
+        }
+        guard workList.resumesFlushes else { return }
+        workList.resumesFlushes = false
+        resumeNotifications()
+    }
+}
