@@ -281,10 +281,9 @@ package struct Alertmanager: Sendable {
         case .reviewSilence(let number): tellOnCall(.silenceIsDue(number, nodeCondition))
         case .queue(let index): queueIsDue(index)
         case .throttled(let number, let i, let attempt):
-            guard let flush = tables.flushes[number], flush.awaits(attempt, of: i, at: now.steady) else {
-                return
+            if let flush = tables.flushes[number], flush.awaits(attempt, of: i, at: now.steady) {
+                checkThrottled(flush, i)
             }
-            checkThrottled(flush, i)
         case .writeRefreshes: writeRefreshes()
         case .alive: stayAlive()
         case .regroup: regroup()

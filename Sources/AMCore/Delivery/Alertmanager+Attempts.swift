@@ -34,19 +34,14 @@ extension Alertmanager {
 
     /// Passes the outcome of a message to all that it stood for.
     mutating func take(_ outcome: DeliveryOutcome) {
-        guard let parts = attempts.parts(of: outcome.id) else { return takeOutcome(outcome) }
         var own = outcome
-        for part in parts {
+        for part in attempts.parts(of: outcome.id) ?? [outcome.id] {
             own.id = part
-            takeOutcome(own)
-        }
-    }
-
-    private mutating func takeOutcome(_ outcome: DeliveryOutcome) {
-        switch forgetAttempt(outcome.id)?.owner {
-        case .flush(let number, let i): take(outcome, ofFlush: number, i)
-        case .handover: takeOutcomeOfNotice(outcome)
-        case nil: break
+            switch forgetAttempt(part)?.owner {
+            case .flush(let number, let i): take(own, ofFlush: number, i)
+            case .handover: takeOutcomeOfNotice(own)
+            case nil: break
+            }
         }
     }
 
@@ -66,14 +61,10 @@ extension Alertmanager {
     /// Counts an attempt, and tells its queue. Returns: nil if the notification did not leave in time, so that
     /// it was no attempt.
     mutating func endAttempt(of delivery: inout Delivery, _ outcome: DeliveryOutcome) -> Attempt? {
-        let id = delivery.id
-        if let index = queues.index(of: id) {
-            let event = event(of: outcome, startedAt: delivery.startedAt, inQueue: index)
-            tellQueue(index, event)
-        } else if outcome.fault == .tooFast {
-            queues.throttledSince[id] = queues.throttledSince[id] ?? now.wall
-        } else if !queues.throttledSince.isEmpty, case .delivered = outcome.result {
-            queues.throttledSince[id] = nil
+        if let index = queues.index(of: delivery.id) {
+            tellQueue(index, event(of: outcome, startedAt: delivery.startedAt, inQueue: index))
+        } else {
+            queues.throttled.note(outcome, of: delivery.id, at: now.wall)
         }
         guard !outcome.wasTooLate else {
             delivery.takeBack()
@@ -89,7 +80,8 @@ extension Alertmanager {
     {
         if case .delivered = outcome.result { return .delivered }
         guard let fault = outcome.fault else { return .cancelled }
-        let wait = queues.all[index].wait(after: outcome, nodes: cluster?.peers.count ?? 1)
+        let wait = Backoff.delay(
+            of: queues.all[index], after: outcome, nodes: cluster?.peers.count ?? 1, options.limits)
         return .failed(
             fault, startedAt: startedAt, retryAt: ownSlot(from: now.steady + wait, notBefore: now.steady))
     }

@@ -9,9 +9,9 @@ extension Alertmanager {
 
     /// Call when an entry of a peer is in the log.
     mutating func tellQueue(about entry: LogEntry) {
-        guard !queues.all.isEmpty || !queues.throttledSince.isEmpty else { return }
-        queues.throttledSince[entry.key.integrationID] = nil
-        tellQueue(of: entry.key.integrationID, .logged(entry, wasSent: queues.wasSent(entry)))
+        let id = entry.key.integrationID
+        queues.throttled.noteSuccess(of: id)
+        if let index = queues.index(of: id) { tellQueue(index, .logged(entry, wasSent: queues.wasSent(entry))) }
     }
 
     mutating func tellQueue(_ index: Int, _ event: DeliveryQueue.Event) {
@@ -24,12 +24,12 @@ extension Alertmanager {
         case .wakeAt(let due): timers.add(.queue(index: index), at: due)
         case .added(let item):
             let (delivery, fires) = (item.delivery, !item.firing.isEmpty)
-            if fires, delivery.integration.sendResolved, delivery.role != .former {
-                setOwesEnd(true, item.id)
+            if let at = item.id.group, fires, delivery.integration.sendResolved, delivery.role != .former {
+                tables.groups[at].setMissed(true, by: item.id.integration)
             }
             setQueued(true, item.id)
         case .removed(let id): setQueued(false, id)
-        case .sentByPeer(let id): setOwesEnd(false, id)
+        case .sentByPeer(let id): if let at = id.group { tables.groups[at].setMissed(false, by: id.integration) }
         case .failing(let item):
             if let at = item.id.group { tellOnCall(.attemptFailed(item.delivery, group: at)) }
         case .recovered(let id, let since):
@@ -47,13 +47,6 @@ extension Alertmanager {
         writeGroup(at)
     }
 
-    /// Whether an integration must report that a group's alerts are resolved even if it never reported them.
-    private mutating func setOwesEnd(_ owes: Bool, _ id: QueueItem.ID) {
-        guard let at = id.group else { return }
-        tables.groups[at].missed.removeAll { $0 == id.integration }
-        if owes { tables.groups[at].missed.append(id.integration) }
-    }
-
     /// Call at the start, and with a new configuration.
     mutating func configureQueues() {
         for id in queues.configure(tables, options.limits, at: now) {
@@ -65,10 +58,9 @@ extension Alertmanager {
 
     /// Forgets that a group waited for an integration. After a start only its resolved alerts may be owed.
     mutating func withdraw(_ integration: IntegrationID, of at: UInt32) {
-        let id = tables.groups[at].itemID(integration, at: at)
-        tellQueue(of: integration, .withdrawn(id))
+        tellQueue(of: integration, .withdrawn(tables.groups[at].itemID(integration, at: at)))
         let receiver = tables.route(of: at).recipient(named: integration.receiver)
-        if receiver.integration(integration)?.notifyMissed != true { setOwesEnd(false, id) }
+        if receiver.integration(integration)?.notifyMissed != true { tables.groups[at].setMissed(false, by: integration) }
     }
 
     /// Whether a notification may leave now. If so, its attempt counts for the queue.
@@ -100,7 +92,8 @@ extension Alertmanager {
         outgoing = OutgoingMessage(unmade: Set(items.map(\.id)))
         for item in items {
             if let at = item.id.group {
-                beginFlush(at, for: item.id.integration)
+                if tables.groups[at].isOverdue { schedule(at, in: .zero) }
+                runFlush(at, for: item.id.integration)
             } else {
                 sendNotice(item.id)
             }

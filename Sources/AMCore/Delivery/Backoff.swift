@@ -1,10 +1,10 @@
 package import AMText
 
-/// How long an integration waits before another attempt: half a second at first, then 1.5 times as long after
-/// each failure, up to a minute. Each delay is randomised by up to half of it in both directions.
-/// Source: notify/notify.go RetryStage over cenkalti/backoff's ExponentialBackOff.
+/// How long it takes until a failed attempt is followed by the next.
 package enum Backoff {
-    /// The delay before an attempt. The first attempt has none.
+    /// The delay of a delivery without a queue: none before its first attempt, then half a second, and 1.5 times as
+    /// long after each failure, up to a minute. Each is randomised by up to half of it in both directions.
+    /// Source: notify/notify.go RetryStage over cenkalti/backoff's ExponentialBackOff.
     /// - Parameters:
     ///   - attempt: counted from 1.
     ///   - fraction: a random number from 0 up to, not including, 1.
@@ -18,5 +18,13 @@ package enum Backoff {
             interval = interval >= longest / 1.5 ? longest : Double(Int64(interval * 1.5))
         }
         return GoDuration(nanoseconds: Int64(interval / 2 + fraction * (interval + 1)))
+    }
+
+    /// The delay of a whole queue. The other nodes do not see the attempt, and try too.
+    static func delay(of queue: DeliveryQueue, after outcome: DeliveryOutcome, nodes: Int, _ limits: Limits)
+        -> GoDuration
+    {
+        guard outcome.retryAfter > .zero || outcome.fault != .tooFast else { return limits.rateLimitWait }
+        return max(min(queue.interval * Int64(nodes), limits.longestQueueRetry), outcome.retryAfter)
     }
 }

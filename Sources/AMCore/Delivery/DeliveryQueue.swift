@@ -91,12 +91,6 @@ struct DeliveryQueue: Sendable {
         return Array(items.all.lazy.filter { $0.sender == sender }.prefix(limits.bundle))
     }
 
-    /// How long the queue waits after a failed attempt. The other nodes do not see the attempt, and try too.
-    func wait(after outcome: DeliveryOutcome, nodes: Int) -> GoDuration {
-        guard outcome.retryAfter > .zero || outcome.fault != .tooFast else { return limits.rateLimitWait }
-        return max(min(interval * Int64(nodes), limits.longestQueueRetry), outcome.retryAfter)
-    }
-
     mutating func handle(_ event: Event, at now: Now, peerWait: GoDuration) -> [Action] {
         switch event {
         case .wanted(let item): add(item, at: now)

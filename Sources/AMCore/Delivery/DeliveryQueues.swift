@@ -6,9 +6,7 @@ struct DeliveryQueues: Sendable {
     /// Shape: in the order of the configuration.
     var all: [DeliveryQueue] = []
     private var byIntegration: [IntegrationID: (index: Int, sendsResolved: Bool)] = [:]
-    /// The integrations without a queue that have said "too fast" since they last took a message, and when
-    /// they first did.
-    var throttledSince: [IntegrationID: Timestamp] = [:]
+    var throttled = ThrottledIntegrations()
 
     /// The queue of an integration; nil: it has none.
     func index(of id: IntegrationID) -> Int? { all.isEmpty ? nil : byIntegration[id]?.index }
@@ -34,7 +32,7 @@ struct DeliveryQueues: Sendable {
         let old = all
         let known = Dictionary(uniqueKeysWithValues: old.map { ($0.destination, $0) })
         var indexByDestination: [DeliveryQueue.Destination: Int] = [:]
-        (all, byIntegration, throttledSince) = ([], [:], [:])
+        (all, byIntegration, throttled) = ([], [:], ThrottledIntegrations())
         for receiver in tables.settings.receivers {
             for integration in receiver.integrations where integration.pause > .zero {
                 let destination = DeliveryQueue.Destination(integration, of: receiver)
@@ -65,6 +63,24 @@ struct DeliveryQueues: Sendable {
             }
         }
         return homeless
+    }
+}
+
+/// The integrations without a queue that have said "too fast" since they last took a message.
+struct ThrottledIntegrations: Sendable {
+    private var firstRefusals: [IntegrationID: Timestamp] = [:]
+
+    mutating func note(_ outcome: DeliveryOutcome, of id: IntegrationID, at now: Timestamp) {
+        if case .delivered = outcome.result { noteSuccess(of: id) }
+        if outcome.fault == .tooFast { _ = since(id, at: now) }
+    }
+
+    mutating func noteSuccess(of id: IntegrationID) { if !firstRefusals.isEmpty { firstRefusals[id] = nil } }
+
+    /// Since when an integration that is too fast now has taken no message.
+    mutating func since(_ id: IntegrationID, at now: Timestamp) -> Timestamp {
+        firstRefusals[id] = firstRefusals[id] ?? now
+        return firstRefusals[id] ?? now
     }
 }
 

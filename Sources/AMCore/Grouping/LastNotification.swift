@@ -76,6 +76,12 @@ extension Group {
         missed.append(delivery.id)
     }
 
+    /// Whether an integration must report that the alerts are resolved even if it never reported them.
+    mutating func setMissed(_ hasMissed: Bool, by integration: IntegrationID) {
+        missed.removeAll { $0 == integration }
+        if hasMissed { missed.append(integration) }
+    }
+
     private mutating func change(_ integration: IntegrationID, _ change: (inout LastNotification) -> Void) {
         if let at = lastNotifications.firstIndex(where: { $0.integration == integration }) {
             change(&lastNotifications[at])

@@ -116,9 +116,7 @@ extension Alertmanager {
         let (delivery, patience) = (flush.deliveries[i], options.limits.refusalPatience)
         let last = tables.groups[flush.group].lastNotifications.first { $0.integration == delivery.id }
         guard delivery.lastFault == .tooFast, let since = last?.failure?.since else { return }
-        let throttledSince = queues.throttledSince[delivery.id] ?? now.wall
-        queues.throttledSince[delivery.id] = throttledSince
-        let waited = max(.zero, now.wall - max(since, throttledSince))
+        let waited = max(.zero, now.wall - max(since, queues.throttled.since(delivery.id, at: now.wall)))
         guard waited < patience else { return tellOnCall(.attemptFailed(delivery, group: flush.group)) }
         let timer = TimerQueue.Item.throttled(flush: flush.number, delivery: i, attempt: delivery.attempts)
         timers.add(timer, at: now.steady + (patience - waited))
@@ -168,7 +166,7 @@ extension Alertmanager {
         onCall.complete(&entry, of: flush, i, replacing: replaced, tables, at: now.wall)
         tracer.entryWritten(entry, flush, i, at: now.wall)
         if write(entry) { noteSent(entry, flush, replaced: replaced) }
-        tables.groups[flush.group].missed.removeAll { $0 == flush.deliveries[i].id }
+        tables.groups[flush.group].setMissed(false, by: flush.deliveries[i].id)
         flush.deliveries[i].state = .done
     }
 

@@ -8,22 +8,17 @@ extension Alertmanager {
     ///   have no such wait, and their timers must keep their distance.
     mutating func beginFlush(_ at: UInt32, late: GoDuration = .zero) {
         guard regrouping == nil else { return schedule(at, in: options.limits.slicePause) }
-        let route = tables.route(of: at)
         tables.groups[at].isOverdue = false
         tables.groups[at].wasFlushed = true
-        schedule(at, in: max(.zero, route.route.groupInterval - late))
-        runFlush(at, route, called: nil)
+        schedule(at, in: max(.zero, tables.route(of: at).route.groupInterval - late))
+        runFlush(at)
     }
 
-    /// Starts a flush for the one integration whose queue is sending. The group's timer stays as it is.
-    mutating func beginFlush(_ at: UInt32, for integration: IntegrationID) {
-        if tables.groups[at].isOverdue { schedule(at, in: .zero) }
-        runFlush(at, tables.route(of: at), called: integration)
-    }
-
-    private mutating func runFlush(_ at: UInt32, _ route: RouteTable.Entry, called: IntegrationID?) {
+    /// - Parameter called: The one integration that it is for, because its queue is sending.
+    mutating func runFlush(_ at: UInt32, for called: IntegrationID? = nil) {
         guard !tables.groups[at].alerts.isEmpty else { return }
-        var flush = makeFlush(of: at, route)
+        var flush = Flush(nextFlush, of: at, tables, at: now, positionWait: positionWait, options.limits)
+        nextFlush += 1
         flush.called = called
         if let running = tables.groups[at].flush.flatMap({ tables.flushes.removeValue(forKey: $0) }) {
             flush.takeOver(running)
@@ -36,25 +31,6 @@ extension Alertmanager {
         passGroupStages(&flush)
         if !flush.isOver { timers.add(.deadline(flush: flush.number), at: flush.deadline) }
         settle(flush)
-    }
-
-    private mutating func makeFlush(of at: UInt32, _ route: RouteTable.Entry) -> Flush {
-        let group = tables.groups[at]
-        let deadline = max(route.route.groupInterval, options.limits.shortestFlush) + positionWait
-        tables.prefetchLabels(of: group.alerts)
-        let snapshot = [Flush.FlushAlert](AlertOrder.sorted(group.alerts, tables), tables, at: now.wall)
-        let groupLabels = tables.groupLabels(of: at)
-        let number = nextFlush
-        nextFlush += 1
-        return Flush(
-            number: number, group: at, groupNumber: group.number,
-            groupKey: GroupKey.text(routeKey: route.key, labels: groupLabels),
-            groupLabels: groupLabels, startedAt: now, deadline: now.steady + deadline,
-            repeatInterval: route.route.repeatInterval,
-            routeLabels: route.route.labels,
-            muteTimeIntervals: route.route.muteTimeIntervals,
-            activeTimeIntervals: route.route.activeTimeIntervals, snapshot: snapshot,
-            remaining: Array(snapshot.indices))
     }
 
     /// Runs the group stages, starting at the one that held the flush. The last one begins the deliveries.
@@ -119,7 +95,7 @@ extension Alertmanager {
         tables.groups[at].hasFailed = flush.failure != nil
         tracer.flushEnded(of: at, hasFailed: tables.groups[at].hasFailed, at: now.wall)
         for id in queues.idleIntegrations(after: flush, tables) { withdraw(id, of: at) }
-        let ended = reportedAsResolved(flush).subtracting(flush.deferredEnds)
+        let ended = flush.reportedAsResolved(tables).subtracting(flush.deferredEnds)
         var gone = ended
         if let failure = flush.failure {
             log(flush.failing(failure))
@@ -136,19 +112,6 @@ extension Alertmanager {
         }
         writeGroup(at, labels: flush.groupLabels)
         if tables.groups[at].isOverdue { beginFlush(at) }
-    }
-
-    /// The alerts that every delivery saw as resolved and that have not changed since.
-    private func reportedAsResolved(_ flush: Flush) -> Set<UInt32> {
-        var gone = Set<UInt32>()
-        for i in flush.snapshot.indices where flush.everyView({ $0[i].isResolved }) {
-            let slot = flush.snapshot[i].slot
-            // A reload may have moved the alert to another group meanwhile.
-            guard tables.alerts[slot].groups.contains(flush.group) else { continue }
-            let times = tables.alerts[slot].times
-            if flush.everyView({ $0[i].times == times }) { gone.insert(slot) }
-        }
-        return gone
     }
 }
 

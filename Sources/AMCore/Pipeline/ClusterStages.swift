@@ -73,7 +73,7 @@ extension Alertmanager {
             // Nothing was decided yet, so the current state counts, including silences that were created
             // meanwhile.
             flush.startedAt = now
-            if let current = currentAlerts(flush.snapshot) { flush.snapshot = current }
+            if let current = flush.snapshot.updated(tables, at: now.wall) { flush.snapshot = current }
             passGroupStages(&flush)
             settle(flush)
         }
@@ -83,25 +83,9 @@ extension Alertmanager {
     /// others have reported as resolved.
     mutating func updateAlerts(_ flush: inout Flush, _ i: Int) {
         guard cluster != nil || stoodStill(since: flush.startedAt.steady),
-            let current = currentAlerts(flush.alerts(of: i))
+            let current = flush.alerts(of: i).updated(tables, at: now.wall)
         else { return }
         flush.deliveries[i].seen = current
-    }
-
-    /// The current state of a flush's alerts; nil: unchanged.
-    private func currentAlerts(_ old: [Flush.FlushAlert]) -> [Flush.FlushAlert]? {
-        var current: [Flush.FlushAlert]?
-        for one in old { tables.alerts.slots.prefetch(Int(one.slot)) }
-        for (i, one) in old.enumerated() {
-            let (times, isResolved) = (
-                tables.alerts[one.slot].times, tables.isResolved(one.slot, at: now.wall)
-            )
-            guard isResolved != one.isResolved || times != one.times else { continue }
-            if current == nil { current = old }
-            current?[i].times = times
-            current?[i].isResolved = isResolved
-        }
-        return current
     }
 }
 

@@ -43,6 +43,22 @@ struct Flush: Sendable {
     /// Why it failed as a whole; nil: it did not.
     var heldFailure: String?
 
+    /// - Parameter positionWait: How long this node waits for the nodes before it.
+    init(_ number: UInt64, of at: UInt32, _ tables: Tables, at now: Now, positionWait: GoDuration, _ limits: Limits) {
+        let (entry, alerts) = (tables.route(of: at), tables.groups[at].alerts)
+        (self.number, group, groupNumber) = (number, at, tables.groups[at].number)
+        groupLabels = tables.groupLabels(of: at)
+        groupKey = GroupKey.text(routeKey: entry.key, labels: groupLabels)
+        startedAt = now
+        deadline = now.steady + (max(entry.route.groupInterval, limits.shortestFlush) + positionWait)
+        (repeatInterval, routeLabels) = (entry.route.repeatInterval, entry.route.labels)
+        muteTimeIntervals = entry.route.muteTimeIntervals
+        activeTimeIntervals = entry.route.activeTimeIntervals
+        tables.prefetchLabels(of: alerts)
+        snapshot = [FlushAlert](AlertOrder.sorted(alerts, tables), tables, at: now.wall)
+        remaining = Array(snapshot.indices)
+    }
+
     /// The alerts as a delivery sees them. Shape: one for each of the snapshot, in its order.
     func alerts(of i: Int) -> [FlushAlert] { deliveries[i].seen ?? snapshot }
 
@@ -74,6 +90,19 @@ struct Flush: Sendable {
         deliveries.isEmpty
             ? holds(snapshot)
             : deliveries.allSatisfy { holds($0.isOutdated ? snapshot : $0.seen ?? snapshot) }
+    }
+
+    /// The alerts that every delivery saw as resolved and that have not changed since.
+    func reportedAsResolved(_ tables: Tables) -> Set<UInt32> {
+        var gone = Set<UInt32>()
+        for i in snapshot.indices where everyView({ $0[i].isResolved }) {
+            let slot = snapshot[i].slot
+            // A reload may have moved the alert to another group meanwhile.
+            guard tables.alerts[slot].groups.contains(group) else { continue }
+            let times = tables.alerts[slot].times
+            if everyView({ $0[i].times == times }) { gone.insert(slot) }
+        }
+        return gone
     }
 
     var row: FlushRow {
@@ -160,6 +189,20 @@ extension [Flush.FlushAlert] {
                     hash: hash, times: tables.alerts[slot].times, slot: slot,
                     isResolved: tables.isResolved(slot, at: now)))
         }
+    }
+
+    /// The same alerts as they are now; nil: none has changed.
+    func updated(_ tables: Tables, at now: Timestamp) -> Self? {
+        var current: Self?
+        for one in self { tables.alerts.slots.prefetch(Int(one.slot)) }
+        for (i, one) in enumerated() {
+            let (times, isResolved) = (tables.alerts[one.slot].times, tables.isResolved(one.slot, at: now))
+            guard isResolved != one.isResolved || times != one.times else { continue }
+            if current == nil { current = self }
+            current?[i].times = times
+            current?[i].isResolved = isResolved
+        }
+        return current
     }
 
     /// Hashes of the alerts at some positions that fire, or that are resolved.
