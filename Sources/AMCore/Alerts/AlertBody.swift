@@ -37,37 +37,23 @@ package struct AlertBody: Sendable, Hashable {
     }
 
     package init(labels: LabelSet, annotations: LabelSet, generatorURL: String) {
-        var all: [UInt8] = []
-        AlertBody.append(labels, to: &all)
-        detailsOffset = all.count
-        AlertBody.append(annotations, to: &all)
-        AlertBody.append(generatorURL, to: &all)
-        bytes = all[...]
+        var out = ByteBuilder()
+        out.append(list: labels)
+        detailsOffset = out.count
+        out.append(list: annotations)
+        generatorURL.withBytes { out.append(text: $0) }
+        bytes = out.array[...]
     }
+}
 
-    /// Appends a list of names and values in the format of a body.
-    private static func append(_ set: LabelSet, to bytes: inout [UInt8]) {
-        appendVarint(UInt64(set.labels.count), to: &bytes)
-        for label in set.labels {
-            append(label.name, to: &bytes)
-            append(label.value, to: &bytes)
+extension ByteBuilder {
+    /// Appends names and values in the format of a body.
+    fileprivate mutating func append(list: LabelSet) {
+        append(varint: list.labels.count)
+        for label in list.labels {
+            label.name.withBytes { append(text: $0) }
+            label.value.withBytes { append(text: $0) }
         }
-    }
-
-    /// Appends a text in the format of a body.
-    private static func append(_ text: String, to bytes: inout [UInt8]) {
-        appendVarint(UInt64(text.utf8.count), to: &bytes)
-        text.withBytes { $0.append(to: &bytes) }
-    }
-
-    /// Appends a LEB128 number.
-    private static func appendVarint(_ value: UInt64, to bytes: inout [UInt8]) {
-        var rest = value
-        while rest >= 0x80 {
-            bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-            rest >>= 7
-        }
-        bytes.append(UInt8(truncatingIfNeeded: rest))
     }
 }
 

@@ -1,12 +1,10 @@
-package import AMText
+internal import AMText
 
-/// The engine's queue of timers.
-///
-/// A binary heap; entries with the same time come in the order in which they were added. An entry that was
-/// replaced stays until it is due, so the code that handles it must check that it is still valid.
-package struct TimerQueue: Sendable {
+/// The engine's queue of timers. One that was replaced stays until it is due, so the code that handles it must
+/// check that it is still valid.
+struct TimerQueue: Sendable {
     /// What to do.
-    package enum Item: Sendable, Hashable {
+    enum Item: Sendable, Hashable {
         /// A group's timer.
         case group(index: UInt32, number: UInt64, timer: UInt32)
         /// Another attempt of a flush's delivery.
@@ -32,71 +30,28 @@ package struct TimerQueue: Sendable {
         /// Remove old silences and notification log entries.
         case maintain
     }
-    private struct Entry: Sendable {
-        var at: SteadyTime
-        var order: UInt64
-        var item: Item
-
-        func isBefore(_ other: Entry) -> Bool { at == other.at ? order < other.order : at < other.at }
-    }
-
-    private var heap: ContiguousArray<Entry> = []
-    private var order: UInt64 = 0
-
-    package init() {}
-
-    package var first: SteadyTime? { heap.first?.at }
-    package var count: Int { heap.count }
-
-    package mutating func add(_ item: Item, at: SteadyTime) {
-        order += 1
-        heap.append(Entry(at: at, order: order, item: item))
-        var child = heap.count - 1
-        while child > 0 {
-            let parent = (child - 1) / 2
-            guard heap[child].isBefore(heap[parent]) else { break }
-            heap.swapAt(child, parent)
-            child = parent
-        }
-    }
-
-    /// Removes and returns the first entry if it is due.
-    package mutating func next(due now: SteadyTime) -> Item? {
-        guard let first = heap.first, first.at <= now else { return nil }
-        let last = heap.removeLast()
-        if !heap.isEmpty {
-            heap[0] = last
-            sink()
-        }
-        return first.item
-    }
-
-    /// Whether most entries must be outdated.
-    /// - Parameter living: how many timers are in use.
-    func needsCleanup(living: Int) -> Bool { heap.count > 2 * max(living, keptLast) + Self.alwaysKept }
-
-    /// Removes outdated entries. The others keep their order.
-    mutating func removeOutdated(_ isCurrent: (Item) -> Bool) {
-        heap.removeAll { !isCurrent($0.item) }
-        for parent in stride(from: heap.count / 2 - 1, through: 0, by: -1) { sink(from: parent) }
-        keptLast = heap.count
-    }
 
     /// With no more entries than this, removing outdated ones is not worth the time.
     private static let alwaysKept = 1024
+
+    private var items = TimeOrderedQueue<SteadyTime, Item>()
     /// How many entries the last removal left.
     private var keptLast = 0
 
-    private mutating func sink(from start: Int = 0) {
-        var parent = start
-        while true {
-            var least = parent
-            for child in (2 * parent + 1)..<(2 * parent + 3) where child < heap.count {
-                if heap[child].isBefore(heap[least]) { least = child }
-            }
-            if least == parent { return }
-            heap.swapAt(parent, least)
-            parent = least
-        }
+    var first: SteadyTime? { items.firstTime }
+    var count: Int { items.count }
+
+    mutating func add(_ item: Item, at time: SteadyTime) { items.add(item, at: time) }
+
+    /// Removes and returns the first entry if it is due.
+    mutating func next(due now: SteadyTime) -> Item? { items.next(upTo: now)?.element }
+
+    /// Whether most entries must be outdated.
+    /// - Parameter living: how many timers are in use.
+    func needsCleanup(living: Int) -> Bool { count > 2 * max(living, keptLast) + Self.alwaysKept }
+
+    mutating func removeOutdated(_ isCurrent: (Item) -> Bool) {
+        items.removeAll { !isCurrent($0) }
+        keptLast = count
     }
 }

@@ -98,12 +98,10 @@ package struct AlertRegisters: Sendable, Hashable {
         a.stamp == b.stamp ? origins.precedes(a.origin, b.origin) : a.stamp < b.stamp
     }
 
-    /// Spreads a number over all bits. Source: SplitMix64's last step.
+    /// Spreads a number over all bits.
     static func mix(_ number: UInt64) -> UInt64 {
-        var z = number &+ 0x9E37_79B9_7F4A_7C15
-        z = (z ^ (z >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        z = (z ^ (z >> 27)) &* 0x94D0_49BB_1331_11EB
-        return z ^ (z >> 31)
+        var random = SeededRandom(seed: number)
+        return random.next()
     }
 }
 

@@ -17,7 +17,7 @@ final class Site {
     /// Changes what people and clients post, to show that the checks notice it.
     var spoilDraft: (inout SilenceDraft) -> Void = { _ in }
     private(set) var postedSilences: [PostedSilence] = []
-    private var schedule = EventQueue<() -> Void>()
+    private var schedule = TimeOrderedQueue<Int64, () -> Void>()
     private var random: SeededRandom
 
     init(_ plan: TroublePlan, world: World) {
@@ -49,7 +49,7 @@ final class Site {
     }
 
     /// Drops the actions that are left, which refer to the site.
-    func close() { schedule = EventQueue() }
+    func close() { schedule = TimeOrderedQueue() }
 
     // MARK: People and clients
 

@@ -51,7 +51,7 @@ package struct World {
     let workload: Workload
     let injectedBug: InjectedBug?
     var randomSource: SeededRandom
-    var queue = EventQueue<Event>()
+    var queue = TimeOrderedQueue<Int64, Event>()
     /// Unit: nanoseconds of the run.
     var time: Int64 = 0
     var machines: [Machine] = []

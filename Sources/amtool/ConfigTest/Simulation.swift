@@ -115,7 +115,7 @@ struct Simulation {
             if let moment { next = min(next ?? moment, moment) }
         }
         note(silences.last?.window.from)
-        note(posts.next)
+        note(posts.firstTime)
         note(presses.last?.at)
         note(telephones.next)
         note(beats.next)

@@ -58,7 +58,7 @@ struct BeatSchedule {
         }
     }
 
-    var next: Timestamp? { queue.next }
+    var next: Timestamp? { queue.firstTime }
 
     /// Removes the beats that are due, and returns their names.
     mutating func take(until moment: Timestamp) -> [String] {

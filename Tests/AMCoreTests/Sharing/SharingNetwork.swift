@@ -52,8 +52,6 @@ struct SharingNetwork {
     }
 
     private struct Entry {
-        let at: Int64
-        let order: UInt64
         let node: Int
         let process: Int
         let event: Event
@@ -73,9 +71,7 @@ struct SharingNetwork {
     private(set) var streams = 0
     var random: TestRandom
     let settings: Settings
-    /// A binary heap.
-    private var queue: [Entry] = []
-    private var order: UInt64 = 0
+    private var queue = TimeOrderedQueue<Int64, Entry>()
     private var connections: [UInt64: (node: Int, process: Int, id: StreamID)] = [:]
     private var nextConnection: UInt64 = 1
     private var nextRequest: UInt64 = 1
@@ -190,14 +186,9 @@ struct SharingNetwork {
 
     mutating func run(to seconds: Double) {
         let end = Int64(seconds * 1e9)
-        while let first = queue.first, first.at <= end {
-            now = max(now, first.at)
-            let last = queue.removeLast()
-            if !queue.isEmpty {
-                queue[0] = last
-                sink()
-            }
-            take(first)
+        while let (at, entry) = queue.next(upTo: end) {
+            now = max(now, at)
+            take(entry)
         }
         now = max(now, end)
     }
@@ -207,29 +198,7 @@ struct SharingNetwork {
     }
 
     private mutating func put(_ at: Int64, _ node: Int, _ event: Event) {
-        order += 1
-        queue.append(Entry(at: at, order: order, node: node, process: nodes[node].process, event: event))
-        var child = queue.count - 1
-        while child > 0, isBefore(child, (child - 1) / 2) {
-            queue.swapAt(child, (child - 1) / 2)
-            child = (child - 1) / 2
-        }
-    }
-
-    private func isBefore(_ a: Int, _ b: Int) -> Bool {
-        (queue[a].at, queue[a].order) < (queue[b].at, queue[b].order)
-    }
-
-    private mutating func sink() {
-        var parent = 0
-        while true {
-            var least = parent
-            for child in (2 * parent + 1)..<(2 * parent + 3)
-            where child < queue.count && isBefore(child, least) { least = child }
-            if least == parent { return }
-            queue.swapAt(parent, least)
-            parent = least
-        }
+        queue.add(Entry(node: node, process: nodes[node].process, event: event), at: at)
     }
 
     private mutating func take(_ entry: Entry) {
