@@ -113,7 +113,7 @@ extension Alertmanager {
             let (old, details) = (tables.alerts[known].times, row.body.details)
             guard times.updatedAt > old.updatedAt else { return }
             let joins = setTimes(known, times)
-            guard let patch = patch(known, to: details) else {
+            guard let patch = tables.alerts.patch(known, to: details) else {
                 return writeTimes(known, old: old, joins: joins)
             }
             return setDetails(known, details, patch, joins: joins)

@@ -20,7 +20,10 @@ struct Tables: Sendable {
     var endRule = EndRule()
     /// nil: the node began empty and has never stood still.
     var absence: Absence?
-    private let passing = PassedByAddress()
+    /// Makes the compiler pass the tables by address, and with them the engine, which has 7 kB. Swift copies any
+    /// other struct before a mutating method calls one that only reads, also if it is noncopyable. A closure
+    /// that captures the engine still copies it: keep those out of code that runs for each alert.
+    private let passedByAddress: (any Sendable)? = nil
 
     /// Whether notifications treat an alert as resolved.
     func isResolved(_ slot: UInt32, at moment: Timestamp) -> Bool {

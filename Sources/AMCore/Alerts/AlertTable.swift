@@ -1,4 +1,4 @@
-/// All alerts by slot, found by fingerprint.
+/// All alerts by slot, found by fingerprint. It hides from the rules how alerts are read without copies.
 package struct AlertTable: Sendable {
     /// Views copy it. nil: a free slot.
     package internal(set) var slots: Chunked<Alert?> = Chunked()
@@ -26,10 +26,28 @@ package struct AlertTable: Sendable {
         return found
     }
 
+    /// Asks the processor for the labels and details of alerts that it has been asked for before.
+    func prefetchContents(of wanted: some Sequence<UInt32>) {
+        for slot in wanted { slots[taken: Int(slot)].content.unretained.prefetch() }
+    }
+
     /// The alert in a slot. Fault: if the slot is free.
     package subscript(_ slot: UInt32) -> Alert {
         @inline(always) _read { yield slots[taken: Int(slot)] }
         _modify { yield &slots[taken: Int(slot)] }
+    }
+
+    /// Not by the subscript: unoptimised, Swift 6.3 may copy the times after freeing its frame.
+    func times(of slot: UInt32) -> AlertTimes { slots[taken: Int(slot)].times }
+
+    /// Valid until the table changes.
+    @inline(always)
+    func labels(of slot: UInt32) -> LabelRun.Elements { slots[taken: Int(slot)].content.unretained.labels }
+
+    /// How the details of an alert become others; nil: they are the same.
+    func patch(_ slot: UInt32, to details: ArraySlice<UInt8>) -> DetailsPatch? {
+        let content = slots[taken: Int(slot)].content.unretained
+        return details.withUnsafeBytes(content.patch)
     }
 
     /// Adds an alert that is not in the table. Returns: its slot.

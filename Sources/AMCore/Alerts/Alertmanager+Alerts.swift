@@ -7,7 +7,7 @@ extension Alertmanager {
         let firstNewGroup = tables.groups.nextNumber
         let known = tables.alerts.prefetch(batch.alerts.lazy.map { $0.fingerprint })
         sharing?.prefetch(known)
-        for slot in known { tables.alerts.slots[taken: Int(slot)].content.unretained.prefetch() }
+        tables.alerts.prefetchContents(of: known)
         if out.changes.isEmpty { out.changes.reserveCapacity(batch.alerts.count + 1) }
         // The event of a new alert waits for the history, and must not keep many other alerts in memory.
         let sharesBytes = batch.isMostlyNew(knowing: known.count) && options.perAlertnameLimit == 0
@@ -114,7 +114,7 @@ extension Alertmanager {
         var (times, keepsNewDetails) =
             isForgotten ? (received, true) : AlertMerge.received(received, over: old, now: now.wall)
         let details = batch.bytes[(posted.bodyStart + posted.detailsOffset)..<posted.bodyEnd]
-        let patch = keepsNewDetails ? patch(slot, to: details) : nil
+        let patch = keepsNewDetails ? tables.alerts.patch(slot, to: details) : nil
         let hasOthers = patch != nil
         if let held = sharing?.post(
             slot, times, receivedAt: posted.times.updatedAt, details: hasOthers ? details : nil)
@@ -163,19 +163,12 @@ extension Alertmanager {
         }
     }
 
-    /// How the details of an alert become others; nil: they are the same.
-    func patch(_ slot: UInt32, to details: ArraySlice<UInt8>) -> DetailsPatch? {
-        let content = tables.alerts.slots[taken: Int(slot)].content.unretained
-        return details.withUnsafeBytes(content.patch)
-    }
-
     /// Replaces the annotations and the generator URL of an alert, and writes the difference with its times.
     mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>, _ patch: DetailsPatch, joins: Bool)
     {
         if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
-        // Not by the table's subscript: unoptimised, Swift 6.3 would copy the times after freeing its frame.
-        out.changes.append(.details(slot: slot, patch, tables.alerts.slots[taken: Int(slot)].times))
-        let content = content(tables.alerts.slots[taken: Int(slot)].content.unretained.labels, details)
+        out.changes.append(.details(slot: slot, patch, tables.alerts.times(of: slot)))
+        let content = content(tables.alerts.labels(of: slot), details)
         tables.alerts.setContent(content, of: slot)
     }
 

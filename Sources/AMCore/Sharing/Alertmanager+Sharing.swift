@@ -90,7 +90,7 @@ extension Alertmanager {
         let times = change.times
         let old = tables.alerts[slot].times
         let joins = setTimes(slot, times)
-        if let details = change.details, let patch = patch(slot, to: details) {
+        if let details = change.details, let patch = tables.alerts.patch(slot, to: details) {
             setDetails(slot, details, patch, joins: joins)
         } else if joins || old.isUnconfirmed || times.startsAt != old.startsAt || times.endsAt != old.endsAt {
             // That another node got the same post a moment later is not worth a write.

@@ -55,9 +55,9 @@ extension Tables {
     func prefetchLabels(of slots: ContiguousArray<UInt32>) {
         let first = slots.prefix(prefetchedAlerts)
         for slot in first { alerts.slots.prefetch(Int(slot)) }
-        for slot in first { alerts.slots[taken: Int(slot)].content.unretained.prefetch() }
+        alerts.prefetchContents(of: first)
         for slot in first {
-            for label in alerts.slots[taken: Int(slot)].content.unretained.labels {
+            for label in alerts.labels(of: slot) {
                 am_prefetch(labels.texts.entries.address(of: Int(LabelID(truncatingIfNeeded: label))), 0)
             }
         }
