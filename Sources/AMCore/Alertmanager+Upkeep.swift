@@ -48,7 +48,7 @@ extension Alertmanager {
             switch effect {
             case .effect(.reply(_, .alerts)), .effect(.reply(_, .inMemory)): perform(effect)
             case .effect(.reply(let request, .silence(let id)))
-            where tables.silences[id]?.acknowledgesUpTo != nil:
+            where tables.silences[id]?.isAcknowledgement == true:
                 out.effects.append(.reply(request, .inMemory(id: id, failure: failure)))
             case .effect(.reply(let request, _)): out.effects.append(.reply(request, .notWritable(failure)))
             default: perform(effect)

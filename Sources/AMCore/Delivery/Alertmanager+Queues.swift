@@ -11,7 +11,9 @@ extension Alertmanager {
     mutating func tellQueue(about entry: LogEntry) {
         let id = entry.key.integrationID
         queues.throttled.noteSuccess(of: id)
-        if let index = queues.index(of: id) { tellQueue(index, .logged(entry, wasSent: queues.wasSent(entry))) }
+        if let index = queues.index(of: id) {
+            tellQueue(index, .logged(entry, wasSent: queues.wasSent(entry)))
+        }
     }
 
     mutating func tellQueue(_ index: Int, _ event: DeliveryQueue.Event) {
@@ -29,7 +31,8 @@ extension Alertmanager {
             }
             setQueued(true, item.id)
         case .removed(let id): setQueued(false, id)
-        case .sentByPeer(let id): if let at = id.group { tables.groups[at].setMissed(false, by: id.integration) }
+        case .sentByPeer(let id):
+            if let at = id.group { tables.groups[at].setMissed(false, by: id.integration) }
         case .failing(let item):
             if let at = item.id.group { tellOnCall(.attemptFailed(item.delivery, group: at)) }
         case .recovered(let id, let since):
@@ -60,7 +63,9 @@ extension Alertmanager {
     mutating func withdraw(_ integration: IntegrationID, of at: UInt32) {
         tellQueue(of: integration, .withdrawn(tables.groups[at].itemID(integration, at: at)))
         let receiver = tables.route(of: at).recipient(named: integration.receiver)
-        if receiver.integration(integration)?.notifyMissed != true { tables.groups[at].setMissed(false, by: integration) }
+        if receiver.integration(integration)?.notifyMissed != true {
+            tables.groups[at].setMissed(false, by: integration)
+        }
     }
 
     /// Whether a notification may leave now. If so, its attempt counts for the queue.

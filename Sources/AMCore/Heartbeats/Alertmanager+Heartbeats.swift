@@ -23,7 +23,9 @@ extension Alertmanager {
         perform(heartbeats.beats(in: batch, tables, at: now).map(FeatureAction.heartbeat))
     }
 
-    mutating func reloadHeartbeats() { perform(heartbeats.reload(tables, at: now).map(FeatureAction.heartbeat)) }
+    mutating func reloadHeartbeats() {
+        perform(heartbeats.reload(tables, at: now).map(FeatureAction.heartbeat))
+    }
 
     mutating func reviewHeartbeats(all: Bool = false) {
         guard !isStopping else { return }

@@ -35,7 +35,7 @@ extension Silence {
     /// - Parameter beganAt: `AlertTimes.beganAt` of the alert.
     func effect(onAlertSince beganAt: Timestamp) -> Effect {
         switch purpose {
-        case .mute: .mutes
+        case .mute, .override: .mutes
         case .acknowledgement(let limit): beganAt <= limit ? .holds : .predates
         }
     }

@@ -57,7 +57,7 @@ private struct HeldAlert {
         var (first, last) = (min(Timestamp.zero, began), max(now, began))
         for number in silences {
             switch tables.silences.slots[taken: Int(number)].purpose {
-            case .mute: break
+            case .mute, .override: break
             case .acknowledgement(let limit) where limit < began:
                 first = max(first, limit + GoDuration(nanoseconds: 1))
             case .acknowledgement(let limit): last = min(last, limit)

@@ -136,12 +136,11 @@ extension OnCall {
     ) -> Bool {
         let grace = limits.senderGrace
         if let noticedAt = node.gapNoticedAt, now.steady - noticedAt < grace { return false }
-        let isAcknowledgement = silence.acknowledgesUpTo != nil
         guard !node.isAlone else {
             // Of two senders, one may call an alert resolved that the other is about to repeat.
-            return !isAcknowledgement || now.steady - since >= grace
+            return !silence.isAcknowledgement || now.steady - since >= grace
         }
-        if isAcknowledgement, node.hasFailedPeers { return false }
+        if silence.isAcknowledgement, node.hasFailedPeers { return false }
         return now.steady - since >= grace && (watch.hasSeenAlert || node.sharesAlerts)
     }
 

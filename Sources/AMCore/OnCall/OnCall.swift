@@ -144,12 +144,11 @@ struct OnCall: Sendable {
     }
 
     private mutating func silenceChanged(_ silence: Silence, _ tables: Tables) {
-        let isAcknowledgement = silence.acknowledgesUpTo != nil
-        if isAcknowledgement { hasAcknowledgements = true }
-        if isAcknowledgement || !watches.isEmpty {
+        if silence.isAcknowledgement { hasAcknowledgements = true }
+        if silence.isAcknowledgement || !watches.isEmpty {
             for slot in SilencedSlots.find(silence, tables.labels, tables.alerts) {
                 for at in tables.alerts[slot].groups {
-                    if isAcknowledgement { watch(at, tables) }
+                    if silence.isAcknowledgement { watch(at, tables) }
                     scheduleReview(at, in: .zero)
                 }
             }

@@ -148,7 +148,7 @@ extension Silence {
         where annotations[other] != nil {
             throw .annotation(other, "an acknowledgement cannot have it")
         }
-        guard acknowledgesUpTo != nil else {
+        guard isAcknowledgement else {
             throw .annotation(
                 SilenceAnnotation.acknowledgement,
                 "\(Quote.quote(value)) is neither \"true\" nor an RFC 3339 time")

@@ -62,23 +62,25 @@ extension Silence {
         case mute
         /// It holds the alerts that began no later.
         case acknowledgement(upTo: Timestamp)
+        /// It matches no alert, and gives shifts to this member.
+        case override(standIn: String)
     }
 
     var purpose: Purpose {
         switch terms.latestStart {
         case .at(let start)?: .acknowledgement(upTo: start)
         case .startOfSilence?: .acknowledgement(upTo: startsAt)
-        case nil: .mute
+        case nil: terms.standIn.flatMap { hasMatchersOfOverride ? .override(standIn: $0) : nil } ?? .mute
         }
     }
 
-    /// The latest start of the alerts that this acknowledgement holds; nil: it is an ordinary silence.
+    /// The latest start of the alerts that this acknowledgement holds; nil: it is none.
     package var acknowledgesUpTo: Timestamp? {
-        switch purpose {
-        case .mute: nil
-        case .acknowledgement(let limit): limit
-        }
+        if case .acknowledgement(let limit) = purpose { limit } else { nil }
     }
+
+    package var isAcknowledgement: Bool { if case .acknowledgement = purpose { true } else { false } }
+    package var isOverride: Bool { if case .override = purpose { true } else { false } }
 
     /// Whether it is an acknowledgement with a list that lacks this alert. It then does not match the alert,
     /// whatever its matchers say.

@@ -7,7 +7,7 @@ extension Alertmanager {
     mutating func setSilence(_ posted: SilenceDraft, _ request: RequestID) {
         let known = tables.silences[posted.id]
         let draft = posted.withKeptAnnotations(of: known)
-        let replacesSilence = known != nil && known?.acknowledgesUpTo == nil
+        let replacesSilence = known?.isAcknowledgement == false
         if let journalFailure, !draft.isAcknowledgement || replacesSilence {
             return answer(request, .notWritable(journalFailure))
         }

@@ -160,7 +160,7 @@ extension SilenceTable {
     }
 
     func hasAcknowledgement(among list: ContiguousArray<UInt32>) -> Bool {
-        list.contains { slots[taken: Int($0)].acknowledgesUpTo != nil }
+        list.contains { slots[taken: Int($0)].isAcknowledgement }
     }
 
     /// Whether a silence has ended before this time, and lists may have to be shortened for it.

@@ -21,7 +21,7 @@ extension Alertmanager {
     /// node that knew the override makes the same change, and so one that comes back empty gets it too.
     /// - Parameter before: The version that the peer's has replaced.
     mutating func restoreAnnotation(of before: Silence) {
-        guard let standIn = before.terms.standIn, var silence = tables.silences[before.id],
+        guard case .override(let standIn) = before.purpose, var silence = tables.silences[before.id],
             silence.annotations[SilenceAnnotation.override] == nil, silence.matcherSets == before.matcherSets
         else { return }
         silence.annotations.set(SilenceAnnotation.override, to: standIn)

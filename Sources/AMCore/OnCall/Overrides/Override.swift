@@ -49,7 +49,7 @@ package struct Override: Sendable, Equatable {
 extension Override {
     /// nil: it is another kind of silence.
     package init?(_ silence: Silence) {
-        guard let standIn = silence.terms.standIn, silence.hasMatchersOfOverride else { return nil }
+        guard case .override(let standIn) = silence.purpose else { return nil }
         func value(_ name: String) -> String? {
             silence.matcherSets[0].first { $0.name.sameBytes(as: name) }?.value
         }
@@ -61,8 +61,6 @@ extension Override {
 }
 
 extension Silence {
-    package var isOverride: Bool { terms.standIn != nil && hasMatchersOfOverride }
-
     /// Whether it matches no alert, whatever labels that has.
     var matchesNothing: Bool { isBroken || isOverride }
 
