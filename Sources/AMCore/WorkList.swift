@@ -5,6 +5,7 @@ enum FeatureAction: Sendable {
     case onCall(OnCallAction)
     case heartbeat(HeartbeatAction)
     case handover(HandoverAction)
+    case shadow(ShadowAction)
     case queue(DeliveryQueue.Action, index: Int)
 }
 
@@ -48,6 +49,7 @@ extension Alertmanager {
             case .onCall(let action): perform(action)
             case .heartbeat(let action): perform(action)
             case .handover(let action): perform(action)
+            case .shadow(let action): perform(action)
             case .queue(let action, let index): perform(action, ofQueue: index)
             }
         }

@@ -62,7 +62,7 @@ extension Silence {
         case mute
         /// It holds the alerts that began no later.
         case acknowledgement(upTo: Timestamp)
-        /// It matches no alert, and gives shifts to this member.
+        /// It matches no alert, and gives shifts to this participant.
         case override(standIn: String)
     }
 

@@ -45,7 +45,8 @@ struct Flush: Sendable {
 
     /// - Parameter positionWait: How long this node waits for the nodes before it.
     init(
-        _ number: UInt64, of at: UInt32, _ tables: Tables, at now: Now, positionWait: GoDuration, _ limits: Limits
+        _ number: UInt64, of at: UInt32, _ tables: Tables, at now: Now, positionWait: GoDuration,
+        _ limits: Limits
     ) {
         let (entry, alerts) = (tables.route(of: at), tables.groups[at].alerts)
         (self.number, group, groupNumber) = (number, at, tables.groups[at].number)

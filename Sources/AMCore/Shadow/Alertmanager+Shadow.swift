@@ -7,12 +7,15 @@ extension Alertmanager {
 
     mutating func reviewShadow() {
         let hasSettled = cluster?.settling.isReady == true
-        for action in shadow?.review(hasSettled: hasSettled, tables, at: now) ?? [] {
-            switch action {
-            case .askPeer: pass(.exchangeStates)
-            case .save(let result): out.shadowResult = result
-            case .log(let line): log(line)
-            }
+        guard let actions = shadow?.review(hasSettled: hasSettled, tables, at: now) else { return }
+        perform(actions.map(FeatureAction.shadow))
+    }
+
+    mutating func perform(_ action: ShadowAction) {
+        switch action {
+        case .askPeer: pass(.exchangeStates)
+        case .save(let result): out.shadowResult = result
+        case .log(let line): log(line)
         }
     }
 
