@@ -17,3 +17,13 @@ package struct Indirect<Value: Sendable>: Sendable {
         set { storage = Storage(newValue) }
     }
 }
+
+extension Indirect: Equatable where Value: Equatable {
+    @inlinable package static func == (a: Indirect, b: Indirect) -> Bool {
+        a.storage === b.storage || a.storage.value == b.storage.value
+    }
+}
+
+extension Indirect: Hashable where Value: Hashable {
+    @inlinable package func hash(into hasher: inout Hasher) { hasher.combine(storage.value) }
+}

@@ -293,38 +293,12 @@ package struct Alertmanager: Sendable {
     }
 
     /// A snapshot for readers, as of the last turn.
-    package func view() -> AlertmanagerView {
-        var counters = counters
-        counters.groups = tables.groups.count
-        counters.expiredSilenceIDs = tables.silences.expiredIDs.count
-        counters.alertLimit = alertLimit.status
-        return AlertmanagerView(
-            labels: tables.labels.texts, alerts: tables.alerts.slots, alertCount: tables.alerts.count,
-            groups: tables.groups.slots,
-            watches: onCall.watches.slots, queues: queues, heartbeats: heartbeats.watches,
-            silences: tables.silences.slots, inhibition: tables.inhibition.table, routeSets: tables.routeSets,
-            settings: tables.settings, generation: generation,
-            routes: tables.routes, routedAt: routedAt, counters: counters, journalFailure: journalFailure,
-            isDispatching: now.steady >= options.dispatchAt, takenAt: now,
-            logEntryCount: tables.notificationLog.count, logEntries: tables.notificationLog.slots,
-            cluster: cluster?.view(at: now, warnings: sharing?.health.warnings ?? []), shadow: shadow?.view)
-    }
+    package func view() -> AlertmanagerView { AlertmanagerView(self, cluster: clusterView) }
 
     /// A view with the configuration in force and no alerts, groups or silences, for decoders of requests.
-    package func bareView() -> AlertmanagerView {
-        var view = view()
-        view.labels = LabelTexts()
-        view.alerts = Chunked()
-        view.alertCount = 0
-        view.groups = Chunked()
-        view.watches = Chunked()
-        view.queues = DeliveryQueues()
-        view.silences = Chunked()
-        view.settings.apply([])
-        view.logEntries = Chunked()
-        view.inhibition = InhibitionTable(InhibitionPlan([]) { _ in 0 })
-        return view
-    }
+    package func bareView() -> AlertmanagerView { AlertmanagerView(self, cluster: clusterView, isBare: true) }
+
+    private var clusterView: ClusterView? { cluster?.view(at: now, warnings: sharing?.health.warnings ?? []) }
 
     /// Logs a line, if its level is enabled.
     mutating func log(_ line: LogLine) {

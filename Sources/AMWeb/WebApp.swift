@@ -34,12 +34,12 @@ package struct VersionInfo: Sendable, Hashable {
 package struct WebOptions: Sendable {
     /// Normalised: empty, or with one leading and no trailing slash.
     package let routePrefix: String
-    package var version: VersionInfo
+    @Indirect package var version: VersionInfo
     package var startedAt: Timestamp
     /// Which parser reads matchers, and which label names are valid.
     package var dialect = MatcherDialect.fallback
     /// The server's own time zone, for times that no client gave.
-    package var localZone = Zone.utc
+    @Indirect package var localZone = Zone.utc
     /// The names of all kinds of integrations. The metrics show their counters from the start.
     package var integrations: [String] = []
     /// The feature `receiver-name-in-metrics`.
@@ -54,7 +54,7 @@ package struct WebOptions: Sendable {
     package var namesAlerts = false
     /// The value of `--alerts.per-alertname-limit`.
     package var perAlertnameLimit = 0
-    package var interface = InterfaceOptions()
+    @Indirect package var interface = InterfaceOptions()
 
     /// The prefix is normalised.
     package init(routePrefix: String = "", version: VersionInfo, startedAt: Timestamp) {
@@ -81,7 +81,7 @@ package struct StorageReader: Sendable {
 
 /// The HTTP interface: decides what to do with each request. It uses no socket and no clock.
 package struct WebApp: Sendable {
-    package let options: WebOptions
+    @Indirect package private(set) var options: WebOptions
     package let live: LiveUpdates
     let storage: StorageReader
 

@@ -2,7 +2,7 @@ import AMBytes
 import Testing
 
 @Suite struct IndirectTests {
-    private struct Owner {
+    private struct Owner: Hashable {
         @Indirect var names = ["a"]
     }
 
@@ -11,5 +11,9 @@ import Testing
         var second = first
         second.names.append("b")
         #expect(first.names == ["a"] && second.names == ["a", "b"])
+    }
+
+    @Test func `values are compared, not their allocations`() {
+        #expect(Set([Owner(), Owner(), Owner(names: ["b"])]).count == 2)
     }
 }

@@ -88,15 +88,15 @@ struct ButtonPressTests {
     )
         throws
     {
-        var view = server.value.view()
-        #expect(PressFetchers(view, at: server.now.wall).isOwn("r/telegram[0]"))
+        #expect(PressFetchers(server.value.view(), at: server.now.wall).isOwn("r/telegram[0]"))
         let endpoint = AMBytes.Endpoint(try #require(TestServer.address("127.0.0.1")), 1)
         let peers = names.split(separator: " ").map {
             ClusterView.Peer(name: String($0), endpoint: endpoint, isAMServer: $0.lowercased() == $0)
         }
-        view.cluster = ClusterView(
+        let cluster = ClusterView(
             name: "b", isReady: isReady, peers: peers, position: 0, healthScore: 0, failedPeers: 0,
             queuedUpdates: 0, gossip: GossipCounts(), counters: ClusterCounters(), warnings: [])
+        let view = AlertmanagerView(server.value, cluster: cluster)
         #expect(PressFetchers(view, at: server.now.wall).isOwn("r/telegram[0]") == isFirst)
     }
 }

@@ -79,9 +79,8 @@ private let file = """
     }
 
     @Test func `alert states are missing until groups run`() throws {
-        var server = try TestServer(file: file)
-        var view = server.value.view()
-        view.isDispatching = false
+        var server = try TestServer(file: file, flags: ["--dispatch.start-delay=1m"])
+        let view = server.value.view()
         let route = server.app.route(HTTPRequest("GET", "/metrics"))
         guard case .scrape(let make) = route.action else {
             Issue.record("metrics are a scrape")

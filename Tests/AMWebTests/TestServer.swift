@@ -45,6 +45,8 @@ struct TestServer {
             let argument = parts.count > 1 ? parts[1] : ""
             switch parts[0] {
             case "--cluster.listen-address": break
+            case "--dispatch.start-delay":
+                options.dispatchAt = now.steady + (try GoDuration.parse(argument))
             case "--web.ack-key-file": web.hasAckLinks = true
             case "--enable-feature":
                 if argument.contains("classic-mode") { options.dialect = .classic }

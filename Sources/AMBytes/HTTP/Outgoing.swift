@@ -45,9 +45,9 @@ package struct HTTPClientOptions: Sendable, Hashable {
         case environment
     }
 
-    package var tls = TLS()
-    package var authorization = Authorization.none
-    package var proxy = Proxy.none
+    @Indirect package var tls = TLS()
+    @Indirect package var authorization = Authorization.none
+    @Indirect package var proxy = Proxy.none
     /// Headers for the CONNECT request to the proxy.
     package var proxyConnectHeaders: [HTTPHeaderSetting] = []
     /// Extra headers of each request (`http_headers`).

@@ -4,7 +4,7 @@ package import AMText
 /// An absolute `http` or `https` URL of a configuration.
 package struct WebURL: Sendable, Hashable {
     /// Empty for the `<secret>` of a configuration that was printed before.
-    package private(set) var url: GoURL
+    @Indirect package private(set) var url: GoURL
 
     package var text: String { url.description }
 
@@ -75,7 +75,7 @@ package struct WebURL: Sendable, Hashable {
 
 /// The URL of a proxy: any URL that parses, shown without its password.
 package struct ProxyURL: Sendable, Hashable {
-    package let url: GoURL
+    @Indirect package private(set) var url: GoURL
 
     /// The URL with its password.
     package var text: String { url.description }

@@ -1,8 +1,9 @@
 /// How values of one type are decoded, tested for emptiness and printed.
 ///
-/// The generic functions of `FieldType`, `Field` and `Section` forbid specialising. Copies for each type of
-/// value would be almost half of the module's code, and a third of the time to compile it.
-package struct FieldType<Value: Sendable>: Sendable {
+/// `FieldType`, `Field` and `Section` are classes, because closures capture them: as structs they would be
+/// copied whole. Their generic functions forbid specialising, since copies for each type of value make the
+/// module compile much more slowly.
+package final class FieldType<Value: Sendable>: Sendable {
     /// Decodes a node that is neither an alias nor null into a value. False: a type error was recorded.
     package typealias Decode = @Sendable (Int32, inout Value, Decoding) throws(ConfigError) -> Bool
 
@@ -15,7 +16,7 @@ package struct FieldType<Value: Sendable>: Sendable {
     let isEmpty: @Sendable (Value) -> Bool
     let print: @Sendable (Value) -> YAMLOutput
     /// Collects the templates of a value; nil: the type has none.
-    private(set) var templates: TemplateWalk?
+    let templates: TemplateWalk?
 
     package typealias TemplateWalk = @Sendable (Value, inout ConfiguredTemplates) -> Void
 
@@ -23,38 +24,40 @@ package struct FieldType<Value: Sendable>: Sendable {
     package init(
         name: @autoclosure @escaping @Sendable () -> String, zero: Value,
         isEmpty: @escaping @Sendable (Value) -> Bool,
-        print: @escaping @Sendable (Value) -> YAMLOutput, decode: @escaping Decode
+        print: @escaping @Sendable (Value) -> YAMLOutput, templates: TemplateWalk? = nil,
+        decode: @escaping Decode
     ) {
         makeName = name
         self.zero = zero
         self.isEmpty = isEmpty
         self.print = print
+        self.templates = templates
         self.decode = decode
     }
 
     /// The same type with a walk over the templates of its values.
     @_semantics("optimize.sil.specialize.generic.never")
     package func walked(_ walk: TemplateWalk?) -> FieldType {
-        var type = self
-        type.templates = walk
-        return type
+        FieldType(
+            name: self.name, zero: zero, isEmpty: isEmpty, print: print, templates: walk, decode: decode)
     }
 
     /// The same type, printed in another way.
     @_semantics("optimize.sil.specialize.generic.never")
     func printed(_ print: @escaping @Sendable (Value) -> YAMLOutput) -> FieldType {
-        FieldType(name: name, zero: zero, isEmpty: isEmpty, print: print, decode: decode).walked(templates)
+        FieldType(
+            name: self.name, zero: zero, isEmpty: isEmpty, print: print, templates: templates, decode: decode)
     }
 
     /// The same type for sections that contain secrets. `basic_auth: PASSWORD` is a common mistake, and the
     /// error about it must not quote the password.
     @_semantics("optimize.sil.specialize.generic.never")
     var ofSecrets: FieldType {
-        FieldType(name: name, zero: zero, isEmpty: isEmpty, print: print) {
-            (index, value, decoding) throws(ConfigError) in
+        FieldType(name: self.name, zero: zero, isEmpty: isEmpty, print: print, templates: templates) {
+            [decode] (index, value, decoding) throws(ConfigError) in
             guard decoding.node(index).kind == .scalar else { return try decode(index, &value, decoding) }
             return try decoding.unquoted { () throws(ConfigError) in try decode(index, &value, decoding) }
-        }.walked(templates)
+        }
     }
 
     /// The template walk of a type that contains values of this one.

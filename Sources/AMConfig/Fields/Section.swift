@@ -1,7 +1,7 @@
 /// A mapping with known keys: its fields, and a check of them together.
 ///
 /// Fields are printed in the order of their declaration and decoded in the order of the file.
-package struct Section<Value: Sendable>: Sendable {
+package final class Section<Value: Sendable>: Sendable {
     /// Checks the value once all fields are decoded without a type error.
     package typealias Check = @Sendable (inout Value, Decoding) throws(ConfigError) -> Void
 
@@ -22,7 +22,7 @@ package struct Section<Value: Sendable>: Sendable {
 
     /// A section that starts from `defaults` (nil: from the existing value) and ends with `check`.
     @_semantics("optimize.sil.specialize.generic.never")
-    package init(
+    package convenience init(
         _ typeName: String, zero: Value, defaults: Value? = nil, fields: [Field<Value>], check: Check? = nil
     ) {
         self.init(typeName, zero, defaults, fields, check, isWhole: true)
@@ -74,7 +74,7 @@ package struct Section<Value: Sendable>: Sendable {
     @_semantics("optimize.sil.specialize.generic.never")
     package var type: FieldType<Value> {
         let fieldsAlone = FieldType<Value>(
-            name: typeName, zero: zero, isEmpty: isEmpty, print: print,
+            name: self.typeName, zero: zero, isEmpty: isEmpty, print: print,
             decode: { (index, value, decoding) throws(ConfigError) in
                 try self.decodeFields(index, &value, decoding)
             }
@@ -85,7 +85,7 @@ package struct Section<Value: Sendable>: Sendable {
         }
         guard let defaults else { return checked }
         return FieldType(
-            name: typeName, zero: zero, isEmpty: isEmpty, print: print,
+            name: self.typeName, zero: zero, isEmpty: isEmpty, print: print,
             decode: { (index, value, decoding) throws(ConfigError) in
                 value = defaults
                 return try checked.decode(index, &value, decoding)
@@ -112,7 +112,7 @@ package struct Section<Value: Sendable>: Sendable {
         var isSet = [Bool](repeating: false, count: fields.count)
         try decoding.pairs(of: node) { (merged) throws(ConfigError) in
             let merging = FieldType<Value>(
-                name: typeName, zero: zero, isEmpty: isEmpty, print: print, decode: decodeFields)
+                name: self.typeName, zero: zero, isEmpty: isEmpty, print: print, decode: decodeFields)
             _ = try decoding.decode(merged, into: &value, as: merging)
         } pair: { (key, child) throws(ConfigError) in
             var name = ""
@@ -132,7 +132,7 @@ package struct Section<Value: Sendable>: Sendable {
     /// Collects the templates of a value; nil: no field has any.
     private var templateWalk: FieldType<Value>.TemplateWalk? {
         guard fields.contains(where: { $0.templates != nil }) else { return nil }
-        return { walkTemplates($0, &$1) }
+        return { self.walkTemplates($0, &$1) }
     }
 
     private func walkTemplates(_ value: Value, _ texts: inout ConfiguredTemplates) {
@@ -185,7 +185,7 @@ extension Section {
 }
 
 /// One key of a section: its property, how it is decoded, and when it is printed.
-package struct Field<Owner: Sendable>: Sendable {
+package final class Field<Owner: Sendable>: Sendable {
     /// When a field is printed.
     package enum Printing: Sendable {
         /// Also when it is empty.
@@ -199,12 +199,12 @@ package struct Field<Owner: Sendable>: Sendable {
     let isAlwaysPrinted: Bool
     let isFlow: Bool
     /// Whether Alertmanager does not know the key.
-    private(set) var isOwn = false
+    let isOwn: Bool
     let decode: @Sendable (Int32, inout Owner, Decoding) throws(ConfigError) -> Void
     let isEmpty: @Sendable (Owner) -> Bool
     let print: @Sendable (Owner) -> YAMLOutput
     /// Collects the templates of the field; nil: it has none.
-    private(set) var templates: (@Sendable (Owner, inout ConfiguredTemplates) -> Void)?
+    let templates: FieldType<Owner>.TemplateWalk?
 
     /// A field that is stored in a property.
     @_semantics("optimize.sil.specialize.generic.never")
@@ -216,6 +216,7 @@ package struct Field<Owner: Sendable>: Sendable {
         self.key = key
         isAlwaysPrinted = printing == .always
         isFlow = printing == .flowWhenSet
+        isOwn = false
         decode = { (index, owner, decoding) throws(ConfigError) in
             _ = try decoding.decode(index, into: &owner[keyPath: path], as: type)
         }
@@ -224,13 +225,20 @@ package struct Field<Owner: Sendable>: Sendable {
         templates = type.lifted { $2($0[keyPath: path], &$1) }
     }
 
+    private init(_ field: Field, isOwn: Bool, templates: FieldType<Owner>.TemplateWalk?) {
+        key = field.key
+        isAlwaysPrinted = field.isAlwaysPrinted
+        isFlow = field.isFlow
+        self.isOwn = isOwn
+        decode = field.decode
+        isEmpty = field.isEmpty
+        print = field.print
+        self.templates = templates
+    }
+
     /// The same field, as one that Alertmanager does not know: `check-config --compat` reports it.
     @_semantics("optimize.sil.specialize.generic.never")
-    package func own() -> Field {
-        var field = self
-        field.isOwn = true
-        return field
-    }
+    package func own() -> Field { Field(self, isOwn: true, templates: templates) }
 
     /// The same field, as one that Alertmanager refuses in some uses. The section's check says whether this is
     /// one, with `Decoding.settleOwnKey`.
@@ -241,11 +249,9 @@ package struct Field<Owner: Sendable>: Sendable {
     @_semantics("optimize.sil.specialize.generic.never")
     package func executed(as engine: @escaping @Sendable (Owner) -> ConfiguredTemplate.Engine) -> Field {
         guard let walk = templates else { return self }
-        var field = self
-        field.templates = { owner, texts in
+        return Field(self, isOwn: isOwn) { owner, texts in
             texts.executed(by: engine(owner)) { walk(owner, &$0) }
         }
-        return field
     }
 
     /// A field of a nested value, as a field of the section.
@@ -260,9 +266,10 @@ package struct Field<Owner: Sendable>: Sendable {
         }
         isEmpty = { field.isEmpty($0[keyPath: path]) }
         print = { field.print($0[keyPath: path]) }
-        templates = nil
         if let walk = field.templates {
             templates = { (owner, texts) in walk(owner[keyPath: path], &texts) }
+        } else {
+            templates = nil
         }
     }
 
@@ -276,6 +283,7 @@ package struct Field<Owner: Sendable>: Sendable {
         self.key = key
         isAlwaysPrinted = false
         isFlow = false
+        isOwn = false
         self.decode = decode
         isEmpty = { print($0) == nil }
         self.print = { print($0) ?? .null }

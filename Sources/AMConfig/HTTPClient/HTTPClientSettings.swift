@@ -1,25 +1,26 @@
+package import AMBytes
 import AMText
 
 /// `http_config`: how an HTTP client connects to its server.
 package struct HTTPClientSettings: Sendable, Hashable {
     /// The user name and password for basic authentication.
-    package var basicAuth: BasicAuthSettings?
+    @Indirect package var basicAuth: BasicAuthSettings?
     /// The `Authorization` header. `bearer_token` and `bearer_token_file` end up here too.
-    package var authorization: AuthorizationSettings?
+    @Indirect package var authorization: AuthorizationSettings?
     /// Gets access tokens by OAuth 2.0.
-    package var oauth2: OAuth2Settings?
+    @Indirect package var oauth2: OAuth2Settings?
     /// A bearer token, which becomes `authorization`. Deprecated: use `authorization`.
     package var bearerToken = Secret()
     /// A file that contains a bearer token, which becomes `authorization`. Deprecated: use `authorization`.
     package var bearerTokenFile = ""
     /// The TLS settings.
-    package var tls = TLSClientSettings()
+    @Indirect package var tls = TLSClientSettings()
     /// Whether to follow redirects.
     package var followRedirects: Bool
     /// Whether to use HTTP/2 where the server has it.
     package var enableHTTP2: Bool
     /// Which proxy is used.
-    package var proxy = ProxySettings()
+    @Indirect package var proxy = ProxySettings()
     /// Additional headers of each request, by name.
     package var headers: [String: HeaderSettings]?
 
@@ -194,8 +195,8 @@ package struct OAuth2Settings: Sendable, Hashable {
     /// Further parameters of the token request.
     package var endpointParameters: [String: String] = [:]
     /// The TLS settings of the token request.
-    package var tls = TLSClientSettings()
-    package var proxy = ProxySettings()
+    @Indirect package var tls = TLSClientSettings()
+    @Indirect package var proxy = ProxySettings()
 
     /// The grant with a signed token in place of a client secret (RFC 7523).
     package static let jwtBearer = "urn:ietf:params:oauth:grant-type:jwt-bearer"

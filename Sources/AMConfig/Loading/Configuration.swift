@@ -1,3 +1,4 @@
+package import AMBytes
 package import AMCore
 package import AMText
 
@@ -20,11 +21,11 @@ package struct Configuration<Integration: Sendable>: Sendable {
     /// Sentences for the status of the server.
     package let statusWarnings: [String]
     /// nil: tracing is off.
-    package let tracing: TracingSettings?
+    @Indirect package private(set) var tracing: TracingSettings?
     /// The secrets in the file, for code that must hide them in its output.
     package let secrets: [Secret]
     /// The file as it is written, for the review.
-    var written: WrittenConfiguration
+    @Indirect var written: WrittenConfiguration
 
     package var eventRecorder: EventRecorderSettings { written.document.eventRecorder }
 

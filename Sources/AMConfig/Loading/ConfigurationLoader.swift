@@ -1,4 +1,3 @@
-internal import AMBytes
 internal import AMCore
 package import AMText
 
@@ -6,7 +5,7 @@ package import AMText
 package struct ConfigurationLoader<Integration: Sendable>: Sendable {
     private let environment: DecodingEnvironment
     private let catalogue: IntegrationCatalogue<Integration>
-    @Indirect private var section: Section<DocumentSettings>
+    private let section: Section<DocumentSettings>
 
     package init(catalogue: IntegrationCatalogue<Integration>, environment: DecodingEnvironment) {
         self.catalogue = catalogue

@@ -1,16 +1,17 @@
+internal import AMBytes
 internal import AMCore
 internal import AMText
 
 /// The whole file as it is written.
 struct DocumentSettings: Sendable {
-    var global: GlobalSettings?
+    @Indirect var global: GlobalSettings?
     var route: RouteSettings?
     var inhibitRules: [InhibitRuleSettings] = []
     var receivers: [ReceiverSettings] = []
     var templates: [String] = []
     var muteTimeIntervals: [NamedIntervalSettings] = []
     var timeIntervals: [NamedIntervalSettings] = []
-    var tracing = TracingSettings()
+    @Indirect var tracing = TracingSettings()
     var eventRecorder = EventRecorderSettings()
     /// What comes from `--config.dir`; set before the file is decoded.
     var added = AddedEntries()

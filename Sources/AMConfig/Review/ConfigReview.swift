@@ -1,3 +1,4 @@
+internal import AMBytes
 package import AMCore
 package import AMText
 
@@ -91,8 +92,8 @@ extension Configuration {
 
 /// Collects findings about a configuration. Each group of checks has its own file.
 struct ConfigReview {
-    let written: WrittenConfiguration
-    let settings: Settings
+    @Indirect private(set) var written: WrittenConfiguration
+    @Indirect private(set) var settings: Settings
     let options: ReviewOptions
     private(set) var findings: [ReviewFinding] = []
 

@@ -1,11 +1,12 @@
+internal import AMBytes
 internal import AMCore
 
 /// A configuration as it is written, for the review.
 struct WrittenConfiguration: Sendable {
     /// The sections, after they inherited and their paths were joined with the folder of the file.
-    let document: DocumentSettings
-    let places: SourceLocations
-    let sources: ConfigSources
+    @Indirect private(set) var document: DocumentSettings
+    @Indirect private(set) var places: SourceLocations
+    @Indirect private(set) var sources: ConfigSources
     /// What was found while the files were joined.
     var folderProblems: [ReviewFinding] = []
     /// The keys that Alertmanager does not know.

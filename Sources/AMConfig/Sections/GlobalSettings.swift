@@ -69,7 +69,7 @@ package struct GlobalKey<Value: Sendable>: Sendable, Hashable {
 }
 
 extension Field where Owner == GlobalSettings {
-    package init<Value>(_ key: GlobalKey<Value>, print printing: Printing = .whenSet) {
+    package convenience init<Value>(_ key: GlobalKey<Value>, print printing: Printing = .whenSet) {
         self.init(key.name, \GlobalSettings[key], key.type, print: printing)
     }
 }

@@ -1,41 +1,74 @@
 package import AMText
 
 /// An immutable snapshot of the engine for readers on any thread. It shares the memory of the tables.
-package struct AlertmanagerView: Sendable {
-    package var labels: LabelTexts
-    package var alerts: Chunked<Alert?>
-    package var alertCount: Int
-    package var groups: Chunked<Group?>
+package final class AlertmanagerView: Sendable {
+    package let labels: LabelTexts
+    package let alerts: Chunked<Alert?>
+    package let alertCount: Int
+    package let groups: Chunked<Group?>
     /// By the index of the group; it may be shorter than `groups`.
-    package var watches: Chunked<GroupWatch?>
-    var queues: DeliveryQueues
+    package let watches: Chunked<GroupWatch?>
+    let queues: DeliveryQueues
     /// Shape: in the order of the configuration.
-    package var heartbeats: [HeartbeatWatch]
+    package let heartbeats: [HeartbeatWatch]
     /// Silences by number; nil: the silence was deleted.
-    package var silences: Chunked<Silence?>
-    package var inhibition: InhibitionTable
-    package var routeSets: RouteSets
-    package var settings: Settings
+    package let silences: Chunked<Silence?>
+    package let inhibition: InhibitionTable
+    package let routeSets: RouteSets
+    package let settings: Settings
     /// The generation of the configuration, as `Input.reload` gave it.
-    package var generation: Int
-    package var routes: RouteTable
+    package let generation: Int
+    package let routes: RouteTable
     /// When the node started, or when a reload last moved alerts to other routes.
-    package var routedAt: Timestamp
-    package var counters: Counters
+    package let routedAt: Timestamp
+    package let counters: Counters
     /// Why the journal cannot write; nil: it can.
-    package var journalFailure: String?
+    package let journalFailure: String?
     /// Whether groups are flushed, which begins after the start delay.
-    package var isDispatching: Bool
+    package let isDispatching: Bool
     /// The time of the turn after which the view was taken.
-    package var takenAt: Now
+    package let takenAt: Now
     /// The number of entries in the notification log.
-    package var logEntryCount: Int
+    package let logEntryCount: Int
     /// The entries of the notification log; nil: a free place.
-    package var logEntries: Chunked<LogEntry?>
+    package let logEntries: Chunked<LogEntry?>
     /// The cluster; nil: the node runs alone.
-    package var cluster: ClusterView?
+    package let cluster: ClusterView?
     /// nil: the node is no shadow.
-    package var shadow: ShadowView?
+    package let shadow: ShadowView?
+
+    /// - Parameter isBare: Leaves out the alerts, groups, silences and notifications.
+    package init(_ engine: Alertmanager, cluster: ClusterView?, isBare: Bool = false) {
+        let tables = engine.tables
+        labels = isBare ? LabelTexts() : tables.labels.texts
+        alerts = isBare ? Chunked() : tables.alerts.slots
+        alertCount = isBare ? 0 : tables.alerts.count
+        groups = isBare ? Chunked() : tables.groups.slots
+        watches = isBare ? Chunked() : engine.onCall.watches.slots
+        queues = isBare ? DeliveryQueues() : engine.queues
+        silences = isBare ? Chunked() : tables.silences.slots
+        logEntries = isBare ? Chunked() : tables.notificationLog.slots
+        inhibition = isBare ? InhibitionTable(InhibitionPlan([]) { _ in 0 }) : tables.inhibition.table
+        var settings = tables.settings
+        if isBare { settings.apply([]) }
+        self.settings = settings
+        var counters = engine.counters
+        counters.groups = tables.groups.count
+        counters.expiredSilenceIDs = tables.silences.expiredIDs.count
+        counters.alertLimit = engine.alertLimit.status
+        self.counters = counters
+        heartbeats = engine.heartbeats.watches
+        routeSets = tables.routeSets
+        generation = engine.generation
+        routes = tables.routes
+        routedAt = engine.routedAt
+        journalFailure = engine.journalFailure
+        isDispatching = engine.now.steady >= engine.options.dispatchAt
+        takenAt = engine.now
+        logEntryCount = tables.notificationLog.count
+        self.cluster = cluster
+        shadow = engine.shadow?.view
+    }
 }
 
 /// The distinct lists of routes that alerts match.

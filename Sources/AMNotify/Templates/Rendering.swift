@@ -1,11 +1,12 @@
+package import AMBytes
 package import AMCore
 internal import AMTemplate
 internal import AMText
 
 /// Renders the templates of one attempt. Make one for each attempt, since it computes the template data once.
 package struct Rendering: Sendable {
-    package let notification: Notification
-    var context: IntegrationContext
+    @Indirect package private(set) var notification: Notification
+    @Indirect var context: IntegrationContext
     var data: TemplateData
     /// The markup that the service reads.
     private(set) var markup: TextMarkup

@@ -8,9 +8,9 @@ internal import AMText
 /// 429 and 5xx are retried, beginning with the search; a broken connection is not. The notification log also
 /// keeps the group's issue, since the search finds a new one only after a while.
 package struct Jira: Integration {
-    let section: JiraSection
+    @Indirect private(set) var section: JiraSection
     let client: HTTPClientOptions
-    let templates: JiraTemplates
+    @Indirect private(set) var templates: JiraTemplates
 
     init(_ section: JiraSection, _ resources: IntegrationResources) throws(ConfigError) {
         self.section = section

@@ -15,7 +15,7 @@ package struct Slack: ButtonIntegration {
     let updatesMessage: Bool
     let postsToThread: Bool
     let timeout: GoDuration
-    let layout: SlackLayout
+    @Indirect private(set) var layout: SlackLayout
     let ackSource: AckSource?
 
     /// Limit: the time of an update that follows a reply, and the wait before its second attempt. The other
