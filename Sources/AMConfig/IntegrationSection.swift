@@ -73,7 +73,7 @@ extension IntegrationSection {
 }
 
 /// One kind of integration: how its entries are decoded, and how an integration is created from them.
-package struct IntegrationKind<Integration: Sendable>: Sendable {
+package final class IntegrationKind<Integration: Sendable>: Sendable {
     typealias Maker = @Sendable (IntegrationResources) throws(ConfigError) -> Integration
 
     package let name: String

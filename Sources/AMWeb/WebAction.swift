@@ -5,7 +5,8 @@ package import AMText
 /// The current configuration, for the pages and metrics that show it.
 package struct ConfigurationStatus: Sendable {
     /// The configuration printed again, with defaults and without secrets.
-    package var original: String
+    package var original: String { printed() }
+    private let printed: @Sendable () -> String
     /// The first six bytes of the MD5 of the file's text, little endian.
     package var hash: UInt64
     /// Whether the last attempt to load succeeded.
@@ -18,8 +19,11 @@ package struct ConfigurationStatus: Sendable {
     package var inboundWebhooks: [String: any InboundConverter] = [:]
     /// When the current configuration was loaded.
     package var loadedAt: Timestamp
-    package init(original: String, hash: UInt64, isCurrent: Bool, loadedAt: Timestamp) {
-        self.original = original
+    package init(
+        original: @autoclosure @escaping @Sendable () -> String, hash: UInt64, isCurrent: Bool,
+        loadedAt: Timestamp
+    ) {
+        printed = original
         self.hash = hash
         self.isCurrent = isCurrent
         self.loadedAt = loadedAt

@@ -2,18 +2,25 @@ internal import Synchronization
 
 /// A value that is computed when a thread first reads it.
 package final class LazyValue<Value: Sendable>: Sendable {
-    private let made = Mutex<Value?>(nil)
-    private let make: @Sendable () -> Value
+    private enum State {
+        case unmade(@Sendable () -> Value)
+        case made(Value)
+    }
 
-    /// `make` must not read the value.
-    package init(_ make: @escaping @Sendable () -> Value) { self.make = make }
+    private let state: Mutex<State>
+
+    /// `make` must not read the value. What it captures is released once the value is made.
+    package init(_ make: @escaping @Sendable () -> Value) { state = Mutex(.unmade(make)) }
 
     package var value: Value {
-        made.withLock { made in
-            if let made { return made }
-            let fresh = make()
-            made = fresh
-            return fresh
+        state.withLock { state in
+            switch state {
+            case .made(let value): return value
+            case .unmade(let make):
+                let value = make()
+                state = .made(value)
+                return value
+            }
         }
     }
 }

@@ -208,21 +208,33 @@ package final class Field<Owner: Sendable>: Sendable {
 
     /// A field that is stored in a property.
     @_semantics("optimize.sil.specialize.generic.never")
-    package init<Value>(
+    package convenience init<Value>(
         _ key: String, _ path: any WritableKeyPath<Owner, Value> & Sendable,
         _ type: FieldType<Value>,
         print printing: Printing = .whenSet
+    ) {
+        self.init(key, type, print: printing) {
+            $0[keyPath: path]
+        } decode: { (index, owner, decoding) throws(ConfigError) in
+            _ = try decoding.decode(index, into: &owner[keyPath: path], as: type)
+        }
+    }
+
+    /// A field whose value `read` finds where `decode` has put it.
+    @_semantics("optimize.sil.specialize.generic.never")
+    init<Value>(
+        _ key: String, _ type: FieldType<Value>, print printing: Printing,
+        read: @escaping @Sendable (Owner) -> Value,
+        decode: @escaping @Sendable (Int32, inout Owner, Decoding) throws(ConfigError) -> Void
     ) {
         self.key = key
         isAlwaysPrinted = printing == .always
         isFlow = printing == .flowWhenSet
         isOwn = false
-        decode = { (index, owner, decoding) throws(ConfigError) in
-            _ = try decoding.decode(index, into: &owner[keyPath: path], as: type)
-        }
-        isEmpty = { type.isEmpty($0[keyPath: path]) }
-        print = { type.print($0[keyPath: path]) }
-        templates = type.lifted { $2($0[keyPath: path], &$1) }
+        self.decode = decode
+        isEmpty = { type.isEmpty(read($0)) }
+        print = { type.print(read($0)) }
+        templates = type.lifted { $2(read($0), &$1) }
     }
 
     private init(_ field: Field, isOwn: Bool, templates: FieldType<Owner>.TemplateWalk?) {

@@ -12,8 +12,9 @@ package struct Configuration<Integration: Sendable>: Sendable {
     package let usedReceivers: [String]
     /// The globs of `templates`, joined with the folder of the file.
     package let templates: [String]
-    /// The configuration printed again, with its defaults and with its secrets hidden.
-    package let original: String
+    /// The configuration printed again, with its defaults and with its secrets hidden. That takes a third of
+    /// the time of a load, so it waits until somebody asks.
+    package let printed: LazyValue<String>
     /// The bytes of the files; the configuration's hash is computed from them.
     package let source: [UInt8]
     /// Log lines about the file. Shape: in the order of the file.
@@ -27,6 +28,7 @@ package struct Configuration<Integration: Sendable>: Sendable {
     /// The file as it is written, for the review.
     @Indirect var written: WrittenConfiguration
 
+    package var original: String { printed.value }
     package var eventRecorder: EventRecorderSettings { written.document.eventRecorder }
 
     /// The log line that names the files of `--config.dir`; nil: there is no such folder.

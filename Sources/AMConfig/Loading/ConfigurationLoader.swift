@@ -118,7 +118,8 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         return Configuration(
             settings: settings, receivers: receivers,
             usedReceivers: document.receivers.map(\.name).filter(used.contains),
-            templates: document.templates, original: printed(document, hiding: secrets),
+            templates: document.templates,
+            printed: LazyValue { [document] in printed(document, hiding: secrets) },
             source: sources.content, warnings: decoding.warnings + unused.map(\.logLine),
             statusWarnings: unused.map(\.sentence),
             tracing: document.tracing.endpoint.isEmpty ? nil : document.tracing,
@@ -126,7 +127,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             written: WrittenConfiguration(
                 document: document, places: places, sources: sources,
                 ownKeys: decoding.ownKeys.filter { $0.place.file == sources.main.path },
-                templates: { [section] in section.templates(of: $0) },
+                templates: LazyValue { [section, document] in section.templates(of: document) },
                 print: { [section] in section.print($0) }))
     }
 
@@ -135,7 +136,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         Receiver(
             name: written.name,
             labels: LabelSet(written.labels.filter { $0.key != "name" }.map { Label($0.key, $0.value) }),
-            integrations: configured(written).integrations.map(\.reference))
+            integrations: written.references(catalogue, in: catalogue.building))
     }
 
     /// The text of the document. Its receivers, which are most of a large one, are printed one at a time.
@@ -160,7 +161,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
 
     private func configured(_ receiver: ReceiverSettings) -> ConfiguredReceiver<Integration> {
         var entries: [ConfiguredReceiver<Integration>.Entry] = []
-        for place in catalogue.building {
+        for place in catalogue.building where !receiver.entries[place].isEmpty {
             let kind = catalogue.kinds[place]
             for (index, section) in receiver.entries[place].enumerated() {
                 guard let section, let make = kind.maker(section) else { continue }

@@ -68,7 +68,7 @@ extension Configuration {
     package var ownKeys: [OwnKey] { written.ownKeys }
 
     /// All templates with their paths, inherited ones and defaults included.
-    package var templateTexts: [ConfiguredTemplate] { written.templates(written.document) }
+    package var templateTexts: [ConfiguredTemplate] { written.templates.value }
 
     /// Where the values of the configuration are in its file.
     package var places: SourceLocations { written.places }

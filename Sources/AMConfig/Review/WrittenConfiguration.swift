@@ -12,7 +12,7 @@ struct WrittenConfiguration: Sendable {
     /// The keys that Alertmanager does not know.
     let ownKeys: [OwnKey]
     /// All templates of the sections.
-    let templates: @Sendable (DocumentSettings) -> [ConfiguredTemplate]
+    let templates: LazyValue<[ConfiguredTemplate]>
     /// The printed sections.
     let print: @Sendable (DocumentSettings) -> YAMLOutput
 

@@ -22,7 +22,12 @@ struct ReceiverSettings: Sendable {
         zero.entries = catalogue.kinds.map { _ in [] }
         let fields = catalogue.printing.map { place in
             let kind = catalogue.kinds[place]
-            let field = Field(kind.name + "_configs", \ReceiverSettings.entries[place], kind.list)
+            // A key path with a subscript would be slow, and every receiver has all these keys.
+            let field = Field<ReceiverSettings>(kind.name + "_configs", kind.list, print: .whenSet) {
+                $0.entries[place]
+            } decode: { (index, receiver, decoding) throws(ConfigError) in
+                _ = try decoding.decode(index, into: &receiver.entries[place], as: kind.list)
+            }
             return kind.isOwn ? field.own() : field
         }
         return Section(
@@ -53,7 +58,8 @@ struct ReceiverSettings: Sendable {
     mutating func inherit<Integration>(
         from global: inout GlobalSettings, _ catalogue: IntegrationCatalogue<Integration>
     ) throws(ConfigError) {
-        for (place, kind) in catalogue.kinds.enumerated() {
+        for place in entries.indices where !entries[place].isEmpty {
+            let kind = catalogue.kinds[place]
             for index in entries[place].indices {
                 do throws(ConfigError) {
                     try inherit(kind, entry: index, of: place, from: &global)
@@ -65,12 +71,24 @@ struct ReceiverSettings: Sendable {
         try checkDelays(catalogue)
     }
 
+    /// The entries as the engine sees them.
+    /// - Parameter order: Indices of the catalogue's kinds.
+    func references<Integration>(_ catalogue: IntegrationCatalogue<Integration>, in order: [Int])
+        -> [IntegrationRef]
+    {
+        var all: [IntegrationRef] = []
+        for place in order {
+            for (index, entry) in entries[place].enumerated() {
+                if let entry { all.append(catalogue.kinds[place].reference(entry, index)) }
+            }
+        }
+        return all
+    }
+
     /// Refuses a receiver that would notify nobody at once. The time of `after` is counted from that.
     private func checkDelays<Integration>(_ catalogue: IntegrationCatalogue<Integration>) throws(ConfigError)
     {
-        let all = zip(catalogue.kinds, entries).flatMap { kind, list in
-            list.compactMap { $0.map { kind.reference($0, 0) } }
-        }
+        let all = references(catalogue, in: Array(entries.indices))
         guard let first = all.first, all.allSatisfy({ $0.after > .zero }) else { return }
         throw ConfigError(
             "every integration of receiver \(Quote.quote(name)) has after: at least one must notify at once",

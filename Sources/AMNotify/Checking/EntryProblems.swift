@@ -19,7 +19,9 @@ extension EmailSection {
                     "Put its addresses into `to`, and set the header To to what should be seen."))
         }
         let copied = headers["Cc"] ?? ""
-        if !(to + copied).contains("{{"), !Self.addresses(in: copied).isSubset(of: Self.addresses(in: to)) {
+        if !copied.isEmpty, !(to + copied).contains("{{"),
+            !Self.addresses(in: copied).isSubset(of: Self.addresses(in: to))
+        {
             findings.append(
                 finding("Cc", "the header Cc adds no recipient", "Put its addresses into `to` as well."))
         }

@@ -10,7 +10,10 @@ package final class LoadedConfiguration: Sendable {
     package let settings: Settings
     package let eventRecorder: EventRecorderSettings
     /// The configuration printed again, with defaults and without secrets.
-    package let original: String
+    package var original: String { printed.value }
+    private let printed: LazyValue<String>
+    /// The length of its files. Unit: bytes.
+    package let size: Int
     /// What is probably wrong with it, for the status.
     package let statusWarnings: [String]
     /// Where spans are sent; nil: tracing is off.
@@ -43,7 +46,8 @@ package final class LoadedConfiguration: Sendable {
         self.offersLinks = offersLinks
         self.inboundWebhooks = inboundWebhooks
         eventRecorder = configuration.eventRecorder
-        original = configuration.original
+        printed = configuration.printed
+        size = configuration.source.count
         statusWarnings = problems.map(\.sentence) + configuration.statusWarnings
         labels = RouteLabels(of: settings.route, templates: resources.templates)
         redactor = SecretRedactor(tracesOf: configuration.secrets)

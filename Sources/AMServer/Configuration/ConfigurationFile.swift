@@ -9,8 +9,8 @@ import CMemory
 
 /// The configuration file of the server. Loads it and logs what is wrong with it.
 struct ConfigurationFile: Sendable {
-    /// The length of a printed configuration from which loading it takes megabytes. Unit: bytes.
-    private static let largeSize = 128 << 10
+    /// The length of a configuration from which loading it takes megabytes. Unit: bytes.
+    private static let largeSize = 16 << 10
 
     private let options: ServerOptions
     private let loader: ConfigurationLoader<any Integration>
@@ -47,7 +47,7 @@ struct ConfigurationFile: Sendable {
             if isReload { logProgress("Loading configuration file") }
             let loaded = try load()
             // The next load runs on another thread, and could not use the heap that this one has left free.
-            if loaded.original.utf8.count > Self.largeSize { am_release_free_heap() }
+            if loaded.size > Self.largeSize { am_release_free_heap() }
             if isReload { logProgress("Completed loading of configuration file") }
             return loaded
         } catch {
