@@ -3,9 +3,9 @@ import NIOCore
 import NIOPosix
 
 /// A connection that another node opened, from its arrival until it is answered or closed. Over TLS it may
-/// carry packets instead of a stream. Confined to its event loop.
+/// carry packets instead of a stream. After a user message it waits for another stream. Confined to its event loop.
 final class AcceptedStream {
-    private let number: UInt64
+    private var number: UInt64
     private let streams: GossipStreams
     private let connection: StreamConnection
     private var carriesPackets = false
@@ -15,10 +15,11 @@ final class AcceptedStream {
     init(_ number: UInt64, _ streams: GossipStreams) {
         self.number = number
         self.streams = streams
-        let label = streams.shared.settings.label
-        connection = StreamConnection(
-            StreamIntake(streams.shared, streams.eventLoop, .accepting(label: label)),
-            readsAhead: streams.tls != nil)
+        connection = StreamConnection(Self.intake(streams), readsAhead: streams.tls != nil)
+    }
+
+    private static func intake(_ streams: GossipStreams) -> StreamIntake {
+        StreamIntake(streams.shared, streams.eventLoop, .accepting(label: streams.shared.settings.label))
     }
 
     private var id: StreamID { .accepted(number) }
@@ -66,7 +67,10 @@ final class AcceptedStream {
 
     private func handle(_ event: StreamConnection.Event) {
         switch event {
-        case .secured: break
+        case .secured, .receipt: break
+        case .message(.user(let bytes)) where streams.canAdvance:
+            streams.shared.deliver(.received(id, .user(bytes)))
+            awaitNextStream()
         case .message(let message):
             awaitReply()
             streams.shared.deliver(.received(id, message))
@@ -81,6 +85,15 @@ final class AcceptedStream {
             }
             streams.remove(number)
         }
+    }
+
+    private func awaitNextStream() {
+        let former = connection.replaceIntake(Self.intake(streams))
+        number = streams.advance(from: number, holding: former, until: deadline)
+        idleSince = .now()
+        connection.limit(deadline)
+        connection.writeAlone([StreamConnection.receipt])
+        connection.beginReading()
     }
 
     /// This node must respond now, within the time limit.

@@ -85,10 +85,11 @@ final class DialledStream {
     private func handle(_ event: StreamConnection.Event) {
         switch event {
         case .secured: encode()
+        case .receipt: break
         case .written:
             if streams.tls != nil { streams.shared.tally.add(\.streamsSent) }
             guard dial.awaitsAnswer else {
-                connection.close()
+                streams.kept.keep(connection, after: dial, hasReceipt: false)
                 return end(.ended(dial.id, .written))
             }
             connection.limit(deadline)

@@ -8,7 +8,10 @@ final class GossipStreams {
     let eventLoop: any EventLoop
     /// Nil: streams are not encrypted.
     let tls: GossipTLSContexts?
+    let kept = KeptConnections()
     private var accepted: [UInt64: AcceptedStream] = [:]
+    /// The memory of user messages that are delivered and not handled yet, by the number of their stream.
+    private var unhandled: [UInt64: (intake: StreamIntake, timer: Scheduled<Void>)] = [:]
     private var nextNumber: UInt64 = 1
     private var dialled = 0
     private var waiting: [Dial] = []
@@ -25,8 +28,7 @@ final class GossipStreams {
     /// Throws: if it cannot be served; the caller must close it then.
     func accept(_ channel: any Channel) throws {
         if accepted.count >= shared.settings.limits.accepted { try closeLongestIdle() }
-        let number = nextNumber
-        nextNumber += 1
+        let number = takeNumber()
         let stream = AcceptedStream(number, self)
         do {
             try stream.install(on: channel)
@@ -35,6 +37,33 @@ final class GossipStreams {
             throw error
         }
         accepted[number] = stream
+    }
+
+    private func takeNumber() -> UInt64 {
+        defer { nextNumber += 1 }
+        return nextNumber
+    }
+
+    /// false: so many user messages are not handled yet that the next one must keep its connection waiting.
+    var canAdvance: Bool { unhandled.count < shared.settings.limits.accepted }
+
+    /// The user message of an accepted stream is read, and its connection carries the next stream.
+    /// - Parameter intake: Holds the memory of the message until its stream is closed, or the deadline passes.
+    /// Returns: the number of the next stream.
+    func advance(from number: UInt64, holding intake: StreamIntake, until deadline: NIODeadline) -> UInt64 {
+        let bound = NIOLoopBound(self, eventLoop: eventLoop)
+        unhandled[number] = (
+            intake, eventLoop.scheduleTask(deadline: deadline) { bound.value.release(number) }
+        )
+        let next = takeNumber()
+        accepted[next] = accepted.removeValue(forKey: number)
+        return next
+    }
+
+    private func release(_ number: UInt64) {
+        guard let (intake, timer) = unhandled.removeValue(forKey: number) else { return }
+        timer.cancel()
+        intake.end()
     }
 
     /// An accepted connection has ended.
@@ -58,9 +87,10 @@ final class GossipStreams {
         stream.answer(answer)
     }
 
-    /// Closes an accepted connection.
+    /// Ends an accepted stream.
     func close(_ id: StreamID) {
         guard case .accepted(let number) = id else { return }
+        release(number)
         accepted[number]?.close()
     }
 
@@ -77,6 +107,8 @@ final class GossipStreams {
 
     private func begin(_ dial: Dial) {
         dialled += 1
+        if let stream = KeptStream(dial, self) { return stream.begin() }
+        kept.close(beyond: shared.settings.limits.dialled - dialled)
         DialledStream(dial, self).begin()
     }
 

@@ -8,6 +8,8 @@ package struct GossipTransportCounts: Sendable, Equatable {
     /// TLS streams that this node opened, and that others opened.
     package var streamsSent: UInt64 = 0
     package var streamsReceived: UInt64 = 0
+    /// Messages of this node that needed no new connection.
+    package var streamsOnKeptConnections: UInt64 = 0
     /// Accepted TLS connections that ended while packets were expected, with or without an error.
     package var readErrors: UInt64 = 0
     /// Packets, and streams, that could not be sent over TLS.

@@ -10,6 +10,9 @@ package struct GossipTransportSettings: Sendable {
     package var label: [UInt8] = []
     /// How long an accepted stream may take to bring its message, and to take the reply.
     package var streamTimeout = Nanoseconds.seconds(10)
+    /// How long a message on a kept connection waits for its receipt. With a new connection after it, it
+    /// still arrives before the sender asks other nodes to relay it.
+    package var receiptTimeout = Nanoseconds.milliseconds(500)
     /// Settings to send everything over TLS, without UDP; nil: plain.
     package var tls: GossipTLS?
     package var limits = GossipTransportLimits()
@@ -31,7 +34,7 @@ package struct GossipTransportLimits: Sendable {
     package var accepted = 512
     /// Bytes that all streams together hold, from their arrival until they are answered or closed.
     package var streamBytes = 128 << 20
-    /// Dialled streams in progress; more wait.
+    /// Dialled streams in progress; more wait. Connections that are kept open use what these leave.
     package var dialled = 128
     /// Connections for packets that are kept open (TLS only), and packets that wait for one of them.
     package var pooled = 1024

@@ -2,8 +2,8 @@ import AMGossip
 import NIOCore
 import NIOTLS
 
-/// A connection that carries one stream: its bytes in both directions and its deadline. It does not interpret
-/// the message. Confined to its event loop.
+/// A connection that carries one stream at a time: its bytes in both directions and its deadline. It does not
+/// interpret the message. Confined to its event loop.
 final class StreamConnection: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -15,16 +15,23 @@ final class StreamConnection: ChannelInboundHandler {
         case unreadable(WireError)
         /// The system has taken all bytes.
         case written
+        /// The peer has read a user message, and waits for the next stream.
+        case receipt
         /// The connection failed and is closed. `hasBegun` is false if no byte was received.
         case failed(String, hasBegun: Bool)
     }
 
-    private let intake: StreamIntake
+    /// The byte of a receipt. No message begins with it.
+    static let receipt: UInt8 = 0xA5
+
+    private var intake: StreamIntake
     private var report: ((Event) -> Void)?
     private var context: ChannelHandlerContext?
     private var timer: Scheduled<Void>?
     /// Whether the message is expected now.
     private var isReading = false
+    /// Whether nothing but receipts may arrive.
+    private var expectsReceipts = false
     /// Why no more input arrives.
     private var ending: String?
     private var outgoing: [UInt8] = []
@@ -60,6 +67,16 @@ final class StreamConnection: ChannelInboundHandler {
         if let ending { return fail(ending) }
         context?.read()
     }
+
+    /// Reads receipts from now on. Any other input, and its end, makes the connection fail.
+    func expectReceipts() {
+        expectsReceipts = true
+        if let ending { return fail(ending) }
+        context?.read()
+    }
+
+    /// Prepares for the message of another stream. Returns: the intake of the last one.
+    func replaceIntake(_ next: StreamIntake) -> StreamIntake { exchange(&intake, with: next) }
 
     /// Writes bytes; `written` follows when the system has taken all of them.
     func write(_ bytes: [UInt8]) {
@@ -127,12 +144,18 @@ final class StreamConnection: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard report != nil else { return }
-        if !intake.add(unwrapInboundIn(data)) { fail("too much is being received at the same time") }
+        let buffer = unwrapInboundIn(data)
+        if expectsReceipts {
+            guard buffer.readableBytesView.elementsEqual([Self.receipt]) else { return fail("no receipt") }
+            report?(.receipt)
+        } else if !intake.add(buffer) {
+            fail("too much is being received at the same time")
+        }
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
         guard isReading else {
-            if readsAhead, !intake.hasBegun { context.read() }
+            if expectsReceipts || readsAhead && !intake.hasBegun { context.read() }
             return
         }
         if intake.isWorking { decode() } else if ending == nil { context.read() }
@@ -179,7 +202,7 @@ final class StreamConnection: ChannelInboundHandler {
         guard let ending else { return }
         if isReading {
             if intake.isWorking { decode() } else { fail(ending) }
-        } else if isWhole {
+        } else if isWhole || expectsReceipts {
             fail(ending)
         }
     }

@@ -230,6 +230,7 @@ import Testing
             let received = b.take()
             let words = received.map(TestGossipNode.words)
             if case .received(let id, _)? = received { b.transport.perform(.close(id)) }
+            client.finish()
             _ = client.readToEnd()
             // The memory of the refused stream is released only when its coder has finished.
             if seen.isEmpty, words == refused { continue }

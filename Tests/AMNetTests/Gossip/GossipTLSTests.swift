@@ -145,6 +145,15 @@ import Testing
         #expect(node.next() == "packet 2: [1, 1]")
     }
 
+    @Test func `user messages share a connection and its handshake`() throws {
+        let authority = try TestAuthority()
+        let a = try TestGossipNode { $0.tls = Self.tls(authority) }
+        let b = try TestGossipNode(isAnswering: true) { $0.tls = Self.tls(authority) }
+        try a.sendUntilConnectionIsKept(to: b)
+        #expect(a.transport.counts.streamWriteErrors == 0)
+        #expect(b.transport.counts.readErrors == 0)
+    }
+
     @Test func `an invalid frame closes its connection only`() throws {
         let authority = try TestAuthority()
         let b = try TestGossipNode(isAnswering: true) { $0.tls = Self.tls(authority) }
