@@ -120,10 +120,7 @@ let networkModules: [Target] = [
     .systemLibrary(name: "CEpoll", path: "Tests/CEpoll"),
     .executableTarget(
         name: "ambench",
-        dependencies: [
-            "CEpoll", "CSQLite", "AMStore", "AMNotify", "AMTemplate", "AMConfig",
-            "AMCore", "AMSystem", "AMText", "AMBytes",
-        ],
+        dependencies: ["CEpoll", "AMSystem", "AMText"],
         path: "Tests/Bench", exclude: ["run.sh", "slack_receiver.py"],
         swiftSettings: strict),
     tests("AMNetTests", ["AMNet", "AMHTTPClient", "AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"]),

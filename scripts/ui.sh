@@ -3,7 +3,7 @@
 #
 #   ui.sh test [ARGS]         lint, types, pure modules, browser; with ARGS for pytest only the browser
 #   ui.sh format
-#   ui.sh bench               prints the table of docs/reference/benchmarks.md
+#   ui.sh bench               prints a table of its times and memory
 #   ui.sh pictures [FOLDER]   those of the manual; with FOLDER all screens, themes and widths
 #
 # AMSERVER names the server; the default is the debug build.

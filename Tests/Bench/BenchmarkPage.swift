@@ -1,4 +1,4 @@
-/// docs/reference/benchmarks.md, which has the figures of a run between two marks.
+/// The page of the manual that has the figures of a run between two marks.
 struct BenchmarkPage {
     private static let start = "<!-- written by ambench from here on -->"
     private static let end = "<!-- written by ambench up to here -->"

@@ -52,6 +52,35 @@ enum ConfigurationText {
         return text + receivers(["hook"] + (0..<20).map { "hook-\($0)" }, port: 9)
     }
 
+    /// A thousand routes to 300 teams, each with a webhook and a channel in Slack.
+    static var teams: String {
+        var text = "route:\n  receiver: team-0\n  group_by: [alertname, cluster]\n  routes:\n"
+        for number in 0..<1000 {
+            text += """
+                  - matchers: ['service="service-\(number)"', 'severity=~"critical|warning|page-\(number % 9)"']
+                    receiver: team-\(number % 300)
+                    group_wait: 10s
+                    repeat_interval: 3h
+
+                """
+        }
+        text += "receivers:\n"
+        for number in 0..<300 {
+            text += """
+                - name: team-\(number)
+                  webhook_configs:
+                  - url: http://127.0.0.1:9/hooks/\(number)
+                    http_config: {authorization: {credentials: secret-\(number)}}
+                  slack_configs:
+                  - api_url: http://127.0.0.1:9/services/\(number)
+                    channel: '#team-\(number)'
+                    title: '{{ .GroupLabels.alertname }} for team \(number)'
+
+                """
+        }
+        return text
+    }
+
     /// One route to Slack with its default template.
     static func slack(port: UInt16, certificate: String) -> String {
         """

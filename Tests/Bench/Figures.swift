@@ -11,15 +11,6 @@ struct Figures {
         }
     }
 
-    /// The median of each result over several runs.
-    static func medians(_ runs: [Figures]) -> Figures {
-        var out = Figures()
-        for name in runs.first?.names ?? [] {
-            out[name] = runs.compactMap { $0[name] }.median
-        }
-        return out
-    }
-
     /// The results as JSON. Shape: one line.
     func line(scenario: String, server: String) -> String {
         var fields = ["\"scenario\":\"\(scenario)\"", "\"server\":\"\(server)\""]

@@ -21,7 +21,9 @@ import Glibc
             return
         }
         if settings.wantsList {
-            for scenario in Scenario.all { output(scenario.name + scenario.kind.rawValue + "\n") }
+            for scenario in Scenario.all {
+                output(scenario.name + (scenario.hasRows ? "\n" : " (only by name)\n"))
+            }
             return
         }
         guard !settings.servers.isEmpty else { throw BenchError("no --server given, try --help") }
@@ -30,55 +32,42 @@ import Glibc
         }
         let page = try settings.page.map { (path) throws(BenchError) in try BenchmarkPage(path) }
         let machine = Machine.text(settings)
-        var report = Report(results: settings.servers.map { _ in [:] }, servers: settings.servers)
+        var report = Report()
         var failures: [String] = []
-        for scenario in Scenario.all {
-            for (index, server) in settings.servers.enumerated()
-            where isWanted(scenario, settings, server: index) {
-                do throws(BenchError) {
-                    let began = Clock.now()
-                    var figures = try measure(scenario, settings, server)
-                    figures["wall_s"] = Double(Clock.now() - began) / 1e9
-                    report.results[index][scenario.name] = figures
-                    output(figures.line(scenario: scenario.name, server: server.name), to: 2)
-                } catch {
-                    // The other scenarios still give their figures.
-                    try Interruption.check()
-                    failures.append("\(scenario.name), \(server.name)")
-                    output("ambench: \(error.text)\n", to: 2)
-                }
+        for scenario in Scenario.all
+        where settings.only.isEmpty ? scenario.hasRows : settings.only.contains(scenario.name) {
+            do throws(BenchError) {
+                report.runs[scenario.name] = try measure(scenario, settings)
+            } catch {
+                // The other scenarios still give their figures.
+                try Interruption.check()
+                failures.append(scenario.name)
+                output("ambench: \(error.text)\n", to: 2)
             }
         }
         let figures = machine + "\n" + report.table
-        output(figures + "\n" + report.targets)
+        output(figures)
         if let path = settings.table { try ServerProcess.write(figures, to: path) }
-        guard failures.isEmpty else { throw BenchError("failed: " + failures.joined(separator: "; ")) }
+        guard failures.isEmpty else { throw BenchError("failed: " + failures.joined(separator: ", ")) }
         try page?.write(figures)
     }
 
-    private static func isWanted(_ scenario: Scenario, _ settings: Settings, server: Int) -> Bool {
-        if !settings.only.isEmpty { return settings.only.contains(scenario.name) }
-        guard scenario.kind == .long else { return scenario.kind == .usual }
-        switch settings.long {
-        case .none: return false
-        case .first: return server == 0
-        case .all: return true
-        }
-    }
-
-    private static func measure(
-        _ scenario: Scenario, _ settings: Settings, _ server: Settings.Server
-    ) throws(BenchError) -> Figures {
-        var runs: [Figures] = []
-        let deadline = settings.repetitions == nil ? Clock.now() + Scenario.repetitionTime : .max
-        for _ in 0..<(settings.repetitions ?? scenario.repetitions) where Clock.now() < deadline {
-            do throws(BenchError) {
-                runs.append(try scenario.run(settings, server.command))
-            } catch {
-                throw BenchError("\(scenario.name), \(server.name): \(error.text)")
+    /// Runs the servers in turns, because the speed of a machine drifts. Returns: the runs of each server.
+    private static func measure(_ scenario: Scenario, _ settings: Settings) throws(BenchError) -> [[Figures]]
+    {
+        var runs: [[Figures]] = settings.servers.map { _ in [] }
+        for _ in 0..<settings.repetitions {
+            for (index, server) in settings.servers.enumerated() {
+                do throws(BenchError) {
+                    let figures = try scenario.run(settings, server.command)
+                    runs[index].append(figures)
+                    output(figures.line(scenario: scenario.name, server: server.name), to: 2)
+                } catch {
+                    throw BenchError("\(scenario.name), \(server.name): \(error.text)")
+                }
             }
         }
-        return Figures.medians(runs)
+        return runs
     }
 
     /// Ten thousand notifications may arrive on as many connections.

@@ -3,12 +3,12 @@
 struct ProductionLoad {
     static let groups = 500
     static let senders = 2
-    /// The time between two evaluations, which is also `group_interval`. Unit: seconds.
-    static let interval: UInt64 = 20
-    /// The time until an alert ends unless it is posted again. Unit: seconds.
-    private static let validity: UInt64 = 2 * interval - 2
     private static let shape = AlertWriter.Shape(alertnames: 100, clusters: groups / 100)
 
+    /// The time between two evaluations, which is also `group_interval`. Unit: seconds.
+    let interval: UInt64
+    /// The time until an alert ends unless it is posted again. Unit: seconds.
+    private var validity: UInt64 { 2 * interval - 2 }
     /// The number of firing alerts.
     let count: Int
     /// When the first evaluation begins. Unit: seconds since 1970.
@@ -19,8 +19,9 @@ struct ProductionLoad {
     private let replacedIn: [Int]
 
     /// - Parameter scale: The share of the 20,000 alerts. Unit: percent.
-    init(scale: Int, start: UInt64 = Clock.wall() / 1_000_000_000) {
+    init(scale: Int, interval: UInt64 = 20, start: UInt64 = Clock.wall() / 1_000_000_000) {
         count = max(20_000 * scale / 100 / Self.groups, 1) * Self.groups
+        self.interval = interval
         self.start = start
         places = (0..<count).sorted { AlertWriter.mix(UInt64($0)) < AlertWriter.mix(UInt64($1)) }
         var replacedIn = places
@@ -65,15 +66,15 @@ struct ProductionLoad {
             stride(from: rule, to: count, by: rules).map { (AlertWriter.mix(seed + UInt64($0)), $0) }
                 .sorted { $0.0 < $1.0 }.map { alert(at: $0.1, in: evaluation) }
         }
-        return requests(alerts, in: evaluation, from: sender, endsAt: time(of: evaluation) + Self.validity)
+        return requests(alerts, in: evaluation, from: sender, endsAt: time(of: evaluation) + validity)
     }
 
     /// The requests with the alerts that the first evaluation replaces, as the one before it had left them.
     var leftovers: [[UInt8]] {
-        requests(Array(replaced(in: 0)), in: 0, from: 0, endsAt: start + Self.validity - Self.interval)
+        requests(Array(replaced(in: 0)), in: 0, from: 0, endsAt: start + validity - interval)
     }
 
-    private func time(of evaluation: Int) -> UInt64 { start + UInt64(evaluation) * Self.interval }
+    private func time(of evaluation: Int) -> UInt64 { start + UInt64(evaluation) * interval }
 
     private func requests(_ alerts: [Int], in evaluation: Int, from sender: Int, endsAt: UInt64) -> [[UInt8]]
     {

@@ -1,59 +1,34 @@
 import Glibc
 
-/// The comparison of the servers.
+/// The comparison of AMServer with Alertmanager.
 struct Report {
-    /// The results of each server by scenario. Shape: in the order of the command line.
-    var results: [[String: Figures]]
-    let servers: [Settings.Server]
+    /// The runs of a scenario. Shape: one list for each server; equal positions ran one after the other.
+    var runs: [String: [[Figures]]] = [:]
 
-    /// The table of docs/reference/benchmarks.md.
+    /// A table in Markdown, of the rows that were measured for both.
     var table: String {
-        var lines = ["| measured | AMServer | Alertmanager | ratio |", "| --- | ---: | ---: | ---: |"]
-        var heading = ""
-        for scenario in Scenario.all {
-            for row in Row.all where row.scenario == scenario.name {
-                guard let cells = cells(row) else { continue }
-                if heading != scenario.heading { lines.append("| **\(scenario.heading)** | | | |") }
-                heading = scenario.heading
-                lines.append(Self.line([row.text] + cells))
-            }
-        }
+        let lines =
+            ["| measured | AMServer | Alertmanager | ratio |", "| --- | ---: | ---: | ---: |"]
+            + Row.all.compactMap(line)
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// A table of the results that have a target.
-    var targets: String {
-        var lines = [
-            "| scenario | measured | AMServer | Alertmanager | ratio | target | |",
-            "| --- | --- | ---: | ---: | ---: | ---: | --- |",
+    private func line(_ row: Row) -> String? {
+        let values = (runs[row.scenario] ?? []).map { $0.compactMap { $0[row.figure] } }
+        guard values.count >= 2, !values[0].isEmpty, values[0].count == values[1].count else { return nil }
+        let ratios = zip(values[0], values[1]).map { $1 / $0 }
+        let cells = [
+            row.text, Self.cell(values[0], row.unit), Self.cell(values[1], row.unit),
+            row.remark ?? Self.cell(ratios, "×"),
         ]
-        for row in Row.all {
-            guard let cells = cells(row), let amserver = figure(row, of: 0),
-                let isMet = row.isMet(amserver, figure(row, of: 1))
-            else { continue }
-            lines.append(
-                Self.line([row.scenario, row.text] + cells + [row.aimText, isMet ? "met" : "missed"]))
-        }
-        return lines.joined(separator: "\n") + "\n"
+        return "| " + cells.joined(separator: " | ") + " |"
     }
 
-    /// The results of both servers and their ratio; nil: the row was not measured.
-    private func cells(_ row: Row) -> [String]? {
-        func text(_ value: Double, _ unit: String) -> String {
-            value.grouped + (unit.isEmpty ? "" : " " + unit)
-        }
-        guard let amserver = figure(row, of: 0) else { return nil }
-        guard let other = figure(row, of: 1) else { return [text(amserver, row.unit), "", ""] }
-        let ratio = row.hasRatio ? text(row.ratio(amserver, other), "×") : ""
-        return [text(amserver, row.unit), text(other, row.unit), ratio]
-    }
-
-    private static func line(_ cells: [String]) -> String {
-        "|" + cells.map { $0.isEmpty ? " |" : " \($0) |" }.joined()
-    }
-
-    private func figure(_ row: Row, of server: Int) -> Double? {
-        server < results.count ? results[server][row.scenario]?[row.figure] : nil
+    /// The median, and the lowest and highest value if they differ.
+    private static func cell(_ values: [Double], _ unit: String) -> String {
+        let (median, low, high) = (values.median, values.min() ?? 0, values.max() ?? 0)
+        let spread = low.grouped == high.grouped ? "" : " (\(low.grouped)–\(high.grouped))"
+        return "\(median.grouped) \(unit)\(spread)"
     }
 }
 
@@ -75,6 +50,7 @@ enum Machine {
         for server in settings.servers {
             lines.append("- \(server.name): \(version(of: server.command, below: settings.folder))")
         }
+        lines.append("- Runs of each program for each row: \(settings.repetitions)")
         return lines.joined(separator: "\n") + "\n"
     }
 
@@ -106,6 +82,7 @@ enum Machine {
         var status: Int32 = 0
         waitpid(id, &status, 0)
         // A program without a version is identified by its path.
-        return TextFile.read(path).split(separator: "\n").first.map(String.init) ?? program
+        let words = TextFile.read(path).prefix { $0 != "\n" }.split(separator: " ")
+        return words.drop { $0 != "version" }.dropFirst().first.map { "version \($0)" } ?? program
     }
 }

@@ -1,6 +1,4 @@
-import Glibc
-
-/// A start with state, the memory of a small server in use, and a short run of amtool.
+/// A start with state, and the memory of a small server in use.
 extension Scenario {
     /// Starts with 5,000 notified groups and 3,000 silences, after an orderly stop.
     static func restart(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
@@ -41,23 +39,6 @@ extension Scenario {
             }
             figures["resident_mb"] = resident.suffix(6).max()
         }
-        return figures
-    }
-
-    /// `check-config` of a small file, by the amtool next to the server's program.
-    static func checking(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
-        let amtool = try amtool(nextTo: command)
-        let path = settings.folder + "/ambench-\(getpid()).yml"
-        try ServerProcess.write(ConfigurationText.quiet, to: path)
-        defer { unlink(path) }
-        var times: [UInt64] = []
-        for _ in 0..<41 {
-            let began = Clock.now()
-            try check(path, with: amtool)
-            times.append(Clock.now() - began)
-        }
-        var figures = Figures()
-        figures["ms"] = times.milliseconds(atShare: 0.5)
         return figures
     }
 

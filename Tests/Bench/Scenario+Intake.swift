@@ -14,7 +14,7 @@ extension Scenario {
         figures["start_ms"] = times.median
         try Session.with(settings, command, configuration: ConfigurationText.quiet) {
             (session: Session) throws(BenchError) in
-            try rest(session, seconds: 3)
+            try rest(session, seconds: 2)
             let memory = Memory(of: session.server.id)
             figures["idle_resident_mb"] = Double(memory.resident) / 1e6
             figures["idle_anonymous_mb"] = Double(memory.anonymous) / 1e6
@@ -22,21 +22,39 @@ extension Scenario {
         return figures
     }
 
-    /// 100,000 new alerts, the same alerts again, and all kinds of reads.
+    /// 100,000 new alerts, a read of all of them, and reads of one.
     static func intake(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
-        let count = 100_000
-        let now = Clock.wall() / 1_000_000_000
+        let count = settings.scaled(100_000)
         var figures = Figures()
         try Session.with(settings, command, configuration: ConfigurationText.quiet) {
             (session: Session) throws(BenchError) in
             try session.settle()
             let idle = Memory(of: session.server.id)
             let written = session.writtenBytes
-            try post(count, in: session, as: "new", by: AlertWriter(now: now), to: &figures)
+            try post(count, in: session, as: "new", by: AlertWriter(), to: &figures)
             figures["written_per_alert"] = (session.writtenBytes - written) / Double(count)
             let full = Memory(of: session.server.id)
             figures["bytes_per_alert"] = Double(full.anonymous - idle.anonymous) / Double(count)
             figures["resident_mb"] = Double(full.resident) / 1e6
+            let all = try session.get("/api/v2/alerts", keepsBody: true)
+            let found = all.body.occurrences(of: "\"fingerprint\"")
+            guard found == count else { throw BenchError("\(found) alerts of \(count) are listed") }
+            figures["read_all_s"] = Double(all.duration) / 1e9
+            let label = Request.escaped("instance=\"\(AlertWriter().instance(count / 2))\"")
+            let one = try session.reading("/api/v2/alerts?filter=\(label)", times: 3, count: 1)
+            figures["read_one_ms"] = one.seconds * 1000
+        }
+        return figures
+    }
+
+    /// 100,000 alerts, the same alerts again, and all kinds of reads.
+    static func reading(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+        let count = 100_000
+        let now = Clock.wall() / 1_000_000_000
+        var figures = Figures()
+        try Session.with(settings, command, configuration: ConfigurationText.quiet) {
+            (session: Session) throws(BenchError) in
+            try post(count, in: session, as: "new", by: AlertWriter(now: now), to: &figures)
             try post(count, in: session, as: "again", by: AlertWriter(now: now, later: 60), to: &figures)
             try read(count, in: session, to: &figures)
         }

@@ -1,37 +1,37 @@
 /// The load of production: a pair of Prometheus servers posts alerts with changing texts to each node.
 extension Scenario {
     /// The evaluations that are measured, after one that brings the alerts.
-    private static let steadyEvaluations = 3
+    private static let steadyEvaluations = 2
 
     static func production(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
-        try evaluations(settings, command, nodes: 1)
+        try evaluations(settings, command, nodes: 1, every: 10)
     }
 
     static func productionCluster(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
-        try evaluations(settings, command, nodes: 3)
+        try evaluations(settings, command, nodes: 3, every: 20)
     }
 
+    /// - Parameter interval: Long enough for Alertmanager to take all posts in its first half. Unit: seconds.
     private static func evaluations(
-        _ settings: Settings, _ command: String, nodes count: Int
+        _ settings: Settings, _ command: String, nodes count: Int, every interval: UInt64
     ) throws(BenchError) -> Figures {
         let loop = try EventLoop()
         let receiver = try WebhookReceiver(loop: loop)
         defer { receiver.end() }
         // Each group is flushed halfway between two evaluations.
         let text = ConfigurationText.route(
-            "group_by: [alertname, cluster]", wait: "\(ProductionLoad.interval / 2)s",
-            interval: "\(ProductionLoad.interval)s", port: receiver.port)
+            "group_by: [alertname, cluster]", wait: "\(interval / 2)s",
+            interval: "\(interval)s", port: receiver.port)
         var figures = Figures()
         try Session.withCluster(of: count, settings, command, configuration: text, loop: loop) {
             (nodes: [Session]) throws(BenchError) in
-            let load = ProductionLoad(scale: settings.scale)
+            let load = ProductionLoad(scale: settings.scale, interval: interval)
             let check = ProductionCheck(load, evaluations: 1 + steadyEvaluations)
             receiver.takeBody = check.take
             let peak = MemoryPeak(of: nodes.map(\.server.id))
             defer { peak.stop() }
             let pair = try PrometheusPair(load, nodes, loop)
             try pair.evaluate(0)
-            let firstPeak = peak.take()
             let (processor, written) = (nodes.map(\.processorTime), nodes.map(\.writtenBytes))
             receiver.reset()
             for evaluation in 1...steadyEvaluations { try pair.evaluate(evaluation) }
@@ -40,12 +40,10 @@ extension Scenario {
             }
             figures["cpu_s"] = mean(nodes.map(\.processorTime), processor)
             figures["written_mb"] = mean(nodes.map(\.writtenBytes), written) / 1e6
-            let steadyPeak = peak.take()
-            figures["peak_mb"] = Double(max(firstPeak, steadyPeak)) / 1e6
-            figures["steady_peak_mb"] = Double(steadyPeak) / 1e6
+            figures["peak_mb"] = Double(peak.take()) / 1e6
             figures["notifications"] = Double(receiver.count) / Double(steadyEvaluations)
             // A slow server may flush later. The alerts still fire for this long.
-            let deadline = Clock.now() + 15_000_000_000
+            let deadline = Clock.now() + interval * 750_000_000
             while check.fault != nil, Clock.now() < deadline { try loop.turn(until: deadline) }
             if let fault = check.fault { throw BenchError(fault) }
         }
@@ -87,41 +85,10 @@ private final class PrometheusPair {
                 queues.append(queue)
             }
         }
-        try loop.turn(seconds: Double(ProductionLoad.interval), for: "the answers of an evaluation") {
+        try loop.turn(seconds: Double(load.interval), for: "the answers of an evaluation") {
             queues.allSatisfy(\.isAnswered)
         }
         next = next.indices.map { load.requests(in: evaluation + 1, from: $0) }
-        try loop.run(until: began + UInt64(evaluation + 1) * ProductionLoad.interval * 1_000_000_000)
+        try loop.run(until: began + UInt64(evaluation + 1) * load.interval * 1_000_000_000)
     }
-}
-
-extension Row {
-    static let production: [Row] = [
-        Row(
-            scenario: "production", figure: "cpu_s",
-            text: "20,000 alerts with new texts from two senders, processor time of an evaluation", unit: "s",
-            aim: .times(8)),
-        Row(
-            scenario: "production", figure: "written_mb", text: "… written to disk", unit: "MB",
-            hasRatio: false, aim: .atMost(12)),
-        Row(
-            scenario: "production", figure: "peak_mb", text: "… most anonymous memory", unit: "MB",
-            aim: .times(5)),
-        Row(
-            scenario: "production", figure: "steady_peak_mb", text: "… the same after the first evaluation",
-            unit: "MB", aim: .none),
-        Row(
-            scenario: "production-cluster", figure: "cpu_s",
-            text: "the same on three nodes, processor time of one", unit: "s", aim: .times(7)),
-        Row(
-            scenario: "production-cluster", figure: "written_mb", text: "… written to disk by one",
-            unit: "MB",
-            hasRatio: false, aim: .atMost(12)),
-        Row(
-            scenario: "production-cluster", figure: "peak_mb", text: "… most anonymous memory of one",
-            unit: "MB", aim: .times(5)),
-        Row(
-            scenario: "production-cluster", figure: "steady_peak_mb",
-            text: "… the same after the first evaluation", unit: "MB", aim: .none),
-    ]
 }

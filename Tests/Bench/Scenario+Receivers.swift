@@ -42,18 +42,29 @@ extension Scenario {
         return figures
     }
 
-    /// Starts with 2,000 e-mail receivers, each with a route, and reloads them at once.
+    /// Reloads 2,000 e-mail receivers, each with a route.
     static func mail(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
-        let count = max(2000 * settings.scale / 100, 1)
+        let count = settings.scaled(2000)
+        return try reload(ConfigurationText.mail(receivers: count), integrations: count, settings, command)
+    }
+
+    /// Reloads 1,000 routes with two matchers each, and 300 receivers with two integrations each.
+    static func loading(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
+        try reload(ConfigurationText.teams, integrations: 600, settings, command)
+    }
+
+    private static func reload(
+        _ text: String, integrations: Int, _ settings: Settings, _ command: String
+    ) throws(BenchError) -> Figures {
         var figures = Figures()
-        try Session.with(settings, command, configuration: ConfigurationText.mail(receivers: count)) {
-            (session: Session) throws(BenchError) in
+        try Session.with(settings, command, configuration: text) { (session: Session) throws(BenchError) in
+            try session.settle()
             let before = session.processorTime
             _ = try session.exchange(Request.post("/-/reload", []))
             try session.settle()
             figures["cpu_ms"] = (session.processorTime - before) * 1e3
             figures["peak_mib"] = Double(Memory.status("VmHWM:", of: session.server.id)) / Double(1 << 20)
-            try wait(for: "alertmanager_integrations ", toBe: count, on: session)
+            try wait(for: "alertmanager_integrations ", toBe: integrations, on: session)
         }
         return figures
     }

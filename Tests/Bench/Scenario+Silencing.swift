@@ -1,8 +1,8 @@
 /// Silences that are made one by one, on one server and in a cluster.
 extension Scenario {
-    /// 5,000 silences over one connection.
+    /// 500 silences over one connection.
     static func silencing(_ settings: Settings, _ command: String) throws(BenchError) -> Figures {
-        let requests = silencePosts(5000)
+        let requests = silencePosts(500)
         var figures = Figures()
         try Session.with(settings, command, configuration: ConfigurationText.quiet) {
             (session: Session) throws(BenchError) in

@@ -10,10 +10,8 @@ struct Settings {
     var servers: [Server] = []
     /// Names of the scenarios to run; empty: the usual ones.
     var only: [String] = []
-    /// The servers for which long scenarios run, too.
-    var long = Long.none
-    /// The number of runs of each scenario; nil: its default.
-    var repetitions: Int?
+    /// The number of runs of each scenario for each server.
+    var repetitions = 3
     /// The parent of the servers' folders.
     var folder = "/var/tmp"
     /// The file for the comparison in Markdown; nil: none is written.
@@ -25,10 +23,6 @@ struct Settings {
     var wantsList = false
     var wantsHelp = false
 
-    enum Long {
-        case none, first, all
-    }
-
     static let help = """
         ambench measures servers that have the command line of Alertmanager.
 
@@ -37,16 +31,13 @@ struct Settings {
           --server COMMAND   a server; the first one is compared with the second one
           --only NAME        run this scenario (repeatable)
           --list             list the scenarios
-          --long             also run the long scenarios, for the first server
-          --long-all         also run the long scenarios, for all servers
-          --repeat N         the number of runs of each scenario (default: a few, within 8 s)
+          --repeat N         the number of runs of each scenario for each server (default 3)
           --folder DIR       the folder for the servers' data (default /var/tmp)
           --table FILE       write the comparison as Markdown
-          --page FILE        replace the comparison in docs/reference/benchmarks.md, unless a scenario fails
-          --scale PERCENT    the size of production, production-cluster, storm and mail, for a quick try
+          --page FILE        replace the comparison in a page of the manual, unless a scenario fails
+          --scale PERCENT    fewer alerts, groups and receivers, for a quick try
 
-        Prints the comparison and the targets in Markdown. Meanwhile each result goes to standard error as
-        a line of JSON.
+        Prints the comparison in Markdown. Meanwhile each result goes to standard error as a line of JSON.
         Connects to 127.0.0.1 only.
 
         """
@@ -72,8 +63,6 @@ struct Settings {
                 servers.append(Server(name: name, command: try value(flag)))
             case "--only": only.append(try value(flag))
             case "--list": wantsList = true
-            case "--long": long = .first
-            case "--long-all": long = .all
             case "--repeat": repetitions = try number(flag)
             case "--scale": scale = try number(flag)
             case "--page": page = try value(flag)
@@ -83,8 +72,11 @@ struct Settings {
             default: throw BenchError("unknown flag \(flag), try --help")
             }
         }
-        guard page == nil || only.isEmpty && scale == 100 else {
-            throw BenchError("--page needs a whole run, without --only and --scale")
+        guard page == nil || only.isEmpty && scale == 100 && repetitions >= 3 && servers.count == 2 else {
+            throw BenchError("--page needs three whole runs of two servers, without --only and --scale")
         }
     }
+
+    /// A number of alerts, groups or receivers at the scale of this run.
+    func scaled(_ count: Int) -> Int { max(count * scale / 100, 1) }
 }
