@@ -72,6 +72,9 @@ struct ComparedNotification: Sendable {
     /// Whether it tells the receiver nothing new.
     var isRepetition: Bool { reason.map { $0 == .repeatIntervalElapsed } ?? (began.isEmpty && ended.isEmpty) }
 
+    /// The alerts that ended without a resolved notification before it. If one fires, that is a new incident.
+    var endedSilently: Set<UInt64> { Set(previous?.stillOpen ?? []) }
+
     /// When the other side's time is over.
     var dueAt: Timestamp { time + (isRepetition ? timing.repeatWindow : timing.window) }
 
@@ -96,7 +99,7 @@ struct ComparedNotification: Sendable {
     func unexplained(by partners: [Self], _ known: KnownAlerts) -> [UInt64] {
         let lately = time - timing.window * 2
         let followsClosely = previous.map { $0.timestamp >= lately } ?? false
-        let (listed, newIncidents) = (Set(otherSide?.openAlerts ?? []), Set(previous?.stillOpen ?? []))
+        let (listed, newIncidents) = (Set(otherSide?.openAlerts ?? []), endedSilently)
         func lasted(_ hash: UInt64) -> Bool { !agreed.contains(hash) || !disagreed.contains(hash) }
         let ofFiring = firing.sorted().filter { hash in
             guard lasted(hash), !partners.contains(where: { $0.firing.contains(hash) }) else { return false }

@@ -36,7 +36,9 @@ struct DifferenceWords {
     private var whySent: String {
         let counts = "\(notification.firing.count) firing, \(notification.resolved.count) resolved"
         let reason = "\((notification.reason ?? .unknown).rawValue), \(counts)"
-        return otherSideSentAt.map { "\(reason); they had sent these alerts at \($0)" } ?? reason
+        guard let time = otherSideSentAt else { return reason }
+        let anew = notification.endedSilently.contains(hash) ? ", but one has ended and fires anew" : ""
+        return "\(reason); they had sent these alerts at \(time)\(anew)"
     }
 
     private var whyNotSent: String {

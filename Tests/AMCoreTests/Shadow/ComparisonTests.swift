@@ -92,6 +92,20 @@ import Testing
                 == "only-theirs team/webhook[0]: we had sent these alerts at 2027-01-15T08:00:22Z")
     }
 
+    @Test func `a new incident that they take for the old one is a difference`() {
+        var scene = ShadowScene(ShadowScene.settings(sendResolved: false))
+        for instance in 0...1 { scene.fire("A", instance) }
+        scene.run(to: 25)
+        scene.resolve("A", 1, at: [shadow])
+        scene.run(to: 35)
+        scene.fire("A", 1)
+        scene.run(to: 70)
+        let reason =
+            "new alerts added, 2 firing, 0 resolved; they had sent these alerts at 2027-01-15T08:00:22Z"
+        #expect(
+            scene.differences == ["only-ours team/webhook[0]: \(reason), but one has ended and fires anew"])
+    }
+
     @Test func `a broken template is reported in place of any other kind`() {
         var scene = ShadowScene()
         scene.cluster.templateFailure = "title: no such template"
