@@ -73,6 +73,23 @@ class Trial:
         self.site.machine.write("shadow.yml", self.site.configuration("trial").replace(old, new))
         self.site.reload("shadow")
 
+    def circumstances(self, difference: Any) -> str:
+        """What the receiver got around a difference, and the silences of that time."""
+        moment = datetime.fromisoformat(difference["time"]).timestamp()
+        lines = [str(difference)]
+        for one in self.site.endpoints.received:
+            if one.cluster == "trial" and one.message.get("groupKey") == difference["groupKey"]:
+                alerts = [(a["labels"]["pod"], a["startsAt"], a["endsAt"]) for a in one.message["alerts"]]
+                if abs(one.time - moment) < 2 * WINDOW:
+                    lines.append(f"  {one.time - moment:+.1f} s, {one.message['externalURL']}: {alerts}")
+        for silence in self.site.get("shadow", "/api/v2/silences"):
+            start, end = (
+                datetime.fromisoformat(silence[key]).timestamp() - moment for key in ("startsAt", "endsAt")
+            )
+            if start < 2 * WINDOW and end > -2 * WINDOW:
+                lines.append(f"  a silence from {start:+.1f} s to {end:+.1f} s")
+        return "\n".join(lines)
+
     def pages(self, cluster: str) -> dict[tuple[str, ...], float]:
         """When each receiver first heard of each start and each end of an alert."""
         first: dict[tuple[str, ...], float] = {}
@@ -115,7 +132,7 @@ def reports_no_difference_through_silences_a_reload_and_a_restart(trial: Trial) 
     eventually("all is judged", lambda: site.result()["pending"] == 0)
     code, text = site.report()
     print(text, end="")
-    assert code == 0
+    assert code == 0, "\n".join(trial.circumstances(one) for one in site.result()["differences"])
     sent = Counter(one.cluster for one in site.endpoints.received)
     print(f"the receivers got {sent['trial']} notifications, and {sent['control']} without a shadow")
     print("warm-ups:", site.machine.log("shadow").count("The warm-up begins"))
@@ -132,9 +149,7 @@ def leaves_the_receivers_what_they_get_without_it(trial: Trial) -> None:
         if key == start and key[1] not in UNIQUE and end - moment > WINDOW:
             delays.append(with_shadow[key] - moment)
     delays.sort()
-    print(
-        f"{len(delays)} pages: {delays[len(delays) // 2]:.2f} s later (median), {delays[-1]:.2f} s at most"
-    )
+    print(f"{len(delays)} pages: {delays[len(delays) // 2]:.2f} s later (median), {delays[-1]:.2f} s at most")
     assert delays[-1] < WINDOW
 
 

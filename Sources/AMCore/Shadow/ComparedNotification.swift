@@ -131,17 +131,29 @@ struct ComparedNotification: Sendable {
         guard !isRepetition || nextSampleAt != nil else { return }
         for hash in hashes {
             let fires = firing.contains(hash)
-            func agrees(at moment: Timestamp) -> Bool {
-                known.standing(of: hash, for: key, at: moment, tables, now: now).fits(firing: fires)
+            func standing(at moment: Timestamp) -> AlertStanding {
+                known.standing(of: hash, for: key, at: moment, tables, now: now)
             }
-            let start = fires ? known.start(of: hash, tables) : nil
-            let wasSo = sampledAt == nil && agrees(at: min(max(flushedAfter, start ?? flushedAfter), time))
-            let isSo = agrees(at: min(now, time + timing.lasting))
-            if wasSo || isSo { agreed.insert(hash) }
-            if !isSo { disagreed.insert(hash) }
+            let latest = standing(at: min(now, time + timing.lasting))
+            if latest.fits(firing: fires) {
+                agreed.insert(hash)
+            } else {
+                disagreed.insert(hash)
+                let moments =
+                    sampledAt == nil && latest.isInGroup
+                    ? flushMoments(after: fires ? known.start(of: hash, tables) : nil) : []
+                if moments.contains(where: { standing(at: $0).fits(firing: fires) }) { agreed.insert(hash) }
+            }
             if agreed.contains(hash), disagreed.contains(hash) { known.noteInterruption(of: hash, at: now) }
         }
         sampledAt = now
+    }
+
+    /// Moments at which its flush may have seen an alert, such as in a short time between two silences.
+    private func flushMoments(after start: Timestamp?) -> [Timestamp] {
+        let steps: Int64 = 20
+        let span = time - min(max(flushedAfter, start ?? flushedAfter), time)
+        return (0...steps).map { time - GoDuration(nanoseconds: span.nanoseconds / steps * $0) }
     }
 
     func difference(_ kind: ShadowDifference.Kind, _ reason: String) -> ShadowDifference {

@@ -11,6 +11,14 @@ enum AlertStanding: Sendable {
     case firing
     case resolved
 
+    /// If not, the standing is the same at all times.
+    var isInGroup: Bool {
+        switch self {
+        case .unknown, .routedElsewhere: false
+        case .inhibited, .muted, .silenced, .firing, .resolved: true
+        }
+    }
+
     /// Whether a notification could list the alert as firing, or as resolved.
     func fits(firing: Bool) -> Bool {
         switch self {

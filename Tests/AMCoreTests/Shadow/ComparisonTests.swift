@@ -106,6 +106,19 @@ import Testing
             scene.differences == ["only-ours team/webhook[0]: \(reason), but one has ended and fires anew"])
     }
 
+    @Test func `a flush between two silences is no difference`() {
+        var scene = ShadowScene()
+        scene.cluster.silence("A", until: 31.5, at: 0)
+        scene.fire("A", at: [1])
+        scene.run(to: 25)
+        scene.fire("A", at: [0, shadow])
+        scene.run(to: 32.5)
+        scene.cluster.silence("A", until: 1000, at: 0)
+        scene.run(to: 70)
+        #expect(scene.cluster.sent == ["34 b +A -"])
+        #expect(scene.differences == [])
+    }
+
     @Test func `a broken template is reported in place of any other kind`() {
         var scene = ShadowScene()
         scene.cluster.templateFailure = "title: no such template"
