@@ -82,7 +82,9 @@ enum Machine {
         var status: Int32 = 0
         waitpid(id, &status, 0)
         // A program without a version is identified by its path.
-        let words = TextFile.read(path).prefix { $0 != "\n" }.split(separator: " ")
-        return words.drop { $0 != "version" }.dropFirst().first.map { "version \($0)" } ?? program
+        let words = TextFile.read(path).split { $0.isWhitespace || $0 == "," }
+        // AMServer's first line has the version of Alertmanager that it is compatible with.
+        let mark: Substring = words.contains("AMServer:") ? "AMServer:" : "version"
+        return words.drop { $0 != mark }.dropFirst().first.map { "version \($0)" } ?? program
     }
 }

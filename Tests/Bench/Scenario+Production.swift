@@ -23,7 +23,9 @@ extension Scenario {
             "group_by: [alertname, cluster]", wait: "\(interval / 2)s",
             interval: "\(interval)s", port: receiver.port)
         var figures = Figures()
-        try Session.withCluster(of: count, settings, command, configuration: text, loop: loop) {
+        // Otherwise the first flush would wait for the cluster to settle, and count for the second evaluation.
+        let flags = ["--cluster.settle-timeout=1s"]
+        try Session.withCluster(of: count, settings, command, configuration: text, flags: flags, loop: loop) {
             (nodes: [Session]) throws(BenchError) in
             let load = ProductionLoad(scale: settings.scale, interval: interval)
             let check = ProductionCheck(load, evaluations: 1 + steadyEvaluations)
