@@ -75,7 +75,7 @@ class Declarations:
             self.kinds[kind[1]] = name
         comment = []
         for line in body.split("\n"):
-            found = re.match(indent + r"(?:package )?var (\w+)(?:: ([^=]+?))?(?: = (.*))?$", line)
+            found = re.match(indent + r"(?:@\w+ )?(?:package )?var (\w+)(?:: ([^=]+?))?(?: = (.*))?$", line)
             if line.startswith(indent + "/// "):
                 comment.append(line.strip()[4:])
             elif found:

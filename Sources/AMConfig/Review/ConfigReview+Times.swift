@@ -70,7 +70,7 @@ extension ConfigReview {
             add(
                 .warning, "repeat-above-retention", at: key,
                 "repeat_interval \(again.prometheusText) is longer than the retention "
-                    + "\(options.retention.prometheusText): notifications are forgotten and sent again before that",
+                    + "\(options.retention.prometheusText): this server waits that long, but Alertmanager repeats sooner",
                 suggestion: "Raise --data.retention, or lower repeat_interval.")
         }
     }
