@@ -20,7 +20,10 @@ HOOK = [{"url": "http://127.0.0.1:9/"}]
 ROTATION = {"receivers": ["phone-1", ODD], "start": "2026-01-05 09:00", "location": "Europe/Berlin"}
 STEPS = [{"after": "15m", "receiver": "backup"}, {"after": "30m", "receiver": "chat"}]
 RECEIVERS = [
-    {"name": "duty", "on_call": [{**ROTATION, "active_time_intervals": ["weekend"], "every": "1d"}, ROTATION]},
+    {
+        "name": "duty",
+        "on_call": [{**ROTATION, "active_time_intervals": ["weekend"], "every": "1d"}, ROTATION],
+    },
     {"name": "backup", "on_call": [{"receivers": ["phone-2"]}]},
     *({"name": name, "webhook_configs": HOOK} for name in ("phone-1", "phone-2", ODD, "chat")),
 ]
