@@ -84,7 +84,7 @@ extension OutputFormats {
                 out.append(paint(name + "failed \(date(failed.at)): \(Self.plain(failed.error))", .red))
             }
             if let place = integration.place {
-                let text = "waits for its pause at place \(place.position), queued \(date(place.since))"
+                let text = "waits in the queue as number \(place.position), since \(date(place.since))"
                 out.append(paint(name + text, .yellow))
             }
         }

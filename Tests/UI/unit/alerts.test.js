@@ -224,7 +224,7 @@ test("a group that waits in a queue says so, also after an earlier notification"
   const waiting = { name: "dingtalk", index: 0, place: { position: 3, since: isoTime(NOON) } };
   const group = { key: "", route: 0, receiver: "chat", labels: {}, mutedBy: [], waiting: "pause" };
   const calendar = new Calendar("UTC", false, () => NOON);
-  const place = "waits in the queue for dingtalk (pause), at position 3, since 12:00.";
+  const place = "waits in the queue for dingtalk (pause), as number 3, since 12:00.";
   deepEqual(
     [waiting, { ...waiting, told: { at: isoTime(NOON) } }].flatMap((integration) =>
       explainGroup(makeAlert({}), { ...group, integrations: [integration] }, calendar),

@@ -42,12 +42,12 @@ export function recipientsOf({ receiver, onCall = receiver, integrations }, sinc
 /** @typedef {ReturnType<typeof recipientsOf>["own"]} Recipient */
 
 /**
- * "waits in the queue for dingtalk (pause), at position 3, since 04:03"
+ * "waits in the queue for dingtalk (pause), as number 3, since 04:03"
  * @param {NonNullable<Recipient["place"]>} place
  * @param {Calendar} calendar
  */
 export const describePlace = ({ by, position, since }, calendar) =>
-  `waits in the queue for ${by} (pause), at position ${formatNumber(position)}, since ${calendar.moment(since)}`;
+  `waits in the queue for ${by} (pause), as number ${formatNumber(position)}, since ${calendar.moment(since)}`;
 
 /**
  * One sentence for each recipient of one of the alert's groups.
