@@ -32,7 +32,7 @@ package final class RenderContext {
     package let data: TemplateValue
     /// An object of the caller for its own functions.
     package let attachment: AnyObject?
-    /// Whether a missing member is the empty text, which in turn has no members and no elements. Templates of
+    /// Whether a missing field is the empty text, which in turn has no fields and no elements. Templates of
     /// notifications follow Go instead.
     let isMissingEmpty: Bool
     /// What is left of the limits. Renderings within functions share them.

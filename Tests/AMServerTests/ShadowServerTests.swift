@@ -4,7 +4,7 @@ import Testing
 
 @testable import AMServer
 
-/// A shadow beside a member, on the loopback interface.
+/// A shadow beside a peer, on the loopback interface.
 @Suite(.serialized, .timeLimit(.minutes(3))) struct ShadowServerTests {
     private static let route = "/api/amserver/v1/shadow"
     private static let quick = [
@@ -16,7 +16,7 @@ import Testing
         try JSONValue(parsing: Array(try await node.get(target).text.utf8))
     }
 
-    /// Starts a shadow of a member, and returns when it judges.
+    /// Starts a shadow of a peer, and returns when it judges.
     private static func shadow(
         _ configuration: String, of member: TestNode, _ flags: [String] = [],
         in folder: TestFolder = TestFolder()
@@ -46,7 +46,7 @@ import Testing
         ([String](), "--cluster.listen-address is empty"),
         (["--cluster.listen-address=127.0.0.1:0"], "give its address with --cluster.peer"),
     ])
-    func `a shadow without a member does not start`(flags: [String], text: String) {
+    func `a shadow without a peer does not start`(flags: [String], text: String) {
         let failure = #expect(throws: StartFailure.self) {
             try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", ["--shadow"] + flags)
         }
@@ -120,7 +120,7 @@ import Testing
             return Set(
                 all.filter { $0["kind"]?.string == "would-fail" }.compactMap { $0["integration"]?.string })
         }
-        // The others wait for the members' notification.
+        // The others wait for the peers' notification.
         let result = try await Self.post(to: [shadow]) {
             failed($0).count >= 3 && $0["pending"]?.integer ?? 0 >= 7
         }

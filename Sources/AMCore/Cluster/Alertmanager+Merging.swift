@@ -27,7 +27,7 @@ extension Alertmanager {
         }
     }
 
-    /// Passes silences or log entries on to a member that their sender cannot reach.
+    /// Passes silences or log entries on to a node that their sender cannot reach.
     private mutating func relay(_ request: [UInt8]) throws(ClusterCodecError) {
         let (member, message) = try ClusterCodec.decodePart(request)
         let (key, data) = try ClusterCodec.decodePart(message)

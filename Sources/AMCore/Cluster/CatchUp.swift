@@ -20,9 +20,9 @@ struct CatchUp: Sendable {
     let round: Int
     /// When the catch-up ends, if the others answered; nil: they have not.
     var endsAt: SteadyTime?
-    /// When the members are asked again, because no node answered; nil: they are being asked.
+    /// When the nodes are asked again, because no node answered; nil: they are being asked.
     var asksAt: SteadyTime?
-    /// Exchanges under way, and whether they are with a member or with a peer that had failed before.
+    /// Exchanges under way, and whether they are with a live node or with a peer that had failed before.
     private var asked: [Endpoint: (exchanges: Int, isMember: Bool)] = [:]
     private var hasAnswer = false
 
@@ -46,7 +46,7 @@ struct CatchUp: Sendable {
         asked[endpoint] = exchanges > 1 ? (exchanges - 1, isMember) : nil
     }
 
-    /// The progress so far. Peers that had failed before only count while no member has answered.
+    /// The progress so far. Peers that had failed before only count while no live node has answered.
     var progress: Progress {
         if asked.values.contains(where: \.isMember) { return .isWaiting }
         if hasAnswer { return .hasAnswers }

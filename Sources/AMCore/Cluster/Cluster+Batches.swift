@@ -1,9 +1,9 @@
 internal import AMGossip
 internal import AMText
 
-/// Sends the contents of the outboxes in batches, and relays the batches of other members.
+/// Sends the contents of the outboxes in batches, and relays the batches of other nodes.
 extension Cluster {
-    /// Gives each of the other live members its outboxes. One that comes back exchanges the whole state.
+    /// Gives each of the other live nodes its outboxes. One that comes back exchanges the whole state.
     mutating func keepOutboxes(for members: [NodeName]) {
         let known = Dictionary(grouping: outboxes, by: \.member)
         outboxes = members.flatMap { member in
@@ -48,14 +48,14 @@ extension Cluster {
         }
     }
 
-    /// The AMServer nodes that are asked to pass batches on to a member.
+    /// The AMServer nodes that are asked to pass batches on to a node.
     private func relays(to member: NodeName, _ kind: ClusterUpdate.Kind) -> [NodeName] {
         let unreachable = Set(
             outboxes.filter { $0.kind == kind && $0.isUnreachable }.map(\.member) + [member])
         return Array(metadata.map(\.name).filter { !unreachable.contains($0) }.prefix(limits.relays))
     }
 
-    /// Passes a batch of another node on to a live member. It is tried once, and never relayed again.
+    /// Passes a batch of another node on to a live node. It is tried once, and never relayed again.
     mutating func relay(_ data: [UInt8], _ kind: ClusterUpdate.Kind, to name: String) {
         let underWay = sends.values.count { if case .relay = $0 { true } else { false } }
         guard underWay < limits.relayStreams,

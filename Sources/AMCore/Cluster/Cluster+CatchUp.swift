@@ -41,7 +41,7 @@ extension Cluster {
         beginCatchUp()
     }
 
-    /// Asks all members for their state. Another standstill begins this anew, but only so many times: a
+    /// Asks all nodes for their state. Another standstill begins this anew, but only so many times: a
     /// machine that is too busy must notify all the same.
     private mutating func beginCatchUp() {
         let round = (catchUp?.round ?? 0) + 1

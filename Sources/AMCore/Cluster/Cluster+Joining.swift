@@ -56,7 +56,7 @@ extension Cluster {
         return true
     }
 
-    /// Exchanges the whole state with a member that is no shadow.
+    /// Exchanges the whole state with a node that is no shadow.
     mutating func exchangeStates(using random: inout SeededRandom) {
         let members = peers.filter { !$0.name.hasPrefix(ShadowOptions.namePrefix) }
         guard !isLeaving, let member = members.randomElement(using: &random) else { return }

@@ -46,7 +46,7 @@ extension Cluster {
         membersChanged()
         guard member.name != membership.settings.name else { return }
         counters.pings[member.name] = nil
-        // Otherwise a member with the same address and another name has taken its place.
+        // Otherwise a node with the same address and another name has taken its place.
         if !peers.contains(where: { $0.endpoint == member.endpoint }) {
             failed.add(member.endpoint, at: now.steady, most: limits.failedPeers)
         }
@@ -65,10 +65,10 @@ extension Cluster {
 
     // MARK: Warnings
 
-    /// Warns if a timestamp from another member, which should be in the past, is in the future.
+    /// Warns if a timestamp from another node, which should be in the past, is in the future.
     mutating func checkClock(_ moment: Timestamp) {
         guard moment - now.wall > limits.clockSkew else { return }
-        warn("a timestamp of another member is in the future: its clock is or was ahead of this node's")
+        warn("a timestamp of another node is in the future: its clock is or was ahead of this node's")
     }
 
     private mutating func warnOfState(of owner: String) {

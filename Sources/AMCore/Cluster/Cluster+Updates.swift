@@ -1,7 +1,7 @@
 internal import AMGossip
 internal import AMText
 
-/// Sends records to the other members.
+/// Sends records to the other nodes.
 extension Cluster {
     /// Sends a change of this node: in packets, or on streams if it is long or many messages wait already.
     mutating func publish(_ update: ClusterUpdate) {
@@ -21,7 +21,7 @@ extension Cluster {
     }
 
     /// Forwards a received message unchanged. Long messages are not forwarded, because their sender sends
-    /// them to all members.
+    /// them to all nodes.
     mutating func forward(_ data: [UInt8], _ kind: ClusterUpdate.Kind, _ subject: String?) {
         guard !data.isEmpty, data.count <= limits.gossipMessage else { return }
         broadcast(ClusterCodec.encodePart(key: kind.key, data: data), kind, subject)
@@ -40,7 +40,7 @@ extension Cluster {
         counters.sharedSent.bytes += UInt64(data.count * names.count)
     }
 
-    /// A message on streams was sent to so many members, and failed for some of them.
+    /// A message on streams was sent to so many nodes, and failed for some of them.
     mutating func sendEnded(_ tag: UInt64, attempts: Int, failures: Int) {
         switch sends.removeValue(forKey: tag) {
         case .updates(let kind, let since):

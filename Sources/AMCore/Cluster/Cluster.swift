@@ -4,21 +4,21 @@ internal import AMText
 
 /// The cluster as a value, on top of `Membership`: it finds and joins the peers, waits until the cluster has
 /// settled, catches up after a standstill, and sends changes of silences and of the notification log to all
-/// members. It takes input and returns actions, and knows no alerts, silences or groups.
+/// nodes. It takes input and returns actions, and knows no alerts, silences or groups.
 struct Cluster: Sendable {
     let settings: ClusterSettings
     let limits: Limits
-    /// A shadow looks like an Alertmanager without state, sends no change of its own, and waits for no member.
+    /// A shadow looks like an Alertmanager without state, sends no change of its own, and waits for no node.
     let isShadow: Bool
     private(set) var membership: Membership
     var counters = ClusterCounters()
-    /// Live members, this node included.
+    /// Live nodes, this node included.
     /// Shape: sorted by the bytes of their names.
     private(set) var peers: [ClusterView.Peer] = []
     /// The metadata of the other live AMServer nodes.
     /// Shape: sorted by name.
     private(set) var metadata: [(name: NodeName, card: PeerMetadata)] = []
-    /// How many live members come before this one.
+    /// How many live nodes come before this one.
     private(set) var position = 0
     private(set) var isLeaving = false
 
@@ -37,7 +37,7 @@ struct Cluster: Sendable {
     /// Whether the result is only used to join new addresses, because the known ones were tried just now.
     var wantsOnlyNew = false
     /// Updates that are sent on streams.
-    /// Shape: sorted by the names of their members.
+    /// Shape: sorted by the names of their nodes.
     var outboxes: [Outbox] = []
     /// When a batch of an outbox may leave, or becomes overdue.
     var batchesDueAt: SteadyTime?
@@ -76,9 +76,9 @@ struct Cluster: Sendable {
     enum ReliableSend: Sendable {
         /// Updates, and when they were sent.
         case updates(ClusterUpdate.Kind, since: SteadyTime)
-        /// Updates that other members are asked to pass on.
+        /// Updates that other nodes are asked to pass on.
         case relayRequest
-        /// Updates of another member.
+        /// Updates of another node.
         case relay
         /// A message to AMServer nodes.
         case alerts
@@ -167,9 +167,9 @@ struct Cluster: Sendable {
         if let due = catchUp?.checkAt, due <= now.steady { continueCatchUp() }
     }
 
-    // MARK: Members
+    // MARK: Nodes
 
-    /// Updates everything that depends on the live members.
+    /// Updates everything that depends on the live nodes.
     mutating func membersChanged() {
         let own = membership.settings.name
         let live = membership.liveMembers
@@ -187,7 +187,7 @@ struct Cluster: Sendable {
         actions.append(.membersChanged)
     }
 
-    /// Whether this node and all of these members know offers.
+    /// Whether this node and all of these nodes know offers.
     func knowOffers(_ names: [NodeName]) -> Bool {
         settings.knowsOffers && metadata.allSatisfy { $0.card.knowsOffers || !names.contains($0.name) }
     }

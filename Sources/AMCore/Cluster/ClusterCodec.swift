@@ -9,7 +9,7 @@ package enum ClusterCodec {
     package static let silencesKey = "sil"
     /// The key of the notification log in messages and states.
     package static let logKey = "nfl"
-    /// The key of a request to pass a message on. Its data is a part whose key is the name of a member, and
+    /// The key of a request to pass a message on. Its data is a part whose key is the name of a node, and
     /// whose data is the message.
     package static let relayKey = "amserver-relay"
 

@@ -3,26 +3,26 @@ import AMText
 
 /// What `Cluster` handles.
 enum ClusterInput: Sendable {
-    /// The node becomes a member and looks up its peers. Must be the first input, and occur once.
+    /// The node joins the cluster and looks up its peers. Must be the first input, and occur once.
     case start
     /// A packet arrived, a stream delivered its message or ended, or the encoded state is ready.
     case gossip(GossipEvent)
     /// Names of peers were resolved.
     case lookedUp(PeerAddresses)
-    /// Send a change of this node, which is on disk, to all members.
+    /// Send a change of this node, which is on disk, to all nodes.
     case publish(ClusterUpdate)
     /// Pass on the records that a message brought, because some were new. `subject`: nil for several records.
     case forward([UInt8], kind: ClusterUpdate.Kind, subject: String?)
-    /// Pass records on to the member with this name, which their sender cannot reach.
+    /// Pass records on to the node with this name, which their sender cannot reach.
     case relay([UInt8], kind: ClusterUpdate.Kind, to: String)
     /// Send a message with so many alerts to AMServer nodes, each on its own stream. `isCompact`: it holds
     /// little but hashes and differences, so compressing it would not pay.
     case share([UInt8], alerts: Int, to: [NodeName], isCompact: Bool)
-    /// Exchange the whole state with one member.
+    /// Exchange the whole state with one node.
     case exchangeStates
     /// The state of another node is merged.
     case merged
-    /// The newest timestamp in the records of another member.
+    /// The newest timestamp in the records of another node.
     case newest(Timestamp)
     /// The node stood still.
     case standstill(StandstillWatch.Standstill)
@@ -43,7 +43,7 @@ enum ClusterAction: Sendable {
     case decodeState([UInt8], isJoin: Bool)
     /// Merge a message of another node.
     case merge([UInt8])
-    /// A member joined, left or changed its metadata.
+    /// A node joined, left or changed its metadata.
     case membersChanged
     /// The node may have missed changes of alerts.
     case missedAlerts

@@ -7,7 +7,7 @@ package struct ClusterSettings: Sendable {
     package var gossip: GossipSettings
     /// The configured peers as given, `HOST:PORT` each.
     package var peers: [String]
-    /// How long this node waits for each member before it to notify first.
+    /// How long this node waits for each node before it to notify first.
     package var peerTimeout: GoDuration = .seconds(15)
     /// The longest time to wait for the cluster to settle; zero: do not wait.
     package var settleTimeout: GoDuration = .seconds(60)

@@ -1,11 +1,11 @@
-/// A change made on this node, for all members.
+/// A change made on this node, for all nodes.
 enum ClusterUpdate: Sendable {
     /// A silence was created or changed.
     case silence(Silence)
     /// A notification was sent.
     case entry(LogEntry)
 
-    /// The kinds of records that members exchange.
+    /// The kinds of records that nodes exchange.
     enum Kind: Sendable, CaseIterable {
         case silences, entries
 

@@ -38,9 +38,9 @@ struct RecentNotifications: Sendable {
     }
 }
 
-/// Two members may send the same notification at the same time, if their timers for the group differ by
+/// Two nodes may send the same notification at the same time, if their timers for the group differ by
 /// exactly the time that the later one waits for its position. Timers keep their distance, so this would
-/// happen with every notification of the group. Therefore all members but the first move their timers.
+/// happen with every notification of the group. Therefore all nodes but the first move their timers.
 extension Alertmanager {
     /// Remembers a notification that was just written to the log.
     /// - Parameter replaced: the previous log entry.

@@ -1,9 +1,9 @@
 internal import AMGossip
 internal import AMText
 
-/// The updates of one kind that go to one member on streams. Each member has outboxes of its own, so one that
+/// The updates of one kind that go to one node on streams. Each node has outboxes of its own, so one that
 /// does not answer delays no other. While its streams fail or hang, it also gets a copy through other
-/// members.
+/// nodes.
 struct Outbox: Sendable {
     enum Path: Sendable, CaseIterable { case direct, relayed }
 

@@ -1,6 +1,6 @@
 /// The metadata by which AMServer nodes recognise each other. Memberlist spreads it with the name of the
 /// node. Alertmanager nodes store and forward it but never read it; their own is empty. It never changes
-/// while the process runs, so that no member ever receives an update.
+/// while the process runs, so that no node ever receives an update.
 package struct PeerMetadata: Sendable, Hashable {
     /// Whether the node takes part in sharing alerts.
     package var sharesAlerts: Bool

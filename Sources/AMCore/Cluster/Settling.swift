@@ -1,6 +1,6 @@
 internal import AMText
 
-/// Decides whether the cluster has settled since this node joined: the number of members was the same in
+/// Decides whether the cluster has settled since this node joined: the number of nodes was the same in
 /// several checks in a row.
 /// Source: cluster/cluster.go Settle.
 struct Settling: Sendable {

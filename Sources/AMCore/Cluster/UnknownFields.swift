@@ -1,5 +1,5 @@
 /// Fields of a record that this version does not know. They are written back with the record, because newer
-/// members rely on older ones forwarding them.
+/// nodes rely on older ones forwarding them.
 /// Shape: whole protobuf fields with their tags, in the order received.
 package struct UnknownFields: Sendable, Hashable {
     /// Fields of the inner message (Silence, Entry), deprecated ones included.

@@ -9,7 +9,8 @@ struct Delivery: Sendable {
         /// An escalation step is due, or an integration with `after`. The step or the route names this
         /// receiver, or an on-call one that stands for it.
         indirect case step(named: String, since: Timestamp, dueAt: Timestamp, NotifyReason)
-        /// It was one of these, and only waits for the end of alerts that are open or that it has missed.
+        /// It was one of these, and only waits for the resolved notification of alerts that are open or that
+        /// it has missed.
         case former
 
         /// Whether it takes part as an integration of the route's receiver. No step names that one.

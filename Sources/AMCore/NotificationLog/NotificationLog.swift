@@ -51,7 +51,8 @@ package struct NotificationLog: Sendable {
 
     /// Removes expired entries. Returns: their keys, sorted by text.
     /// - Parameter living: hashes of the keys of existing groups. Their entries stay: a receiver that got a
-    ///   notification about a firing group must also get one about its end, however long it was unreachable.
+    ///   notification about a firing group must also get a resolved notification, however long it was
+    ///   unreachable.
     package mutating func collect(now: Timestamp, except living: Set<UInt64>) -> [LogKey] {
         let gone = stored.filter {
             $0.expiresAt <= now && !living.contains(Self.hash($0.key.groupKey))

@@ -12,7 +12,7 @@ internal import AMText
 ///
 /// An alert is open if it was reported as firing and not yet as resolved. A former receiver gets only its
 /// open alerts, and no reasons but their acknowledgement and the end of the last one. With `notify_missed` it
-/// also gets the end of alerts of which it could not be notified, when none fires any more.
+/// also gets the resolved notification of alerts of which it could not be notified, when none fires any more.
 struct OnCallDedup {
     private let delivery: Delivery
     private let dedup: Dedup

@@ -26,7 +26,7 @@ package struct Dedup: Sendable {
     package var repeatInterval: GoDuration
     /// Whether the integration reports resolved alerts.
     package var sendResolved: Bool
-    /// Whether it failed to report that these alerts fire, and must report their end instead.
+    /// Whether it failed to report that these alerts fire, and must report them as resolved instead.
     package var mustReportMissed: Bool
     /// Whether a failed attempt since the log entry reached some recipients. They are notified even if the
     /// alerts return to the state of the entry: they may have seen a start or an end that is not in it.

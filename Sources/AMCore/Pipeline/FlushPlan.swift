@@ -14,7 +14,8 @@ enum FlushPlan: Sendable {
         /// The integrations with `after` that are due, of any receiver. Shape: the earliest first.
         var due: [DelayedIntegration] = []
 
-        /// Until an integration with `after` is due, it only waits for the end of its open alerts.
+        /// Until an integration with `after` is due, it only waits for the resolved notification of its open
+        /// alerts.
         func role(of integration: IntegrationRef) -> Delivery.Role {
             guard integration.after > .zero else { return role }
             return due.first { $0.id == IntegrationID(integration, of: receiver) }?.role ?? .former

@@ -5,7 +5,7 @@ import AMText
 struct PeerKnowledge: Sendable {
     /// When its last message arrived; before the first one, when it joined.
     var receivedAt: SteadyTime
-    /// When it left without a goodbye; nil: it is a member.
+    /// When it left without a goodbye; nil: it is in the cluster.
     var lostAt: SteadyTime?
     /// The hash of its configuration; 0: unknown.
     var configuration: UInt64 = 0

@@ -1,7 +1,7 @@
 package import AMGossip
 package import AMText
 
-/// A message between AMServer nodes, besides those that all members of a cluster exchange: the sender's
+/// A message between AMServer nodes, besides those that all nodes of a cluster exchange: the sender's
 /// status, what it knows of alerts, and where two nodes differ. It is sent on streams of the gossip protocol
 /// under its own key, and only to nodes whose metadata says that they are AMServer nodes.
 package struct PeerMessage: Sendable, Hashable {

@@ -19,7 +19,7 @@ final class BodyReader {
         }
     }
 
-    /// For `fromJson`. The empty text stays as it is, since it may be a missing member.
+    /// For `fromJson`. The empty text stays as it is, since it may be a missing field.
     func value(ofEmbedded text: TemplateText) throws(InboundFault) -> TemplateValue {
         if text.isEmpty { return .text("") }
         if let known = embedded[text] { return known }

@@ -3,7 +3,7 @@ internal import AMTemplate
 internal import AMText
 
 /// The functions in the templates of inbound webhooks: those of notifications, `fromJson`, and versions of
-/// those that would fail on a missing member or on the lists of JSON.
+/// those that would fail on a missing field or on the lists of JSON.
 enum InboundFunctions {
     static func table(zones: ZoneDatabase) -> FunctionTable {
         AlertmanagerFunctions.table(zones: zones).adding([fromJSON, index, join] + comparisons)
@@ -46,7 +46,7 @@ enum InboundFunctions {
         return .text(TemplateText(out))
     }
 
-    /// They compare `true` and `false` as texts, so that a missing member equals neither.
+    /// They compare `true` and `false` as texts, so that a missing field equals neither.
     private static let comparisons = ["eq", "ne"].map { name in
         replacing(name) { (original, arguments, context) throws(TemplateCallError) in
             let texts = arguments.map { value -> TemplateValue in

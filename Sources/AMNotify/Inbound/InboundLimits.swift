@@ -2,7 +2,7 @@ internal import AMTemplate
 
 /// What one body of an inbound webhook may cost. The HTTP server limits its size.
 enum InboundLimits {
-    /// Its members and elements, with those that `fromJson` reads.
+    /// Its fields and elements, with those that `fromJson` reads.
     static let values = 2_000_000
     /// Its nested lists and objects.
     static let depth = 500

@@ -110,7 +110,8 @@ extension Checkers {
         _ silence: Silence, _ machine: Int, _ wall: Timestamp, _ second: Double
     ) {
         if machines[machine].learned[silence.id]?.version != silence.updatedAt {
-            // A flush from before the clock was set back may still wait for its turn, and seems to be later.
+            // A flush from before the clock was set back may still wait for its position, and seems to be
+            // later.
             let flushed = machines[machine].setBack.flatMap { second - $0.at < 120 ? $0.from : nil }
             machines[machine].learned[silence.id] = (silence.updatedAt, max(wall, flushed ?? wall))
         }

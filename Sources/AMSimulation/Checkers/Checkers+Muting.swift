@@ -27,7 +27,7 @@ extension Checkers {
                 {
                     continue
                 }
-                // A post during the wait for the node's turn may have moved the start under the limit.
+                // A post during the wait for the node's position may have moved the start under the limit.
                 if silence.acknowledgesUpTo != nil, view.wasPosted(alert, since: notification.flushedAt) {
                     continue
                 }

@@ -120,7 +120,7 @@ final class TeamsFeature: Feature {
         return true
     }
 
-    /// Reads a running acknowledgement, and posts the members of API v2 again with a later end.
+    /// Reads a running acknowledgement, and posts the fields of API v2 again with a later end.
     private func extendAcknowledgement(_ site: Site) {
         guard let machine = machine(site) else { return }
         let running = site.world.silences(machine).filter { silence in

@@ -35,7 +35,7 @@ extension World {
             }
         }
         for machine in machines.indices { checkBounds(machine) }
-        // Nodes that wait for their turn cross other notifications only rarely.
+        // Nodes that wait for their position cross other notifications only rarely.
         if checkers.crossed > 3 + checkers.strictlyAccepted / 10 {
             checkers.fault("\(checkers.crossed) of \(checkers.strictlyAccepted) notifications crossed others")
         }

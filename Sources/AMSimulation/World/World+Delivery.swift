@@ -24,7 +24,7 @@ extension World {
         checkers.check(
             notification, from: process.machine, at: second, rules: settings.inhibitRules, view)
         if isStrict, !checkers.followsOnCall {
-            checkTurn(notification, process.machine)
+            checkPosition(notification, process.machine)
             checkValues(notification, from: process.machine)
         }
         travel(notification, process, now)
@@ -109,7 +109,7 @@ extension World {
     }
 
     /// Order: no node notifies before the nodes ahead of it have had their time.
-    private mutating func checkTurn(_ notification: Notification, _ machine: Int) {
+    private mutating func checkPosition(_ notification: Notification, _ machine: Int) {
         let waited = (now(machine).wall - notification.flushedAt).inSeconds
         // Nodes that returned in the meantime were not ahead of it when its wait began.
         let positions = machines[machine].positions
@@ -117,7 +117,7 @@ extension World {
         guard let position = positions[first...].map(\.position).min() else { return }
         if waited < Double(position) * plan.cluster.peerTimeout {
             checkers.fault(
-                "notified out of turn at \(second) by \(machine) of position \(position): \(waited)")
+                "notified too early at \(second) by \(machine) of position \(position): \(waited)")
         }
     }
 

@@ -117,7 +117,7 @@ extension World {
         return all.sorted()
     }
 
-    /// The names of the members that a node knows; empty: it is down.
+    /// The names of the nodes that a node knows; empty: it is down.
     package func members(_ machine: Int) -> [String] { view(machine)?.cluster?.peers.map(\.name) ?? [] }
 
     /// Whether all running nodes know the current address of a machine.
@@ -128,10 +128,10 @@ extension World {
         }
     }
 
-    /// The member name of a machine's process.
+    /// The name of the node in a machine's process.
     package func name(_ machine: Int) -> String { machines[machine].name.description }
 
-    /// Whether each of these nodes has exactly these members.
+    /// Whether each of these nodes knows exactly these nodes.
     package func seeEachOther(_ group: [Int]) -> Bool {
         let names = group.map { machines[$0].name }.sorted().map(\.description)
         return group.allSatisfy { members($0) == names }

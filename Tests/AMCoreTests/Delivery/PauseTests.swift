@@ -70,7 +70,7 @@ struct PauseTests {
         #expect(scene.disk.groups.count == 2)
     }
 
-    @Test func `an end that is only logged neither waits nor counts`() {
+    @Test func `a resolved notification that is only logged neither waits nor counts`() {
         var scene = EngineScene(.paced { $0.sendResolved = false }, firing: "A")
         scene.resolve("A", at: 20)
         scene.fire("B", at: 105)

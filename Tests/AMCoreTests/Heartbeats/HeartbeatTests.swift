@@ -190,7 +190,9 @@ struct HeartbeatTests {
         #expect(scene.pages.dropFirst() == (hasBeat ? [] : ["4800.0 fires since 4300.0"]))
     }
 
-    @Test func `an end that a crash held back is sent, so that the next alert pages anew`() throws {
+    @Test func `a resolved notification that a crash held back is sent, so that the next alert pages anew`()
+        throws
+    {
         var scene = Self.scene(try Self.job())
         scene.beat(at: 112)
         scene.restart(after: 388)

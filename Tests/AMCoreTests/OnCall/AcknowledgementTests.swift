@@ -146,7 +146,7 @@ struct AcknowledgementTests {
     }
 
     @Test(arguments: [false, true])
-    func `a silence, or an edit that removes the annotation, also mutes the end`(
+    func `a silence, or an edit that removes the annotation, also mutes the resolved notification`(
         isEdit: Bool
     ) {
         var scene = EngineScene(.onCall(), firing: "A")

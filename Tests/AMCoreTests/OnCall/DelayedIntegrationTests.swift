@@ -36,7 +36,8 @@ struct DelayedIntegrationTests {
     private static let down = DeliveryOutcome.Result.failed(text: "down", retry: true, reason: .serverError)
     private static let refused = DeliveryOutcome.Result.failed(text: "no", retry: false, reason: .clientError)
 
-    @Test func `without steps it is due on time, and then gets new alerts, repeats and the end`() {
+    @Test
+    func `without steps it is due on time, and gets new alerts, repeats and resolved ones`() {
         var scene = EngineScene(.louder(repeatAfter: 250), firing: "A")
         scene.fire("B", at: 200)
         for name in ["A", "B"] { scene.resolve(name, at: 600) }
@@ -49,7 +50,7 @@ struct DelayedIntegrationTests {
     }
 
     @Test(arguments: ["acknowledged", "muted", "resolved"])
-    func `it gets nothing, not even the end, if no alert is free by then`(what: String) {
+    func `it gets nothing, not even the resolved notification, if no alert is free by then`(what: String) {
         var scene = EngineScene(.louder(), firing: "A")
         if what == "acknowledged" { scene.acknowledge("A", 159...900) }
         if what == "muted" { scene.set(SilenceDraft("A", 159...900), at: 159) }
@@ -64,7 +65,7 @@ struct DelayedIntegrationTests {
         #expect(scene.calls(until: 900).filter { !$0.hasPrefix("160") } == ["550 team +A+B not acknowledged"])
     }
 
-    @Test func `once called, it gets the end of what was acknowledged`() {
+    @Test func `once called, it gets the resolved notification of what was acknowledged`() {
         var scene = EngineScene(.louder(), firing: "A")
         scene.acknowledge("A", 170...900)
         scene.resolve("A", at: 300)
@@ -164,7 +165,7 @@ struct DelayedIntegrationTests {
         #expect(scene.calls(until: 900) == ["\(second) team +A not acknowledged"])
     }
 
-    @Test func `two routes with equal matchers call once, and report the end once`() {
+    @Test func `two routes with equal matchers call once, and report the resolved notification once`() {
         var settings = Settings.louder()
         var child = settings.route
         child.continues = true

@@ -87,7 +87,7 @@ struct EscalationContinuityTests {
     }
 
     @Test(arguments: renames)
-    func `the end of a long acknowledgement survives a new name`(old: String, new: String) {
+    func `the resolved notification of a long acknowledgement survives a new name`(old: String, new: String) {
         var scene = EngineScene(Self.settings(old), firing: "A")
         scene.acknowledge("A", 20...9_000)
         scene.advance(to: 3_000)
@@ -98,7 +98,7 @@ struct EscalationContinuityTests {
     }
 
     @Test(arguments: [[], steps])
-    func `the end of a long acknowledgement survives a rollout`(steps: [EscalationStep]) {
+    func `the resolved notification of a long acknowledgement survives a rollout`(steps: [EscalationStep]) {
         var scene = Self.cluster(Self.settings("team", steps: steps), nodes: 2)
         scene.run(to: 60)
         scene.turn(
@@ -111,7 +111,7 @@ struct EscalationContinuityTests {
         #expect(scene.notifications.map(\.notification.page) == expected)
     }
 
-    @Test func `so does the end of one that was muted at the last notification`() {
+    @Test func `so does that of one that was muted at the last notification`() {
         var scene = Self.cluster(Self.settings("team", steps: []), nodes: 2)
         scene.post(["alertname": "B"], until: 200, to: [0, 1])
         scene.run(to: 60)

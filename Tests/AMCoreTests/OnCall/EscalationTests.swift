@@ -7,7 +7,7 @@ struct EscalationTests {
     private static let failure = DeliveryOutcome.Result.failed(
         text: "down", retry: true, reason: .serverError)
 
-    @Test func `steps run on time, new alerts do not move them, and all get the end`() {
+    @Test func `steps run on time, new alerts do not move them, and all get the resolved notification`() {
         var scene = EngineScene(Self.twoSteps, firing: "A")
         scene.fire("B", at: 300)
         for name in ["A", "B"] { scene.resolve(name, at: 600) }
@@ -40,7 +40,7 @@ struct EscalationTests {
             scene.pages(until: 600).filter { $0.contains("backup") } == ["260 backup +A not acknowledged"])
     }
 
-    @Test func `a former receiver gets no new alerts, and one end with all of its own`() {
+    @Test func `a former receiver gets no new alerts, and one resolved notification with all of its own`() {
         var scene = EngineScene(Self.twoSteps, firing: "A", "B")
         scene.acknowledge("A|B", 300...5_000)
         scene.resolve("A", at: 310)
@@ -134,7 +134,10 @@ struct EscalationTests {
         #expect(scene.pages(until: 2_000) == ["1260 team +B not acknowledged"])
     }
 
-    @Test func `after a handover the new participant is notified, and the former one gets the end`() {
+    @Test
+    func
+        `a handover pages the new participant, and the former gets the resolved notification`()
+    {
         var scene = EngineScene(.onCall(route: { $0.receiver = "rota" }), firing: "A")
         scene.resolve("A", at: 500)
         #expect(

@@ -33,7 +33,7 @@ struct HandoverNoticeTests {
         return settings
     }
 
-    @Test func `the new participant and the announced receivers get it once, and no end`() {
+    @Test func `the new participant and the announced receivers get it once, and no resolved notification`() {
         var settings = Self.settings(announce: ["team", "two", "backup"]) { $0.after = .minutes(5) }
         settings.receivers[1].integrations[0].notifyHandover = false
         var scene = EngineScene(settings, firing: "A")

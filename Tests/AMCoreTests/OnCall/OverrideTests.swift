@@ -9,9 +9,11 @@ struct OverrideTests {
     ]
 
     @Test(arguments: [20.0, 40], [false, true])
-    func `start and end page at once, and a stand-in whom the route does not name gets the end`(
-        postedAt: Double, restarts: Bool
-    ) {
+    func
+        `start and end page at once, and any stand-in gets the resolved notification`(
+            postedAt: Double, restarts: Bool
+        )
+    {
         var scene = EngineScene(.rotating(), firing: "A")
         scene.set(.override(by: "team", 40...70), at: postedAt)
         for second in restarts ? [postedAt + 1, 80] : [] {

@@ -25,8 +25,9 @@ struct SharedGroupKeyTests {
     }
 
     @Test(arguments: [false, true], [false, true])
-    func `a step's receiver gets one end although its own route is muted`(isReversed: Bool, endsInMute: Bool)
-    {
+    func `a step's receiver gets one resolved notification although its own route is muted`(
+        isReversed: Bool, endsInMute: Bool
+    ) {
         let pages = Self.pages(.onCall { $0.notifyResolvedWhenMuted = endsInMute }, isReversed, nodes: 2) {
             $0.escalation = [.to("backup", after: 100)]
             ($1.receiver, $1.muteTimeIntervals) = ("backup", ["always"])
@@ -35,7 +36,9 @@ struct SharedGroupKeyTests {
     }
 
     @Test(arguments: [false, true], [1, 2])
-    func `a participant who is a step of the other route gets one end`(isReversed: Bool, nodes: Int) {
+    func `a participant who is a step of the other route gets one resolved notification`(
+        isReversed: Bool, nodes: Int
+    ) {
         let pages = Self.pages(.onCall(), isReversed, nodes: nodes) {
             $0.escalation = [.to("rota", after: 5_000)]
             $1.receiver = "rota"

@@ -9,7 +9,7 @@ import Testing
     private let shadow = ShadowScene.shadow
 
     @Test(arguments: [(true, 3), (false, 2)])
-    func `a page, its repetition and its end are the same`(sendResolved: Bool, count: Int) {
+    func `a page, its repetition and its resolved notification are the same`(sendResolved: Bool, count: Int) {
         var scene = ShadowScene(ShadowScene.settings(sendResolved: sendResolved))
         scene.fire("A")
         scene.run(to: 23)
@@ -146,7 +146,7 @@ import Testing
             ])
     }
 
-    @Test func `nothing is judged in the warm-up, which begins again when the members are back`() {
+    @Test func `nothing is judged in the warm-up, which begins again when the peers are back`() {
         var scene = ShadowScene(warmUp: 40)
         scene.fire("Early", at: [shadow])
         scene.run(to: 60)

@@ -2,7 +2,7 @@ import AMCore
 import AMGossip
 import AMText
 
-/// The members `a` and `b`, which share no alerts, and a shadow.
+/// The peers `a` and `b`, which share no alerts, and a shadow.
 struct ShadowScene {
     static let members = [0, 1]
     static let shadow = 2
@@ -15,7 +15,7 @@ struct ShadowScene {
         .simple(wait: 2, interval: 10, repeatAfter: 100, sendResolved: sendResolved, change: change)
     }
 
-    /// Starts the members only.
+    /// Starts the peers only.
     init(members settings: Settings) {
         cluster = ClusterScene(settings, count: 2) { $1.cluster?.peerTimeout = .seconds(2) }
     }

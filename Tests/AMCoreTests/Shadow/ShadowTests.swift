@@ -6,7 +6,7 @@ import Testing
 @Suite struct ShadowTests {
     private let shadow = ShadowScene.shadow
 
-    @Test func `the members page although the shadow has pretended to, and keep their positions`() {
+    @Test func `the peers page although the shadow has pretended to, and keep their positions`() {
         var scene = ShadowScene()
         scene.fire("A", at: [shadow])
         scene.run(to: 25)
@@ -19,7 +19,7 @@ import Testing
         #expect(scene.cluster.faults == [])
     }
 
-    @Test func `its disk has the log of the members, and nothing that it has pretended`() {
+    @Test func `its disk has the log of the peers, and nothing that it has pretended`() {
         var scene = ShadowScene()
         scene.fire("Both")
         scene.fire("Pretended", at: [shadow])
@@ -37,7 +37,7 @@ import Testing
         #expect(attempts.filter { !$0.isEmpty } == ["peer"])
     }
 
-    @Test func `it takes silences, and gives none to members that come back empty`() {
+    @Test func `it takes silences, and gives none to peers that come back empty`() {
         var scene = ShadowScene()
         scene.cluster.silence("A", until: 1000, comment: "theirs", at: 0)
         scene.cluster.silence("B", until: 1000, comment: "own", at: shadow)

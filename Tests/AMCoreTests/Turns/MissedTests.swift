@@ -57,7 +57,9 @@ import Testing
     }
 
     @Test(arguments: [false, true], [false, true])
-    func `the receiver of a step gets the end of what it missed`(notifyMissed: Bool, restarts: Bool) {
+    func `the receiver of a step gets the resolved notification of what it missed`(
+        notifyMissed: Bool, restarts: Bool
+    ) {
         let settings = Settings.onCall(
             steps: [.to("backup", after: 50)], integration: { $0.notifyMissed = notifyMissed })
         let pages = Self.outage(of: "backup", settings, restarts: restarts)
@@ -65,7 +67,7 @@ import Testing
     }
 
     @Test(arguments: [false, true], [false, true])
-    func `a participant gets the end of what it missed, also after its shift`(
+    func `a participant gets the resolved notification of what it missed, also after its shift`(
         notifyMissed: Bool, restarts: Bool
     ) {
         let settings = Settings.onCall(
@@ -74,7 +76,7 @@ import Testing
         #expect(pages == (notifyMissed ? ["one -A all alerts resolved"] : []))
     }
 
-    @Test func `the next participant does not get the end of what another one missed`() {
+    @Test func `the next participant does not get the resolved notification of what another one missed`() {
         let settings = Settings.onCall(
             integration: { $0.notifyMissed = true }, route: { $0.receiver = "rota" })
         var scene = EngineScene(settings, firing: "A")

@@ -147,7 +147,9 @@ import Testing
     }
 
     @Test(arguments: MockChat.chats, [true, false])
-    func `an end and an acknowledgement disturb nobody`(kind: String, isResolved: Bool) async throws {
+    func `a resolved notification and an acknowledgement disturb nobody`(kind: String, isResolved: Bool)
+        async throws
+    {
         let chat = try MockChat(kind, kind == "ntfy" ? "" : "mentions: 'duty,@duty:far'")
         await chat.attempt {
             $0.alerts[0].isResolved = isResolved

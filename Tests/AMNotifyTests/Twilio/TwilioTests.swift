@@ -252,7 +252,10 @@ struct TwilioTests {
             Array(text.utf8), folder: "/")
     }
 
-    @Test func `calls have a pause for each telephone and report no end, and global has the account`() throws
+    @Test
+    func
+        `calls have a pause for each telephone, no send_resolved, and the account of global`()
+        throws
     {
         let loaded = try Self.load(
             """
