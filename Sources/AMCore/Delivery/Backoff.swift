@@ -25,6 +25,9 @@ package enum Backoff {
         -> GoDuration
     {
         guard outcome.retryAfter > .zero || outcome.fault != .tooFast else { return limits.rateLimitWait }
-        return max(min(queue.interval * Int64(nodes), limits.longestQueueRetry), outcome.retryAfter)
+        // The maintenance page of a proxy may ask for an hour, and be gone after seconds.
+        let asked =
+            outcome.fault == .tooFast ? outcome.retryAfter : min(outcome.retryAfter, limits.longestRetry)
+        return max(min(queue.interval * Int64(nodes), limits.longestQueueRetry), asked)
     }
 }

@@ -54,6 +54,17 @@ struct FaultTests {
         #expect(Self.steps(&scene) == ["130 +N0"])
     }
 
+    @Test func `a service that is down holds its queue for a minute, whatever it asks for`() throws {
+        var scene = Self.scene(pause: 1, groups: 1)
+        scene.answer = { _ in nil }
+        scene.advance(to: 10)
+        let id = try #require(scene.notifications.first?.notification.id)
+        scene.answer = { _ in .delivered(keep: nil) }
+        let down = DeliveryOutcome.Result.failed(text: "503", retry: true, reason: .serverError)
+        scene.turn([.delivered(DeliveryOutcome(id: id, result: down, seconds: 0, retryAfter: .hours(1)))])
+        #expect(scene.attempts(until: 900, of: "team/webhook[0]") == ["10 +N0", "70 +N0"])
+    }
+
     @Test func `a refusal fails its own notification alone`() {
         var scene = Self.scene(pause: 5, groups: 4)
         scene.answer = { $0.receiver == "team" && $0.names == "+N0" ? Self.refusal : .delivered(keep: nil) }
