@@ -59,6 +59,8 @@ import Testing
                 for _ in 0..<2 where !isHealthy() {
                     disk.takeImage()
                     rewrite(upTo: step + 1)
+                    // The next reader must not open the file while it is replaced: the disk would not see its calls.
+                    #expect(isHealthy())
                 }
                 reader?.close()
             }
