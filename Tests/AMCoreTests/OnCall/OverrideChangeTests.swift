@@ -140,13 +140,13 @@ struct OverrideChangeTests {
         #expect(scene.value.view().overrideWarnings(at: scene.wall(30)).count == 1)
     }
 
-    @Test func `whoever the file names is paged at the next flush when a reload removes the stand-in`() {
+    @Test func `whoever the file names is paged at once when a reload removes the stand-in`() {
         var scene = EngineScene(.rotating(), firing: "A")
         scene.set(.override(by: "team", 0...9_000), at: 0)
         scene.advance(to: 50)
         var smaller = Settings.rotating()
         smaller.route.children = []
         scene.turn([.reload(smaller, generation: 1)])
-        #expect(scene.pages(until: 290, after: 20) == ["110 one +A first notification"])
+        #expect(scene.pages(until: 290, after: 20) == ["50 one +A first notification"])
     }
 }

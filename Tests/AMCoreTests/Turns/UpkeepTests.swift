@@ -119,7 +119,7 @@ import Testing
         scene.advance(to: 22)
         #expect(
             [outside, unchanged, muted, marker()] == [["never", "void"], ["never", "void"], ["always"], []])
-        #expect(scene.sent == ["21.0 +A - first notification"])
+        #expect(scene.sent == ["12.0 +A - first notification"])
         #expect(scene.value.counters.suppressed[.activeTimeInterval] == 1)
         #expect(scene.value.counters.suppressed[.muteTimeInterval] == 1)
     }
