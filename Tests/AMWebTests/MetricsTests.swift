@@ -93,6 +93,8 @@ private let file = """
             ResponseContext(view: view, now: server.now, configuration: server.configuration) { _ in [:] },
             facts)
         let isShown = text(page).contains("alertmanager_alerts{")
+        server.pass(.minutes(1))
+        server.take(.wake)
         #expect(!isShown && Self.lines(&server).contains("alertmanager_alerts{state=\"active\"} 0"))
     }
 
