@@ -18,6 +18,9 @@ def main(only_checks: bool) -> int:
     for page in sorted(ROOT.glob("docs/**/*.md")):
         old = page.read_text()
         new = BLOCK.sub(lambda block: block[1] + (ROOT / block[2]).read_text() + "```", old)
+        if re.search(r"^ +<!-- include ", old, re.MULTILINE):
+            print(f"{page.relative_to(ROOT)} has an indented include, which would stay empty")
+            status = 1
         if new != old and only_checks:
             print(f"{page.relative_to(ROOT)} differs from the files that it includes: run make docs")
             status = 1
