@@ -68,9 +68,9 @@ struct EscalationChecks {
         let failedNode = group.pages.last { $0.second <= start && group.outage(of: $0) != nil }?.machine
         let told = group.messages.first { message in
             let sent = message.notification
-            guard sent.receiver != group.team.sibling?.receiver || sent.reason.escalation != nil else {
-                return false
-            }
+            guard sent.receiver != group.team.sibling?.receiver || sent.reason.escalation != nil,
+                sent.alerts.contains(where: \.isFree)
+            else { return false }
             return step.condition == .failed
                 ? message.second > start + 0.5 && message.machine == failedNode : message.second > start - 1
         }
@@ -214,7 +214,7 @@ struct EscalationChecks {
         return isNew
             && group.firings.contains { firing in
                 guard let alert = firing.alert(in: message), alert.isFree else { return false }
-                return alert.startsAt > World.moment(firing.span.lowerBound + group.plan.troubles.lag + 1)
+                return alert.startsAt > World.moment(firing.span.lowerBound + 0.001)
             }
     }
 
