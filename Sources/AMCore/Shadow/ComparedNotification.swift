@@ -124,36 +124,42 @@ struct ComparedNotification: Sendable {
         return sampledAt < end ? min(sampledAt + timing.samplePause, end) : nil
     }
 
-    /// Compares alerts with what this node knows of them. The first time, it also looks back to the flush.
+    /// Compares alerts with what this node knows of them. The first time, it also looks back.
     mutating func sample(_ hashes: [UInt64], _ known: inout KnownAlerts, _ tables: Tables, at now: Timestamp)
     {
         // When a repetition is due, the tables no longer tell how its alerts were.
         guard !isRepetition || nextSampleAt != nil else { return }
+        let listed = sampledAt == nil ? Set(otherSide?.openAlerts ?? []) : []
         for hash in hashes {
             let fires = firing.contains(hash)
-            func standing(at moment: Timestamp) -> AlertStanding {
-                known.standing(of: hash, for: key, at: moment, tables, now: now)
+            let latest = known.standing(
+                of: hash, for: key, at: min(now, time + timing.lasting), tables, now: now)
+            func was(since begin: Timestamp, _ holds: (AlertStanding) -> Bool) -> Bool {
+                sampledAt == nil && latest.isInGroup
+                    && moments(since: begin).contains {
+                        holds(known.standing(of: hash, for: key, at: $0, tables, now: now))
+                    }
             }
-            let latest = standing(at: min(now, time + timing.lasting))
-            if latest.fits(firing: fires) {
-                agreed.insert(hash)
-            } else {
-                disagreed.insert(hash)
-                let moments =
-                    sampledAt == nil && latest.isInGroup
-                    ? flushMoments(after: fires ? known.start(of: hash, tables) : nil) : []
-                if moments.contains(where: { standing(at: $0).fits(firing: fires) }) { agreed.insert(hash) }
+            // Its flush may have come between two mutes, and that of the other side during a short one.
+            let begin =
+                fires ? max(flushedAfter, known.start(of: hash, tables) ?? flushedAfter) : flushedAfter
+            let isSo = latest.fits(firing: fires)
+            let wasSo = isSo || was(since: begin) { $0.fits(firing: fires) }
+            let wasMuted = isSo && listed.contains(hash) && was(since: time - timing.window) { $0.isMuted }
+            if wasSo { agreed.insert(hash) }
+            if !isSo { disagreed.insert(hash) }
+            if wasMuted || agreed.contains(hash) && disagreed.contains(hash) {
+                known.noteInterruption(of: hash, at: now)
             }
-            if agreed.contains(hash), disagreed.contains(hash) { known.noteInterruption(of: hash, at: now) }
         }
         sampledAt = now
     }
 
-    /// Moments at which its flush may have seen an alert, such as in a short time between two silences.
-    private func flushMoments(after start: Timestamp?) -> [Timestamp] {
+    /// Moments at even distances from its time back to an earlier one.
+    private func moments(since begin: Timestamp) -> [Timestamp] {
         let steps: Int64 = 20
-        let span = time - min(max(flushedAfter, start ?? flushedAfter), time)
-        return (0...steps).map { time - GoDuration(nanoseconds: span.nanoseconds / steps * $0) }
+        let step = GoDuration(nanoseconds: max(.zero, time - begin).nanoseconds / steps)
+        return (0...steps).map { time - step * $0 }
     }
 
     func difference(_ kind: ShadowDifference.Kind, _ reason: String) -> ShadowDifference {

@@ -19,6 +19,8 @@ enum AlertStanding: Sendable {
         }
     }
 
+    var isMuted: Bool { isInGroup && !fits(firing: true) && !fits(firing: false) }
+
     /// Whether a notification could list the alert as firing, or as resolved.
     func fits(firing: Bool) -> Bool {
         switch self {

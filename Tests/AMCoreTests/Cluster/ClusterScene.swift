@@ -175,11 +175,11 @@ struct ClusterScene {
     }
 
     /// Posts an alert to some nodes.
-    mutating func post(_ labels: LabelSet, until: Double? = nil, to numbers: [Int]) {
+    mutating func post(_ labels: LabelSet, from: Double? = nil, until: Double? = nil, to numbers: [Int]) {
         let end = until.map(wall)
         for number in numbers where nodes[number].isUp {
             let times = AlertTimes(
-                startsAt: wall(seconds), endsAt: end ?? wall(seconds) + settings.resolveTimeout,
+                startsAt: wall(from ?? seconds), endsAt: end ?? wall(seconds) + settings.resolveTimeout,
                 updatedAt: wall(seconds), isTimeout: end == nil)
             let body = AlertBody(labels: labels, annotations: [:], generatorURL: "")
             let posted = PostedAlert(

@@ -119,6 +119,19 @@ import Testing
         #expect(scene.differences == [])
     }
 
+    @Test func `an end that they dropped in a short silence is no difference`() {
+        var scene = ShadowScene()
+        for instance in 0...1 { scene.fire("A", instance, at: members) }
+        scene.run(to: 25)
+        for instance in 0...1 { scene.fire("A", instance, at: [shadow]) }
+        scene.run(to: 30)
+        scene.cluster.silence("A", until: 35, at: 0)
+        scene.resolve("A", 1)
+        scene.run(to: 70)
+        #expect(scene.cluster.sent == ["22 a +A,A -", "27 c +A,A -", "37 c +A -A"])
+        #expect(scene.differences == [])
+    }
+
     @Test func `a broken template is reported in place of any other kind`() {
         var scene = ShadowScene()
         scene.cluster.templateFailure = "title: no such template"
@@ -190,7 +203,9 @@ import Testing
         scene.run(to: 20)
         scene.startShadow(settings, warmUp: 20)
         scene.run(to: Double.random(in: 30..<40, using: &random))
-        for name in ["A", "B"] { scene.fire(name) }
+        for name in ["A", "B"] {
+            scene.cluster.post(ShadowScene.labels(name), from: 15, until: 1000, to: ShadowScene.all)
+        }
         var firing: Set<String> = []
         while scene.cluster.seconds < 240 {
             scene.run(to: scene.cluster.seconds + Double.random(in: 0.1..<5, using: &random))
