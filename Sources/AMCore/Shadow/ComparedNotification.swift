@@ -93,7 +93,7 @@ struct ComparedNotification: Sendable {
     /// | --- | --- |
     /// | a partner lists it in the same state | that is a flush earlier or later |
     /// | its state here did not last | the other flush may have missed it |
-    /// | it fires, the other side had listed it, and it is no news or back from an interruption | only one flush saw that |
+    /// | it fires, the other side had listed it, and it is no news, or back from a mute or a short pause | only one flush saw that |
     /// | it has ended, and was muted lately | the other flush may have dropped it |
     /// | it has ended, and the other side has not listed it as firing | its beginning was judged |
     func unexplained(by partners: [Self], _ known: KnownAlerts) -> [UInt64] {
@@ -104,8 +104,9 @@ struct ComparedNotification: Sendable {
         let ofFiring = firing.sorted().filter { hash in
             guard lasted(hash), !partners.contains(where: { $0.firing.contains(hash) }) else { return false }
             guard listed.contains(hash), !isRepetition else { return true }
-            let isBack = followsClosely || known.wasInterrupted(hash, since: lately)
-            return began.contains(hash) && (!isBack || newIncidents.contains(hash))
+            guard began.contains(hash), !known.isBack(hash, within: timing.lasting) else { return false }
+            return newIncidents.contains(hash)
+                || !followsClosely && !known.wasInterrupted(hash, since: lately)
         }
         let ofEnded = ended.sorted().filter { hash in
             guard lasted(hash), !partners.contains(where: { $0.resolved.contains(hash) }) else {

@@ -37,6 +37,9 @@ struct KnownAlerts: Sendable {
         let fingerprint: Fingerprint
         /// When it was last seen muted, or in a state that did not last.
         var interruptedAt = Timestamp.zero
+        /// Until when flushes know that it fired, and how long it had not before its present start.
+        var firedUntil = Timestamp.epoch
+        var pause: GoDuration?
     }
 
     private var byAlertHash: [UInt64: Known] = [:]
@@ -55,6 +58,19 @@ struct KnownAlerts: Sendable {
 
     mutating func noteInterruption(of hash: UInt64, at moment: Timestamp) {
         byAlertHash[hash]?.interruptedAt = moment
+    }
+
+    /// A flush has seen an alert.
+    mutating func note(_ alert: Flush.FlushAlert, isMuted: Bool, at moment: Timestamp) {
+        guard var one = byAlertHash[alert.hash] else { return }
+        if isMuted { one.interruptedAt = moment }
+        if alert.times.startsAt > one.firedUntil { one.pause = alert.times.startsAt - one.firedUntil }
+        one.firedUntil = alert.isResolved ? alert.times.endsAt : moment
+        byAlertHash[alert.hash] = one
+    }
+
+    func isBack(_ hash: UInt64, within time: GoDuration) -> Bool {
+        byAlertHash[hash]?.pause.map { $0 < time } ?? false
     }
 
     func wasInterrupted(_ hash: UInt64, since moment: Timestamp) -> Bool {

@@ -92,10 +92,9 @@ struct Shadow: Sendable {
 
     /// Call when a flush has passed the stages that remove alerts.
     mutating func flushPassedMutes(_ flush: Flush) {
-        guard flush.remaining.count < flush.snapshot.count else { return }
         let unmuted = Set(flush.remaining)
-        for i in flush.snapshot.indices where !unmuted.contains(i) {
-            known.noteInterruption(of: flush.snapshot[i].hash, at: flush.startedAt.wall)
+        for i in flush.snapshot.indices {
+            known.note(flush.snapshot[i], isMuted: !unmuted.contains(i), at: flush.startedAt.wall)
         }
     }
 

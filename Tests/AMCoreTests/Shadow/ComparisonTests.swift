@@ -97,9 +97,9 @@ import Testing
         for instance in 0...1 { scene.fire("A", instance) }
         scene.run(to: 25)
         scene.resolve("A", 1, at: [shadow])
-        scene.run(to: 35)
+        scene.run(to: 45)
         scene.fire("A", 1)
-        scene.run(to: 70)
+        scene.run(to: 80)
         let reason =
             "new alerts added, 2 firing, 0 resolved; they had sent these alerts at 2027-01-15T08:00:22Z"
         #expect(
