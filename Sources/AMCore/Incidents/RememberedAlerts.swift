@@ -9,6 +9,7 @@ internal import AMText
 /// | unconfirmed otherwise | leaves it out |
 /// | fires here, but a peer has reported it as resolved during the absence | leaves it out; it becomes unconfirmed |
 /// | ended before the absence, and may be firing again at a peer | leaves it for a later flush |
+/// | ended, and a peer has reported alerts of the group that this node lacks | leaves it for a later flush |
 struct RememberedAlerts {
     /// Positions in the snapshot of the alerts that go on; nil: the flush has nothing to say.
     private(set) var remaining: [Int]?
@@ -21,10 +22,13 @@ struct RememberedAlerts {
     init?(of flush: Flush, hasPeers: Bool, _ tables: Tables, at now: Timestamp, _ limits: Limits) {
         guard let absence = tables.absence else { return nil }
         let doubtsEnds = hasPeers && !absence.hadSendersTime && absence.length > absence.senderGrace
+        let lacksAlerts = doubtsEnds && flush.lacksFiringAlerts(tables)
         func isRemembered(_ position: Int) -> Bool {
             let alert = flush.snapshot[position]
             let isFromBefore = alert.times.updatedAt <= absence.begin
-            if alert.isResolved { return doubtsEnds && isFromBefore && alert.times.endsAt <= absence.begin }
+            if alert.isResolved {
+                return lacksAlerts || doubtsEnds && isFromBefore && alert.times.endsAt <= absence.begin
+            }
             return hasPeers && isFromBefore || tables.isUnconfirmed(alert.times, at: now)
         }
         guard flush.remaining.contains(where: isRemembered) else { return nil }
@@ -71,6 +75,12 @@ struct RememberedAlerts {
 }
 
 extension Flush {
+    /// Whether the log lists an alert of the group as firing that the flush does not have.
+    fileprivate func lacksFiringAlerts(_ tables: Tables) -> Bool {
+        let reported = tables.logEntries(of: groupKey, tables.route(of: group)).flatMap(\.firing)
+        return !Set(reported).isSubset(of: snapshot.map(\.hash))
+    }
+
     /// Whether an alert of which nobody knows was on its way to the receiver when a short absence began.
     fileprivate func owesNotification(
         of position: Int, _ absence: Absence, _ tables: Tables, at now: Timestamp, _ limits: Limits

@@ -82,8 +82,9 @@ struct EscalationReview {
         let entries = sent.filter { $0.entry.timestamp >= since && ($0.escalation != nil || isOwn($0)) }
         let notified = Set(entries.flatMap(\.entry.openAlerts))
         guard otherAlerts.contains(where: notified.contains) else { return false }
-        let attempted = Set(attempts.flatMap(\.hashes) + failedAlerts)
-        return !freeAlerts.contains { notified.contains($0.hash) || attempted.contains($0.hash) }
+        // A free alert that is only still open has begun anew, and waits for its first page.
+        let paged = Set(entries.flatMap(\.entry.firing) + attempts.flatMap(\.hashes) + failedAlerts)
+        return !freeAlerts.contains { paged.contains($0.hash) }
     }
 
     /// Takes the earliest times from the entries with an alert that has been free ever since.

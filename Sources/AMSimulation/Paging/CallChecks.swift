@@ -164,6 +164,15 @@ struct CallChecks {
         return last.map { $0.notification.alerts[0].isResolved && record.outage(of: $0) != nil } ?? false
     }
 
+    /// Whether a push message got no answer until its flush ran out of time, which is a failure too.
+    private func wasGivenUp(in duty: Duty, before moment: Double) -> Bool {
+        let last = record.attempts.last {
+            $0.notification.integration.index == 0 && duty.contains($0) && $0.second < moment
+                && $0.flushSecond + plan.settings.route.groupInterval.inSeconds <= moment
+        }
+        return duty.isFirstLine && last.flatMap(record.outage)?.kind == .hangs
+    }
+
     private mutating func checkNotEarly(_ call: ReceivedNotification, in duty: Duty?) {
         let text = "\(call.notification.receiver) was called at \(call.second.shown) by node \(call.machine)"
         guard let duty else { return faults.append("\(text), but had no free alert") }
@@ -174,7 +183,7 @@ struct CallChecks {
                 in: duty, at: decided,
                 ignoringDeliveriesFrom: call.flushSecond - record.troubles.race - PagingRecord.travel) != nil
         if call.flushSecond + 0.001 < duty.came.earliest + plan.delays.call, !hasFailed,
-            !hasEndFailed(in: duty, before: call),
+            !hasEndFailed(in: duty, before: call), !wasGivenUp(in: duty, before: decided),
             carried?.kind != .hangs || !duty.isFirstLine
         {
             faults.append("\(text), too early for a shift from \(duty.came.earliest.shown)")

@@ -63,6 +63,29 @@ import Testing
         #expect((0..<3).map(network.listed) == [before, before, before])
     }
 
+    /// B ends shortly before the node is back, so only the peer has it.
+    @Test(arguments: [1.0, 5, 10, 15])
+    func `a node that returns leaves the end of an alert that it never had to its peer`(early: Double) {
+        var network = SharingNetwork(
+            settings: .simple(wait: 5, interval: 60, repeatAfter: 36_000, groupBy: .names([])))
+        for name in ["alpha", "bravo"] { network.add(name) }
+        network.run(to: 20)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
+        network.run(to: 50)
+        network.kill(0)
+        network.post("B", to: 1, from: 50, until: 9_000)
+        network.run(to: 200)
+        network.post("A", to: 1, from: 20, until: 200)
+        network.run(to: 600 - early)
+        network.post("B", to: 1, from: 50, until: 600 - early)
+        network.run(to: 600)
+        network.start(0)
+        network.run(to: 602)
+        network.post("A", to: 0, from: 20, until: 200)
+        network.run(to: 1_200)
+        #expect(network.sent.count { $0.notification.names.contains("-B") } == 1)
+    }
+
     @Test func `without shared alerts, the log tells a node that returns of the end`() {
         var network = Self.nodes(2, shares: false)
         for node in 0..<2 { network.post("A", to: node, from: 20, until: 1_000_000) }

@@ -21,6 +21,16 @@ struct EscalationContinuityTests {
 
     private static let renames = [("team", "pager"), ("team", "wrapper"), ("wrapper", "renamed wrapper")]
 
+    @Test func `an alert that has begun anew does not keep the count of an acknowledged one running`() {
+        let settings = Settings.onCall(steps: Self.steps, integration: { $0.sendResolved = false })
+        var scene = EngineScene(settings, firing: "A", "B")
+        scene.resolve("B", at: 50)
+        scene.fire("B", at: 150)
+        scene.acknowledge("A", 160...9_000)
+        #expect(!scene.pages(until: 400).contains { $0.contains("backup") })
+        #expect(scene.pages(until: 500).contains { $0.contains("backup") })
+    }
+
     /// Settled nodes that share alerts; the first notifies of A at second 30.
     private static func cluster(_ settings: Settings, nodes: Int) -> ClusterScene {
         var scene = ClusterScene(settings, count: nodes) { $1.cluster?.sharesAlerts = true }
