@@ -10,7 +10,7 @@ import { formatDuration } from "../text/duration.js";
 import { formatNumber, listWords, plural } from "../text/words.js";
 
 /** @type {[ShadowKind, string, string][]} */
-const KINDS = [
+const DIFFERENCE_KINDS = [
   ["only-theirs", "Only they sent", "This server would have stayed silent."],
   ["only-ours", "Only we would have sent", "The peers sent nothing, or their attempts failed."],
   ["other-alerts", "Other alerts", "Both sides notified, but not of the same alerts."],
@@ -27,7 +27,7 @@ export class ShadowPage {
     if (!store.has("shadow")) return pageHead("This server is no shadow", "It sends its notifications.");
     const result = this.#query.read(null);
     if (!result) return pageHead("Shadow", this.#query.error || "Loading…");
-    const total = KINDS.reduce((sum, [kind]) => sum + result.counts[kind], 0);
+    const total = DIFFERENCE_KINDS.reduce((sum, [kind]) => sum + result.counts[kind], 0);
     const verdict =
       total > 0 ? plural(total, "difference") : result.same > 0 ? "No difference" : "Nothing compared yet";
     return [
@@ -37,7 +37,7 @@ export class ShadowPage {
         h(
           "div",
           pauseNote(result),
-          KINDS.map((kind) => section(result, ...kind)),
+          DIFFERENCE_KINDS.map((kind) => differenceSection(result, ...kind)),
         ),
       ),
     ];
@@ -68,19 +68,19 @@ function pauseNote({ warmUpEndsAt }) {
  * @param {string} title
  * @param {string} meaning
  */
-function section({ counts, differences }, kind, title, meaning) {
+function differenceSection({ counts, differences }, kind, title, meaning) {
   const listed = differences.filter((one) => one.kind === kind).toReversed();
   const more = counts[kind] > listed.length && ` The latest ${formatNumber(listed.length)} are listed.`;
   return h(
     "section.differences",
     { key: kind },
     h("h2", title, " ", h("span", { class: listed.length ? "bad" : "soft" }, formatNumber(counts[kind]))),
-    listed.length > 0 && [h("p.soft", meaning, more), h("ul", listed.map(line))],
+    listed.length > 0 && [h("p.soft", meaning, more), h("ul", listed.map(differenceLine))],
   );
 }
 
 /** @param {ApiShadow["differences"][number]} difference */
-function line({ time, receiver, integration, groupKey, reason }) {
+function differenceLine({ time, receiver, integration, groupKey, reason }) {
   const labels = groupKey.replace(/^.*\}:(?=\{)/s, "");
   return h(
     "li",
