@@ -183,12 +183,19 @@ struct MuteChecks {
                 // Failures are counted for each participant.
                 guard
                     step.condition != .failed || isFailing && span.upperBound < handover + MutesFeature.shift,
-                    group.stayedFree(in: span)
+                    group.stayedFree(in: span), !isFailing || !replacesAllNodes(in: span)
                 else { continue }
                 require(
                     group.reached([step.receiver], in: span), "not escalated to \(step.receiver)", group,
                     at: start)
             }
+        }
+    }
+
+    /// Until a notification is delivered, only the nodes that made attempts know since when steps are counted.
+    private func replacesAllNodes(in span: ClosedRange<Double>) -> Bool {
+        plan.ours.allSatisfy { machine in
+            plan.restarts.contains { $0.isEmpty && $0.machine == machine && span.overlaps($0.span) }
         }
     }
 
