@@ -105,8 +105,9 @@ struct ComparedNotification: Sendable {
             guard lasted(hash), !partners.contains(where: { $0.firing.contains(hash) }) else { return false }
             guard listed.contains(hash), !isRepetition else { return true }
             guard began.contains(hash), !known.isBack(hash, within: timing.lasting) else { return false }
-            return newIncidents.contains(hash)
-                || !followsClosely && !known.wasInterrupted(hash, since: lately)
+            let isNewIncident =
+                newIncidents.contains(hash) && known.hasBegun(hash, after: otherSide?.timestamp ?? .zero)
+            return isNewIncident || !followsClosely && !known.wasInterrupted(hash, since: lately)
         }
         let ofEnded = ended.sorted().filter { hash in
             guard lasted(hash), !partners.contains(where: { $0.resolved.contains(hash) }) else {

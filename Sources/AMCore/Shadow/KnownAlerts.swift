@@ -40,6 +40,7 @@ struct KnownAlerts: Sendable {
         /// Until when flushes know that it fired, and how long it had not before its present start.
         var firedUntil = Timestamp.epoch
         var pause: GoDuration?
+        var startsAt = Timestamp.zero
     }
 
     private var byAlertHash: [UInt64: Known] = [:]
@@ -65,12 +66,17 @@ struct KnownAlerts: Sendable {
         guard var one = byAlertHash[alert.hash] else { return }
         if isMuted { one.interruptedAt = moment }
         if alert.times.startsAt > one.firedUntil { one.pause = alert.times.startsAt - one.firedUntil }
+        one.startsAt = alert.times.startsAt
         one.firedUntil = alert.isResolved ? alert.times.endsAt : moment
         byAlertHash[alert.hash] = one
     }
 
     func isBack(_ hash: UInt64, within time: GoDuration) -> Bool {
         byAlertHash[hash]?.pause.map { $0 < time } ?? false
+    }
+
+    func hasBegun(_ hash: UInt64, after moment: Timestamp) -> Bool {
+        byAlertHash[hash].map { $0.startsAt > moment } ?? false
     }
 
     func wasInterrupted(_ hash: UInt64, since moment: Timestamp) -> Bool {
