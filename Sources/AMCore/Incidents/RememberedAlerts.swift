@@ -35,10 +35,12 @@ struct RememberedAlerts {
 
         let entries = tables.logEntries(of: flush.groupKey, tables.route(of: flush.group))
         let newer = entries.filter { $0.timestamp > absence.begin }
-        let (known, endedMeanwhile) = (Set(entries.flatMap(\.firing)), Set(newer.flatMap(\.resolved)))
+        // The old entry of an integration that keeps failing says less than what the others have got since.
+        let current = newer.isEmpty ? entries : newer
+        let (known, endedMeanwhile) = (Set(current.flatMap(\.firing)), Set(newer.flatMap(\.resolved)))
         // A flush has seen these end, but the receiver was not told.
         let untold = Dictionary(
-            entries.flatMap { entry in entry.stillOpen.map { ($0, entry.timestamp) } }, uniquingKeysWith: max)
+            current.flatMap { entry in entry.stillOpen.map { ($0, entry.timestamp) } }, uniquingKeysWith: max)
         var (kept, listed) = ([Int](), [AlertTimes]())
         var hasNews = false
         for position in flush.remaining {

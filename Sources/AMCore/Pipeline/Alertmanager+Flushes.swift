@@ -104,7 +104,9 @@ extension Alertmanager {
             onCall.keepOpenAlerts(of: &gone, after: flush, tables)
             queues.keepUnreported(of: &gone, after: flush, tables)
         }
-        noteEnds(ended, of: flush)
+        // A flush that fails lasts for the whole interval, in which a sender repeats the end.
+        noteEnds(
+            flush.reportedAsResolved(tables, despiteRepeats: true).subtracting(flush.deferredEnds), of: flush)
         releaseAlerts(gone.union(abandonedEnds(among: ended.subtracting(gone), of: flush)), from: at)
         if tables.groups[at].alerts.isEmpty {
             dropGroup(at)

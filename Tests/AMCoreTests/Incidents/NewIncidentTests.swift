@@ -113,6 +113,15 @@ import Testing
             scene.pages(until: 600) == ["110 team -A all alerts resolved", "210 team +A first notification"])
     }
 
+    @Test func `the next incident pages although the end was repeated in each flush that failed`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        let down = DeliveryOutcome.Result.failed(text: "down", retry: true, reason: .serverError)
+        scene.answer = { $0.alerts[0].isResolved ? down : .delivered(keep: nil) }
+        for second in [50.0, 130, 230] { scene.repeatEnd(of: "A", 0...50, at: second) }
+        scene.fire("A", at: 280)
+        #expect(scene.pages(until: 600).last == "310 team +A first notification")
+    }
+
     @Test func `the next incident pages an integration without resolved notifications while others fire`() {
         var scene = EngineScene(.onCall(integration: { $0.sendResolved = false }), firing: "A", "B")
         scene.resolve("A", at: 50)

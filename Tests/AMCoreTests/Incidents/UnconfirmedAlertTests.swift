@@ -38,6 +38,21 @@ import Testing
         #expect(Set(scene.pages(until: 3000).map(\.withoutTime)) == ["team -A all alerts resolved"])
     }
 
+    /// The log is changed as a peer would have: only the first integration has got the end of B.
+    @Test func `the old entry of a failing integration brings no remembered alert back`() throws {
+        var settings = Settings.onCall()
+        settings.receivers[0].integrations.append(IntegrationRef(kind: "slack", index: 0, sendResolved: true))
+        var scene = EngineScene(settings)
+        for name in ["A", "B"] { scene.post(["alertname": name], until: 240) }
+        scene.advance(to: 60)
+        var entry = try #require(scene.disk.logEntries.values.first { $0.key.integration == "webhook" })
+        (entry.timestamp, entry.resolved) = (scene.wall(500), [entry.firing.removeLast()])
+        scene.disk.logEntries[entry.key] = entry
+        scene.restart(after: 5000)
+        scene.post(["alertname": "A"], from: 0, until: 9000)
+        #expect(!scene.pages(until: 5300).contains { $0.contains("+B") })
+    }
+
     @Test func `a short resolve_timeout is not prolonged by the length of the stop`() {
         var settings = Settings.simple(interval: 1)
         settings.resolveTimeout = .seconds(8)
