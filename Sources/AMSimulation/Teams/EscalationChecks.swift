@@ -162,7 +162,12 @@ struct EscalationChecks {
         if step.condition == .failed, hasRecovered(in: (start - Self.patience)...latest) { return }
         let since = possiblyCounted.ranges.first { $0.contains(latest) }?.lowerBound ?? free.lowerBound
         let text = "\(firing.name), free since \(free.lowerBound.shown), counted since \(start.shown)"
-        guard messages(of: step).contains(where: { (since...latest).contains($0.second) }) else {
+        // If an earlier count has gone on, the receiver gets the alert with the first line, and needs no step.
+        let paged = group.messages.filter { message in
+            message.notification.receiver == step.receiver && firing.alert(in: message)?.isFree == true
+                && messages(of: step).contains { $0.second < message.second }
+        }
+        guard (messages(of: step) + paged).contains(where: { (since...latest).contains($0.second) }) else {
             return faults.append("\(name(of: step)) was not sent by \(latest.shown): \(text)")
         }
         // An alert that comes after the step goes with the next flush, which may be that of a sibling route.
@@ -191,7 +196,11 @@ struct EscalationChecks {
         let decided = message.flushSecond
         // A count may begin at the very time of an event, and these times are rounded.
         let start = decided - step.after.inSeconds + 0.001
-        guard !group.plan.troubles.forgetful.touches(from: start, to: decided), !knowsOneSender(message)
+        let sentMeanwhile = group.messages.filter {
+            $0.machine == message.machine && (start...max(start, message.second)).contains($0.second)
+        }
+        guard !group.plan.troubles.forgetful.touches(from: start, to: decided),
+            !sentMeanwhile.contains(where: knowsOneSender)
         else { return }
         let hasFailed = group.pages.contains { attempt in
             attempt.second <= start + 0.1 && group.outage(of: attempt) != nil
@@ -258,7 +267,10 @@ struct EscalationChecks {
         let before = (first.second - (step.after + group.team.route.groupInterval).inSeconds)..<first.second
         let receivers = group.team.firstLine + [step.receiver]
         let outages = group.plan.outages.filter { $0.receivers.contains(where: receivers.contains) }
+        // The positions change again when the old name of a killed node is declared dead.
+        let troubles = group.plan.troubles
         return (outages.map(\.span) + group.restarts.map(\.span)).contains { $0.overlaps(before) }
+            || troubles.members(in: before.lowerBound...before.upperBound) > troubles.cluster.nodes
     }
 
     private func name(of step: EscalationStep) -> String {

@@ -140,7 +140,8 @@ struct PagedGroup {
             firing.surelyFree.remove(contentsOf: at..<latestEnd(of: press))
             // The link holds the alerts of its message that the person still has as firing.
             guard firing.alert(in: press.message)?.isResolved == false, !muted.contains(at),
-                firing.undisputed.contains(at), got.compactMap(firing.alert).last?.isResolved == false
+                firing.undisputed.contains(at), firing.undisputed.contains(press.message.second),
+                got.compactMap(firing.alert).last?.isResolved == false
             else { continue }
             firing.surelyHeld.insert(
                 contentsOf: min(spread(after: at), press.span.upperBound)..<press.span.upperBound)
