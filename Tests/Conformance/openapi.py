@@ -46,6 +46,8 @@ UNSEEN = {
     # A day, 135 seconds or 15 seconds must pass.
     *("openLink 410", "checkLink 410", "acknowledgeByLink 410", "SilenceRecord.byServer"),
     "StreamEvent.data.now",
+    # The server must have been down for longer than the life of an alert.
+    "Explanation.unconfirmed",
 }
 
 CONFIGURATION = """
