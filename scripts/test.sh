@@ -141,8 +141,9 @@ check_engine() {
     local hours=${SIM_HOURS:-2} worlds=${SIM_WORLDS:-40}
     say "simulation: $worlds seeds from $first, $hours h each"
     simulate "$first" "$hours" "$worlds"
-    say "simulation: $((3 * worlds)) on-call seeds from $first"
-    simulate "$first" on-call $((3 * worlds))
+    say "simulation: $worlds on-call seeds from $first, and the first $((2 * worlds))"
+    simulate "$first" on-call "$worlds"
+    simulate 1 on-call $((2 * worlds))
     say "simulation: 3 storms from $first"
     simulate "$first" storm 3
 }
