@@ -12,6 +12,7 @@ package import AMText
 /// | newer than the flush | none firing, and the resolved ones are not open in it | – |
 /// | with firing ones | none firing | all alerts resolved, even without `send_resolved` |
 /// | without firing ones | none firing, and some resolved that is still open in it | all alerts resolved |
+/// | with only ended ones that are still open | none firing, and some resolved that is not in it | all alerts resolved |
 /// | without firing ones | none firing otherwise | – |
 /// | any | some resolved that is not in it, with `send_resolved` | some alerts resolved |
 /// | older than the repeat interval | anything else | repeat interval elapsed |
@@ -31,6 +32,9 @@ package struct Dedup: Sendable {
     /// Whether a failed attempt since the log entry reached some recipients. They are notified even if the
     /// alerts return to the state of the entry: they may have seen a start or an end that is not in it.
     package var isLogBehind = false
+    /// Whether all alerts that are still open in an entry have ended. Alertmanager's entry would list them as
+    /// firing, so the next end of any alert resolves the group.
+    var hasOnlyEndedOpen = false
 
     package init(repeatInterval: GoDuration, sendResolved: Bool, owesMissed: Bool = false) {
         self.repeatInterval = repeatInterval
@@ -70,7 +74,8 @@ package struct Dedup: Sendable {
             let isNewer = previous.timestamp > now && !resolved.isEmpty
             let isOwed =
                 !isNewer && !previous.firing.isEmpty || !Set(previous.openAlerts).isDisjoint(with: resolved)
-                || makesUp && !Self.contains(previous.resolved, all: resolved)
+                || (makesUp || hasOnlyEndedOpen && !isNewer && !previous.stillOpen.isEmpty)
+                    && !Self.contains(previous.resolved, all: resolved)
             return isOwed ? .allAlertsResolved : nil
         }
         if sendResolved, !Self.contains(previous.resolved, all: resolved) { return .someAlertsResolved }

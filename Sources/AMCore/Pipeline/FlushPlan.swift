@@ -62,6 +62,8 @@ extension Flush {
         case .ordinary:
             let firing = alerts.hashes(at: remaining, resolved: false)
             let resolved = alerts.hashes(at: remaining, resolved: true)
+            var dedup = dedup
+            dedup.hasOnlyEndedOpen = true
             return dedup.reason(previous: previous, firing: firing, resolved: resolved, now: startedAt.wall)
                 .map { FlushPlan.Message(reason: $0) }
         case .onCall(_, let marks):

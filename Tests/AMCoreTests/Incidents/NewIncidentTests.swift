@@ -122,6 +122,16 @@ import Testing
         #expect(scene.pages(until: 600).last == "310 team +A first notification")
     }
 
+    @Test func `a repeated end resolves a group whose last listed alert has ended under a silence`() {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.set(SilenceDraft("A", 50...400), at: 50)
+        scene.fire("B", at: 60)
+        scene.set(SilenceDraft("B", 150...9_000), at: 150)
+        for name in ["A", "B"] { scene.repeatEnd(of: name, 0...160, at: 160) }
+        for second in [450.0, 570] { scene.repeatEnd(of: "A", 0...160, at: second) }
+        #expect(scene.pages(until: 900).count { $0.hasSuffix("team -A all alerts resolved") } == 1)
+    }
+
     @Test func `the next incident pages an integration without resolved notifications while others fire`() {
         var scene = EngineScene(.onCall(integration: { $0.sendResolved = false }), firing: "A", "B")
         scene.resolve("A", at: 50)
