@@ -16,7 +16,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
-.PHONY: build test test-ui test-release sim run fuzz bench bench-ui bench-mesh conform wear soak demo format lint docs release setup
+.PHONY: build test test-ui test-release sim run fuzz bench bench-ui bench-mesh conform wear soak soak-receivers demo format lint docs release setup
 
 SERVER := .build-release/release/amserver
 
@@ -80,7 +80,7 @@ conform: $(SERVER)
 wear: $(if $(AMSERVER),,$(SERVER))
 	@Tests/Conformance/wear.sh $(or $(AMSERVER),$(SERVER)) --scale $(SCALE) $(ARGS)
 
-soak: $(SERVER)
+soak soak-receivers: $(SERVER)
 	@Tests/Conformance/soak.py $(SERVER) --minutes $(MINUTES) $(ARGS)
 
 format:
