@@ -51,8 +51,11 @@ package enum FileText {
     }
 
     /// The text as UTF-8 without a byte-order mark, with a line feed at the end of each line.
-    /// Throws: `Foreign` if the file is damaged or in an old code page.
+    /// Throws: if the file is damaged, compressed or in an old code page.
     package static func lines(_ bytes: [UInt8]) throws(InvalidEncoding) -> [UInt8] {
+        if bytes.starts(with: [0x1F, 0x8B]) {
+            throw InvalidEncoding(line: nil, text: "the file is compressed with gzip; unpack it first")
+        }
         let (form, mark) = Form.found(in: bytes)
         guard form == .utf8 else {
             guard let text = decoded(bytes.dropFirst(mark), form) else {

@@ -67,6 +67,11 @@ struct FileTextTests {
         #expect(FileText.unmarked(bytes) == bytes)
     }
 
+    @Test func `a compressed file is refused as such`() {
+        let error = #expect(throws: (any Error).self) { try FileText.lines([0x1F, 0x8B, 8, 0, 0, 0, 0, 0]) }
+        #expect("\(error as Any)".contains("compressed with gzip"))
+    }
+
     @Test func `invalid UTF-16 and UTF-32 are rejected and never trap`() {
         let broken: [[UInt8]] = [
             [0xFF, 0xFE, 0x41], [0xFF, 0xFE, 0x00, 0xD8], [0xFF, 0xFE, 0x00, 0xDC],
