@@ -130,6 +130,17 @@ import Testing
                 == true)
     }
 
+    @Test func `a key file that would stop the promoted server stops the shadow`() {
+        let folder = TestFolder()
+        folder.write("keys", "short")
+        let flags = ["--shadow", "--cluster.peer=127.0.0.1:9", "--web.ack-key-file=\(folder.path)/keys"]
+        let error = #expect(throws: StartFailure.self) {
+            try TestNode("route: {receiver: a}\nreceivers: [{name: a}]", Self.quick + flags, in: folder)
+                .server.stop()
+        }
+        #expect("\(error as Any)".contains("--web.ack-key-file"))
+    }
+
     @Test(arguments: ["", #"{"version":1,"since":"2026-01-01T00:00:00Z","same":3,"differ"#, "[]"])
     func `a damaged result is set aside, and the comparison begins anew`(content: String) async throws {
         let (configuration, folder) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestFolder())

@@ -143,9 +143,11 @@ struct ConfigurationFile: Sendable {
         }
     }
 
-    /// A shadow needs keys to render buttons. Without their file they are made up.
+    /// A shadow needs keys to render buttons. Without their file they are made up. A file with a wrong
+    /// key is refused, as it will be at the promotion.
     private func ackKeysOfShadow() throws(LoadFailure) -> AckKeys {
-        if let keys = try? readAckKeys() { return keys }
+        let hasFile = (try? FileAccess.system.read(options.ackKeyFile)) != nil
+        if hasFile, let keys = try readAckKeys() { return keys }
         var generator = SecureRandom()
         do throws(AckKeys.Invalid) {
             return try AckKeys(file: (0..<64).map { _ in UInt8.random(in: 0x41...0x5A, using: &generator) })
