@@ -70,16 +70,23 @@ package struct Dedup: Sendable {
             return previous.firing.isEmpty ? .firstNotification : .newAlertsAdded
         }
         if firing.isEmpty {
-            // What fires in an entry that a peer wrote since the flush began may have begun meanwhile.
-            let isNewer = previous.timestamp > now && !resolved.isEmpty
-            let isOwed =
-                !isNewer && !previous.firing.isEmpty || !Set(previous.openAlerts).isDisjoint(with: resolved)
-                || (makesUp || hasOnlyEndedOpen && !isNewer && !previous.stillOpen.isEmpty)
-                    && !Self.contains(previous.resolved, all: resolved)
-            return isOwed ? .allAlertsResolved : nil
+            return resolvesGroup(previous, resolved: resolved, makesUp: makesUp, now: now)
+                ? .allAlertsResolved : nil
         }
         if sendResolved, !Self.contains(previous.resolved, all: resolved) { return .someAlertsResolved }
         return previous.timestamp < now - repeatInterval ? .repeatIntervalElapsed : nil
+    }
+
+    /// Whether a receiver must be told that nothing fires any more.
+    private func resolvesGroup(_ previous: LogEntry, resolved: [UInt64], makesUp: Bool, now: Timestamp)
+        -> Bool
+    {
+        if !Set(previous.openAlerts).isDisjoint(with: resolved) { return true }
+        let hasNewEnds = !Self.contains(previous.resolved, all: resolved)
+        if makesUp, hasNewEnds { return true }
+        // What fires in an entry that a peer wrote since the flush began may have begun meanwhile.
+        if previous.timestamp > now, !resolved.isEmpty { return false }
+        return !previous.firing.isEmpty || hasOnlyEndedOpen && hasNewEnds && !previous.stillOpen.isEmpty
     }
 
     private static func contains(_ logged: [UInt64], all hashes: [UInt64]) -> Bool {
