@@ -32,9 +32,7 @@ def test_a_reader_gets_no_actions_and_sees_the_line_and_who_reloaded(page: Page,
     teams.post_alerts([alert({"alertname": "Late"})])
     teams.server.request("POST", "/-/reload", headers={"X-User": "admin"})
     visit_as(page, teams, "guest", f"alert/{teams.fingerprint(alertname='Late')}")
-    shows(
-        page, "#details", "You may look, but not silence", "in the queue for webhook (pause), as number 1"
-    )
+    shows(page, "#details", "You may look, but not silence", "in the queue for webhook (pause), as number 1")
     expect(page.locator(".group-buttons *, #details .actions *, [href*='silences/new']")).to_have_count(0)
     visit_as(page, teams, "guest", "history?view=table")
     shows(page, "#records", "by admin")
