@@ -29,10 +29,10 @@ extension Alertmanager {
 
     /// Passes silences or log entries on to a node that their sender cannot reach.
     private mutating func relay(_ request: [UInt8]) throws(ClusterCodecError) {
-        let (member, message) = try ClusterCodec.decodePart(request)
+        let (node, message) = try ClusterCodec.decodePart(request)
         let (key, data) = try ClusterCodec.decodePart(message)
         guard let kind = ClusterUpdate.Kind.allCases.first(where: { $0.key == key }) else { return }
-        pass(.relay(data, kind: kind, to: member))
+        pass(.relay(data, kind: kind, to: node))
     }
 
     /// Merges the whole state of another node, or of the two snapshot files of Alertmanager.

@@ -23,7 +23,7 @@ struct CatchUp: Sendable {
     /// When the nodes are asked again, because no node answered; nil: they are being asked.
     var asksAt: SteadyTime?
     /// Exchanges under way, and whether they are with a live node or with a peer that had failed before.
-    private var asked: [Endpoint: (exchanges: Int, isMember: Bool)] = [:]
+    private var asked: [Endpoint: (exchanges: Int, isLive: Bool)] = [:]
     private var hasAnswer = false
 
     init(until: SteadyTime, round: Int) {
@@ -35,20 +35,20 @@ struct CatchUp: Sendable {
     var checkAt: SteadyTime { min(until, endsAt ?? until, asksAt ?? until) }
 
     /// Notes that a node is asked, with so many exchanges under way now.
-    mutating func ask(_ endpoint: Endpoint, isMember: Bool, exchanges: Int) {
-        asked[endpoint] = (exchanges, isMember)
+    mutating func ask(_ endpoint: Endpoint, isLive: Bool, exchanges: Int) {
+        asked[endpoint] = (exchanges, isLive)
     }
 
     /// Notes that an exchange ended.
     mutating func ended(_ endpoint: Endpoint, isFailure: Bool) {
-        guard let (exchanges, isMember) = asked[endpoint] else { return }
+        guard let (exchanges, isLive) = asked[endpoint] else { return }
         if !isFailure { hasAnswer = true }
-        asked[endpoint] = exchanges > 1 ? (exchanges - 1, isMember) : nil
+        asked[endpoint] = exchanges > 1 ? (exchanges - 1, isLive) : nil
     }
 
     /// The progress so far. Peers that had failed before only count while no live node has answered.
     var progress: Progress {
-        if asked.values.contains(where: \.isMember) { return .isWaiting }
+        if asked.values.contains(where: \.isLive) { return .isWaiting }
         if hasAnswer { return .hasAnswers }
         return asked.isEmpty ? .isAlone : .isWaiting
     }

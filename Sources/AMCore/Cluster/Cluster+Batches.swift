@@ -4,10 +4,10 @@ internal import AMText
 /// Sends the contents of the outboxes in batches, and relays the batches of other nodes.
 extension Cluster {
     /// Gives each of the other live nodes its outboxes. One that comes back exchanges the whole state.
-    mutating func keepOutboxes(for members: [NodeName]) {
-        let known = Dictionary(grouping: outboxes, by: \.member)
-        outboxes = members.flatMap { member in
-            known[member] ?? ClusterUpdate.Kind.allCases.map { Outbox(member: member, kind: $0) }
+    mutating func keepOutboxes(for nodes: [NodeName]) {
+        let known = Dictionary(grouping: outboxes, by: \.node)
+        outboxes = nodes.flatMap { node in
+            known[node] ?? ClusterUpdate.Kind.allCases.map { Outbox(node: node, kind: $0) }
         }
     }
 
@@ -32,7 +32,7 @@ extension Cluster {
     }
 
     private mutating func sendBatch(of index: Int, _ path: Outbox.Path) {
-        let (member, kind) = (outboxes[index].member, outboxes[index].kind)
+        let (node, kind) = (outboxes[index].node, outboxes[index].kind)
         var channel = outboxes[index][path]
         let records = channel.queue.next(bytes: limits.streamBatch)
         let tag = tag(path == .direct ? .updates(kind, since: now.steady) : .relayRequest)
@@ -40,18 +40,18 @@ extension Cluster {
         outboxes[index][path] = channel
         let part = ClusterCodec.encodePart(key: kind.key, data: records.flatMap(\.bytes))
         switch path {
-        case .direct: events.append(.sendToMembers([member], part, tag: tag))
+        case .direct: events.append(.sendToMembers([node], part, tag: tag))
         case .relayed:
-            let request = ClusterCodec.encodePart(key: member.description, data: part)
+            let request = ClusterCodec.encodePart(key: node.description, data: part)
             let message = ClusterCodec.encodePart(key: ClusterCodec.relayKey, data: request)
-            events.append(.sendToMembers(relays(to: member, kind), message, tag: tag))
+            events.append(.sendToMembers(relays(to: node, kind), message, tag: tag))
         }
     }
 
     /// The AMServer nodes that are asked to pass batches on to a node.
-    private func relays(to member: NodeName, _ kind: ClusterUpdate.Kind) -> [NodeName] {
+    private func relays(to node: NodeName, _ kind: ClusterUpdate.Kind) -> [NodeName] {
         let unreachable = Set(
-            outboxes.filter { $0.kind == kind && $0.isUnreachable }.map(\.member) + [member])
+            outboxes.filter { $0.kind == kind && $0.isUnreachable }.map(\.node) + [node])
         return Array(metadata.map(\.name).filter { !unreachable.contains($0) }.prefix(limits.relays))
     }
 
@@ -59,10 +59,10 @@ extension Cluster {
     mutating func relay(_ data: [UInt8], _ kind: ClusterUpdate.Kind, to name: String) {
         let underWay = sends.values.count { if case .relay = $0 { true } else { false } }
         guard underWay < limits.relayStreams,
-            let member = outboxes.first(where: { $0.member.description == name })?.member
+            let node = outboxes.first(where: { $0.node.description == name })?.node
         else { return }
         let part = ClusterCodec.encodePart(key: kind.key, data: data)
-        events.append(.sendToMembers([member], part, tag: tag(.relay)))
+        events.append(.sendToMembers([node], part, tag: tag(.relay)))
     }
 
     /// Descriptions of the broken invariants of the outboxes, for tests.

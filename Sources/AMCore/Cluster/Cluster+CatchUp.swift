@@ -47,23 +47,23 @@ extension Cluster {
         let round = (catchUp?.round ?? 0) + 1
         guard !isLeaving, settling.since != nil, round <= limits.catchUpRounds else { return }
         catchUp = CatchUp(until: now.steady + limits.catchUp, round: round)
-        askMembers()
-        for endpoint in failed.endpoints.suffix(limits.catchUpFailedPeers) { ask(endpoint, isMember: false) }
+        askLivePeers()
+        for endpoint in failed.endpoints.suffix(limits.catchUpFailedPeers) { ask(endpoint, isLive: false) }
         actions.append(.missedAlerts)
         checkCaughtUp()
     }
 
-    private mutating func askMembers() {
+    private mutating func askLivePeers() {
         for peer in peers where peer.endpoint != settings.gossip.advertised {
-            ask(peer.endpoint, isMember: true)
+            ask(peer.endpoint, isLive: true)
         }
     }
 
-    private mutating func ask(_ endpoint: Endpoint, isMember: Bool) {
+    private mutating func ask(_ endpoint: Endpoint, isLive: Bool) {
         // An exchange that is already under way may bring an old state, so one more is needed.
         let isUnderWay = joins[endpoint] != nil
         if !isUnderWay { joins[endpoint] = .catchUp }
-        catchUp?.ask(endpoint, isMember: isMember, exchanges: isUnderWay ? 2 : 1)
+        catchUp?.ask(endpoint, isLive: isLive, exchanges: isUnderWay ? 2 : 1)
         events.append(.join([endpoint]))
     }
 
@@ -88,7 +88,7 @@ extension Cluster {
         guard let state = catchUp else { return }
         if min(state.until, state.endsAt ?? state.until) <= now.steady { return endCatchUp() }
         catchUp?.asksAt = nil
-        askMembers()
+        askLivePeers()
         checkCaughtUp()
     }
 

@@ -26,19 +26,19 @@ extension Cluster {
         guard !isLeaving else { return }
         isLookingUp = false
         let endpoints = found.endpoints.filter { $0 != settings.gossip.advertised }
-        var members = Set(peers.map(\.endpoint))
+        var known = Set(peers.map(\.endpoint))
         switch found.purpose {
         case .join:
             // Another node may have brought some of them into the cluster already.
-            for endpoint in endpoints where !members.contains(endpoint) {
+            for endpoint in endpoints where !known.contains(endpoint) {
                 failed.add(endpoint, at: now.steady, most: limits.failedPeers)
             }
             firstJoin.failures = found.failures.map { "Failed to resolve \($0.peer): \($0.text)" }
             for endpoint in endpoints where join(endpoint, .first) { firstJoin.waiting += 1 }
             if firstJoin.waiting == 0 { firstJoinEnded() }
         case .refresh:
-            if wantsOnlyNew { members.formUnion(failed.endpoints) }
-            for endpoint in endpoints where !members.contains(endpoint) { _ = join(endpoint, .refresh) }
+            if wantsOnlyNew { known.formUnion(failed.endpoints) }
+            for endpoint in endpoints where !known.contains(endpoint) { _ = join(endpoint, .refresh) }
             guard !wantsOnlyNew else { return }
             // A peer whose name has no address counts as one that cannot be joined.
             for failure in found.failures {
@@ -58,9 +58,9 @@ extension Cluster {
 
     /// Exchanges the whole state with a node that is no shadow.
     mutating func exchangeStates(using random: inout SeededRandom) {
-        let members = peers.filter { !$0.name.hasPrefix(ShadowOptions.namePrefix) }
-        guard !isLeaving, let member = members.randomElement(using: &random) else { return }
-        _ = join(member.endpoint, .catchUp)
+        let nodes = peers.filter { !$0.name.hasPrefix(ShadowOptions.namePrefix) }
+        guard !isLeaving, let node = nodes.randomElement(using: &random) else { return }
+        _ = join(node.endpoint, .catchUp)
     }
 
     /// A join ended.
@@ -154,9 +154,9 @@ extension Cluster {
     private mutating func checkSettled() {
         guard !settling.isReady, let since = settling.since else { return }
         let polls = settling.polls
-        let members = membership.liveCount
+        let nodes = membership.liveCount
         let elapsed = LogField("elapsed", .duration(now.steady - since))
-        switch settling.look(members: members) {
+        switch settling.look(nodes: nodes) {
         case .settled:
             log(.info, "gossip settled; proceeding", [elapsed])
             return becomeReady()
@@ -164,7 +164,7 @@ extension Cluster {
         case .other(let before):
             let fields = [
                 LogField("polls", .int(polls)), LogField("before", .int(before)),
-                LogField("now", .int(members)), elapsed,
+                LogField("now", .int(nodes)), elapsed,
             ]
             log(.info, "gossip not settled", fields)
         }

@@ -20,14 +20,14 @@ struct Outbox: Sendable {
         }
     }
 
-    let member: NodeName
+    let node: NodeName
     let kind: ClusterUpdate.Kind
     private var direct = Channel()
     private var relayed = Channel()
     /// Whether the last direct batch failed or is overdue.
     private(set) var isUnreachable = false
 
-    init(member: NodeName, kind: ClusterUpdate.Kind) { (self.member, self.kind) = (member, kind) }
+    init(node: NodeName, kind: ClusterUpdate.Kind) { (self.node, self.kind) = (node, kind) }
 
     subscript(path: Path) -> Channel {
         get { path == .direct ? direct : relayed }

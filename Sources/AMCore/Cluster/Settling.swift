@@ -25,11 +25,11 @@ struct Settling: Sendable {
     private static let enough = 3
 
     /// Checks once.
-    mutating func look(members: Int) -> Decision {
+    mutating func look(nodes: Int) -> Decision {
         if same >= Self.enough { return .settled }
         polls += 1
-        defer { before = members }
-        if members == before {
+        defer { before = nodes }
+        if nodes == before {
             same += 1
             return .same
         }
