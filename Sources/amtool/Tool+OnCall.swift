@@ -130,14 +130,14 @@ extension ToolOptions {
                 Acknowledge the firing alerts that match, and print the ID. Without matchers, show what is \
                 acknowledged.
 
-                Repeats and escalation stop; new alerts and the end are still notified. \
+                Repeats and escalation stop; new alerts and resolved notifications are still sent. \
                 `amtool silence expire ID` takes it back.
                 """, matchersOf: "ack"),
             flags: [
-                .string("author", \.author, help: "Who has the alerts. Default: the current user.").short(
+                .string("author", \.author, help: "Who acknowledges. Default: the current user.").short(
                     "a"),
                 .string(
-                    "duration", \.duration, default: "1h", help: "After this time they are notified again."
+                    "duration", \.duration, default: "1h", help: "After this time the alerts notify again."
                 ).short("d"),
                 .string("comment", \.comment, help: "A note for the others.").short("c"),
                 .toggle("quiet", \.isQuiet, help: "Print IDs only.").short("q"),

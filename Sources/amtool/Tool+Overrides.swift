@@ -93,7 +93,7 @@ extension ToolOptions {
             A swap is two overrides. `amtool silence expire ID` ends one.
             """,
             flags: [
-                .string("receiver", \.receiver, help: "Take the shifts of this on-call receiver.").short("r"),
+                .string("receiver", \.receiver, help: "Take the shifts of this schedule.").short("r"),
                 .string(
                     "for", \.member, help: "Take all shifts of this person, also those that they took over."),
                 .string(
@@ -123,7 +123,7 @@ extension ToolOptions {
             "calendar", "Print the URL of a calendar with the shifts. Whoever has it can read them.",
             flags: [
                 .string("member", \.member, help: "Only the shifts of this participant."),
-                .string("receiver", \.receiver, help: "Only the shifts of this on-call receiver.").short("r"),
+                .string("receiver", \.receiver, help: "Only the shifts of this schedule.").short("r"),
             ])
     }
 }

@@ -91,7 +91,7 @@ struct OverrideAPITests {
         post("db-2", "on_call=db")
         #expect(post("db-1", "on_call=db-backup").headers["Warning"] == nil)
         #expect(
-            post("chat", "on_call=web", "member=db-2").headers["Warning"]?.contains("has no turn") == true)
+            post("chat", "on_call=web", "member=db-2").headers["Warning"]?.contains("has no shift") == true)
     }
 
     @Test mutating func `the author is told if a shift goes on to somebody else, or stays where it is`() {

@@ -87,7 +87,8 @@ extension ConfigReview {
             add(
                 .warning, "interval-means-either", at: path,
                 "the route is \(word) in each of the time intervals \(names), not only where both hold",
-                suggestion: "If both must hold, define one interval with one entry that has the keys of both."
+                suggestion:
+                    "If both must hold, define one interval with one entry that has the settings of both."
             )
         }
     }

@@ -34,7 +34,7 @@ extension ConfigReview {
                 add(
                     .warning, "announce-tells-nobody",
                     at: ConfigPath().key("receivers").index(place).key("announce").index(index),
-                    "receiver \(Quote.quote(name)) is not told of handovers: it has no integration with notify_handover",
+                    "receiver \(Quote.quote(name)) gets no handover notices: it has no integration with notify_handover",
                     suggestion: "Set notify_handover: true on one of its integrations.")
             }
         }
@@ -47,7 +47,7 @@ extension ConfigReview {
             guard let first = paths.first(where: { !isRepeated($0, outside: place) }) else { continue }
             add(
                 .note, "handover-never-sent", at: first,
-                "receiver \(Quote.quote(receiver.name)) is told of no handover: no rotation and no announce names it",
+                "receiver \(Quote.quote(receiver.name)) gets no handover notices: no rotation and no announce names it",
                 suggestion:
                     "Name it in announce of an on-call receiver, unless it only stands in by overrides.")
         }

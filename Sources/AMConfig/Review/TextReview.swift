@@ -27,7 +27,8 @@ struct TextReview {
                 ReviewFinding(
                     .warning, "placeholder", at: path,
                     "\(path) is \(Secret.mask): a server shows this in place of a secret",
-                    suggestion: "Write the secret itself, or name its file with the key that ends in _file."))
+                    suggestion: "Write the secret itself, or name its file in the setting that ends in _file."
+                ))
         } else if !node.isExpanded, let placeholder = Placeholder.first(in: node.value, of: purpose) {
             found.append(finding(placeholder, path, purpose))
         }
@@ -60,7 +61,7 @@ struct TextReview {
         _ placeholder: Placeholder, _ path: ConfigPath, _ purpose: KeyPurpose
     ) -> ReviewFinding {
         let isSecret = purpose == .secret || path.description.hasSuffix("url")
-        let file = isSecret ? ", or name a file with the key that ends in _file" : ""
+        let file = isSecret ? ", or name a file in the setting that ends in _file" : ""
         if placeholder.isVariable {
             let flag = placeholder.shown.hasPrefix("${") ? " Or use --config.expand-env." : ""
             return ReviewFinding(

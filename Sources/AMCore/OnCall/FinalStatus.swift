@@ -27,7 +27,8 @@ package struct FinalStatus: Sendable {
             let isIgnored =
                 result == .arrived && sent.integration.ackDuration != nil
                 && part.alerts.contains { $0.isStillFree(since: part.flushedAt, tables, at: now) }
-            return FinalStatus(of: part, isIgnored ? .unanswered("no key was pressed") : result, after: wait)
+            return FinalStatus(
+                of: part, isIgnored ? .unanswered("no digit was pressed") : result, after: wait)
         }
     }
 

@@ -91,7 +91,7 @@ extension TwilioSection {
         findings.append(
             ReviewFinding(
                 .warning, "address-not-public", at: ConfigPath().key("ack_button"),
-                "a key that is pressed in a call cannot reach this server from Twilio: \(cause)",
+                "a digit that is pressed in a call cannot reach this server from Twilio: \(cause)",
                 suggestion: "Set --web.ack-url to an address that the internet can reach."))
         return findings
     }

@@ -59,16 +59,16 @@ struct CheckConfigCommand {
             .toggle(
                 "explain", \.explains, help: "Report what looks wrong, where, and when each route notifies."),
             .toggle(
-                "strict", \.isStrict, help: "As --explain, and end with 2 if a warning was found."),
+                "strict", \.isStrict, help: "As --explain, and exit with 2 if there is a warning."),
             .toggle(
-                "compat", \.showsIncompatibilities, help: "Name every key that Alertmanager would refuse."),
+                "compat", \.showsIncompatibilities, help: "List the settings that Alertmanager would refuse."),
             .toggle("json", \.writesJSON, help: "Write one JSON object about all files."),
             .toggle(
                 "look-for-files", \.looksForFiles, default: true,
                 help: "Report files that the configuration names and that are missing."),
             .string(
                 "enable-feature", \.features, default: "",
-                help: "The server's features; classic-mode and utf8-strict-mode count."),
+                help: "Features of the server that affect matchers: classic-mode, utf8-strict-mode."),
             .value(
                 "data.retention", \.retention, default: "120h",
                 help: "The server's retention, for the check of repeat intervals."
@@ -82,7 +82,8 @@ struct CheckConfigCommand {
             .string("web.access-file", \.accessFile, help: "The server's access file, to be checked too.")
                 .placeholder("FILE"),
             .string(
-                "web.external-url", \.externalURL, help: "The server's URL, for the check of keys in calls."
+                "web.external-url", \.externalURL,
+                help: "The server's URL, to check that Twilio can reach it."
             ).placeholder("URL"),
             .string(
                 "web.ack-url", \.ackURL, help: "The server's URL for links; by default --web.external-url."

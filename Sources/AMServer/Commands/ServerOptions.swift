@@ -147,26 +147,26 @@ extension ServerOptions {
                 "How long ended silences and old entries of the notification log are kept."),
             duration(
                 "data.maintenance-interval", \.maintenanceInterval, "15m",
-                "How often silences and the notification log are collected and written for Alertmanager."),
+                "How often old silences and log entries are deleted, and Alertmanager's files are written."),
             int(
                 "silences.max-silences", \.maxSilences, "0",
-                "The most silences, ended ones that are still kept included; 0: no limit."),
+                "The maximum number of silences, including expired ones that are still kept; 0: no limit."),
             int(
                 "silences.max-silence-size-bytes", \.maxSilenceBytes, "0",
-                "The largest silence, encoded; 0: no limit."),
+                "The maximum size of one silence; 0: no limit."),
             int("silences.max-per-silence-bytes", \.maxSilenceBytes, "0", "The same under another name.")
                 .hidden(),
             .toggle("log.silences", \.logsSilences, help: "Log changes of silences."),
             duration(
-                "alerts.gc-interval", \.alertGCInterval, "30m", "How often resolved alerts are collected."),
+                "alerts.gc-interval", \.alertGCInterval, "30m", "How often resolved alerts are deleted."),
             int(
                 "alerts.per-alertname-limit", \.perAlertnameLimit, "0",
-                "The most alerts of one alertname; 0: no limit."),
+                "The maximum number of alerts with the same alertname; 0: no limit."),
             .value(
                 "alerts.total-limit", \.totalAlertLimit, default: "auto",
                 help: """
-                    With so many alerts, new ones of the names that have most are refused. auto: what fits \
-                    into the cgroup's memory limit; 0: no limit.
+                    The number of alerts from which new ones are refused, first those of the most frequent \
+                    alertnames. auto: what fits into the cgroup's memory limit; 0: no limit.
                     """
             ) { text in
                 if text == "auto" { return nil }
@@ -177,7 +177,7 @@ extension ServerOptions {
             },
             duration(
                 "dispatch.maintenance-interval", \.dispatchMaintenance, "30s",
-                "Checked and accepted; groups that are empty go at once."),
+                "Has no effect, because empty groups are deleted at once."),
             duration(
                 "dispatch.start-delay", \.dispatchDelay, "0s",
                 "How long after its start the program sends no notifications."),
@@ -202,7 +202,7 @@ extension ServerOptions {
             ).placeholder("FILE"),
             .string(
                 "web.ack-key-file", \.ackKeyFile,
-                help: "A file with keys, one a line, that sign acknowledgement links for messages."),
+                help: "A file with the signing keys, one a line, of acknowledgement links and other URLs."),
             .string(
                 "web.ack-url", \.ackURL,
                 help: "The URL under which signed links reach this server; by default --web.external-url."
@@ -215,10 +215,10 @@ extension ServerOptions {
                 help: "The prefix of all paths; by default the path of --web.external-url."),
             int(
                 "web.get-concurrency", \.getConcurrency, "0",
-                "The most GET requests at the same time; 0: the number of processors, at least 8."),
+                "The maximum number of concurrent GET requests; 0: the number of processors, at least 8."),
             .value(
                 "web.timeout", \.webTimeout, default: "0s",
-                help: "The longest time for an answer; 0: no limit. A bare number is seconds."
+                help: "The time limit of a request; 0: no limit. A bare number is seconds."
             ) { text in
                 if let seconds = Int64(text) { return GoDuration.seconds(seconds) }
                 do throws(TimeError) {
@@ -244,46 +244,58 @@ extension ServerOptions {
         [
             .string(
                 "cluster.listen-address", \.cluster.listenAddress, default: "0.0.0.0:9094",
-                help: "The address for gossip; empty: no cluster."),
+                help: "The address to listen on for peers. An empty one turns clustering off."),
             .string(
                 "cluster.advertise-address", \.cluster.advertiseAddress,
-                help: "The address that peers connect to."),
-            .string("cluster.peer-name", \.cluster.peerName, help: "This node's name in the cluster."),
+                help: "The IP address and port that peers connect to, if not those that are detected."),
+            .string(
+                "cluster.peer-name", \.cluster.peerName,
+                help: "This node's name, which decides its position. By default a new one at each start."),
             .strings("cluster.peer", \.cluster.peers, help: "An initial peer, host:port; may be repeated."),
-            duration("cluster.peer-timeout", \.cluster.peerTimeout, "15s", "The wait for each earlier peer."),
+            duration(
+                "cluster.peer-timeout", \.cluster.peerTimeout, "15s",
+                "How long a node waits, for each node at an earlier position, before it notifies."),
             duration(
                 "cluster.peers-resolve-timeout", \.cluster.resolveTimeout, "15s",
-                "The limit for resolving peers."),
+                "The time limit for looking up the peers' host names."),
             duration(
-                "cluster.gossip-interval", \.cluster.gossipInterval, "200ms", "How often gossip is sent."),
+                "cluster.gossip-interval", \.cluster.gossipInterval, "200ms",
+                "How often changes are gossiped to peers."),
             duration(
                 "cluster.pushpull-interval", \.cluster.pushPullInterval, "1m0s",
-                "How often full states are exchanged."),
-            duration("cluster.tcp-timeout", \.cluster.tcpTimeout, "10s", "The limit for streams to peers."),
+                "How often all silences and the whole notification log are exchanged with a peer."),
+            duration(
+                "cluster.tcp-timeout", \.cluster.tcpTimeout, "10s",
+                "The time limit of an exchange with a peer over TCP."),
             duration(
                 "cluster.probe-timeout", \.cluster.probeTimeout, "500ms",
-                "The wait for the answer to a probe."),
-            duration("cluster.probe-interval", \.cluster.probeInterval, "1s", "How often peers are probed."),
+                "How long to wait for a peer's answer to a probe. Keep it above the round-trip time."),
             duration(
-                "cluster.settle-timeout", \.cluster.settleTimeout, "1m0s", "The longest wait for settling."),
+                "cluster.probe-interval", \.cluster.probeInterval, "1s",
+                "How often a peer is probed to see whether it is alive."),
+            duration(
+                "cluster.settle-timeout", \.cluster.settleTimeout, "1m0s",
+                "How long after its start a node waits at most for its peers before it notifies."),
             duration(
                 "cluster.reconnect-interval", \.cluster.reconnectInterval, "10s",
-                "How often lost peers are tried."),
+                "How often to try to reconnect to a lost peer."),
             duration(
                 "cluster.reconnect-timeout", \.cluster.reconnectTimeout, "6h0m0s",
-                "How long lost peers are tried."),
+                "How long to keep trying to reconnect to a lost peer."),
             .string(
                 "cluster.tls-config", \.cluster.tlsConfig, default: "",
-                help: "A file with mutual TLS for gossip."),
+                help: "A file with the settings for mutual TLS between nodes."),
             .toggle(
                 "cluster.allow-insecure-public-advertise-address-discovery", \.cluster.allowsPublicAddress,
-                help: "Allow a public address to be found for gossip."),
-            .string("cluster.label", \.cluster.label, default: "", help: "A label on every gossip packet."),
+                help: "Advertise a public address if the machine has no private one."),
+            .string(
+                "cluster.label", \.cluster.label, default: "",
+                help: "A name for the cluster. Gossip from nodes with another label is refused."),
             .toggle(
                 "cluster.share-alerts", \.cluster.sharesAlerts, default: true,
                 help: """
-                    Share alerts with the other nodes that can: each lists all, whichever of them it was \
-                    sent to.
+                    Share alerts with the other AMServer nodes, so that a sender needs to reach only one of \
+                    them. On by default.
                     """),
         ]
     }
@@ -292,7 +304,7 @@ extension ServerOptions {
         [
             .value(
                 "auto-gomemlimit.ratio", \.memoryRatio, default: "0.9",
-                help: "Checked with the feature auto-gomemlimit; means nothing here."
+                help: "Has no effect, because it sets a limit of Go's runtime."
             ) { text in
                 do throws(GoNumber.Failure) {
                     return try GoNumber.parse(text)
@@ -310,7 +322,8 @@ extension ServerOptions {
                     """
             ),
             .value(
-                "log.level", \.logLevel, default: "info", help: "The least level: debug, info, warn, error."
+                "log.level", \.logLevel, default: "info",
+                help: "The lowest level that is logged: debug, info, warn, error."
             ) { text in
                 switch text.lowercased() {
                 case "debug": return .debug
@@ -320,7 +333,7 @@ extension ServerOptions {
                 default: throw FlagError("unrecognized log level \(text)")
                 }
             },
-            .value("log.format", \.logForm, default: "logfmt", help: "The form of the log: logfmt, json.") {
+            .value("log.format", \.logForm, default: "logfmt", help: "The format of the log: logfmt, json.") {
                 text in
                 switch text {
                 case "logfmt": return .logfmt

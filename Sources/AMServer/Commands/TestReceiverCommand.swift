@@ -50,7 +50,7 @@ struct TestReceiverCommand {
             "\(program) test-receiver",
             help: """
                 Sends one notification that says it is a test through each integration of a receiver, and \
-                reports the responses. Ends with 0 if all accepted it, with 1 if one did not, with \
+                reports the responses. Exit codes: 0 if all accepted it, 1 if one did not, \
                 2 if the command line or the configuration is wrong.
                 """)
         command.flags = [
@@ -90,7 +90,7 @@ struct TestReceiverCommand {
             },
             .string(
                 "enable-feature", \.features, default: "",
-                help: "The server's features; classic-mode and utf8-strict-mode count."),
+                help: "Features of the server that affect matchers: classic-mode, utf8-strict-mode."),
         ]
         command.flags += ConfigAdditions.flags(\.additions)
         return FlagSet(command, version: Version.text, initial: Options())

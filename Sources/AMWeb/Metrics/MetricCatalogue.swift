@@ -198,7 +198,7 @@ enum MetricCatalogue {
     /// By `integration`. They do not count as failed notifications.
     static let unanswered = counter(
         "amserver_calls_unanswered_total", "Notifications by a call that nobody has answered.")
-    static let turns = counter("amserver_turns_total", "Turns of the engine.")
+    static let turns = counter("amserver_turns_total", "Batches of inputs that the engine has processed.")
     static let inputs = counter("amserver_inputs_total", "Inputs processed by the engine.")
     static let acknowledged = gauge(
         "amserver_alerts_acknowledged", "Firing alerts that are acknowledged and not muted.")
@@ -210,7 +210,7 @@ enum MetricCatalogue {
         "amserver_escalations_total", "Notifications delivered because an escalation step was due.")
     /// By `receiver` and `member`.
     static let onCall = gauge(
-        "amserver_on_call", "Whether a participant of an on-call receiver is on call now.")
+        "amserver_on_call", "Whether a participant of a schedule is on call now.")
     /// By `heartbeat`.
     static let heartbeatMissing = gauge(
         "amserver_heartbeat_missing", "Whether the last beat of a heartbeat is older than its timeout.")

@@ -31,7 +31,8 @@ extension ToolOptions {
             .string("until", \.history.until, help: "Show records before this time."),
             .strings(
                 "kind", \.history.kinds,
-                help: "Show this kind: notification, alert, silence, config, member, mute, turn."
+                help:
+                    "Show this kind: notification, alert, silence, config, mute, member (nodes), turn (shifts)."
             ),
             .string(
                 "receiver", \.receiver,

@@ -94,7 +94,7 @@ extension Settings {
             }
         }
         if !takesShift, let replaced = posted.replaced, range.upperBound == posted.endsAt {
-            return "\(Quote.quote(replaced)) has no turn in this time, so the override changes nothing."
+            return "\(Quote.quote(replaced)) has no shift in this time, so the override changes nothing."
         }
         if let rival = concerned.lazy.compactMap({ $0.rival(of: posted, in: range) }).first {
             return "The override \(rival.id) gives a part of this time to \(Quote.quote(rival.standIn)), and "
