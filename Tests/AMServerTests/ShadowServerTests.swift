@@ -141,6 +141,30 @@ import Testing
         #expect("\(error as Any)".contains("--web.ack-key-file"))
     }
 
+    @Test func `it warns of the secret files that exist and cannot be read`() throws {
+        // Not even root can read a folder.
+        let folder = TestFolder()
+        for name in ["keys", "token", "url"] { folder.makeFolder(name) }
+        folder.write("readable", "http://127.0.0.1:9/")
+        let configuration = """
+            route: {receiver: a}
+            receivers:
+            - name: a
+              webhook_configs:
+              - {url_file: '\(folder.path)/url', http_config: {authorization: {credentials_file: token}}}
+              - {url_file: '\(folder.path)/url'}
+              - {url_file: '\(folder.path)/readable', signing_secret_file: /missing/key}
+            """
+        let flags = ["--shadow", "--cluster.peer=127.0.0.1:9", "--web.ack-key-file=\(folder.path)/keys"]
+        let shadow = try TestNode(configuration, Self.quick + flags, in: folder)
+        shadow.server.stop()
+        let warnings = shadow.log.messages.filter { $0.contains("A file cannot be read") }
+        #expect(warnings.count == 3)
+        for (line, name) in zip(warnings, ["keys", "token", "url"]) {
+            #expect(line.hasPrefix("WARN") && line.contains("\(folder.path)/\(name): is a directory"))
+        }
+    }
+
     @Test(arguments: ["", #"{"version":1,"since":"2026-01-01T00:00:00Z","same":3,"differ"#, "[]"])
     func `a damaged result is set aside, and the comparison begins anew`(content: String) async throws {
         let (configuration, folder) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestFolder())

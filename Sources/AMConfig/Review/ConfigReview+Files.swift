@@ -38,14 +38,7 @@ extension ConfigReview {
                 "no file matches \(Quote.quote(pattern))",
                 suggestion: "Relative patterns start at the folder of the configuration file.")
         }
-        var named: [(path: ConfigPath, file: String)] = []
-        written.print(written.document).eachField { entry, path in
-            guard entry.key.hasSuffix("_file"), case .text(let file) = entry.value, !file.isEmpty else {
-                return
-            }
-            if written.places.place(of: path) != nil { named.append((path, file)) }
-        }
-        for (path, file) in named {
+        for (path, file) in written.namedFiles {
             do throws(FileAccess.Failure) {
                 _ = try files.read(file)
             } catch {
@@ -55,4 +48,23 @@ extension ConfigReview {
             }
         }
     }
+}
+
+extension WrittenConfiguration {
+    /// The settings that end in `_file`, where they are written.
+    fileprivate var namedFiles: [(path: ConfigPath, file: String)] {
+        var named: [(path: ConfigPath, file: String)] = []
+        self.print(document).eachField { entry, path in
+            guard entry.key.hasSuffix("_file"), case .text(let file) = entry.value, !file.isEmpty else {
+                return
+            }
+            if places.place(of: path) != nil { named.append((path, file)) }
+        }
+        return named
+    }
+}
+
+extension Configuration {
+    /// The files with secrets and certificates that the configuration names.
+    package var namedFiles: [String] { written.namedFiles.map(\.file) }
 }

@@ -77,6 +77,7 @@ struct ConfigurationFile: Sendable {
             let words = "skipping creation of receiver not referenced by any route"
             log(LogLine(.info, words, component: "configuration", [LogField("receiver", receiver.name)]))
         }
+        if options.isShadow { warnOfUnreadable(configuration.namedFiles + [options.ackKeyFile]) }
         let ackKeys = options.isShadow ? try ackKeysOfShadow() : try readAckKeys()
         if ackKeys == nil { try refuseButtons(configuration.settings) }
         let collector = try collector(options.isShadow ? nil : configuration.tracing)
@@ -140,6 +141,21 @@ struct ConfigurationFile: Sendable {
         } catch {
             throw LoadFailure(
                 step: .reading, text: "--web.ack-key-file: \(options.ackKeyFile): \(error.text)")
+        }
+    }
+
+    /// A shadow may lack the files with secrets. One that is there is meant for the promoted server, which
+    /// could not read it either.
+    private func warnOfUnreadable(_ paths: [String]) {
+        for path in Set(paths).sorted() where !path.isEmpty {
+            do throws(FileAccess.Failure) {
+                _ = try FileAccess.system.read(path)
+            } catch {
+                if error.isMissing { continue }
+                let words =
+                    "A file cannot be read: the shadow does without it, but a promoted server needs it"
+                log(LogLine(.warn, words, component: "configuration", [LogField("err", error.text)]))
+            }
         }
     }
 

@@ -6,6 +6,9 @@ package struct FileAccess: Sendable {
         /// Go's error text, `open PATH: no such file or directory`, `syntax error in pattern`.
         package let text: String
         package init(_ text: String) { self.text = text }
+
+        /// Whether there is no such file, rather than one that cannot be read.
+        package var isMissing: Bool { text.hasSuffix(": no such file or directory") }
     }
 
     package let read: @Sendable (_ path: String) throws(Failure) -> [UInt8]
