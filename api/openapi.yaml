@@ -296,7 +296,7 @@ paths:
       x-feature: escalations
       responses:
         "200":
-          description: The routes with steps, an on-call receiver or `after`, and their receivers.
+          description: The routes with steps, a schedule or `after`, and their receivers.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/EscalationChains"}
@@ -597,7 +597,7 @@ paths:
           schema: {type: string, enum: [json, ics], default: json}
       responses:
         "200":
-          description: The on-call receivers with their shifts.
+          description: The schedules with their shifts.
           headers:
             Warning: {$ref: "#/components/headers/Warning"}
           content:
@@ -922,7 +922,7 @@ paths:
         schema: {type: string}
     post:
       operationId: pressKeyInCall
-      summary: Take the key that was pressed in a call of Twilio
+      summary: Take the digit that was pressed in a call of Twilio
       tags: [On-call]
       x-right: silence
       security: []
@@ -1059,7 +1059,7 @@ components:
     turnsOfReceiver:
       name: receiver
       in: query
-      description: Only the shifts of this on-call receiver.
+      description: Only the shifts of this schedule.
       schema: {type: string}
     turnsOfMember:
       name: member
@@ -1179,7 +1179,7 @@ components:
       description: No entry of `inbound_webhooks` has this name.
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     UnknownTurns:
-      description: The configuration has no such on-call receiver or participant.
+      description: The configuration has no such schedule or participant.
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     LinkRefused:
       description: The signature is wrong, or the server runs with `--web.read-only`.
@@ -1552,8 +1552,8 @@ components:
             required: [name, integrations]
             properties:
               name: {type: string}
-              members: {$ref: "#/components/schemas/Names", description: Only of an on-call receiver.}
-              announce: {$ref: "#/components/schemas/Names", description: Only of an on-call receiver.}
+              members: {$ref: "#/components/schemas/Names", description: Only of a schedule.}
+              announce: {$ref: "#/components/schemas/Names", description: Only of a schedule.}
               integrations:
                 type: array
                 items:
@@ -1860,7 +1860,7 @@ components:
         integrations: {$ref: "#/components/schemas/Names"}
         recipients:
           $ref: "#/components/schemas/Names"
-          description: With escalation steps or an on-call receiver, all whom the route may notify.
+          description: With escalation steps or a schedule, all whom the route may notify.
         continue: {type: boolean}
         groupBy: {$ref: "#/components/schemas/Names", description: "`...` stands for all labels."}
         groupWait: {$ref: "#/components/schemas/Seconds"}

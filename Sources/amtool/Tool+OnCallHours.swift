@@ -92,7 +92,8 @@ extension OutputFormats {
                 : [$0.member, $0.receiver, figure($0.total), figure($0.asStandIn)]
         }
         return table(
-            ([["Member", "Receiver", "Hours", "As Stand-In"]] + rows).map { $0.map { FittedTable.Cell($0) } })
+            ([["On Call", "Receiver", "Hours", "As Stand-In"]] + rows).map { $0.map { FittedTable.Cell($0) } }
+        )
     }
 }
 

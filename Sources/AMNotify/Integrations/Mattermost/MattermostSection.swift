@@ -24,7 +24,7 @@ package struct MattermostSection: Sendable {
     /// The attachment that the keys of the section itself describe. If there are others, its text is the text
     /// of the message itself.
     package var own = MattermostAttachment()
-    /// Attachments instead of the one that the keys above describe. Nil: a null entry, which is skipped.
+    /// Attachments instead of the one that the settings above describe. Nil: a null entry, which is skipped.
     package var attachments: [MattermostAttachment?] = []
     /// Properties of the post.
     package var props: MattermostProps?
