@@ -137,7 +137,9 @@ package struct TemplateCheck: Sendable {
 
     /// Names the defined template whose name is most similar.
     private func suggestion(for name: String) -> String {
-        let near = cache.set.definedNames.map { (name: $0, distance: EditDistance.between($0, name)) }
+        // The text of a setting is a template without a name.
+        let near = cache.set.definedNames.filter { !$0.isEmpty }
+            .map { (name: $0, distance: EditDistance.between($0, name)) }
             .min { ($0.distance, $0.name) < ($1.distance, $1.name) }
         if let near, near.distance <= max(2, name.utf8.count / 5) {
             return "Did you mean \(Quote.quote(near.name))?"

@@ -144,6 +144,11 @@ struct TemplateCheckTests {
         #expect(finding?.suggestion == "Did you mean \"team.title\"?")
     }
 
+    @Test func `a short name gets no empty suggestion`() {
+        let finding = Self.check("{{ template \"x\" . }}").findings.first
+        #expect(finding?.suggestion == "Define it in a file that `templates` names.")
+    }
+
     @Test func `the explanation of a file has the expected text`() {
         let checked = Self.check("{{ .GroupLabels.cluster }}")
         #expect(
