@@ -3,7 +3,8 @@
     manual [--check] [FOLDER]
 
 FOLDER has amserver and amtool. Without it, the flags and the manual page stay as they are. With --check
-nothing is written, and the exit status is 1 if a page is out of date.
+nothing is written, and the exit status is 1 if a page is out of date. It is also 1 if a table that is
+written by hand lacks a setting, or has an unknown one.
 """
 
 import re
@@ -12,6 +13,7 @@ from pathlib import Path
 
 import flags
 import metrics
+import settings
 from declarations import ROOT
 from integrations import Tables
 from routes import routes
@@ -19,12 +21,12 @@ from routes import routes
 BLOCK = re.compile(r"^(<!-- generated: (\S+) [^\n]*-->\n).*?^<!-- end -->$", re.MULTILINE | re.DOTALL)
 
 
-def pages(programs: Path | None) -> dict[Path, str]:
+def pages(tables: Tables, programs: Path | None) -> dict[Path, str]:
     """The files with generated parts, as they should be."""
-    tables = Tables()
     parts = {
         "integrations": tables.integrations(),
         "http-client": tables.http_client(),
+        "global": settings.global_table(tables),
         "own-metrics": metrics.own(),
         "inherited-metrics": metrics.inherited(),
         "routes": routes(),
@@ -48,15 +50,18 @@ def main(arguments: list[str]) -> int:
     folders = [Path(argument) for argument in arguments if argument != "--check"]
     if len(folders) > 1 or not all(folder.is_dir() for folder in folders):
         sys.exit(__doc__)
-    stale = {
-        page: text for page, text in pages(next(iter(folders), None)).items() if page.read_text() != text
-    }
+    tables = Tables()
+    wanted = pages(tables, next(iter(folders), None))
+    stale = {page: text for page, text in wanted.items() if page.read_text() != text}
     for page, text in stale.items():
         if "--check" in arguments:
             print(f"{page.relative_to(ROOT)} is out of date: run make docs")
         else:
             page.write_text(text)
-    return 1 if stale and "--check" in arguments else 0
+    faults = list(settings.faults(tables.declarations))
+    for fault in faults:
+        print(fault)
+    return 1 if faults or (stale and "--check" in arguments) else 0
 
 
 if __name__ == "__main__":
