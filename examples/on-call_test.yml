@@ -63,7 +63,7 @@ tests:
       - {at: 30s, receiver: engineer-1, integration: twilio}
       - {at: 7m30s, receiver: engineer-2, integration: twilio}
 
-  - name: Friday, nobody presses a key, so everyone is paged, and somebody acknowledges in the chat
+  - name: Friday, nobody presses 1, so everyone is paged, and somebody acknowledges in the chat
     start: 2026-01-09 21:00
     beats: *alive
     alerts: [*page]
@@ -97,7 +97,7 @@ tests:
     expect:
       - {at: Sun 07:00, receiver: chat, firing: [{heartbeat: database-backup}]}
 
-  - name: the next Monday at nine, engineer-2 takes over what fires, and engineer-1 still gets the end
+  - name: the next Monday at nine, engineer-2 takes over what fires, and engineer-1 gets the resolved notification
     start: 2026-01-12 08:57
     beats: *alive
     alerts: [{<<: *page, fires: 0s to 6m}]

@@ -1,5 +1,5 @@
 # Defaults for everybody who opens the web interface: amserver --web.ui-defaults=ui-defaults.yml
-# Every key is optional. What people choose on the settings page takes precedence.
+# Every setting is optional. What people choose on the settings page takes precedence.
 
 theme: system               # system, light, dark or contrast
 density: normal             # normal or dense

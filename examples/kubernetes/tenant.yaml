@@ -16,7 +16,7 @@ spec:
   version: v0.34.0
   replicas: 3
   externalUrl: https://shop.alerts.example.org
-  # Without alertmanagerConfigSelector the operator passes the file on unread, so it may have AMServer's keys.
+  # Without alertmanagerConfigSelector the operator passes the file on unread, so it may have AMServer's settings.
   configSecret: alertmanager-shop
   secrets: [pagers]
   enableFeatures: [event-recorder]

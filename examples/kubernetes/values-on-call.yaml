@@ -9,7 +9,7 @@ alertmanager:
     additionalArgs:
       - {name: config.dir, value: /etc/alertmanager/secrets/on-call}
 
-  # The main file. The operator reads it as Alertmanager does, so it has no key of AMServer.
+  # The main file. The operator reads it as Alertmanager does, so it has no setting of AMServer.
   config:
     route:
       receiver: "null"
