@@ -31,6 +31,7 @@ import Glibc
             throw BenchError("there is no scenario \(name), try --list")
         }
         let page = try settings.page.map { (path) throws(BenchError) in try BenchmarkPage(path) }
+        let summary = try settings.summary.map { (path) throws(BenchError) in try BenchmarkPage(path) }
         let machine = Machine.text(settings)
         var report = Report()
         var failures: [String] = []
@@ -45,11 +46,12 @@ import Glibc
                 output("ambench: \(error.text)\n", to: 2)
             }
         }
-        let figures = machine + "\n" + report.table
+        let figures = machine + "\n" + report.table(of: Row.all)
         output(figures)
         if let path = settings.table { try ServerProcess.write(figures, to: path) }
         guard failures.isEmpty else { throw BenchError("failed: " + failures.joined(separator: ", ")) }
         try page?.write(figures)
+        try summary?.write(report.table(of: Row.summary) + "\n" + Machine.sentence(settings))
     }
 
     /// Runs the servers in turns, because the speed of a machine drifts. Returns: the runs of each server.
@@ -58,16 +60,27 @@ import Glibc
         var runs: [[Figures]] = settings.servers.map { _ in [] }
         for _ in 0..<settings.repetitions {
             for (index, server) in settings.servers.enumerated() {
-                do throws(BenchError) {
-                    let figures = try scenario.run(settings, server.command)
-                    runs[index].append(figures)
-                    output(figures.line(scenario: scenario.name, server: server.name), to: 2)
-                } catch {
-                    throw BenchError("\(scenario.name), \(server.name): \(error.text)")
-                }
+                // Alertmanager falls behind the load when the machine is disturbed. AMServer must never fail.
+                let figures = try measure(scenario, settings, on: server, attempts: index == 0 ? 1 : 3)
+                runs[index].append(figures)
+                output(figures.line(scenario: scenario.name, server: server.name), to: 2)
             }
         }
         return runs
+    }
+
+    private static func measure(
+        _ scenario: Scenario, _ settings: Settings, on server: Settings.Server, attempts: Int
+    ) throws(BenchError) -> Figures {
+        do throws(BenchError) {
+            return try scenario.run(settings, server.command)
+        } catch {
+            try Interruption.check()
+            let text = "\(scenario.name), \(server.name): \(error.text)"
+            guard attempts > 1 else { throw BenchError(text) }
+            output("ambench: \(text); trying again\n", to: 2)
+            return try measure(scenario, settings, on: server, attempts: attempts - 1)
+        }
     }
 
     /// Ten thousand notifications may arrive on as many connections.

@@ -6,10 +6,10 @@ struct Report {
     var runs: [String: [[Figures]]] = [:]
 
     /// A table in Markdown, of the rows that were measured for both.
-    var table: String {
+    func table(of rows: [Row]) -> String {
         let lines =
             ["| measured | AMServer | Alertmanager | ratio |", "| --- | ---: | ---: | ---: |"]
-            + Row.all.compactMap(line)
+            + rows.compactMap(line)
         return lines.joined(separator: "\n") + "\n"
     }
 
@@ -36,15 +36,10 @@ struct Report {
 enum Machine {
     /// A list in Markdown.
     static func text(_ settings: Settings) -> String {
-        let processors = TextFile.read("/proc/cpuinfo").split(separator: "\n").filter {
-            $0.hasPrefix("model name")
-        }
-        let model =
-            processors.first?.split(separator: ":").last.map { String($0.drop { $0 == " " }) } ?? "unknown"
         let memory = TextFile.number(of: "MemTotal:", in: TextFile.read("/proc/meminfo")) / 1_048_576
         let kernel = TextFile.read("/proc/sys/kernel/osrelease").filter { $0 != "\n" }
         var lines = [
-            "- Machine: \(processors.count) × \(model), \(memory) GiB, Linux \(kernel)",
+            "- Machine: \(processors), \(memory) GiB, Linux \(kernel)",
             "- `fdatasync` of 4 KiB: \(synchronisation(below: settings.folder).short) ms",
         ]
         for server in settings.servers {
@@ -52,6 +47,20 @@ enum Machine {
         }
         lines.append("- Runs of each program for each row: \(settings.repetitions)")
         return lines.joined(separator: "\n") + "\n"
+    }
+
+    /// What a reader of a few rows must know.
+    static func sentence(_ settings: Settings) -> String {
+        let other = version(of: settings.servers[1].command, below: settings.folder)
+        return "Medians and ranges of \(settings.repetitions) runs on \(processors), "
+            + "beside Alertmanager \(other).\n"
+    }
+
+    /// Shape: `2 × MODEL`.
+    private static var processors: String {
+        let all = TextFile.read("/proc/cpuinfo").split(separator: "\n").filter { $0.hasPrefix("model name") }
+        let model = all.first?.split(separator: ":").last.map { String($0.drop { $0 == " " }) } ?? "unknown"
+        return "\(all.count) × \(model)"
     }
 
     /// The median time of `fdatasync` for 4 KiB in the data folder. Unit: milliseconds.

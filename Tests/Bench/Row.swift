@@ -19,6 +19,9 @@ struct Row {
 
     private static let storesNothing = "Alertmanager stores no alerts"
 
+    /// The rows that the README shows.
+    static var summary: [Row] { all.filter { $0.scenario.hasPrefix("production") } }
+
     /// Shape: in the order of the table.
     static let all = [
         Row("production", "cpu_s", "production load, processor time of an evaluation", "s"),

@@ -27,11 +27,12 @@ extension Scenario {
         let text = ConfigurationText.route("group_by: [alertname, instance]", wait: "1s", port: receiver.port)
         var figures = Figures()
         try Session.with(
-            settings, command, configuration: text, flags: ["--dispatch.start-delay=4s"], loop: loop
+            settings, command, configuration: text, flags: ["--dispatch.start-delay=10s"], loop: loop
         ) {
             (session: Session) throws(BenchError) in
             let writer = AlertWriter()
             _ = try RequestSender(session: session).send(Request.posts(of: 0..<count, batch: 64, by: writer))
+            try session.settle()
             guard receiver.count == 0 else { throw BenchError("a group was notified before its time") }
             let before = session.processorTime
             try loop.turn(seconds: 120, for: "\(count) notifications") { receiver.count >= count }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures AMServer and Alertmanager in the same run. A full run also writes .build-release/benchmarks.md;
-# --page docs/reference/benchmarks.md puts the same into the manual.
+# --page docs/reference/benchmarks.md puts the same into the manual, and --summary README.md its first rows.
 #   run.sh [options of ambench]     e.g. --only intake, --repeat 1, --list
 # AMSERVER and ORIGINAL are paths of other programs to measure.
 set -euo pipefail
