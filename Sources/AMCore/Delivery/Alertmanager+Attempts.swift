@@ -11,7 +11,9 @@ extension Alertmanager {
         attempts.begin(notification, for: owner)
         backlog.attemptBegan(of: item.integration, weight: notification.weight)
         var notification = notification
-        if !delivery.wasLate { notification.latestDeparture = latestDeparture }
+        if !delivery.wasLate {
+            notification.latestDeparture = cluster?.latestDeparture(after: now.steady, options.limits)
+        }
         if outgoing?.unmade.remove(item) != nil {
             outgoing?.notifications.append(notification)
         } else {

@@ -9,14 +9,6 @@ extension Alertmanager {
         cluster?.isHoldingNotifications == true ? .hold(until: nil) : .pass
     }
 
-    /// The time by which a notification decided now must be sent; nil: any time. After that, another node
-    /// may have sent it, if this node stood still between the decision and the sending.
-    var latestDeparture: SteadyTime? {
-        guard let cluster, cluster.peers.count > 1 else { return nil }
-        let limits = options.limits
-        return now.steady + max(limits.standstill, min(limits.latestDeparture, cluster.settings.peerTimeout))
-    }
-
     /// How long this node waits for the nodes before it to notify first.
     var positionWait: GoDuration {
         guard let cluster else { return .zero }
@@ -94,5 +86,14 @@ extension Int64 {
     fileprivate func floored(by divisor: Int64) -> Int64 {
         let (quotient, rest) = quotientAndRemainder(dividingBy: divisor)
         return rest < 0 ? quotient - 1 : quotient
+    }
+}
+
+extension Cluster {
+    /// The time by which a notification decided now must be sent; nil: any time. After that, another node
+    /// may have sent it, if this node stood still between the decision and the sending.
+    func latestDeparture(after now: SteadyTime, _ limits: Limits) -> SteadyTime? {
+        guard peers.count > 1 else { return nil }
+        return now + max(limits.standstill, min(limits.latestDeparture, settings.peerTimeout))
     }
 }
