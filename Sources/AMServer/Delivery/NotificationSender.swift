@@ -11,7 +11,8 @@ final class NotificationSender: Sendable {
         @Sendable (LoadedConfiguration, Notification, IntegrationContext) async -> DeliveryAttempt.Ending
 
     private struct State {
-        var tasks: [DeliveryID: Task<Void, Never>] = [:]
+        /// The attempts whose outcome is expected; nil: its task is being started.
+        var tasks: [DeliveryID: Task<Void, Never>?] = [:]
         /// Integrations share the threads round-robin, so that slow templates delay only their own.
         var queues: [IntegrationID: (tasks: TaskQueue, attempts: Int)] = [:]
         /// The highest number of a notification so far. None with a lower number follows.
@@ -46,20 +47,28 @@ final class NotificationSender: Sendable {
     /// Starts to send a notification.
     func deliver(_ notification: Notification) {
         let (id, integration) = (notification.id, IntegrationID(notification))
-        state.withLock { state in
+        let queue = state.withLock { state -> TaskQueue? in
             state.newest = max(state.newest ?? id, id)
-            if state.cancelled.remove(id) != nil { return }
+            if state.cancelled.remove(id) != nil { return nil }
             let queue = state.queues[integration] ?? (TaskQueue(), 0)
             state.queues[integration] = (queue.tasks, queue.attempts + 1)
-            state.tasks[id] = Tasks.start(in: queue.tasks) { await self.send(notification) }
+            state.tasks.updateValue(nil, forKey: id)
+            return queue.tasks
         }
+        guard let queue else { return }
+        // Outside the lock: starting a task wakes a thread, and attempts that end would spin meanwhile.
+        let task = Tasks.start(in: queue) { await self.send(notification) }
+        let isExpected = state.withLock { state in
+            state.tasks[id] != nil && state.tasks.updateValue(task, forKey: id) != nil
+        }
+        if !isExpected { task.cancel() }
     }
 
     /// Cancels a notification. Its outcome is no longer reported.
     func cancel(_ id: DeliveryID) {
         state.withLock { state in
             if let task = state.tasks.removeValue(forKey: id) {
-                task.cancel()
+                task?.cancel()
             } else if state.newest.map({ id > $0 }) ?? true {
                 state.cancelled.insert(id)
             }
