@@ -39,8 +39,8 @@ struct RememberedAlerts {
         let current = newer.isEmpty ? entries : newer
         let (known, endedMeanwhile) = (Set(current.flatMap(\.firing)), Set(newer.flatMap(\.resolved)))
         // A flush has seen these end, but the receiver was not told.
-        let untold = Dictionary(
-            current.flatMap { entry in entry.stillOpen.map { ($0, entry.timestamp) } }, uniquingKeysWith: max)
+        let untold = current.latestTimes(of: \.stillOpen)
+        let resolvedAt = entries.latestTimes(of: \.resolved)
         var (kept, listed) = ([Int](), [AlertTimes]())
         var hasNews = false
         for position in flush.remaining {
@@ -56,7 +56,10 @@ struct RememberedAlerts {
                     kept.append(position)
                     continue
                 }
-                guard newer.isEmpty, flush.owesNotification(of: position, absence, tables, at: now, limits)
+                // The peer's report may be from an absence before the last one.
+                let wasResolved = resolvedAt[alert.hash] ?? .zero > alert.times.updatedAt + limits.clockSkew
+                guard newer.isEmpty, !wasResolved,
+                    flush.owesNotification(of: position, absence, tables, at: now, limits)
                 else { continue }
             } else if isDoubted, endedMeanwhile.contains(alert.hash), !known.contains(alert.hash) {
                 contradicted.append(alert.slot)
@@ -92,6 +95,13 @@ extension Flush {
         return absence.isShort(limits) && now - alert.times.updatedAt <= limits.shortAbsence * 2
             && tables.silences.slots.muting(of: alert, at: absence.begin).isFree
             && tables.settings.intervals(muting: tables.route(of: group).route, at: absence.begin).isEmpty
+    }
+}
+
+extension [LogEntry] {
+    /// By hash: the timestamp of the newest entry that has an alert in one of its lists.
+    fileprivate func latestTimes(of list: (LogEntry) -> [UInt64]) -> [UInt64: Timestamp] {
+        Dictionary(flatMap { entry in list(entry).map { ($0, entry.timestamp) } }) { Swift.max($0, $1) }
     }
 }
 

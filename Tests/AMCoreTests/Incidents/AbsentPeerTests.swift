@@ -98,6 +98,25 @@ import Testing
         #expect(network.summaries == ["+1 -0", "+0 -1"])
     }
 
+    /// The first node leaves before its first flush.
+    @Test(arguments: [30.0, 200])
+    func `a second restart does not page for an alert that the peer has resolved`(stays: Double) {
+        var network = Self.nodes(2, shares: false)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
+        network.run(to: 23)
+        network.kill(0)
+        network.run(to: 100)
+        network.post("A", to: 1, from: 20, until: 100)
+        network.run(to: 1_000)
+        network.start(0)
+        network.run(to: 1_000 + stays)
+        network.kill(0)
+        network.run(to: 1_010 + stays)
+        network.start(0)
+        network.run(to: 2_000)
+        #expect(network.summaries == ["+1 -0", "+0 -1"])
+    }
+
     /// The first node may be back before the alert has run out, and the others after.
     @Test(arguments: [250.0, 600, 5000])
     func `an outage of all nodes neither resolves an alert nor pages for it again`(back: Double) {
