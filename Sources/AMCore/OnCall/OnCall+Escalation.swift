@@ -62,12 +62,12 @@ extension OnCall {
                 isNewsSince: max(known.freedAt, known.returnedAt, watch.unmutedAt),
                 freeSince: max(unsilencedAt, startsAt <= now.wall ? startsAt : .zero))
         }
-        let isRunning = watch.escalation.unacknowledgedSince != nil
+        let mayBegin = watch.escalation.unacknowledgedSince == nil && route.keepsTime && !free.isEmpty
         return EscalationReview(
             freeAlerts: freeAlerts, otherAlerts: others.map(tables.hash),
             hasUnrecordedMute: survey.isInMuteTime || !survey.inhibitedAlerts.isEmpty, receiver: receiver,
             schedule: tables.settings.schedule(named: route.receiver.name),
-            sent: sent(about: at, to: receiver, searchesRemoved: !isRunning, tables),
+            sent: sent(about: at, to: receiver, searchesRemoved: mayBegin, tables),
             attempts: flush.map { attempts(of: $0, to: receiver) } ?? [],
             failedAlerts: watch.escalation.failures.isEmpty && tables.groups[at].queued.isEmpty
                 ? [] : flushedAlerts(of: tables.groups[at], tables),

@@ -75,7 +75,8 @@ extension OnCall {
         guard !held.isEmpty else { return }
         for integration in own.integrations {
             let key = LogKey(flush.groupKey, own, integration)
-            guard let former = entriesUnderFormerNames(key, tables).last else { continue }
+            guard tables.notificationLog[key] == nil, let former = entriesUnderFormerNames(key, tables).last
+            else { continue }
             let open = former.openAlerts.filter(held.contains)
             let entry = LogEntry(
                 key: key, timestamp: former.timestamp, firing: open, resolved: [], expiresAt: former.expiresAt

@@ -56,14 +56,14 @@ extension OnCall {
         return entries
     }
 
-    /// What an integration that has no log entry may have under a former name of its receiver: the entries of
-    /// the same kind and index of receivers that the configuration lacks. Shape: the newest last.
+    /// What an integration may have got under a former name of its receiver since its own log entry: the entries
+    /// of the same kind and index of receivers that the configuration lacks. Shape: the newest last.
     func entriesUnderFormerNames(_ key: LogKey, _ tables: Tables) -> [LogEntry] {
-        guard tables.notificationLog[key] == nil else { return [] }
+        let own = tables.notificationLog[key]?.timestamp ?? .zero
         return tables.notificationLog.receivers.subtracting(tables.routes.receiverNames).compactMap { name in
             var former = key
             former.receiver = name.text
-            return tables.notificationLog[former]
+            return tables.notificationLog[former].flatMap { $0.timestamp > own ? $0 : nil }
         }.sorted {
             $0.timestamp == $1.timestamp
                 ? $0.key.receiver.precedesByBytes($1.key.receiver) : $0.timestamp < $1.timestamp

@@ -69,6 +69,19 @@ struct EscalationContinuityTests {
         #expect(Self.steps(&scene, until: 700) == expected)
     }
 
+    /// The new node has an entry under the new name, for the alert that was acknowledged when it came.
+    @Test func `a new node counts from a page that its peer sends under the former name`() {
+        var scene = Self.cluster(Self.settings("team"), nodes: 2)
+        scene.run(to: 60)
+        scene.turn(0, [.setSilence(SilenceDraft("A", 60...300, SilenceDraft.acknowledging), scene.request())])
+        scene.run(to: 80)
+        scene.settings = Self.settings("pager")
+        scene.replace(1)
+        scene.run(to: 305)
+        scene.kill(0)
+        #expect(Self.steps(&scene, until: 600) == ["550 backup +A not acknowledged"])
+    }
+
     @Test func `a new node does not count from before a silence`() {
         var scene = Self.cluster(Self.settings("team"), nodes: 2)
         scene.run(to: 60)
