@@ -125,7 +125,7 @@ extension Alertmanager {
         guard write(entry, isShared: false) else { return false }
         tellOnCall(.entryMerged(entry.key))
         tellQueue(about: entry)
-        heartbeats.entryMerged(entry.key, at: now)
+        heartbeats.entryMerged(entry, at: now)
         return true
     }
 }

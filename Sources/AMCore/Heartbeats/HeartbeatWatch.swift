@@ -9,6 +9,8 @@ package struct HeartbeatWatch: Sendable {
     var reviewAt: SteadyTime
     /// When a receiver was last told that the alert fires, if this node has started without that alert.
     var notifiedAt: Timestamp?
+    /// When a peer last told a receiver that the alert fires.
+    var reportedAt: Timestamp?
 
     private var fingerprint: Fingerprint
     /// Since when the first beat has been awaited: the earliest start that this node has heard of.
@@ -120,7 +122,8 @@ package struct HeartbeatWatch: Sendable {
     {
         let times = alertTimes(tables)
         let firing = times.flatMap { $0.isResolved(at: now.wall) ? nil : $0 }
-        if renewAt == nil, firing != nil || (notifiedAt != nil && !hasBeatSinceNotification) {
+        let isReported = reportedAt.map { isMissing(at: $0) && times?.endsAt ?? .zero < $0 } ?? false
+        if renewAt == nil, firing != nil || isReported || (notifiedAt != nil && !hasBeatSinceNotification) {
             // It was raised before a restart, or by a peer.
             renewAt = now.steady
         } else if renewAt != nil, firing == nil, let times, times.isEndedBySender, times.endsAt > deadline {

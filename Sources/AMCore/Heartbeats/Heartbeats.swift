@@ -26,6 +26,8 @@ struct Heartbeats: Sendable {
     /// When the next review is due; nil: there are no heartbeats.
     private(set) var wakeAt: SteadyTime?
     private var positions: [String: Int] = [:]
+    /// By the hash that the notification log has for their alerts.
+    private var positionsOfAlerts: [UInt64: Int] = [:]
     private var matcher: BeatMatcher?
     private var hasReadNotifications = false
     private let limits: Limits
@@ -38,6 +40,8 @@ struct Heartbeats: Sendable {
     private mutating func use(_ new: [HeartbeatWatch], at now: Now) {
         watches = new
         positions = Dictionary(zip(new.map(\.heartbeat.name), new.indices)) { first, _ in first }
+        let hashes = new.map { AlertHash.hash(of: $0.heartbeat.alertLabels) }
+        positionsOfAlerts = Dictionary(zip(hashes, new.indices)) { first, _ in first }
         matcher = BeatMatcher(new.map(\.heartbeat))
         wakeAt = new.isEmpty ? nil : now.steady
     }
@@ -79,12 +83,14 @@ struct Heartbeats: Sendable {
     }
 
     /// Notes that an entry of a peer is in the log now.
-    mutating func entryMerged(_ key: LogKey, at now: Now) {
-        guard !watches.isEmpty, let position = key.heartbeat.flatMap({ positions[$0] }) else {
-            return
+    mutating func entryMerged(_ entry: LogEntry, at now: Now) {
+        guard !watches.isEmpty else { return }
+        let reported = entry.firing.compactMap { positionsOfAlerts[$0] }
+        for i in reported { watches[i].reportedAt = max(watches[i].reportedAt ?? .zero, entry.timestamp) }
+        for i in reported + [entry.key.heartbeat.flatMap { positions[$0] }].compactMap(\.self) {
+            watches[i].reviewAt = now.steady
+            wakeAt = now.steady
         }
-        watches[position].reviewAt = now.steady
-        wakeAt = now.steady
     }
 
     /// Looks at the heartbeats that are due, or at all of them.
@@ -105,10 +111,8 @@ struct Heartbeats: Sendable {
     private mutating func readNotifications(_ tables: Tables) {
         hasReadNotifications = true
         guard !watches.isEmpty else { return }
-        let hashes = watches.map { AlertHash.hash(of: $0.heartbeat.alertLabels) }
-        let positions = Dictionary(zip(hashes, watches.indices)) { first, _ in first }
         for entry in tables.notificationLog.stored {
-            for case let i? in entry.firing.lazy.map({ positions[$0] }) {
+            for i in entry.firing.compactMap({ positionsOfAlerts[$0] }) {
                 watches[i].notifiedAt = max(watches[i].notifiedAt ?? .zero, entry.timestamp)
             }
         }

@@ -337,6 +337,20 @@ struct HeartbeatTests {
         scene.advance(to: 290)
         #expect(scene.pages == ["101.0 fires since 100.0"] + (hasBeat ? ["201.0 resolved"] : []))
     }
+
+    /// The second node leaves while the heartbeat is missing, and returns shortly before it is missing again.
+    @Test(arguments: [1.0, 8, 15])
+    func `a node that returns does not resolve the alert that its peer raises`(early: Double) throws {
+        var scene = ClusterScene(.watching([try Self.job()]), count: 2)
+        scene.run(to: 150)
+        scene.kill(1)
+        scene.run(to: 200)
+        scene.turn(0, [.beat("job", scene.request())])
+        scene.run(to: 290 - early)
+        scene.restart(1)
+        scene.run(to: 500)
+        #expect(scene.notifications.map { $0.notification.alerts[0].isResolved } == [false, true, false])
+    }
 }
 
 extension Settings {
