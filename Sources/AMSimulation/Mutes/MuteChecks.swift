@@ -160,7 +160,9 @@ struct MuteChecks {
             at - before.second > site.world.raceWindow || before.machine == group.messages[index].machine
         else { return }
         let span = (before.second - site.world.raceWindow)...at
-        let hasEvent = group.changeTimes.contains(where: span.contains) || plan.wasUnderWay(before)
+        let hasEvent =
+            group.changeTimes.contains(where: span.contains)
+            || plan.wasUnderWay(earlierOf: before, group.messages[index])
         require(
             hasEvent || sent.reason == .firstNotification && before.notification.reason != sent.reason,
             "notified twice", group, at: at)

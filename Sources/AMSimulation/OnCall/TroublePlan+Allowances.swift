@@ -109,9 +109,36 @@ extension TroublePlan {
             }
     }
 
+    /// Whether the one of two messages that left first was under way. An attempt that its node has given up may
+    /// arrive after the next.
+    func wasUnderWay(earlierOf first: ReceivedNotification, _ second: ReceivedNotification) -> Bool {
+        wasUnderWay(first) || second.flushSecond < first.flushSecond && !second.isAnswered
+    }
+
     /// Whether the nodes may have lost the log entry of a message, and so do not know that its end is owed.
     func mayForget(_ message: ReceivedNotification) -> Bool {
-        wasUnderWay(message) || forgetful.touches(from: message.second, to: .infinity)
+        // An Alertmanager keeps an entry for two repeat intervals.
+        let expiry = message.second + 2 * message.notification.repeatInterval.inSeconds
+        let isLeftToOriginal =
+            original != nil && ours.count == 1
+            && troubles.contains { $0.isEmpty && $0.machine != original && expiry < $0.span.upperBound + 1 }
+        return isLeftToOriginal || wasUnderWay(message)
+            || forgetful.touches(from: message.second, to: .infinity)
+    }
+
+    /// Whether two nodes sent at once because they were out of their order: a node restarted, the old name of a
+    /// killed one was declared dead, or a service failed.
+    /// - Parameter dueSince: From when the nodes may have been waiting to send.
+    func mayCross(
+        _ first: ReceivedNotification, _ second: ReceivedNotification, dueSince: Double,
+        outages: [Outage] = []
+    ) -> Bool {
+        guard first.machine != second.machine, second.second - first.second < race else { return false }
+        let time = dueSince...second.second
+        return members(in: time) > cluster.nodes || outages.contains { time.overlaps($0.span) }
+            || restarts.contains {
+                time.overlaps($0.span.lowerBound..<$0.span.upperBound + Self.joining + cluster.peerTimeout)
+            }
     }
 
     /// How many nodes the nodes may count at some moment of a time. A node that was killed and comes back

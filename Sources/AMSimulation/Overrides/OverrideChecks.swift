@@ -6,6 +6,8 @@ internal import AMText
 struct OverrideChecks {
     /// The time in which a change reaches all nodes that run.
     static let lag = 2.0
+    /// The time that a receiver's answer takes at most.
+    private static let answerTime = 0.1
 
     private(set) var faults: [String] = []
     private let plan: OverridePlan
@@ -74,7 +76,7 @@ struct OverrideChecks {
             }
             guard let before = pages[..<i].last(where: { $0.notification.receiver == sent.receiver }),
                 at - before.second > raceWindow || before.machine == pages[i].machine,
-                !plan.troubles.wasUnderWay(before)
+                !plan.troubles.wasUnderWay(earlierOf: before, pages[i])
             else { return nil }
             let since = (before.second - raceWindow)...at
             let hasNewShift = receivers.contains {
@@ -99,8 +101,10 @@ struct OverrideChecks {
                     receiver == OverridePlan.onCall
                         || !truth.participants(of: OverridePlan.onCall, in: span).contains(participants[1])
                 else { return nil }
+                // A page that is still under way at the handover, for the other schedule, serves both.
                 let isPaged = pages.contains {
-                    span.contains($0.second) && $0.notification.receiver == participants[1]
+                    (edge - Self.answerTime...span.upperBound).contains($0.second)
+                        && $0.notification.receiver == participants[1]
                 }
                 return isPaged ? nil : "\(participants[1]) was not paged at the handover of \(edge)"
             }

@@ -21,13 +21,8 @@ struct PagingRecord {
     /// record it or tell the others, or two nodes sent at once because a restart or an outage had put them out
     /// of their order.
     func mayRepeat(_ first: ReceivedNotification, _ second: ReceivedNotification, dueAt: Double) -> Bool {
-        let causes =
-            troubles.restarts.map {
-                $0.span.lowerBound..<$0.span.upperBound + TroublePlan.joining + troubles.cluster.peerTimeout
-            }
-            + plan.outages.filter { $0.receivers.contains(first.notification.receiver) }.map(\.span)
-        let hasCrossed = first.machine != second.machine && second.second - first.second < troubles.race
-        return troubles.wasUnderWay(first)
-            || hasCrossed && causes.contains { $0.overlaps(min(dueAt, first.second) - 1..<second.second) }
+        let outages = plan.outages.filter { $0.receivers.contains(first.notification.receiver) }
+        return troubles.wasUnderWay(earlierOf: first, second)
+            || troubles.mayCross(first, second, dueSince: min(dueAt, first.second) - 1, outages: outages)
     }
 }

@@ -40,7 +40,8 @@ struct PlainChecks {
         }
         guard content(first) == content(second),
             second.second - first.second < feature.route.repeatInterval.inSeconds - 1,
-            !plan.wasUnderWay(first), !plan.forgetful.touches(from: first.second, to: second.second),
+            !plan.wasUnderWay(earlierOf: first, second),
+            !plan.forgetful.touches(from: first.second, to: second.second),
             first.machine == second.machine || second.second - first.second > plan.race
         else { return }
         faults.append(

@@ -21,6 +21,7 @@ struct BundleChecks {
         for (first, second) in zip(calls, calls.dropFirst())
         where second.second - first.second < CallsFeature.pause - 0.5 && !plan.wasUnderWay(first)
             && !plan.forgetful.touches(from: first.second, to: second.second)
+            && !plan.mayCross(first, second, dueSince: first.second - CallsFeature.pause)
         {
             faults.append("two calls in one pause, at \(first.second.shown) and \(second.second.shown)")
         }

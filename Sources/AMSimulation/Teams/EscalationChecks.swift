@@ -214,17 +214,20 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether an empty node has heard only the sender that gives a later start, which no acknowledgement holds.
+    /// Whether a node that came back without an alert has heard only the sender that gives a later start, which
+    /// no acknowledgement holds.
     private func knowsOneSender(_ message: ReceivedNotification) -> Bool {
-        let isNew = group.restarts.contains {
-            $0.isEmpty && $0.machine == message.machine
+        let trouble = group.plan.troubles.troubles.last {
+            $0.endsProcess && $0.machine == message.machine
                 && (0..<Prometheus.resend).contains(message.flushSecond - $0.span.upperBound)
         }
-        return isNew
-            && group.firings.contains { firing in
-                guard let alert = firing.alert(in: message), alert.isFree else { return false }
-                return alert.startsAt > World.moment(firing.span.lowerBound + 0.001)
-            }
+        guard let trouble else { return false }
+        return group.firings.contains { firing in
+            guard let alert = firing.alert(in: message), alert.isFree,
+                trouble.isEmpty || trouble.backupAt ?? trouble.span.lowerBound < firing.span.lowerBound + 1
+            else { return false }
+            return alert.startsAt > World.moment(firing.span.lowerBound + 0.001)
+        }
     }
 
     private mutating func checkOnce(
@@ -235,7 +238,7 @@ struct EscalationChecks {
         let span = from..<max(from + 0.1, second.flushSecond - step.after.inSeconds + 0.1)
         guard surelyCounted.covers(span), !group.upsets.touches(from: from, to: second.second) else { return }
         if step.condition == .failed, hasRecovered(in: from...second.second) { return }
-        let wasLost = group.plan.troubles.wasUnderWay(first)
+        let wasLost = group.plan.troubles.wasUnderWay(earlierOf: first, second)
         // A reload that replaces the group cancels the attempt, whose answer then counts for nothing.
         let wasCancelled =
             first.machine == second.machine
@@ -261,16 +264,10 @@ struct EscalationChecks {
     private func mayCross(
         _ step: EscalationStep, _ first: ReceivedNotification, _ second: ReceivedNotification
     ) -> Bool {
-        guard first.machine != second.machine, second.second - first.second < group.raceWindow else {
-            return false
-        }
-        let before = (first.second - (step.after + group.team.route.groupInterval).inSeconds)..<first.second
         let receivers = group.team.firstLine + [step.receiver]
-        let outages = group.plan.outages.filter { $0.receivers.contains(where: receivers.contains) }
-        // The positions change again when the old name of a killed node is declared dead.
-        let troubles = group.plan.troubles
-        return (outages.map(\.span) + group.restarts.map(\.span)).contains { $0.overlaps(before) }
-            || troubles.members(in: before.lowerBound...before.upperBound) > troubles.cluster.nodes
+        return group.plan.troubles.mayCross(
+            first, second, dueSince: first.second - (step.after + group.team.route.groupInterval).inSeconds,
+            outages: group.plan.outages.filter { $0.receivers.contains(where: receivers.contains) })
     }
 
     private func name(of step: EscalationStep) -> String {
