@@ -68,6 +68,8 @@ package final class MailClient: Sendable {
                 }
         } catch {
             slots.leave(slot)
+            // The handler closes the channel at the deadline, which looks like the end of a stream.
+            guard .now() < deadline else { throw StreamDialer.late("dial tcp \(place)") }
             throw MailFailures.connecting(error, host: server.host, port: server.port)
         }
         let slots = slots

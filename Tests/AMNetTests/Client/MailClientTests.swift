@@ -76,13 +76,33 @@ import Testing
         client.stop()
     }
 
-    @Test func `a silent server times out, and a closed port refuses the connection`() async throws {
+    /// The limit may pass at any step, so the failure of the whole conversation is examined.
+    @Test(arguments: [1, 300], [false, true])
+    func `a silent server times out, whether it accepts the connection or not`(
+        milliseconds: Int, accepts: Bool
+    ) async {
+        // The kernel does not answer while the listener's queue is full.
+        let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+        let crowded = LoopbackServer.bindToAnyPort(listener)
+        listen(listener, 0)
+        let queued = LoopbackServer.connect(to: crowded)
+        defer { for descriptor in [queued, listener] { close(descriptor) } }
+
+        let port = accepts ? Self.server(["220 here\r\n"], hangsUp: false) : crowded
+        var tls = HTTPClientOptions.TLS()
+        // Reading the system's authorities would use up the time.
+        tls.insecureSkipVerify = true
         let client = MailClient()
-        let port = Self.server(["220 here\r\n"], hangsUp: false)
-        let connection = try await client.connect(Self.settings(port, milliseconds: 2_000))
-        _ = try await connection.reply()
-        let late = await #expect(throws: TransportFailure.self) { try await connection.reply() }
-        #expect(late?.kind == .timeout)
+        let late = await #expect(throws: TransportFailure.self) {
+            let connection = try await client.connect(Self.settings(port, milliseconds: milliseconds, tls))
+            for _ in 0..<2 { _ = try await connection.reply() }
+        }
+        #expect(late?.kind == .timeout, "\(late?.text ?? "")")
+        client.stop()
+    }
+
+    @Test func `a closed port refuses the connection`() async {
+        let client = MailClient()
         let refused = await #expect(throws: TransportFailure.self) {
             try await client.connect(Self.settings(1))
         }
