@@ -148,12 +148,16 @@ package struct LinkedAlerts: Sendable {
         if isEachHeld { acknowledgements = running.map(\.silence) }
         let ofLinks = running.filter { [Self.comment, Self.buttonComment].contains($0.silence.comment) }
         guard !ofLinks.isEmpty else { return }
-        var others = Set<Fingerprint>()
+        var others: [Fingerprint: AlertTimes] = [:]
         view.alerts.forEach { _, alert in
-            if let alert, !alert.times.isResolved(at: now) { others.insert(alert.fingerprint) }
+            if let alert { others[alert.fingerprint] = alert.times }
         }
-        others.subtract(alerts.map(\.fingerprint))
-        extensible = ofLinks.filter { $0.silence.terms.listedAlerts?.isDisjoint(with: others) == true }
+        for alert in alerts { others[alert.fingerprint] = nil }
+        // A second sender may continue a resolved alert, so an extension must not begin to hold that either.
+        extensible = ofLinks.filter { _, silence in
+            silence.terms.listedAlerts?.compactMap { others[$0] }
+                .allSatisfy { $0.isResolved(at: now) && silence.holds($0, at: now) } == true
+        }
     }
 }
 

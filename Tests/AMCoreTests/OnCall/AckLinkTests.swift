@@ -139,6 +139,23 @@ struct AckLinkTests {
         #expect(scene.held == ["A web1", "A web2"])
     }
 
+    /// One of two senders ends the second incident of web1 by mistake, before any message has it.
+    @Test func `a later link does not make an acknowledgement hold an incident that nobody saw`() throws {
+        var scene = Self.scene("web1", "web2")
+        try scene.press(0, 20...900)
+        scene.post(["alertname": "A", "host": "web1"], until: 20)
+        scene.advance(to: 100)
+        scene.fire(on: "web1", from: 100)
+        scene.advance(to: 101)
+        scene.fire(on: "web3", from: 101)
+        scene.post(["alertname": "A", "host": "web1"], from: 100, until: 101)
+        // The latest message is read after the flush that reports web3.
+        scene.advance(to: 111)
+        try scene.press(scene.notifications.count - 1, 112...900)
+        scene.fire(on: "web1", from: 100)
+        #expect(scene.held == ["A web2", "A web3"])
+    }
+
     @Test(arguments: [(501, 0, 2), (60, 700, 3)])
     func `a long list is split, and a second press extends each part`(count: Int, size: Int, parts: Int)
         throws
