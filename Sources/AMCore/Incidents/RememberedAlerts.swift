@@ -90,11 +90,29 @@ extension Flush {
     fileprivate func owesNotification(
         of position: Int, _ absence: Absence, _ tables: Tables, at now: Timestamp, _ limits: Limits
     ) -> Bool {
-        let alert = tables.alerts[snapshot[position].slot]
+        let slot = snapshot[position].slot
+        let alert = tables.alerts[slot]
         // The age of the post tells of a long absence before the last one.
         return absence.isShort(limits) && now - alert.times.updatedAt <= limits.shortAbsence * 2
             && tables.silences.slots.muting(of: alert, at: absence.begin).isFree
+            && tables.inhibitor(of: slot, at: absence.begin) == nil
             && tables.settings.intervals(muting: tables.route(of: group).route, at: absence.begin).isEmpty
+    }
+}
+
+extension [Flush.FlushAlert] {
+    /// The alerts as a peer has just reported them, if it has resolved one that this node only remembers. The flush
+    /// began before that report.
+    func resolvingRemembered(asIn entry: LogEntry?, _ tables: Tables) -> Self? {
+        guard let absence = tables.absence, let entry, entry.timestamp > absence.begin else { return nil }
+        let remembered = indices.filter { !self[$0].isResolved && self[$0].times.updatedAt <= absence.begin }
+        guard !remembered.isEmpty else { return nil }
+        let ended = Set(entry.resolved)
+        var agreed = self
+        for position in remembered where ended.contains(self[position].hash) {
+            agreed[position].isResolved = true
+        }
+        return agreed
     }
 }
 

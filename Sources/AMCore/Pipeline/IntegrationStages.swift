@@ -25,6 +25,10 @@ extension Alertmanager {
             // time to report it. The next flush reports it, so the group must keep an alert that has ended.
             message = nil
             flush.deliveries[i].seen = nil
+        } else if let agreed = flush.alerts(of: i).resolvingRemembered(asIn: previous, tables),
+            flush.message(of: i, about: agreed, dedup, after: previous, tables) == nil
+        {
+            message = nil
         }
         tracer.deduplicated(flush, needsUpdate: message != nil, at: now.wall)
         guard let message else { return .drop }

@@ -98,6 +98,23 @@ import Testing
         #expect(network.summaries == ["+1 -0", "+0 -1"])
     }
 
+    /// The second node is back a little before the first one reports the end, and waits for its position meanwhile.
+    @Test(arguments: [110.0, 130, 135, 150])
+    func `a waiting node does not page for an alert that the peer resolves meanwhile`(back: Double) {
+        var network = SharingNetwork(settings: .simple(wait: 5, interval: 60, repeatAfter: 36_000))
+        for name in ["alpha", "bravo"] { network.add(name, change: { $0.sharesAlerts = false }) }
+        network.run(to: 20)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
+        network.run(to: 80)
+        network.kill(1)
+        network.run(to: 90)
+        network.post("A", to: 0, from: 20, until: 90)
+        network.run(to: back)
+        network.start(1)
+        network.run(to: 1_000)
+        #expect(network.summaries == ["+1 -0", "+0 -1"])
+    }
+
     /// The first node leaves before its first flush.
     @Test(arguments: [30.0, 200])
     func `a second restart does not page for an alert that the peer has resolved`(stays: Double) {

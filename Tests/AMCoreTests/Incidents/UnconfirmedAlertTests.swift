@@ -151,6 +151,19 @@ import Testing
         #expect(scene.pages(until: 600) == ["565 team +A+B new alerts added"])
     }
 
+    @Test(arguments: [false, true])
+    func `an alert that was inhibited before an absence is owed no notification`(isStandstill: Bool) throws {
+        var settings = Settings.simple()
+        let source = try Matcher(name: "alertname", op: .equal, value: "B")
+        let target = try Matcher(name: "alertname", op: .equal, value: "A")
+        settings.inhibitRules = [InhibitRule(name: "", source: [source], target: [target], equal: [])]
+        var scene = EngineScene(settings)
+        for name in ["B", "A"] { scene.post(["alertname": name], until: 240) }
+        scene.advance(to: 60)
+        if isStandstill { scene.standStill(for: 500) } else { scene.restart(after: 500) }
+        #expect(!scene.pages(until: 2000).contains { $0.contains("+A") })
+    }
+
     @Test func `an acknowledgement does not hold an incident that began after its alert ran out`() {
         var scene = Self.paged("A")
         scene.acknowledge("A", 60...10_000)
