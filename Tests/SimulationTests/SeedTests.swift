@@ -6,9 +6,10 @@ import Testing
 @Suite struct SeedTests {
     @Test func `seeds that failed once pass`() throws {
         var faults: [String] = []
-        for line in try Self.seeds() {
-            var world = World(seed: line.seed, hours: line.hours)
-            faults += world.run().faults.map { "\(line.seed): \($0)" }
+        for (seed, hours) in try Self.seeds() {
+            var world = hours.map { World(seed: seed, hours: $0) }
+            let report = world?.run() ?? OnCallRun(seed: seed).run().report
+            faults += report.faults.map { "\(seed): \($0)" }
         }
         #expect(faults == [])
     }
@@ -85,14 +86,13 @@ import Testing
         }
     }
 
-    private static func seeds() throws -> [(seed: UInt64, hours: Double)] {
+    /// A seed without hours is one of on-call.
+    private static func seeds() throws -> [(seed: UInt64, hours: Double?)] {
         let text = try VectorFile.text("../SimulationTests/seeds.txt")
-        return text.split(separator: "\n").filter { !$0.hasPrefix("#") }.compactMap { line in
+        return try text.split(separator: "\n").filter { !$0.hasPrefix("#") }.map { line in
             let words = line.split(separator: " ", maxSplits: 2)
-            guard words.count == 3, let seed = UInt64(words[0]), let hours = Double(words[1]) else {
-                return nil
-            }
-            return (seed, hours)
+            try #require(words[1] == "on-call" || Double(words[1]) != nil)
+            return (try #require(UInt64(words[0])), Double(words[1]))
         }
     }
 }

@@ -95,9 +95,10 @@ struct EscalationReview {
                 && alerts(of: one.entry).contains { $0.freeSince <= one.entry.timestamp }
         }.compactMap(\.escalation)
         let earliest = logged.map(\.since).min()
+        let newest = sent.filter { $0.escalation != nil }.max { $0.entry.timestamp < $1.entry.timestamp }
         // This node has missed the end of the escalation that it knows.
         if let own = escalation.unacknowledgedSince, freeAlerts.allSatisfy({ own < $0.freeSince }),
-            own < earliest ?? sent.compactMap(\.escalation?.since).max() ?? own
+            own < earliest ?? newest?.escalation?.since ?? own
         {
             escalation.end()
         }
