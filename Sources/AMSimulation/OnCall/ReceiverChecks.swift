@@ -86,9 +86,11 @@ struct ReceiverChecks {
         if decided < end + Prometheus.alertLife { return false }
         return !missing.contains { stop in
             let knownUntil = stop.backupAt ?? stop.span.lowerBound
-            // If a sender resolved it by mistake and the receiver got that, it is owed a page again.
+            // If a sender resolved it by mistake and began it anew, it is owed a page again.
             let isOwed = earlier.last { stop.backupAt == nil || $0.second < knownUntil - 1 }.map {
-                $0.flushSecond < period.upperBound && truth.alert(in: $0)?.isResolved == true
+                guard $0.flushSecond < period.upperBound, let told = truth.alert(in: $0) else { return false }
+                return told.isResolved
+                    || World.moment($0.second) < truth.alert(in: message)?.startsAt ?? .zero
             }
             // The page is still owed after a restart that came before the alert had run out.
             let back = plan.restarts.reduce(stop.span.upperBound) { back, restart in

@@ -26,7 +26,7 @@ struct CallChecks {
         func contains(_ message: ReceivedNotification) -> Bool {
             message.notification.receiver == participant && message.isPage(about: group)
                 && came.earliest <= message.second + 0.001
-                && max(came.earliest, message.flushSecond + 0.001) < end.possible
+                && max(came.earliest, message.flushSecond + 1e-6) < end.possible
         }
     }
 
@@ -71,9 +71,13 @@ struct CallChecks {
             $0.isPage(about: free.group) && (free.span.lowerBound..<known).contains($0.flushSecond + 0.001)
         }
         guard let first = pages.first else { return [] }
+        // A flush that began earlier takes the alert into its next attempt.
+        let firstAttempt = record.attempts.first {
+            $0.isPage(about: free.group) && free.span.lowerBound <= $0.second
+        }
         let open = participantWithOpenAlert(at: free)
         let start = (
-            earliest: open == nil ? earliestCount(first, in: free) : free.span.lowerBound,
+            earliest: open == nil ? earliestCount(firstAttempt ?? first, in: free) : free.span.lowerBound,
             latest: latestCount(first, in: free)
         )
         let offsets = plan.settings.route.escalation.isEmpty ? [0] : [0, plan.delays.step]
