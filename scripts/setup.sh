@@ -36,6 +36,10 @@ if [ "$(id -u)" -ne 0 ]; then
     as_root=(sudo)
 fi
 
+# apt-get fails while another one runs, so scripts that run side by side take a lock on this file.
+exec 9<"${BASH_SOURCE[0]}"
+flock 9
+
 echo "setup: installing ${missing[*]}"
 export DEBIAN_FRONTEND=noninteractive
 install() {

@@ -95,7 +95,7 @@ for name in "$@"; do
         ;;
     calendar)
         use_python_packages "$root/.build-conform" "$here/requirements.txt"
-        part "calendars of turns" "$here/calendar_feed.py" "$amserver"
+        part "calendars of shifts" "$here/calendar_feed.py" "$amserver"
         ;;
     recipes)
         use_recipe_programs

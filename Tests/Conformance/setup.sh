@@ -14,10 +14,12 @@ need_packages() {
     done
     [ ${#missing[@]} -eq 0 ] && return
     echo "installing ${missing[*]}" >&2
-    local sudo=()
-    [ "$(id -u)" = 0 ] || sudo=(sudo)
-    "${sudo[@]}" apt-get -qq update >&2
-    DEBIAN_FRONTEND=noninteractive "${sudo[@]}" apt-get -qq install --yes --no-install-recommends "${missing[@]}" >&2
+    local apt=(apt-get -qq)
+    [ "$(id -u)" = 0 ] || apt=(sudo "${apt[@]}")
+    # The same lock as in scripts/setup.sh.
+    apt=(flock "$root/scripts/setup.sh" "${apt[@]}")
+    "${apt[@]}" update >&2
+    DEBIAN_FRONTEND=noninteractive "${apt[@]}" install --yes --no-install-recommends "${missing[@]}" >&2
 }
 
 # Builds products like a release. Arguments: their names.
