@@ -69,7 +69,7 @@ struct ReceiverChecks {
         let (end, decided) = (period.upperBound + plan.lag, message.flushSecond)
         if decided < end + plan.race + 0.1 { return false }
         let missing = plan.troubles.filter {
-            $0.kind != .brokenDisk && ($0.backupAt ?? $0.span.lowerBound) < end + 1
+            $0.kind != .brokenDisk && plan.knownUntil(after: $0) < end + 1
                 && period.upperBound < $0.span.upperBound + TroublePlan.joining
         }
         guard !missing.isEmpty || plan.unknown.contains(end) else { return true }
@@ -85,7 +85,7 @@ struct ReceiverChecks {
         // The last post that the node got says for how long the alert fires.
         if decided < end + Prometheus.alertLife { return false }
         return !missing.contains { stop in
-            let knownUntil = stop.backupAt ?? stop.span.lowerBound
+            let knownUntil = plan.knownUntil(after: stop)
             // If a sender resolved it by mistake and began it anew, it is owed a page again.
             let isOwed = earlier.last { stop.backupAt == nil || $0.second < knownUntil - 1 }.map {
                 guard $0.flushSecond < period.upperBound, let told = truth.alert(in: $0) else { return false }
@@ -112,7 +112,7 @@ struct ReceiverChecks {
         // A node that has missed the start still owes the end before it, until the sender repeats the alert.
         var known = firing.lowerBound + plan.race + 0.1
         for trouble in plan.troubles
-        where trouble.kind != .brokenDisk && (trouble.backupAt ?? trouble.span.lowerBound) < known + 1
+        where trouble.kind != .brokenDisk && plan.knownUntil(after: trouble) < known + 1
             && firing.lowerBound < trouble.span.upperBound + TroublePlan.joining
         {
             known = max(known, trouble.span.upperBound + Prometheus.resend + 1)
@@ -153,7 +153,8 @@ struct ReceiverChecks {
         let seeing = working.subtracting(RangeSet(unaware))
         var (incident, lastEnd) = (0.0, 0.0)
         for period in truth.timeline.firing {
-            if flushed(in: seeing.intersection(RangeSet(lastEnd..<period.lowerBound))) != nil {
+            let gap = lastEnd..<period.lowerBound
+            if flushed(in: seeing.intersection(RangeSet(gap))) != nil, !isMutedEndLost(truth, in: gap) {
                 incident = period.lowerBound
             }
             lastEnd = period.upperBound
@@ -165,5 +166,12 @@ struct ReceiverChecks {
                 "no page by \(latest.shown) for \(truth.timeline.labels), which fires since "
                     + period.lowerBound.shown)
         }
+    }
+
+    /// Whether an end was muted, and no node that saw it is left: Alertmanagers do not note such ends.
+    private func isMutedEndLost(_ truth: AlertTruth, in gap: Range<Double>) -> Bool {
+        plan.original != nil && plan.cluster.nodes == 2
+            && truth.muted.touches(from: gap.lowerBound, to: gap.upperBound)
+            && plan.troubles.contains { $0.isEmpty && $0.machine != plan.original && $0.span.overlaps(gap) }
     }
 }

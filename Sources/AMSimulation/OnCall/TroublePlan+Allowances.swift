@@ -39,14 +39,26 @@ extension TroublePlan {
         return 0..<(hasWrongClocks ? .infinity : Self.phases.calm + 200 + Self.recovery)
     }
 
+    /// Up to when a node has heard the senders when it returns. A backup of a stopped node is as old as the stop.
+    func knownUntil(after trouble: Trouble) -> Double {
+        guard let backupAt = trouble.backupAt else { return trouble.span.lowerBound }
+        let down = troubles.first {
+            $0.endsProcess && $0.machine == trouble.machine && $0.span.contains(backupAt)
+        }
+        return down?.span.lowerBound ?? backupAt
+    }
+
     /// When a node may lack what was sent, acknowledged or silenced. A backup loses that for good, unless a
     /// peer has it.
     var forgetful: RangeSet<Double> {
         var times = RangeSet(unknown)
         for trouble in troubles {
             let (start, end) = (trouble.span.lowerBound, trouble.span.upperBound + Self.recovery)
-            if trouble.backupAt != nil {
-                times.insert(contentsOf: start..<(cluster.nodes > 1 ? end : .infinity))
+            if let backupAt = trouble.backupAt {
+                let absent = troubles.count {
+                    $0.kind == .absence && $0.machine != trouble.machine && $0.span.overlaps(backupAt..<start)
+                }
+                times.insert(contentsOf: start..<(cluster.nodes - absent > 1 ? end : .infinity))
             } else if trouble.kind == .partition || trouble.kind == .standstill && cluster.nodes > 1 {
                 times.insert(contentsOf: start - race - 1..<end)
             }

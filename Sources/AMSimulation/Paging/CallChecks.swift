@@ -73,7 +73,7 @@ struct CallChecks {
         guard let first = pages.first else { return [] }
         // A flush that began earlier takes the alert into its next attempt.
         let firstAttempt = record.attempts.first {
-            $0.isPage(about: free.group) && free.span.lowerBound <= $0.second
+            $0.isPage(about: free.group) && free.span.lowerBound <= $0.second + 0.001
         }
         let open = participantWithOpenAlert(at: free)
         let start = (
