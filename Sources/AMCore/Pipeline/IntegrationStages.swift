@@ -25,7 +25,7 @@ extension Alertmanager {
             // time to report it. The next flush reports it, so the group must keep an alert that has ended.
             message = nil
             flush.deliveries[i].seen = nil
-        } else if let agreed = flush.alerts(of: i).resolvingRemembered(asIn: previous, tables),
+        } else if hasPeers, let agreed = flush.alerts(of: i).resolvingRemembered(asIn: previous, tables),
             flush.message(of: i, about: agreed, dedup, after: previous, tables) == nil
         {
             message = nil

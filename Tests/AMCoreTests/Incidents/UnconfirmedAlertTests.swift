@@ -164,6 +164,18 @@ import Testing
         #expect(!scene.pages(until: 2000).contains { $0.contains("+A") })
     }
 
+    @Test func `a post is no memory, even if the clock is set back to before the absence`() {
+        var scene = EngineScene(.onCall())
+        scene.advance(to: 60)
+        scene.restart(after: 10)
+        scene.post(["alertname": "A"])
+        scene.advance(to: 1000)
+        scene.now.wall = scene.now.wall - .hours(1)
+        scene.post(["alertname": "A"])
+        scene.advance(to: 1100)
+        #expect(scene.notifications.map { $0.notification.alerts[0].isResolved } == [false, true, false])
+    }
+
     @Test func `an acknowledgement does not hold an incident that began after its alert ran out`() {
         var scene = Self.paged("A")
         scene.acknowledge("A", 60...10_000)
