@@ -85,9 +85,9 @@ struct Heartbeats: Sendable {
     /// Notes that an entry of a peer is in the log now.
     mutating func entryMerged(_ entry: LogEntry, at now: Now) {
         guard !watches.isEmpty else { return }
-        let reported = entry.firing.compactMap { positionsOfAlerts[$0] }
-        for i in reported { watches[i].reportedAt = max(watches[i].reportedAt ?? .zero, entry.timestamp) }
-        for i in reported + [entry.key.heartbeat.flatMap { positions[$0] }].compactMap(\.self) {
+        let raised = entry.firing.compactMap { positionsOfAlerts[$0] }
+        for i in raised { watches[i].reportedAt = max(watches[i].reportedAt ?? .zero, entry.timestamp) }
+        for i in raised + [entry.key.heartbeat.flatMap { positions[$0] }].compactMap(\.self) {
             watches[i].reviewAt = now.steady
             wakeAt = now.steady
         }
