@@ -92,10 +92,11 @@ struct ReceiverChecks {
                 return told.isResolved
                     || World.moment($0.second) < truth.alert(in: message)?.startsAt ?? .zero
             }
-            // The page is still owed after a restart that came before the alert had run out.
-            let back = plan.restarts.reduce(stop.span.upperBound) { back, restart in
-                (back..<back + TroublePlan.recovery).contains(restart.span.lowerBound)
-                    ? restart.span.upperBound : back
+            // The page is still owed after a restart or a standstill that came before the alert had run out.
+            let later = (plan.restarts + plan.troubles.filter { $0.kind == .standstill }).map(\.span)
+            let back = later.sorted { $0.lowerBound < $1.lowerBound }.reduce(stop.span.upperBound) {
+                back, span in
+                (back..<back + TroublePlan.recovery).contains(span.lowerBound) ? span.upperBound : back
             }
             return stop.span.upperBound - knownUntil <= Self.longestOwedStop
                 && decided < back + TroublePlan.recovery && isOwed ?? true

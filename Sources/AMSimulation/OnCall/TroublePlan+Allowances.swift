@@ -39,11 +39,11 @@ extension TroublePlan {
         return 0..<(hasWrongClocks ? .infinity : Self.phases.calm + 200 + Self.recovery)
     }
 
-    /// Up to when a node has heard the senders when it returns. A backup of a stopped node is as old as the stop.
+    /// Up to when a node has heard the senders when it returns. A backup is as old as the node's last write.
     func knownUntil(after trouble: Trouble) -> Double {
         guard let backupAt = trouble.backupAt else { return trouble.span.lowerBound }
         let down = troubles.first {
-            $0.endsProcess && $0.machine == trouble.machine && $0.span.contains(backupAt)
+            $0.kind != .partition && $0.machine == trouble.machine && $0.span.contains(backupAt)
         }
         return down?.span.lowerBound ?? backupAt
     }
