@@ -1,6 +1,6 @@
 #!/bin/bash
 # Makes a release, then installs and runs it on minimal Debian systems. Needs root.
-# Arguments: parts of the names of the tests to run; none: all.
+# Arguments: parts of the names of the tests to run; none: all. AM_RELEASED=1 tests the release that is in dist/.
 # The last line is "N passed, N failed". The exit status is 0 only if something passed and nothing failed.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
@@ -28,7 +28,7 @@ fetch_tools() {
 [ "$(id -u)" = 0 ] || fail "debootstrap and systemd-nspawn need root"
 scripts/setup.sh debian-archive-keyring debootstrap iproute2 lintian openssl procps python3-venv shellcheck \
     skopeo systemd-container umoci || fail "packages are missing"
-scripts/release.sh || fail "make release failed"
+[ -n "${AM_RELEASED:-}" ] || scripts/release.sh || fail "make release failed"
 
 mkdir -p $cache
 declare -A jobs
