@@ -169,10 +169,14 @@ struct ReceiverChecks {
         }
     }
 
-    /// Whether an end was muted, and no node that saw it is left: Alertmanagers do not note such ends.
+    /// Whether an end was muted, and no node that saw it is left after the mute: Alertmanagers do not note such ends.
     private func isMutedEndLost(_ truth: AlertTruth, in gap: Range<Double>) -> Bool {
-        plan.original != nil && plan.cluster.nodes == 2
-            && truth.muted.touches(from: gap.lowerBound, to: gap.upperBound)
-            && plan.troubles.contains { $0.isEmpty && $0.machine != plan.original && $0.span.overlaps(gap) }
+        guard plan.original != nil, plan.cluster.nodes == 2,
+            let mute = truth.muted.ranges.last(where: gap.overlaps)
+        else { return false }
+        let unreported = gap.lowerBound..<max(gap.upperBound, mute.upperBound)
+        return plan.troubles.contains {
+            $0.isEmpty && $0.machine != plan.original && $0.span.overlaps(unreported)
+        }
     }
 }
