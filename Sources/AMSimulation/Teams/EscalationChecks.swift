@@ -230,6 +230,15 @@ struct EscalationChecks {
         }
     }
 
+    /// Whether its node has just returned empty and lacks a firing alert, which may have kept the count running.
+    private func isFromEmptyNodeWithoutAlert(_ message: ReceivedNotification) -> Bool {
+        group.plan.troubles.troubles.contains {
+            $0.isEmpty && $0.machine == message.machine
+                && (0..<Prometheus.resend).contains(message.flushSecond - $0.span.upperBound)
+        } && group.firings.contains { $0.span.contains(message.flushSecond) && $0.alert(in: message) == nil }
+            && group.plan.troubles.switches.contains(.senders)
+    }
+
     private mutating func checkOnce(
         _ step: EscalationStep, _ first: ReceivedNotification, _ second: ReceivedNotification
     ) {
@@ -243,7 +252,9 @@ struct EscalationChecks {
         let wasCancelled =
             first.machine == second.machine
             && group.plan.troubles.reloads.contains(where: (first.second - 3.3...first.second + 0.3).contains)
-        guard !wasLost, !wasCancelled, !hasNewAlert(second), !mayCross(step, first, second) else { return }
+        guard !wasLost, !wasCancelled, !hasNewAlert(second), !mayCross(step, first, second),
+            !isFromEmptyNodeWithoutAlert(second)
+        else { return }
         faults.append(
             "\(name(of: step)) was sent twice: at \(first.second.shown) by node \(first.machine) "
                 + "and at \(second.second.shown) by node \(second.machine)")
