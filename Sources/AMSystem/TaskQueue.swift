@@ -27,15 +27,15 @@ package final class TaskQueue: TaskExecutor {
             state.threads += 1
             return true
         }
-        if needsThread { threads.run { self.runNextJob() } }
+        if needsThread { threads.runInSteps { self.runNextJob() } }
     }
 
-    private func runNextJob() {
+    /// Returns: whether more jobs wait.
+    private func runNextJob() -> Bool {
         state.withLock { $0.jobs.popFirst() }?.runSynchronously(on: asUnownedTaskExecutor())
-        let needsThread = state.withLock { state in
+        return state.withLock { state in
             if state.jobs.isEmpty { state.threads -= 1 }
             return !state.jobs.isEmpty
         }
-        if needsThread { threads.run { self.runNextJob() } }
     }
 }

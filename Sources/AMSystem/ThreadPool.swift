@@ -4,9 +4,11 @@ package import AMText
 /// when there is work and no thread is idle. If the system refuses it, a spare thread helps until no job waits.
 package final class ThreadPool: Sendable {
     package typealias Job = @Sendable () -> Void
+    /// Returns: whether its job has more to do, after the jobs that wait by then.
+    package typealias Step = @Sendable () -> Bool
 
     private struct State {
-        var jobs = FIFOQueue<Job>()
+        var jobs = FIFOQueue<Step>()
         /// The number of threads that have no job, or are about to take one.
         var idle = 0
         var started = 0
@@ -29,8 +31,16 @@ package final class ThreadPool: Sendable {
         self.isBackground = isBackground
     }
 
-    /// Runs a job on one of the threads. Jobs start in the order in which they came.
+    /// Runs a job on one of the threads. Steps start in the order in which they came.
     package func run(_ job: @escaping Job) {
+        runInSteps {
+            job()
+            return false
+        }
+    }
+
+    /// Runs a job that takes turns with the others. Its next step wakes no thread, because its own is free then.
+    package func runInSteps(_ job: @escaping Step) {
         let needsThread = state.changeForOne { state in
             state.jobs.append(job)
             guard state.idle < state.jobs.count, state.started < count else { return false }
@@ -56,16 +66,19 @@ package final class ThreadPool: Sendable {
 
     private func runJobs(idleLimit: GoDuration?) {
         while let job = next(idleLimit: idleLimit) {
-            job()
-            state.withLock { $0.idle += 1 }
+            let hasMore = job()
+            state.withLock { state in
+                state.idle += 1
+                if hasMore { state.jobs.append(job) }
+            }
         }
     }
 
     /// Waits for a job; nil: the thread ends.
-    private func next(idleLimit: GoDuration?) -> Job? {
+    private func next(idleLimit: GoDuration?) -> Step? {
         let end = idleLimit.map { SystemClock.steady() + $0 }
         while true {
-            let found = state.wait(until: end) { state -> Job?? in
+            let found = state.wait(until: end) { state -> Step?? in
                 let job = state.jobs.popFirst()
                 guard job != nil || state.isStopping || SystemClock.isDue(end) else { return nil }
                 state.idle -= 1

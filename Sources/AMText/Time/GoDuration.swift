@@ -6,7 +6,8 @@ package struct GoDuration: Hashable, Comparable, Sendable {
     @inlinable
     package init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
 
-    package static let zero = GoDuration(nanoseconds: 0)
+    @inlinable
+    package static var zero: GoDuration { GoDuration(nanoseconds: 0) }
     /// Creates a duration from whole seconds; saturates.
     @inlinable
     package static func seconds(_ n: Int64) -> GoDuration {

@@ -1,6 +1,7 @@
 /// A time of the steady clock, which never jumps. Unit: nanoseconds since an arbitrary start.
+@usableFromInline
 package struct SteadyTime: Hashable, Comparable, Sendable {
-    package var nanoseconds: Int64
+    @usableFromInline package var nanoseconds: Int64
     @inlinable
     package init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
     @inlinable
@@ -17,9 +18,10 @@ package struct SteadyTime: Hashable, Comparable, Sendable {
 
 /// The time of an event. The wall clock is for times that users see (`startsAt`, `repeat_interval`), the
 /// steady clock for timers, so that a jump of the wall clock does not affect timers.
+@usableFromInline
 package struct Now: Sendable, Hashable {
-    package var wall: Timestamp
-    package var steady: SteadyTime
+    @usableFromInline package var wall: Timestamp
+    @usableFromInline package var steady: SteadyTime
     @inlinable
     package init(wall: Timestamp, steady: SteadyTime) {
         self.wall = wall

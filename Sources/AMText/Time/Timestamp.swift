@@ -14,7 +14,8 @@ package struct Timestamp: Hashable, Sendable {
     }
 
     /// Go's zero time, which means "not set".
-    package static let zero = Timestamp(seconds: -62_135_596_800)
+    @inlinable
+    package static var zero: Timestamp { Timestamp(seconds: -62_135_596_800) }
     package static let epoch = Timestamp(seconds: 0)
 
     /// Whether this is Go's zero time.

@@ -33,7 +33,6 @@ package struct Zone: Sendable {
         /// The first second after the period; `Int64.max` if it does not end.
         package var end: Int64
 
-        @inlinable
         package func contains(_ moment: Timestamp) -> Bool { moment.seconds >= start && moment.seconds < end }
     }
 

@@ -1,0 +1,55 @@
+public import AMText
+import Glibc
+
+/// A mutex with its condition variable.
+@usableFromInline
+final class Condition: @unchecked Sendable {
+    // Safe: the C objects behind the pointers are made for use by many threads, and live as long as this one.
+    private let mutex: UnsafeMutablePointer<pthread_mutex_t>
+    private let condition: UnsafeMutablePointer<pthread_cond_t>
+
+    @usableFromInline init() {
+        mutex = .allocate(capacity: 1)
+        condition = .allocate(capacity: 1)
+        pthread_mutex_init(mutex, nil)
+        var attributes = pthread_condattr_t()
+        pthread_condattr_init(&attributes)
+        // A jump of the wall clock must not move the end of a wait. A condition cannot use the clock that
+        // goes on during suspend: see `pause`.
+        pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC)
+        pthread_cond_init(condition, &attributes)
+        pthread_condattr_destroy(&attributes)
+    }
+
+    deinit {
+        pthread_cond_destroy(condition)
+        pthread_mutex_destroy(mutex)
+        condition.deallocate()
+        mutex.deallocate()
+    }
+
+    @usableFromInline func lock() { pthread_mutex_lock(mutex) }
+    @usableFromInline func unlock() { pthread_mutex_unlock(mutex) }
+    @usableFromInline func signal() { pthread_cond_signal(condition) }
+    @usableFromInline func broadcast() { pthread_cond_broadcast(condition) }
+    @usableFromInline static func isDue(_ end: SteadyTime?) -> Bool { SystemClock.isDue(end) }
+
+    /// Waits for a change, with the lock held. `steady` is the latest end, in nanoseconds of the steady
+    /// clock. The wait may end sooner: callers check their condition again.
+    @usableFromInline func pause(until steady: Int64?) {
+        guard let steady else {
+            pthread_cond_wait(condition, mutex)
+            return
+        }
+        let span = waitSpan(until: steady, from: SystemClock.steady().nanoseconds)
+        let end = SystemClock.nanoseconds(CLOCK_MONOTONIC) + span
+        var moment = timespec(tv_sec: Int(end / 1_000_000_000), tv_nsec: Int(end % 1_000_000_000))
+        pthread_cond_timedwait(condition, mutex, &moment)
+    }
+}
+
+/// The length of one wait for a condition. Unit: nanoseconds. Its clock stops while the machine is suspended,
+/// so that a long wait would end too late. No wait is longer than a second; then the time is checked again.
+func waitSpan(until end: Int64, from now: Int64) -> Int64 {
+    end <= now ? 0 : min(end &- now, 1_000_000_000)
+}
