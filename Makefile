@@ -51,7 +51,7 @@ sim: setup
 	@.build-sim/release/amsim $(SEED) $(HOURS) $(COUNT)
 
 run:
-	@[ -x $(SERVER) ] || echo "The first build takes about 15 minutes on two cores."
+	@[ -x $(SERVER) ] || echo "The first build takes about 11 minutes on two cores."
 	@$(MAKE) --no-print-directory $(SERVER)
 	@mkdir -p data
 	$(SERVER) --config.file=examples/alertmanager.yml --storage.path=data/ \

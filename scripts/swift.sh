@@ -36,8 +36,8 @@ release)
         -Xcc "-ffile-prefix-map=$PWD=." -Xswiftc -file-prefix-map -Xswiftc "$PWD=."
         -Xcc -ffunction-sections -Xcc -fdata-sections
     )
-    # SwiftPM begins with the libraries. With one job for each core, AMCore would wait for them, and then AMConfig,
-    # AMNotify and AMServer would follow it on one core. Another number of jobs compiles all Swift anew.
+    # SwiftPM begins with the libraries. With one job for each core, AMCore would wait for them, and have a core to
+    # itself at the end. Another number of jobs compiles all Swift anew.
     options+=(--jobs "${AM_JOBS:-$(($(nproc) + 2))}")
     precompile_headers .build-release -O2
     linking=$(scripts/link-options.sh)

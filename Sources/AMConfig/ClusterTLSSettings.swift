@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 package import AMText
 
 /// The file of `--cluster.tls-config`: TLS between the nodes of a cluster.

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// A file that is one flat map of strings, such as the settings of a command-line tool.

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 package import AMText
 
 /// One entry of a receiver's `…_configs`: the settings of one integration, as a value.
@@ -120,18 +120,18 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
             }
         }
         reference = { section, index in
-            let written = section as? Written
+            guard let written = section as? Written else { preconditionFailure("an entry has another kind") }
             var reference = IntegrationRef(
                 kind: Entry.kind, index: index, sendResolved: section.sendResolved,
-                notifyMissed: written?.notifyMissed ?? false)
-            reference.notifyAcknowledged = written?.notifyAcknowledged ?? false
-            reference.notifyResolvedWhenMuted = written?.notifyResolvedWhenMuted ?? false
-            reference.notifyHandover = written?.notifyHandover ?? false
+                notifyMissed: written.notifyMissed)
+            reference.notifyAcknowledged = written.notifyAcknowledged
+            reference.notifyResolvedWhenMuted = written.notifyResolvedWhenMuted
+            reference.notifyHandover = written.notifyHandover
             reference.medium = section.medium
-            reference.after = written?.after ?? .zero
+            reference.after = written.after
             reference.ackDuration = section.ackDuration
-            reference.timeout = written?.timeout ?? .zero
-            reference.pause = written?.pause ?? section.defaultPause
+            reference.timeout = written.timeout
+            reference.pause = written.pause ?? section.defaultPause
             guard reference.pause > .zero else { return reference }
             func hash(_ text: String) -> UInt64 {
                 var digest = ContentDigest()

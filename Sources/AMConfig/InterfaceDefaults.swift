@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 package import AMText
 
 /// The file of `--web.ui-defaults`. The server only checks it and passes it to the web interface as JSON,

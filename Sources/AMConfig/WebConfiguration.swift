@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 package import AMText
 
 /// The file of `--web.config.file`: TLS, users, headers and limits of the HTTP server.

@@ -92,7 +92,7 @@ extension Alertmanager {
             return IntegrationID(receiver: own.name, kind: missed.kind, index: missed.index)
         }
         let key = GroupKey.text(routeKey: tables.routes.entries[route].key, labels: row.labels)
-        tables.groups[at].keyHash = NotificationLog.hash(key)
+        tables.groups[at].keyHash = TextHash.of(key)
         tables.groups[at].lastNotifications = tables.notificationLog.lastNotifications(
             of: key, to: tables.routes.entries[route].recipients)
         schedule(at, in: left)

@@ -1,4 +1,4 @@
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// Sends notifications to one kind of service.

@@ -4,7 +4,7 @@ import Testing
 /// be repeated. So in the modules that decide, a loop over one is sorted, or a comment `// any order` says
 /// why the order has no effect.
 @Suite struct OrderTests {
-    static let modules: Set<String> = ["AMCore", "AMGossip", "AMSimulation"]
+    static let modules: Set<String> = ["AMCore", "AMGossip", "AMModel", "AMSimulation"]
     /// Calls on the same line after which the order has no effect.
     static let harmless = [
         "sorted", "reduce(0", ".max()", ".min()", ".contains", ".count", "allSatisfy", "isEmpty",

@@ -1,5 +1,5 @@
 package import AMBytes
-package import AMCore
+package import AMModel
 package import AMText
 
 /// Reads the file of `--web.access-file`. Its errors have the line and the key. They repeat nothing that may

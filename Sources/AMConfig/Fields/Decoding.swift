@@ -1,4 +1,4 @@
-package import AMCore
+package import AMModel
 package import AMText
 
 /// Decodes one document: walks from nodes to values and collects the type errors on the way.

@@ -41,8 +41,8 @@ extension FieldType {
             }
         ).walked(
             type.lifted { elements, texts, walk in
-                for (index, element) in elements.enumerated() {
-                    texts.below(.index(index)) { walk(element, &$0) }
+                for index in 0..<elements.count {
+                    texts.below(.index(index)) { walk(elements[index], &$0) }
                 }
             })
     }

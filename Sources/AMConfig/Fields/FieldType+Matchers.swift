@@ -1,4 +1,4 @@
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// A regular expression of `match_re`.

@@ -19,6 +19,8 @@ package final class Section<Value: Sendable>: Sendable {
     private let check: Check?
     /// Whether the section decodes itself as a whole, with its own defaults and check.
     private let isWhole: Bool
+    /// If it extends a section: how many fields that has, and what collects their templates from one copy.
+    private let base: (count: Int, templates: FieldType<Value>.TemplateWalk?)
 
     /// A section that starts from `defaults` (nil: from the existing value) and ends with `check`.
     @_semantics("optimize.sil.specialize.generic.never")
@@ -36,8 +38,9 @@ package final class Section<Value: Sendable>: Sendable {
 
     private init(
         _ typeName: String, _ zero: Value, _ defaults: Value?, _ fields: [Field<Value>], _ check: Check?,
-        isWhole: Bool
+        isWhole: Bool, base: (count: Int, templates: FieldType<Value>.TemplateWalk?) = (0, nil)
     ) {
+        self.base = base
         self.typeName = typeName
         self.zero = zero
         self.defaults = defaults
@@ -67,7 +70,7 @@ package final class Section<Value: Sendable>: Sendable {
         return Section<Outer>(
             typeName, zero, outerDefaults, fields.map { Field<Outer>($0, in: path) } + more,
             { (outer, decoding) throws(ConfigError) in try check?(&outer[keyPath: path], decoding) },
-            isWhole: isWhole)
+            isWhole: isWhole, base: (fields.count, { self.walkTemplates($0[keyPath: path], &$1) }))
     }
 
     /// The section as a field type.
@@ -136,9 +139,10 @@ package final class Section<Value: Sendable>: Sendable {
     }
 
     private func walkTemplates(_ value: Value, _ texts: inout ConfiguredTemplates) {
-        for field in fields {
-            guard let walk = field.templates else { continue }
-            texts.below(.key(field.key)) { walk(value, &$0) }
+        base.templates?(value, &texts)
+        for place in base.count..<keys.count {
+            guard let walk = fields[place].templates else { continue }
+            texts.below(.key(keys[place])) { walk(value, &$0) }
         }
     }
 

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// The entries of a joined document that come from `--config.dir`. Their paths are relative to that folder,

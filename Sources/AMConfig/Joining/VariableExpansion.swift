@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Replaces `${NAME}` and `${NAME:-default}` in the values of parsed documents, and remembers what it put

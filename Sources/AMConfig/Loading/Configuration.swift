@@ -1,5 +1,5 @@
 package import AMBytes
-package import AMCore
+package import AMModel
 package import AMText
 
 /// A configuration that was read, checked and completed.

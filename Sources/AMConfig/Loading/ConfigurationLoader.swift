@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 package import AMText
 
 /// Reads configurations with the integrations of a catalogue.

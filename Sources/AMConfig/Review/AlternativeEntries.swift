@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 
 /// Two entries of a time interval that were probably meant to hold together: each limits one field, and not
 /// the same one. Entries are alternatives, as in `weekends or nights`.

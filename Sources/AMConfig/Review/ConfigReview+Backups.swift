@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Whom the receiver and the escalation steps of a route stand for at some time.

@@ -1,4 +1,4 @@
-import AMCore
+import AMModel
 
 extension ConfigReview {
     /// Finds entries that open incidents and never close them, and adds what each kind of integration reports

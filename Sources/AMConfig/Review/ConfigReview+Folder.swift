@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 // What the main file and the files of `--config.dir` expect of each other.

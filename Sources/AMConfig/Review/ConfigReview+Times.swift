@@ -1,4 +1,4 @@
-package import AMCore
+package import AMModel
 package import AMText
 
 /// When notifications about a group of a route are sent.

@@ -1,5 +1,5 @@
 internal import AMBytes
-package import AMCore
+package import AMModel
 package import AMText
 
 /// What a review needs besides the configuration.

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Finds where in a file the cause of an error is.

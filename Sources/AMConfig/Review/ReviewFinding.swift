@@ -1,4 +1,4 @@
-package import AMCore
+package import AMModel
 
 /// One remark about a configuration.
 package struct ReviewFinding: Sendable, Hashable {

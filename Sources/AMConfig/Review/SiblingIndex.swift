@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 
 /// Sibling routes, indexed by the values that their matchers require, so that a route need not be compared
 /// with all others. Routes that the index leaves out cannot match the same alerts, as far as

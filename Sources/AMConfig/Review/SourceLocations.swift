@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 
 /// A position in a file.
 package struct SourceLocation: Sendable, Hashable, Comparable {

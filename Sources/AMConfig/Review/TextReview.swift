@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Problems that the texts of a file show by themselves: placeholders, invisible characters, typographic

@@ -1,5 +1,5 @@
 internal import AMBytes
-internal import AMCore
+internal import AMModel
 
 /// A configuration as it is written, for the review.
 struct WrittenConfiguration: Sendable {

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 package import AMText
 
 /// An entry of `inbound_webhooks` as it is written. Its templates read the body of a request and not a

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// An entry of `time_intervals` or `mute_time_intervals` as it is written.

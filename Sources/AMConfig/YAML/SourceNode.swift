@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 
 /// A value of a YAML file with its place, for AMServer's own files, whose errors name line and column.
 /// Aliases and merges are followed; keys are strings and unique.

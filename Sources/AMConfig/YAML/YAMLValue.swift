@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// A value of a free-form part of a configuration (`payload`, `details`, `fields`, `claims`), with its types.

@@ -64,7 +64,7 @@ struct QueueItem: Sendable {
 
 extension QueueItem.Entry {
     init(_ key: LogKey) {
-        self.init(keyHash: NotificationLog.hash(key.groupKey), integration: key.integrationID)
+        self.init(keyHash: TextHash.of(key.groupKey), integration: key.integrationID)
     }
 }
 

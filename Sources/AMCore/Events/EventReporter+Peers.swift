@@ -60,12 +60,12 @@ extension EventReporter {
         var index = groupsByKey.take() ?? GroupKeyIndex(added: Array(0..<UInt32(tables.groups.slots.count)))
         for at in index.added {
             guard let group = tables.groups.slots[Int(at)] else { continue }
-            let hash = group.keyHash != 0 ? group.keyHash : NotificationLog.hash(tables.key(of: at))
+            let hash = group.keyHash != 0 ? group.keyHash : TextHash.of(tables.key(of: at))
             index.groups[hash] = (at, group.number)
         }
         index.added = []
         groupsByKey = index
-        guard let (at, number) = index.groups[NotificationLog.hash(wanted)] else { return nil }
+        guard let (at, number) = index.groups[TextHash.of(wanted)] else { return nil }
         return tables.groups.slots[Int(at)]?.number == number ? at : nil
     }
 

@@ -9,7 +9,7 @@ package struct HistoryPosition: Sendable, Comparable, LosslessStringConvertible 
     package static let first = HistoryPosition(milliseconds: 0)
     package static let last = HistoryPosition(milliseconds: .max)
 
-    @inlinable package init(milliseconds: Int64, sequence: Int64 = 0) {
+    package init(milliseconds: Int64, sequence: Int64 = 0) {
         self.milliseconds = milliseconds
         self.sequence = sequence
     }
@@ -34,7 +34,7 @@ package struct HistoryPosition: Sendable, Comparable, LosslessStringConvertible 
         Timestamp(seconds: milliseconds / 1000, nanoseconds: Int32(milliseconds % 1000) * 1_000_000)
     }
 
-    @inlinable package static func < (a: Self, b: Self) -> Bool {
+    package static func < (a: Self, b: Self) -> Bool {
         (a.milliseconds, a.sequence) < (b.milliseconds, b.sequence)
     }
 }

@@ -50,8 +50,8 @@ struct MuteReporter: Sendable {
         var identity: UInt64 {
             switch self {
             case .inhibition(_, _, let source): source.rawValue
-            case .timeIntervals(let names): NotificationLog.hash(names.joined(separator: "\n"))
-            case .silence(let silence): NotificationLog.hash(silence.id)
+            case .timeIntervals(let names): TextHash.of(names.joined(separator: "\n"))
+            case .silence(let silence): TextHash.of(silence.id)
             }
         }
 

@@ -50,7 +50,7 @@ struct Heartbeats: Sendable {
     var hasMatchers: Bool { matcher != nil }
 
     /// The hashes of the group keys whose log entries must stay, however old they are.
-    var keyHashes: [UInt64] { watches.map { NotificationLog.hash($0.heartbeat.groupKey) } }
+    var keyHashes: [UInt64] { watches.map { TextHash.of($0.heartbeat.groupKey) } }
 
     /// Takes the heartbeats of a new configuration.
     mutating func reload(_ tables: Tables, at now: Now) -> [HeartbeatAction] {

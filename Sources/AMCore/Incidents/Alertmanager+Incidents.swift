@@ -4,7 +4,7 @@ internal import AMText
 extension Alertmanager {
     /// The stage that keeps alerts which no sender has confirmed from causing a notification.
     mutating func dropRemembered(_ flush: inout Flush) -> StageResult {
-        let found = RememberedAlerts(of: flush, hasPeers: hasPeers, tables, at: now.wall, options.limits)
+        let found = RememberedAlerts.of(flush, hasPeers: hasPeers, tables, at: now.wall, options.limits)
         tables.groups[flush.group].awaitsSenders = found.map { $0.remaining != flush.remaining } ?? false
         guard let found else { return .pass }
         for slot in found.contradicted {

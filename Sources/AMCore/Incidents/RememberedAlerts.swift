@@ -19,7 +19,9 @@ struct RememberedAlerts {
     private(set) var contradicted: [UInt32] = []
 
     /// nil: the flush has no such alerts.
-    init?(of flush: Flush, hasPeers: Bool, _ tables: Tables, at now: Timestamp, _ limits: Limits) {
+    static func of(_ flush: Flush, hasPeers: Bool, _ tables: Tables, at now: Timestamp, _ limits: Limits)
+        -> Self?
+    {
         guard let absence = tables.absence else { return nil }
         let doubtsEnds = hasPeers && !absence.hadSendersTime && absence.length > absence.senderGrace
         let lacksAlerts = doubtsEnds && flush.lacksFiringAlerts(tables)
@@ -42,12 +44,12 @@ struct RememberedAlerts {
         let untold = current.latestTimes(of: \.stillOpen)
         let resolvedAt = entries.latestTimes(of: \.resolved)
         var (kept, listed) = ([Int](), [AlertTimes]())
-        var hasNews = false
+        var (found, hasNews) = (Self(), false)
         for position in flush.remaining {
             let alert = flush.snapshot[position]
             let isDoubted = isRemembered(position)
             if isDoubted, alert.isResolved {
-                deferredEnds.insert(alert.slot)
+                found.deferredEnds.insert(alert.slot)
                 continue
             }
             if isDoubted, tables.isUnconfirmed(alert.times, at: now) {
@@ -62,20 +64,21 @@ struct RememberedAlerts {
                     flush.owesNotification(of: position, absence, tables, at: now, limits)
                 else { continue }
             } else if isDoubted, endedMeanwhile.contains(alert.hash), !known.contains(alert.hash) {
-                contradicted.append(alert.slot)
+                found.contradicted.append(alert.slot)
                 continue
             }
             kept.append(position)
             if !alert.isResolved, flush.muting(at: position, tables).acknowledgedBy == nil { hasNews = true }
         }
-        remaining = kept
-        guard !hasNews, !listed.isEmpty || !deferredEnds.isEmpty else { return }
+        found.remaining = kept
+        guard !hasNews, !listed.isEmpty || !found.deferredEnds.isEmpty else { return found }
         // A message about resolved alerts would list the unconfirmed ones as firing, and so page for them.
         let ends = kept.map { flush.snapshot[$0] }.filter(\.isResolved).map(\.slot)
         let isDecidedSoon = !absence.hadSendersTime || listed.contains(where: \.isTimeout)
-        guard isDecidedSoon || ends.isEmpty else { return }
-        remaining = nil
-        deferredEnds.formUnion(ends)
+        guard isDecidedSoon || ends.isEmpty else { return found }
+        found.remaining = nil
+        found.deferredEnds.formUnion(ends)
+        return found
     }
 }
 

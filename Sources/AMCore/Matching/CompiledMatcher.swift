@@ -119,3 +119,11 @@ extension ContiguousArray where Element: Comparable {
         return low
     }
 }
+
+extension Matcher {
+    /// Whether a label of the table satisfies the matcher; nil: the label is missing.
+    func matches(_ label: LabelID?, in texts: LabelTexts) -> Bool {
+        guard let label else { return matches("") }
+        return texts.withValue(label) { matches(bytes: $0) }
+    }
+}

@@ -21,7 +21,7 @@ enum LogRecord: Sendable, Equatable {
 private enum Name {
     static let heartbeat = "heartbeat/"
     static let handover = "oncall/"
-    static let bundle = "bundle/"
+    static let bundle = Bundle.keyPrefix
     static let fetching = "presses/"
     static let statusSuffix = "_status"
 }
@@ -40,7 +40,6 @@ extension LogKey {
 
     static func groupKey(ofHeartbeat name: String) -> String { Name.heartbeat + name }
     static func groupKey(ofHandover onCall: String) -> String { Name.handover + onCall }
-    static func groupKey(of bundle: Bundle) -> String { Name.bundle + bundle.name }
 
     static func beat(of name: String) -> LogKey {
         LogKey(groupKey: groupKey(ofHeartbeat: name), receiver: "heartbeat", integration: "beat", index: 0)
@@ -81,7 +80,7 @@ extension LogRecord {
         case .handover(let notice, let id): LogKey(notice.groupKey, id)
         case .status(_, let groupKey, let id): .status(groupKey, id)
         case .bundle(let bundle):
-            LogKey(groupKey: LogKey.groupKey(of: bundle), receiver: "bundle", integration: "groups", index: 0)
+            LogKey(groupKey: bundle.groupKey, receiver: "bundle", integration: "groups", index: 0)
         case .fetching(_, let source, let node):
             LogKey(
                 groupKey: Name.fetching + source + "/" + node, receiver: LogKey.fetchingReceiver,

@@ -21,12 +21,6 @@ package struct NotificationLog: Sendable {
         stored.map { ($0.key.text, $0) }.sorted { $0.0.precedesByBytes($1.0) }.map(\.1)
     }
 
-    /// The hash of a group's key for `collect`.
-    package static func hash(_ groupKey: String) -> UInt64 {
-        var key = groupKey
-        return key.withUTF8 { XXH3_64bits($0.baseAddress, $0.count) }
-    }
-
     /// The entry of a key. An expired entry still counts until `collect` removes it.
     package subscript(_ key: LogKey) -> LogEntry? { place(of: key, hash: key.digest).flatMap { slots[$0] } }
 
@@ -55,7 +49,7 @@ package struct NotificationLog: Sendable {
     ///   unreachable.
     package mutating func collect(now: Timestamp, except living: Set<UInt64>) -> [LogKey] {
         let gone = stored.filter {
-            $0.expiresAt <= now && !living.contains(Self.hash($0.key.groupKey))
+            $0.expiresAt <= now && !living.contains(TextHash.of($0.key.groupKey))
         }
         .map { ($0.key.text, $0.key) }
         .sorted { $0.0.precedesByBytes($1.0) }.map(\.1)

@@ -14,7 +14,7 @@ struct AlertMarks: Sendable {
     /// When one of its silences next begins or ends.
     private(set) var changesAt: Timestamp?
 
-    init(of slot: UInt32, notifiesUnmuted: Bool, _ tables: Tables, at now: Timestamp) {
+    init(of slot: UInt32, notifiesUnmuted: Bool, _ tables: borrowing Tables, at now: Timestamp) {
         let times = tables.alerts[slot].times
         for number in tables.alerts[slot].silences {
             add(tables.silences.slots[taken: Int(number)], times, notifiesUnmuted: notifiesUnmuted, at: now)

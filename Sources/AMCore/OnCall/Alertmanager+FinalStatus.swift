@@ -13,7 +13,7 @@ extension Alertmanager {
 
     private mutating func report(_ failure: String, of status: FinalStatus) {
         let sent = status.sent
-        let (id, keyHash) = (IntegrationID(sent), NotificationLog.hash(sent.groupKey))
+        let (id, keyHash) = (IntegrationID(sent), TextHash.of(sent.groupKey))
         // A person who does not answer is no fault that an alert about this server should report.
         if case .unanswered = status.result {
             counters[id].unanswered += 1

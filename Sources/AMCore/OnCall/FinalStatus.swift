@@ -2,21 +2,12 @@ package import AMText
 
 /// What became of a call or a message after its service had accepted it.
 package struct FinalStatus: Sendable {
-    package enum Result: Sendable, Equatable {
-        /// It has arrived, or the call was taken.
-        case arrived
-        /// The service or the network has failed, with the reason.
-        case failed(String)
-        /// The telephone rang or was busy, and nobody took the call. With the service's word for that.
-        case unanswered(String)
-    }
-
     let sent: Notification
-    let result: Result
+    let result: FinalResult
     let wait: GoDuration
 
     /// - Parameter wait: The time from the end of the attempt to this status.
-    package init(of sent: Notification, _ result: Result, after wait: GoDuration) {
+    package init(of sent: Notification, _ result: FinalResult, after wait: GoDuration) {
         (self.sent, self.result, self.wait) = (sent, result, wait)
     }
 

@@ -47,7 +47,7 @@ package struct WatchTable: Sendable {
         set { if Int(at) < slots.count { slots[Int(at)] = newValue } }
     }
 
-    func groups(withKey key: String) -> [UInt32] { isEmpty ? [] : byKeyHash[NotificationLog.hash(key)] ?? [] }
+    func groups(withKey key: String) -> [UInt32] { isEmpty ? [] : byKeyHash[TextHash.of(key)] ?? [] }
 
     mutating func insert(_ watch: GroupWatch, at: UInt32, keyHash: UInt64) {
         while slots.count <= Int(at) { slots.append(nil) }

@@ -230,7 +230,7 @@ extension AlertmanagerView {
         var found: [UInt64: [LogEntry]] = [:]
         // any order, they end up in sets
         logEntries.forEach { _, entry in
-            guard let entry, case let hash = NotificationLog.hash(entry.key.groupKey), hashes.contains(hash)
+            guard let entry, case let hash = TextHash.of(entry.key.groupKey), hashes.contains(hash)
             else { return }
             found[hash, default: []].append(entry)
         }
@@ -256,7 +256,7 @@ extension AlertmanagerView {
             }
             let route = routes.entries[group.route]
             let key = GroupKey.text(routeKey: route.key, labels: labels.set(group.labels))
-            guard NotificationLog.hash(key) == link.groupHash else { continue }
+            guard TextHash.of(key) == link.groupHash else { continue }
             found = group
             if route.recipients.contains(where: { AckLink.hash(receiver: $0.name) == link.receiverHash }) {
                 break

@@ -7,7 +7,7 @@ extension OnCall {
     /// Begins to watch a group, unless it is watched.
     mutating func watch(_ at: UInt32, from stored: GroupWatch = GroupWatch(), _ tables: Tables) {
         guard watches[at] == nil else { return }
-        watches.insert(stored, at: at, keyHash: NotificationLog.hash(tables.key(of: at)))
+        watches.insert(stored, at: at, keyHash: TextHash.of(tables.key(of: at)))
     }
 
     mutating func resumeWatch(_ stored: GroupWatch, of at: UInt32, _ tables: Tables) {

@@ -46,11 +46,11 @@ enum OnCallAction {
     /// Write a group's row, because its watch has changed.
     case writeGroup(UInt32)
     /// Put an entry into the notification log of this node alone.
-    case record(LogEntry)
-    case create(Silence)
+    indirect case record(LogEntry)
+    indirect case create(Silence)
     /// Store a change that every node makes alike, and that loses against any change by a user.
-    case amend(Silence)
-    case expire(Silence)
+    indirect case amend(Silence)
+    indirect case expire(Silence)
     case log(LogLine)
 }
 

@@ -5,17 +5,6 @@ package import AMText
 /// A receipt is read until its message is acknowledged or has expired. One that is no longer wanted is
 /// cancelled, so that sirens do not add up, and read once more, so that a late press is not lost.
 package struct ReceiptRounds: Sendable {
-    package enum Request: Sendable, Equatable {
-        case read(ButtonReceipt)
-        case cancel(ButtonReceipt)
-
-        package var receipt: ButtonReceipt {
-            switch self {
-            case .read(let receipt), .cancel(let receipt): receipt
-            }
-        }
-    }
-
     /// How a request has ended.
     package enum Outcome: Sendable, Equatable {
         /// It was answered, and nobody has pressed.
@@ -87,7 +76,7 @@ package struct ReceiptRounds: Sendable {
     }
 
     /// The request to make next, and when. A cancellation does not wait for readings that are overdue.
-    package var next: (request: Request, at: SteadyTime)? {
+    package var next: (request: ReceiptRequest, at: SteadyTime)? {
         let first = followed.min { a, b in
             if (a.value.cancelAt == nil) != (b.value.cancelAt == nil) { return a.value.cancelAt != nil }
             return (a.value.cancelAt ?? a.value.nextRead, a.key.id) < (
@@ -99,7 +88,7 @@ package struct ReceiptRounds: Sendable {
         }
     }
 
-    package mutating func take(_ outcome: Outcome, of request: Request, at now: SteadyTime) {
+    package mutating func take(_ outcome: Outcome, of request: ReceiptRequest, at now: SteadyTime) {
         guard var state = followed.removeValue(forKey: request.receipt) else { return }
         state.nextRead = now + Self.interval
         switch (request, outcome) {

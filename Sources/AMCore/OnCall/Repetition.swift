@@ -71,7 +71,7 @@ package struct Repetition {
 
     /// The id of the occurrence after a silence. Every node computes the same.
     static func id(after id: String) -> String {
-        UUIDText.make(high: NotificationLog.hash("next " + id), low: NotificationLog.hash("after " + id))
+        UUIDText.make(high: TextHash.of("next " + id), low: TextHash.of("after " + id))
     }
 
     /// Checks a posted silence. If its start has passed it begins now, but later occurrences begin as posted.

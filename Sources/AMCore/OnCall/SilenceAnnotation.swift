@@ -1,4 +1,4 @@
-package import AMText
+internal import AMText
 
 /// The annotations of a silence that have a meaning for the server.
 package enum SilenceAnnotation {
@@ -21,16 +21,6 @@ package enum SilenceAnnotation {
     /// Set by the server on an occurrence that began late or that a change of the clocks moved: its usual
     /// times.
     package static let usualTimes = "amserver_repeat_times"
-}
-
-extension Timestamp {
-    package init?(rfc3339 text: String) {
-        var text = text
-        guard let parsed = text.withUTF8({ Timestamp.parseRFC3339(UnsafeRawBufferPointer($0)) }) else {
-            return nil
-        }
-        self = parsed.moment
-    }
 }
 
 extension LabelSet {

@@ -24,7 +24,7 @@ extension Alertmanager {
             flush.takeOver(running)
         }
         tables.groups[at].flush = flush.number
-        tables.groups[at].keyHash = NotificationLog.hash(flush.groupKey)
+        tables.groups[at].keyHash = TextHash.of(flush.groupKey)
         if options.logLevel <= .debug { log(flush.beginning(tables)) }
         tracer.flushBegan(flush, tables, at: now.wall)
         events?.flushBegan(flush, tables, at: now.wall)

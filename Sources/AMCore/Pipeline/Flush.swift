@@ -45,8 +45,8 @@ struct Flush: Sendable {
 
     /// - Parameter positionWait: How long this node waits for the nodes before it.
     init(
-        _ number: UInt64, of at: UInt32, _ tables: Tables, at now: Now, positionWait: GoDuration,
-        _ limits: Limits
+        _ number: UInt64, of at: UInt32, _ tables: borrowing Tables, at now: Now, positionWait: GoDuration,
+        _ limits: borrowing Limits
     ) {
         let (entry, alerts) = (tables.route(of: at), tables.groups[at].alerts)
         (self.number, group, groupNumber) = (number, at, tables.groups[at].number)
@@ -185,7 +185,7 @@ struct Flush: Sendable {
 
 extension [Flush.FlushAlert] {
     /// The alerts in some slots as they are now.
-    init(_ slots: some Collection<UInt32>, _ tables: Tables, at now: Timestamp) {
+    init(_ slots: some Collection<UInt32>, _ tables: borrowing Tables, at now: Timestamp) {
         self.init()
         reserveCapacity(slots.count)
         var scratch = ByteBuilder()

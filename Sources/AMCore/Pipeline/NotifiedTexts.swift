@@ -2,7 +2,7 @@
 ///
 /// The alerts of a group share most labels, so one that the alert before has at the same position is stored
 /// once. Details are those of the table, whose blocks never change.
-final class NotifiedTexts: Sendable {
+final class NotifiedTexts: EncodedAlerts {
     private typealias Bytes = UnsafeRawBufferPointer
 
     private struct Entry {
@@ -45,7 +45,13 @@ final class NotifiedTexts: Sendable {
         self.bytes = bytes.array
     }
 
-    func content(at index: Int) -> AlertContent { entries[index].content }
+    func details(at index: Int) -> (annotations: LabelSet, generatorURL: String) {
+        entries[index].content.annotationsAndURL
+    }
+
+    func appendDetails(at index: Int, to out: inout ByteBuilder) {
+        entries[index].content.appendDetails(to: &out)
+    }
 
     func labels(at index: Int) -> LabelSet {
         var labels: [Label] = []

@@ -20,7 +20,7 @@ enum SharingInput: Sendable {
 /// What the caller of `AlertSharing.handle` must do, in order.
 enum SharingAction: Sendable {
     /// Send a message at once. It has no changes that are not on disk.
-    case send(PeerMessage, to: [NodeName])
+    indirect case send(PeerMessage, to: [NodeName])
     /// Send a batch as soon as all changes so far are on disk, and call `batchLeaves` then. nil: to all
     /// peers.
     case sendWhenWritten([PeerMessage], to: NodeName?)

@@ -1,5 +1,5 @@
 import AMConfig
-package import AMCore
+package import AMModel
 import AMText
 
 /// The keys of an entry whose messages can have a button that acknowledges.

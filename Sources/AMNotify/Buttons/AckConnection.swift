@@ -1,6 +1,6 @@
 package import AMBytes
 internal import AMConfig
-package import AMCore
+package import AMModel
 package import AMText
 
 /// All settings with which a node asks a service for the presses of one app or bot. While they stay equal, so

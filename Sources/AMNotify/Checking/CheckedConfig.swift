@@ -1,5 +1,5 @@
 package import AMConfig
-package import AMCore
+package import AMModel
 package import AMText
 
 /// The result of checking one configuration file.

@@ -1,5 +1,5 @@
 package import AMConfig
-internal import AMCore
+internal import AMModel
 internal import AMTemplate
 internal import AMText
 

@@ -1,5 +1,5 @@
 internal import AMConfig
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Finds templates that use a label of the group by which the route does not group: it is empty there.

@@ -1,5 +1,5 @@
 internal import AMBytes
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Sends the HTTP requests of one attempt, with the client settings of the integration and within the time

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// The key `timeout`: ends an attempt, with all its requests, before the flush ends.
@@ -23,11 +23,10 @@ struct AttemptTimeout: Sendable {
 
     var millisecondsLeft: Int { max(1, leftOfFlush() - leftAtEnd) }
 
-    /// A copy of a context whose requests and reads of files end with this time.
-    func limiting(_ context: IntegrationContext) -> IntegrationContext {
-        var copy = context
-        copy.millisecondsLeft = { _ in millisecondsLeft }
-        copy.readFile = { [read = context.readFile, pause = context.machine.pause] path in
+    /// Makes the requests of a context, and its reads of files, end with this time.
+    func limit(_ context: inout IntegrationContext) {
+        context.millisecondsLeft = { _ in millisecondsLeft }
+        context.readFile = { [read = context.readFile, pause = context.machine.pause] path in
             await withTaskGroup(of: Result<[UInt8], TextFailure>?.self) { group in
                 group.addTask { await read(path) }
                 group.addTask {
@@ -42,7 +41,6 @@ struct AttemptTimeout: Sendable {
                 preconditionFailure("A read must have a result.")
             }
         }
-        return copy
     }
 
     /// If the time is over, a failure that says so and is retried; otherwise the same one.

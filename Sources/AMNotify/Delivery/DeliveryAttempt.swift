@@ -1,5 +1,5 @@
 internal import AMBytes
-package import AMCore
+package import AMModel
 package import AMText
 internal import Synchronization
 
@@ -41,10 +41,11 @@ package enum DeliveryAttempt {
         hiding secrets: SecretRedactor = SecretRedactor(hiding: [])
     ) async -> Ending {
         let timeout = AttemptTimeout(of: notification, over: context)
-        let context = timeout?.limiting(context) ?? context
+        var observed = context
+        timeout?.limit(&observed)
         let last = LastAnswer()
-        let seen = SeenSecrets(secrets, over: context)
-        var observed = seen.observing(to: context)
+        let seen = SeenSecrets(secrets, over: observed)
+        seen.observe(&observed)
         if !notification.ackURL.isEmpty { observed.noteSecret(notification.ackURL) }
         if let token = notification.buttonToken, token != ButtonPress.testToken { observed.noteSecret(token) }
         let (http, now, kind) = (context.http, context.machine.now, notification.integration.kind)

@@ -1,5 +1,5 @@
 package import AMBytes
-package import AMCore
+package import AMModel
 package import AMText
 
 /// What an integration may use, as closures, so that tests can supply their own.

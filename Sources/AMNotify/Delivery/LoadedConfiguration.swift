@@ -1,6 +1,6 @@
 internal import AMBytes
 package import AMConfig
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// A configuration with everything that its notifications need: the integrations, the labels of the routes

@@ -1,6 +1,6 @@
 internal import AMBytes
 package import AMConfig
-internal import AMCore
+internal import AMModel
 package import AMText
 internal import Synchronization
 
@@ -18,33 +18,31 @@ final class SeenSecrets: Sendable {
     private let readFile: @Sendable (String) async -> Result<[UInt8], TextFailure>
 
     /// - Parameter known: Hides the secrets that are known before the attempt.
-    init(_ known: SecretRedactor, over context: IntegrationContext) {
+    init(_ known: SecretRedactor, over context: borrowing IntegrationContext) {
         self.known = known
         readFile = context.readFile
     }
 
-    /// A copy of a context that notes secrets when they are read, and hides them when something is logged.
-    func observing(to context: IntegrationContext) -> IntegrationContext {
-        var copy = context
-        copy.readFile = { [self, read = context.readFile] path in
+    /// Makes a context note secrets when they are read, and hide them when something is logged.
+    func observe(_ context: inout IntegrationContext) {
+        context.readFile = { [self, read = context.readFile] path in
             let found = await read(path)
             if case .success(let bytes) = found { note(String(decoding: bytes, as: UTF8.self)) }
             return found
         }
-        copy.noteSecret = { [self, report = context.noteSecret] text in
+        context.noteSecret = { [self, report = context.noteSecret] text in
             note(text)
             report(text)
         }
-        copy.log = { [self, log = context.log] line in log(hide(line)) }
-        copy.noteRefusedRecipient = { [self, report = context.noteRefusedRecipient] in
+        context.log = { [self, log = context.log] line in log(hide(line)) }
+        context.noteRefusedRecipient = { [self, report = context.noteRefusedRecipient] in
             report($0, $1, hide($2))
         }
-        copy.noteTemplateFailure = { [self, report = context.noteTemplateFailure] notification, failure in
+        context.noteTemplateFailure = { [self, report = context.noteTemplateFailure] notification, failure in
             var failure = failure
             failure.error = hide(failure.error)
             report(notification, failure)
         }
-        return copy
     }
 
     private func note(_ text: String) { content.withLock { $0.texts.append(text) } }

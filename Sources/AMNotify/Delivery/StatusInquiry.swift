@@ -1,5 +1,5 @@
 internal import AMBytes
-package import AMCore
+package import AMModel
 package import AMText
 
 /// What a service says about a call or a message that it has accepted.
@@ -61,7 +61,7 @@ package struct StatusInquiry: Sendable {
     private static let words = (unsent: ["accepted", "scheduled", "queued", "sending"], taken: "in-progress")
 
     /// What became of the message, once the inquiry is over; nil: it is not known.
-    package var result: FinalStatus.Result? {
+    package var result: FinalResult? {
         switch status {
         case .ended, .pending(Self.words.taken): .arrived
         case .failed(let text): .failed(text)

@@ -1,5 +1,5 @@
 internal import AMBytes
-internal import AMCore
+internal import AMModel
 
 /// What a status code means for a notification, unless the integration has a rule of its own: 2xx is a
 /// success, 5xx is retried, everything else is a failure.

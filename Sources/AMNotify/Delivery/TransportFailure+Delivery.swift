@@ -1,5 +1,5 @@
 internal import AMBytes
-internal import AMCore
+internal import AMModel
 
 extension TransportFailure {
     /// The failure of an attempt. Its text has no part of the URL, unless that is no secret.

@@ -1,4 +1,4 @@
-package import AMCore
+package import AMModel
 package import AMText
 internal import Synchronization
 

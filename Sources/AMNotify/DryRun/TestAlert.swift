@@ -1,4 +1,4 @@
-package import AMCore
+package import AMModel
 package import AMText
 
 /// An alert that is marked as a test, and its notifications.

@@ -1,5 +1,5 @@
 internal import AMBytes
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Reads a form, URL-encoded or in parts. Unlike `URLQuery` it takes what a sender has failed to escape, such

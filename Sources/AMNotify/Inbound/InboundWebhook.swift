@@ -1,5 +1,5 @@
 package import AMConfig
-package import AMCore
+package import AMModel
 internal import AMTemplate
 package import AMText
 
@@ -65,24 +65,11 @@ package final class InboundWebhook: InboundConverter {
         resolved = try compile(["resolved"], settings.resolved)
     }
 
-    /// All alerts of a body, or none.
-    /// Returns: also sentences about what was left out of them.
     package func alerts(from body: [UInt8], at now: Timestamp) throws(InboundFault)
         -> (alerts: [PlainAlert], warnings: [String])
     {
         var conversion = try InboundConversion(body, for: self, at: now)
         let alerts = try conversion.alerts()
         return (alerts, conversion.warnings)
-    }
-
-    package func batch(from body: [UInt8], at now: Timestamp) throws(InboundFault) -> AlertBatch {
-        let (alerts, warnings) = try alerts(from: body, at: now)
-        var batch = AlertBatch(alerts: alerts, now: now)
-        batch.log += warnings.map {
-            LogLine(
-                .warn, "Left out a part of an inbound webhook's body", component: "api",
-                [LogField("webhook", name), LogField("err", $0)])
-        }
-        return batch
     }
 }

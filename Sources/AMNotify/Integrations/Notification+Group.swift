@@ -1,5 +1,5 @@
 internal import AMBytes
-internal import AMCore
+internal import AMModel
 
 extension Notification {
     /// Identifies the group at services: the digest of its key.

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 
 // The rules that the threads of Slack and Telegram share.
 

@@ -1,5 +1,5 @@
 import AMBytes
-import AMCore
+import AMModel
 import AMText
 
 extension Notification {

@@ -1,5 +1,5 @@
 internal import AMBytes
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Keeps messages within the limits of Microsoft Teams, for connectors and workflows.

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// The body that webhooks send: the data of a notification as JSON, with keys in Alertmanager's order and a
@@ -46,8 +46,10 @@ struct MessageJSON {
         }
         field("],\"notification_reason\":", notification.reason.rawValue, &out)
         map(",\"groupLabels\":", notification.groupLabels, &out)
-        map(",\"commonLabels\":", labels.set, &out)
-        map(",\"commonAnnotations\":", annotations.set, &out)
+        out.append(",\"commonLabels\":")
+        labels.appendJSON(to: &out)
+        out.append(",\"commonAnnotations\":")
+        annotations.appendJSON(to: &out)
         map(",\"routeLabels\":", notification.routeLabels, &out)
         field(",\"externalURL\":", externalURL, &out)
         if !notification.ackURL.isEmpty { field(",\"ackURL\":", notification.ackURL, &out) }

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Replaces a message whose template fails or renders nothing: the plain facts about the alerts, and the

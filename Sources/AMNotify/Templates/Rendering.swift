@@ -1,5 +1,5 @@
 package import AMBytes
-package import AMCore
+package import AMModel
 internal import AMTemplate
 internal import AMText
 

@@ -1,4 +1,4 @@
-package import AMCore
+package import AMModel
 package import AMTemplate
 package import AMText
 

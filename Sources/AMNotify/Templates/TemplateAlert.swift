@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 package import AMTemplate
 import AMText
 internal import Synchronization

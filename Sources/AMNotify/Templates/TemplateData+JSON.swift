@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 import AMTemplate
 package import AMText
 

@@ -1,5 +1,5 @@
 import AMConfig
-internal import AMCore
+internal import AMModel
 package import AMTemplate
 import AMText
 

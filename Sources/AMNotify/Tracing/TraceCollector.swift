@@ -1,6 +1,6 @@
 package import AMBytes
 package import AMConfig
-package import AMCore
+package import AMModel
 package import AMText
 
 /// Where spans are sent: makes the requests of OTLP, over gRPC or HTTP, and reads their responses.

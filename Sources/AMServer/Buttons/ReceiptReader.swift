@@ -89,7 +89,7 @@ private struct Rounds {
         }
     }
 
-    private func outcome(of request: ReceiptRounds.Request) async -> ReceiptRounds.Outcome {
+    private func outcome(of request: ReceiptRequest) async -> ReceiptRounds.Outcome {
         guard let (receipts, channel) = sources[request.receipt.integration] else { return .over }
         let answer = await receipts.send(request, over: engine.integrationContext)
         if case .failed(let cause, let retryAfter) = answer {

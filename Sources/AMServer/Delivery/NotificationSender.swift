@@ -84,10 +84,12 @@ final class NotificationSender: Sendable {
         if outcome == nil {
             let configuration = configurations.configuration(of: notification.generation)
             let trace = spans.flatMap { DeliveryTrace(notification, $0) }
-            let context = trace?.traced(context) ?? context
             let ending: DeliveryAttempt.Ending =
-                if let configuration { await attempt(configuration, notification, context) } else {
-                    .notConfigured(notification)
+                switch (configuration, trace) {
+                case (let configuration?, nil): await attempt(configuration, notification, context)
+                case (let configuration?, let trace?):
+                    await attempt(configuration, notification, trace.traced(context))
+                case (nil, _): .notConfigured(notification)
                 }
             trace?.finish(ending.result)
             if let question = ending.question { follow(question, notification) }

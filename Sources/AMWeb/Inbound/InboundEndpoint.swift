@@ -51,8 +51,14 @@ enum InboundEndpoint {
             return refuse(.name, unknown(name), name, context)
         }
         do throws(InboundFault) {
-            let batch = try webhook.batch(from: body, at: context.now.wall)
-            return .input({ .alerts(batch, $0) }, answer: PostAlerts.answer)
+            let (alerts, warnings) = try webhook.alerts(from: body, at: context.now.wall)
+            var batch = AlertBatch(alerts: alerts, now: context.now.wall)
+            batch.log += warnings.map {
+                LogLine(
+                    .warn, "Left out a part of an inbound webhook's body", component: "api",
+                    [LogField("webhook", name), LogField("err", $0)])
+            }
+            return .input({ [batch] in .alerts(batch, $0) }, answer: PostAlerts.answer)
         } catch {
             return refuse(.body, error.text, name, context)
         }

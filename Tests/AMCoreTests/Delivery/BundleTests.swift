@@ -47,7 +47,7 @@ extension EngineScene {
         return true
     }
 
-    fileprivate mutating func endCall(_ result: FinalStatus.Result, at second: Double) {
+    fileprivate mutating func endCall(_ result: FinalResult, at second: Double) {
         advance(to: second)
         turn(telephone.suffix(1).map { .finalStatus(FinalStatus(of: $0.notification, result, after: .zero)) })
     }
@@ -145,9 +145,9 @@ struct BundleTests {
         #expect(scene.disk.groups.count == 1)
     }
 
-    @Test(arguments: [FinalStatus.Result.unanswered("no-answer"), .arrived])
+    @Test(arguments: [FinalResult.unanswered("no-answer"), .arrived])
     func `a call that nobody takes, or a mailbox, starts the step for all and is no failure of the service`(
-        result: FinalStatus.Result
+        result: FinalResult
     ) {
         var scene = EngineScene(.telephone(), firing: "A", "B")
         scene.endCall(result, at: 40)

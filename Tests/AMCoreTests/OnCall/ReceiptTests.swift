@@ -8,7 +8,7 @@ private struct Sirens {
     var rounds = ReceiptRounds()
     var pressed: Set<String> = []
     /// Replaces what the service answers.
-    var outcome: (ReceiptRounds.Request) -> ReceiptRounds.Outcome? = { _ in nil }
+    var outcome: (ReceiptRequest) -> ReceiptRounds.Outcome? = { _ in nil }
     private(set) var requests: [String] = []
 
     /// A fires from the beginning, and is notified at second 10.
@@ -44,7 +44,7 @@ private struct Sirens {
         return requests
     }
 
-    private mutating func answer(_ request: ReceiptRounds.Request) -> ReceiptRounds.Outcome {
+    private mutating func answer(_ request: ReceiptRequest) -> ReceiptRounds.Outcome {
         guard case .read(let receipt) = request, pressed.contains(receipt.id) else { return .answered }
         switch receipt.press(in: scene.value.view(), at: scene.now.wall) {
         case .answer(let result): return result.kind == .unavailable ? .pressWaits : .over

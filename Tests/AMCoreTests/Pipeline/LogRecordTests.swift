@@ -2,6 +2,7 @@ import AMText
 import Testing
 
 @testable import AMCore
+@testable import AMModel
 
 struct LogRecordTests {
     private static let time = Timestamp(seconds: 1_800_000_000, nanoseconds: 5)

@@ -159,7 +159,8 @@ struct InboundWebhookTests {
                 body.replaceSubrange(start..<min(body.count, start + random.below(8)), with: piece)
             }
             do throws(InboundFault) {
-                let batch = try webhook.batch(from: body, at: Self.now)
+                let alerts = try webhook.alerts(from: body, at: Self.now).alerts
+                let batch = AlertBatch(alerts: alerts, now: Self.now)
                 #expect(batch.errors == [] && batch.alerts.count == 1)
                 taken += 1
             } catch {

@@ -71,7 +71,7 @@ struct PushoverReceiptTests {
         let context = Self.context(200, #"{"status":1}"#) { request in
             lines.withLock { $0.append("\(request.method) \(request.url) \(request.text)") }
         }
-        for request in [ReceiptRounds.Request.read(receipt), .cancel(receipt)] {
+        for request in [ReceiptRequest.read(receipt), .cancel(receipt)] {
             #expect(await receipts.send(request, over: context) == .unpressed)
         }
         #expect(

@@ -229,13 +229,13 @@ struct TwilioTests {
 
     @Test(
         arguments: [
-            (MessageStatus.pending("queued"), FinalStatus.Result.failed("still queued after 2m")),
+            (MessageStatus.pending("queued"), FinalResult.failed("still queued after 2m")),
             (.pending("accepted"), .failed("still accepted after 2m")), (.pending("in-progress"), .arrived),
             (.pending("sent"), nil), (.pending("ringing"), nil), (.unknown("down"), nil),
             (.unanswered("busy"), .unanswered("busy")), (.ended("delivered"), .arrived),
-        ] as [(MessageStatus, FinalStatus.Result?)])
+        ] as [(MessageStatus, FinalResult?)])
     func `what never leaves Twilio has failed, and what is not known has no result`(
-        status: MessageStatus, result: FinalStatus.Result?
+        status: MessageStatus, result: FinalResult?
     ) {
         var inquiry = StatusInquiry(acceptedAt: SteadyTime(nanoseconds: 0))
         while let due = inquiry.nextAt { inquiry.take(status, at: due) }

@@ -52,8 +52,3 @@ extension Settings {
         for i in schedules.indices { schedules[i].choose(from: valid) }
     }
 }
-
-extension Route {
-    /// Its receiver, and those of its steps.
-    var addressees: [String] { [receiver] + escalation.map(\.receiver) }
-}

@@ -1,6 +1,6 @@
 import AMBytes
 import AMConfig
-import AMCore
+import AMModel
 import AMText
 
 /// The templates and the HTTP client of an entry with `ChatKeys`.

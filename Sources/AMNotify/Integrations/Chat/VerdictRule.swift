@@ -1,5 +1,5 @@
 import AMBytes
-import AMCore
+import AMModel
 import AMText
 
 /// Reads a service's verdict from the JSON of its response, whatever the status says.

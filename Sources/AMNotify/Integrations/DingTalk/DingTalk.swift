@@ -1,6 +1,6 @@
 import AMBytes
 import AMConfig
-import AMCore
+import AMModel
 import AMText
 
 /// Posts each notification as Markdown to a custom robot of DingTalk.

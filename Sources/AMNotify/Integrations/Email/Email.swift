@@ -1,5 +1,5 @@
 internal import AMBytes
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// Sends each notification as a mail, over a connection of its own.

@@ -27,7 +27,7 @@ package struct EmailSection: Sendable {
     /// `global`.
     package var authSecretFile = ""
     /// Logs in with an OAuth 2.0 token (XOAUTH2). Default: `smtp_auth_xoauth2` of `global`.
-    package var authXOAuth2: OAuth2Settings?
+    @Indirect package var authXOAuth2: OAuth2Settings? = nil
     /// The authorization identity for PLAIN. Default: `smtp_auth_identity` of `global`.
     package var authIdentity = ""
     /// Additional mail headers. `Subject`, `From` and `To` replace the usual ones. Default: `Subject: {{
@@ -40,7 +40,7 @@ package struct EmailSection: Sendable {
     /// Whether to switch to TLS by STARTTLS, and to fail without it. Default: `smtp_require_tls` of `global`.
     package var requireTLS: Bool?
     /// The TLS settings. Default: `smtp_tls_config` of `global`.
-    package var tls: TLSClientSettings?
+    @Indirect package var tls: TLSClientSettings? = nil
     /// Whether TLS starts with the connection instead of by STARTTLS. Default: `smtp_force_implicit_tls` of
     /// `global`, else only on port 465.
     package var forceImplicitTLS: Bool?

@@ -1,6 +1,6 @@
 import AMBytes
 import AMConfig
-import AMCore
+import AMModel
 import AMText
 
 /// Posts each notification as a card to a custom bot of Feishu or Lark.

@@ -1,6 +1,6 @@
 import AMBytes
 import AMConfig
-import AMCore
+import AMModel
 import AMText
 
 /// Posts each notification as text to a webhook of a space in Google Chat.

@@ -1,6 +1,6 @@
 internal import AMBytes
 internal import AMConfig
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// Keeps one Jira issue for each group of alerts: finds, creates, updates, closes and reopens it.

@@ -1,5 +1,5 @@
 internal import AMConfig
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// The compiled templates of an issue, and the fields that they produce.

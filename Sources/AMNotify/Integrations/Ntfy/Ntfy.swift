@@ -1,6 +1,6 @@
 import AMBytes
 import AMConfig
-import AMCore
+import AMModel
 import AMText
 
 /// Publishes each notification to a topic of ntfy.

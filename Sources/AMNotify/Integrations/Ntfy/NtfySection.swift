@@ -1,5 +1,5 @@
 import AMConfig
-import AMCore
+import AMModel
 import AMText
 
 /// An entry of `ntfy_configs`: alerts are published to a topic of ntfy.

@@ -1,6 +1,6 @@
 internal import AMBytes
 internal import AMConfig
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// Each notification creates, updates or closes an OpsGenie alert. The digest of the group's key is its

@@ -1,6 +1,6 @@
 internal import AMBytes
 internal import AMConfig
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// Each notification triggers or resolves a PagerDuty incident, which the digest of the group's key

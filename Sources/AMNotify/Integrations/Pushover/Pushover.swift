@@ -1,6 +1,6 @@
 internal import AMBytes
 internal import AMConfig
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// Sends each notification to a user's devices through Pushover.

@@ -1,6 +1,6 @@
 internal import AMBytes
 internal import AMConfig
-package import AMCore
+package import AMModel
 package import AMText
 
 /// Reads and cancels the receipts of one entry's messages.
@@ -24,10 +24,12 @@ package struct PushoverReceipts: Sendable {
     @Indirect var client: HTTPClientOptions
     var secrets = SecretRedactor(hiding: [])
 
-    package func send(_ request: ReceiptRounds.Request, over context: IntegrationContext) async -> Answer {
+    package func send(_ request: ReceiptRequest, over context: IntegrationContext) async -> Answer {
         let seen = SeenSecrets(secrets, over: context)
         do throws(DeliveryFailure) {
-            let token = try await token.current(seen.observing(to: context))
+            var observed = context
+            seen.observe(&observed)
+            let token = try await token.current(observed)
             let outgoing = outgoing(request, token: token, userAgent: context.userAgent)
             if let late = await seen.note(outgoing) { throw DeliveryFailure(late.text, mayRetry: true) }
             let response = try await context.http(outgoing).mapError { $0.delivery(ownLimit: nil) }.get()
@@ -41,7 +43,7 @@ package struct PushoverReceipts: Sendable {
         }
     }
 
-    private func outgoing(_ request: ReceiptRounds.Request, token: String, userAgent: String)
+    private func outgoing(_ request: ReceiptRequest, token: String, userAgent: String)
         -> OutgoingRequest
     {
         let (path, form) = ("\(base)/1/receipts/\(request.receipt.id)", URLQuery.encode([("token", token)]))

@@ -1,6 +1,6 @@
 internal import AMBytes
 internal import AMConfig
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// Posts each notification as a message to a channel of Rocket.Chat.

@@ -1,5 +1,5 @@
 internal import AMBytes
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Access to AWS for one attempt: the region, the keys that sign, and the retries.

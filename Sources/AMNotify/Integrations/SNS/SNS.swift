@@ -1,6 +1,6 @@
 internal import AMBytes
 internal import AMConfig
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// Publishes each notification to a topic, a phone number or an endpoint of Amazon SNS.

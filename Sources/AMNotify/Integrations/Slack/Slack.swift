@@ -1,6 +1,6 @@
 internal import AMBytes
 internal import AMConfig
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// Posts each notification as an attachment to a Slack channel. Later ones of a group may update its first

@@ -1,5 +1,5 @@
 package import AMBytes
-package import AMCore
+package import AMModel
 package import AMText
 
 /// The button in a Slack message, and the requests of an app that receives its presses.

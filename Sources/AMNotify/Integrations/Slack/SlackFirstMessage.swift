@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 
 /// The message with which an incident began in Slack, as the notification log keeps it.
 struct SlackFirstMessage {

@@ -1,5 +1,5 @@
 internal import AMConfig
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// What a notification looks like in Slack.

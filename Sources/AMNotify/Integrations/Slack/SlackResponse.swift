@@ -1,5 +1,5 @@
 internal import AMBytes
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Slack's response with a status of 2xx.

@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 
 /// The message with which an incident began in Telegram, as the notification log keeps it. The id of a message
 /// holds only in its chat.

@@ -1,5 +1,5 @@
 package import AMBytes
-package import AMCore
+package import AMModel
 package import AMText
 
 /// The requests with which the presses of a bot's buttons are fetched and answered. It does no I/O.

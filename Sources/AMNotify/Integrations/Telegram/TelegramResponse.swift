@@ -1,4 +1,4 @@
-internal import AMCore
+internal import AMModel
 internal import AMText
 
 /// Reads Telegram's response, and finds what can be corrected at once.

@@ -1,6 +1,6 @@
 import AMBytes
 import AMConfig
-import AMCore
+import AMModel
 import AMText
 
 /// Sends each notification as a text message or a call. An attempt ends when Twilio has accepted it; its

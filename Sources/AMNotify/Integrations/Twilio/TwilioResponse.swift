@@ -1,6 +1,6 @@
 import AMBytes
 import AMConfig
-import AMCore
+import AMModel
 import AMText
 
 /// A response of Twilio: to a new call or message, or to the question for its status.

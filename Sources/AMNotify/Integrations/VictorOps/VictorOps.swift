@@ -1,6 +1,6 @@
 internal import AMBytes
 internal import AMConfig
-package import AMCore
+package import AMModel
 internal import AMText
 
 /// Posts each notification to VictorOps (Splunk On-Call). The digest of the group's key identifies the

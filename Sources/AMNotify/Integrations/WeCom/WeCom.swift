@@ -1,6 +1,6 @@
 import AMBytes
 import AMConfig
-import AMCore
+import AMModel
 import AMText
 
 /// Posts each notification to a group robot of WeCom. `WeChat` uses the API for applications.

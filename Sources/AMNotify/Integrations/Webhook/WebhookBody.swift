@@ -1,5 +1,5 @@
 import AMConfig
-import AMCore
+import AMModel
 import AMText
 
 /// What a webhook sends in place of the usual message.

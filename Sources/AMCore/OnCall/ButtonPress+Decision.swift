@@ -1,0 +1,88 @@
+package import AMText
+
+/// What a press does, and what the person is told.
+extension ButtonPress {
+    package enum Decision: Sendable {
+        /// There is nothing to submit.
+        case answer(PressResult)
+        /// Submit the draft, and make the `PressResult` from the reply.
+        case submit(SilenceDraft)
+    }
+
+    /// - Parameter sizeLimit: That of silences. Unit: bytes; 0: none.
+    package func decide(in view: AlertmanagerView, at now: Timestamp, sizeLimit: Int = 0) -> Decision {
+        if token == Self.testToken { return .answer(PressResult(.tested, .tested)) }
+        guard let link = view.settings.ackKeys?.link(from: token) else {
+            return .answer(PressResult(.invalid, .invalid(carrier)))
+        }
+        guard now <= link.sentAt + AckLink.lifetime else {
+            return .answer(PressResult(.nothingToDo, .expired(carrier)))
+        }
+        return decide(
+            about: LinkedAlerts(link, in: view, at: now), view.settings, at: now, sizeLimit: sizeLimit)
+    }
+
+    private var carrier: AckNotice.Carrier { channel == .call ? .call : .button }
+
+    func decide(about linked: LinkedAlerts, _ settings: Settings, at now: Timestamp, sizeLimit: Int)
+        -> Decision
+    {
+        if let absence = linked.absence {
+            return .answer(PressResult(.nothingToDo, AckNotice(absence, carrier)))
+        }
+        let draft = linked.draft(
+            by: author.isEmpty ? linked.receiver : author, via: channel, from: now,
+            until: now + duration(at: linked.receiver, settings), sizeLimit: sizeLimit)
+        guard let draft else { return .answer(PressResult(.refused, .failed(AckNotice.noMatchers))) }
+        return .submit(draft)
+    }
+
+    /// A token names no entry, so the receiver's first one of this kind with a button decides.
+    private func duration(at receiver: String, _ settings: Settings) -> GoDuration {
+        let entries = settings.receivers.first { $0.name.sameBytes(as: receiver) }?.integrations ?? []
+        let ofKind = entries.filter { $0.kind == channel.integration }
+        return ofKind.compactMap(\.ackDuration).first ?? Self.defaultDuration
+    }
+}
+
+extension PressResult {
+    /// The result of a draft that was submitted.
+    package init(_ reply: Reply, to draft: SilenceDraft) {
+        let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
+        let isSpoken = draft.annotations[SilenceAnnotation.channel] == AckChannel.call.rawValue
+        var held = AckNotice.held(by: draft.createdBy, for: end - draft.startsAt, isSpoken: isSpoken)
+        switch reply {
+        case .silence: self.init(.acknowledged, held)
+        case .inMemory:
+            held.advice += " " + AckNotice.notKept
+            self.init(.acknowledged, held)
+        case .refused(Alertmanager.nothingToAcknowledge), .notFound, .done, .alerts:
+            self.init(.refused, .failed("the alerts have changed meanwhile; try again"))
+        case .refused(let text), .forbidden(let text): self.init(.refused, .failed(text))
+        case .unavailable(let text): self.init(.unavailable, .failed(text))
+        }
+    }
+}
+
+extension AckNotice {
+    /// Why there is nothing to acknowledge.
+    package init(_ absence: LinkedAlerts.Absence, _ carrier: Carrier) {
+        switch absence {
+        case .resolved:
+            self.init(
+                title: "Nothing fires any more",
+                advice: "The alerts of this notification have ended, so there is nothing to acknowledge.")
+        case .othersFire:
+            self.init(
+                title: "This \(carrier) is out of date",
+                advice:
+                    "Alerts of its group fire, but they began later or were left out of the last notification. "
+                    + "Acknowledge them with a later \(carrier) or in the web interface.")
+        case .unknown:
+            self.init(
+                title: "This server does not know these alerts",
+                advice: "They may still fire: the server may have been restarted, or its routes changed. "
+                    + "Try again in a minute, use a later \(carrier), or look in the web interface.")
+        }
+    }
+}

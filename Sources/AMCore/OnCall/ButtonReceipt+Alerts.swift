@@ -1,0 +1,88 @@
+package import AMText
+
+extension ButtonReceipt {
+    /// A receipt that the notification log has.
+    package struct Logged: Sendable {
+        package let receipt: ButtonReceipt
+        /// Whether it is the latest of an entry that has open alerts.
+        package let isCurrent: Bool
+    }
+
+    /// Those that are not too old.
+    package static func all(in view: AlertmanagerView, at now: Timestamp) -> [Logged] {
+        var found: [Logged] = []
+        // any order, the rounds choose by time
+        view.logEntries.forEach { _, entry in
+            guard let entry, entry.key.integration == AckChannel.pushover.integration else { return }
+            for key in [replacedKey, valueKey] {
+                guard let receipt = ButtonReceipt(entry, key), !receipt.isTooOld(at: now) else { continue }
+                found.append(
+                    Logged(receipt: receipt, isCurrent: key == valueKey && !entry.openAlerts.isEmpty))
+            }
+        }
+        return found
+    }
+
+    private var link: AckLink {
+        AckLink(
+            groupHash: TextHash.of(key.groupKey), receiverHash: AckLink.hash(receiver: key.receiver),
+            latestStart: latestStart, sentAt: Timestamp(seconds: sentAt.seconds))
+    }
+}
+
+extension ButtonReceipt {
+    /// Whether its message should go on sounding: one of its alerts is free or may be free again without a
+    /// new message, and its receiver has not dropped out. A node that does not know the alerts, because it has
+    /// come back empty, stops no siren.
+    package func isWanted(in view: AlertmanagerView, at now: Timestamp) -> Bool {
+        let linked = LinkedAlerts(link, in: view, at: now, freeSince: now)
+        if linked.absence == .unknown { return true }
+        return (linked.absence == nil || linked.hasUnanswered)
+            && view.pages(integration, about: key.groupKey, at: now)
+    }
+
+    /// What a press does. It counts only for alerts that have been free ever since the message: the service
+    /// reports it for a week, and it must not renew an acknowledgement that ran out or was taken back.
+    /// - Parameter sizeLimit: That of silences. Unit: bytes; 0: none.
+    package func press(in view: AlertmanagerView, at now: Timestamp, sizeLimit: Int = 0)
+        -> ButtonPress.Decision
+    {
+        let linked = LinkedAlerts(link, in: view, at: now, freeSince: sentAt)
+        if linked.absence == .unknown {
+            return .answer(PressResult(.unavailable, AckNotice(.unknown, .button)))
+        }
+        return ButtonPress(token: "", via: .pushover).decide(
+            about: linked, view.settings, at: now, sizeLimit: sizeLimit)
+    }
+}
+
+extension AlertmanagerView {
+    /// Whether an integration belongs to the receiver of a group with this key, or to a step that is due.
+    fileprivate func pages(_ id: IntegrationID, about groupKey: String, at now: Timestamp) -> Bool {
+        let keyHash = TextHash.of(groupKey)
+        return (0..<groups.count).contains { at in
+            guard let group = groups[at], group.keyHash == keyHash || group.keyHash == 0 else { return false }
+            let entry = routes.entries[group.route]
+            guard entry.recipient(named: id.receiver).integration(id) != nil,
+                GroupKey.text(routeKey: entry.key, labels: labels.set(group.labels)).sameBytes(as: groupKey)
+            else { return false }
+            let escalation = at < watches.count ? watches[at]?.escalation : nil
+            // A new node does not know yet which steps are due.
+            let steps =
+                escalation?.running(of: entry.route, settings).filter { $0.dueAt <= now }.map(\.step)
+                ?? entry.route.escalation
+            return ([entry.route.receiver] + steps.map(\.receiver)).contains { name in
+                (settings.schedule(named: name)?.participant(at: now) ?? name).sameBytes(as: id.receiver)
+            }
+        }
+    }
+
+    /// Whether no silence or acknowledgement of an alert has ended after a time.
+    func wasNotFreed(_ alert: Alert, after moment: Timestamp, at now: Timestamp) -> Bool {
+        !alert.silences.contains { number in
+            let silence = silences[taken: Int(number)]
+            return silence.shownState(at: now) == .expired && max(moment, silence.startsAt) < silence.endsAt
+                && silence.effect(onAlertSince: alert.times.beganAt) != .predates
+        }
+    }
+}

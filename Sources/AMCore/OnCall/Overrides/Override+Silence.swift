@@ -1,0 +1,27 @@
+extension Override {
+    /// nil: it is another kind of silence.
+    package init?(_ silence: Silence) {
+        guard case .override(let standIn) = silence.purpose else { return nil }
+        func value(_ name: String) -> String? {
+            silence.matcherSets[0].first { $0.name.sameBytes(as: name) }?.value
+        }
+        self.init(
+            id: silence.id, standIn: standIn, receiver: value(Self.receiverLabel),
+            replaced: value(Self.participantLabel), startsAt: silence.startsAt, endsAt: silence.endsAt,
+            createdBy: silence.createdBy, comment: silence.comment)
+    }
+}
+
+extension Silence {
+    /// Whether it matches no alert, whatever labels that has.
+    var matchesNothing: Bool { isBroken || isOverride }
+
+    /// Whether it has one or both of the matchers that name shifts, with `=`, and no other.
+    var hasMatchersOfOverride: Bool {
+        guard matcherSets.count == 1, let set = matcherSets.first, !set.isEmpty else { return false }
+        let found = [Override.receiverLabel, Override.participantLabel].count { name in
+            set.contains { $0.op == .equal && $0.name.sameBytes(as: name) }
+        }
+        return found == set.count
+    }
+}

@@ -1,0 +1,105 @@
+/// Finds the labels, or annotations, that all of some alerts share, without decoding them.
+package struct CommonLabels {
+    /// The list of the first alert, as in an `AlertBody`.
+    private var first: [UInt8] = []
+    /// Where the shared ones begin in it; nil: no list was added.
+    private var places: [Int]?
+
+    package init() {}
+
+    /// Takes the list of one more alert.
+    /// - Parameter list: Bytes that begin with a list in the format of `AlertBody`.
+    package mutating func add(_ list: UnsafeRawBufferPointer) {
+        var other = BodyCursor(list)
+        var left = other.varint() ?? 0
+        guard var shared = places.take() else {
+            list.append(to: &first)
+            places = (0..<left).map { _ in
+                defer { _ = (other.text(), other.text()) }
+                return other.position
+            }
+            return
+        }
+        first.withUnsafeBytes { raw in
+            var own = BodyCursor(raw)
+            var kept = 0
+            for i in shared.indices {
+                own.position = shared[i]
+                guard let name = own.text(), let value = own.text(),
+                    Self.value(of: name, in: &other, left: &left)?.sameBytes(as: value) == true
+                else { continue }
+                shared[kept] = shared[i]
+                kept += 1
+            }
+            shared.removeLast(shared.count - kept)
+        }
+        places = shared
+    }
+
+    /// Moves through a sorted list up to a name. Returns: its value; nil: the list lacks it.
+    @inline(always)
+    private static func value(
+        of name: UnsafeRawBufferPointer, in list: inout BodyCursor, left: inout Int
+    ) -> UnsafeRawBufferPointer? {
+        while left > 0 {
+            var next = list
+            guard let found = next.text(), let value = next.text() else { return nil }
+            let order = compareBytes(found, name)
+            if order > 0 { return nil }
+            (list, left) = (next, left - 1)
+            if order == 0 { return value }
+        }
+        return nil
+    }
+
+    package var set: LabelSet {
+        first.withUnsafeBytes { raw in
+            var cursor = BodyCursor(raw)
+            let labels = (places ?? []).compactMap { place -> Label? in
+                cursor.position = place
+                guard let name = cursor.text(), let value = cursor.text() else { return nil }
+                return Label(String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self))
+            }
+            return LabelSet(sorted: labels)
+        }
+    }
+
+    /// Appends `set` as an object.
+    package func appendJSON(to out: inout ByteBuilder) {
+        out.append("{")
+        first.withUnsafeBytes { raw in
+            var cursor = BodyCursor(raw)
+            for (i, place) in (places ?? []).enumerated() {
+                if i > 0 { out.append(",") }
+                cursor.position = place
+                out.appendJSONMember(from: &cursor)
+            }
+        }
+        out.append("}")
+    }
+}
+
+extension CommonLabels {
+    /// The labels that all alerts have.
+    package static func labels(of alerts: [NotifiedAlert]) -> LabelSet {
+        common(to: alerts) { $0.appendLabels(to: &$1) }
+    }
+
+    /// The annotations that all alerts have.
+    package static func annotations(of alerts: [NotifiedAlert]) -> LabelSet {
+        common(to: alerts) { $0.appendDetails(to: &$1) }
+    }
+
+    private static func common(
+        to alerts: [NotifiedAlert], append: (NotifiedAlert, inout ByteBuilder) -> Void
+    ) -> LabelSet {
+        var common = CommonLabels()
+        var list = ByteBuilder()
+        for alert in alerts where common.places?.isEmpty != true {
+            list.removeAll()
+            append(alert, &list)
+            list.read { common.add($0) }
+        }
+        return common.set
+    }
+}

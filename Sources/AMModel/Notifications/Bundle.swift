@@ -1,0 +1,73 @@
+package import AMText
+
+/// What the key or the link of one call or text message for several groups acknowledges. A token is too short
+/// to list them, so it names this record of the notification log.
+package struct Bundle: Sendable, Equatable {
+    /// The record outlasts its links.
+    package static let life = AckLink.lifetime + .hours(1)
+
+    /// The links that the groups would have had by themselves, without the time of sending. Shape: sorted.
+    package let links: [AckLink]
+
+    package static let keyPrefix = "bundle/"
+    /// What stands for a group's key in its link and in the notification log. It follows from the content, so
+    /// that retries and other nodes write the same record.
+    package var groupKey: String { Self.keyPrefix + String(TextHash.of(text), radix: 16) }
+}
+
+extension Bundle {
+    /// nil: the notification is for one group, or nothing fires.
+    package init?(_ notification: Notification) {
+        let links = notification.bundled.compactMap { AckLink($0, sentAt: .zero) }
+        guard !links.isEmpty else { return nil }
+        self.init(links: links.sorted { ($0.groupHash, $0.receiverHash) < ($1.groupHash, $1.receiverHash) })
+    }
+
+    /// Shape: `GROUP,RECEIVER,LATEST_START` for each link, with spaces between them.
+    package var text: String {
+        links.map { link in
+            let hashes = [link.groupHash, UInt64(link.receiverHash)].map { String($0, radix: 16) }
+            return (hashes + [link.latestStart.rfc3339Nano()]).joined(separator: ",")
+        }.joined(separator: " ")
+    }
+
+    /// What cannot be read acknowledges nothing.
+    package init(text: String) {
+        let links = text.split(separator: " ").compactMap { word -> AckLink? in
+            let fields = word.split(separator: ",")
+            guard fields.count == 3, let group = UInt64(fields[0], radix: 16),
+                let receiver = UInt32(fields[1], radix: 16), let start = Timestamp(rfc3339: String(fields[2]))
+            else { return nil }
+            return AckLink(groupHash: group, receiverHash: receiver, latestStart: start, sentAt: .zero)
+        }
+        self.init(links: links)
+    }
+}
+
+extension Notification {
+    /// One message for several notifications. It has the content of the newest one that needs an answer.
+    /// nil: there are none.
+    package init?(bundling parts: [Notification]) {
+        guard let newest = parts.max(by: { $0.urgency < $1.urgency }) else { return nil }
+        self = newest
+        bundled = parts
+        for part in parts {
+            integration.ackDuration = integration.ackDuration ?? part.integration.ackDuration
+            deadline = min(deadline, part.deadline)
+        }
+    }
+
+    /// The notifications of the groups that it stands for.
+    package var parts: [Notification] { bundled.isEmpty ? [self] : bundled }
+
+    /// Whether an alert fires that is not acknowledged.
+    package var needsAnswer: Bool { alerts.contains { !$0.isResolved && $0.acknowledgedBy.isEmpty } }
+
+    private var urgency: (Int, Timestamp) {
+        let firing = alerts.filter { !$0.isResolved }
+        guard let start = firing.map(\.startsAt).max() else {
+            return (0, alerts.map(\.endsAt).max() ?? .zero)
+        }
+        return (needsAnswer ? 2 : 1, start)
+    }
+}

@@ -1,0 +1,121 @@
+package import AMText
+
+/// An alert in a notification.
+///
+/// The texts of an alert from the table stay encoded: a burst of notifications waits in a sixth of the
+/// memory, and the usual webhook and the history need no strings. Each use of `labels`, `annotations` or
+/// `generatorURL` decodes them, so take `decoded` for repeated use.
+package struct NotifiedAlert: Sendable {
+    private enum Texts: Sendable {
+        indirect case decoded(labels: LabelSet, annotations: LabelSet, generatorURL: String)
+        case encoded(any EncodedAlerts, index: UInt32)
+    }
+
+    package var fingerprint: Fingerprint
+    private var texts: Texts
+    package var isResolved: Bool
+    package var startsAt: Timestamp
+    package var startOffset: Int16
+    package var endsAt: Timestamp
+    package var endOffset: Int16
+    /// Who holds it while it fires; empty: nobody.
+    package var acknowledgedBy = ""
+
+    package init(
+        fingerprint: Fingerprint, labels: LabelSet, annotations: LabelSet, generatorURL: String,
+        times: AlertTimes, isResolved: Bool
+    ) {
+        let texts = Texts.decoded(labels: labels, annotations: annotations, generatorURL: generatorURL)
+        self.init(fingerprint, texts, times, isResolved: isResolved)
+    }
+
+    package init(
+        _ fingerprint: Fingerprint, at index: Int, of all: any EncodedAlerts, times: AlertTimes,
+        isResolved: Bool
+    ) {
+        self.init(fingerprint, .encoded(all, index: UInt32(index)), times, isResolved: isResolved)
+    }
+
+    private init(_ fingerprint: Fingerprint, _ texts: Texts, _ times: AlertTimes, isResolved: Bool) {
+        self.fingerprint = fingerprint
+        self.texts = texts
+        startsAt = times.startsAt
+        endsAt = isResolved ? times.endsAt : .zero
+        startOffset = times.startOffset
+        endOffset = times.endOffset
+        self.isResolved = isResolved
+    }
+
+    package var labels: LabelSet {
+        get {
+            switch texts {
+            case .decoded(let labels, _, _): labels
+            case .encoded(let all, let index): all.labels(at: Int(index))
+            }
+        }
+        set { texts = .decoded(labels: newValue, annotations: annotations, generatorURL: generatorURL) }
+    }
+
+    package var annotations: LabelSet {
+        get { details.annotations }
+        set { texts = .decoded(labels: labels, annotations: newValue, generatorURL: generatorURL) }
+    }
+
+    package var generatorURL: String {
+        get { details.generatorURL }
+        set { texts = .decoded(labels: labels, annotations: annotations, generatorURL: newValue) }
+    }
+
+    private var details: (annotations: LabelSet, generatorURL: String) {
+        switch texts {
+        case .decoded(_, let annotations, let url): (annotations, url)
+        case .encoded(let all, let index): all.details(at: Int(index))
+        }
+    }
+
+    /// The same alert, with texts that are ready for use.
+    package var decoded: NotifiedAlert {
+        guard case .encoded = texts else { return self }
+        var alert = self
+        let (annotations, url) = details
+        alert.texts = .decoded(labels: labels, annotations: annotations, generatorURL: url)
+        return alert
+    }
+
+    /// Appends its labels in the format of `AlertBody`.
+    package func appendLabels(to out: inout ByteBuilder) {
+        switch texts {
+        case .decoded(let labels, _, _): out.append(list: labels)
+        case .encoded(let all, let index): all.appendLabels(at: Int(index), to: &out)
+        }
+    }
+
+    /// Appends its annotations and generator URL in the format of `AlertBody`.
+    package func appendDetails(to out: inout ByteBuilder) {
+        switch texts {
+        case .decoded(_, let annotations, let url):
+            out.append(list: annotations)
+            url.withBytes { out.append(text: $0) }
+        case .encoded(let all, let index): all.appendDetails(at: Int(index), to: &out)
+        }
+    }
+}
+
+extension NotifiedAlert: Hashable {
+    package static func == (a: NotifiedAlert, b: NotifiedAlert) -> Bool {
+        (a.fingerprint, a.isResolved, a.acknowledgedBy) == (b.fingerprint, b.isResolved, b.acknowledgedBy)
+            && (a.startsAt, a.startOffset, a.endsAt, a.endOffset)
+                == (b.startsAt, b.startOffset, b.endsAt, b.endOffset)
+            && a.labels == b.labels && a.details == b.details
+    }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(fingerprint) }
+}
+
+/// The texts of the alerts of one notification, as the engine holds them.
+package protocol EncodedAlerts: AnyObject, Sendable {
+    func labels(at index: Int) -> LabelSet
+    func details(at index: Int) -> (annotations: LabelSet, generatorURL: String)
+    func appendLabels(at index: Int, to out: inout ByteBuilder)
+    func appendDetails(at index: Int, to out: inout ByteBuilder)
+}

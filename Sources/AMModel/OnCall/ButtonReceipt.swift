@@ -1,0 +1,67 @@
+package import AMText
+
+/// A message that sounds until somebody presses the service's own button, as Pushover's of priority 2 do.
+/// The service tells of the press only when it is asked with the receipt. So the receipt is kept in the entry
+/// of the notification log, where the first node finds it, whichever node has sent the message.
+package struct ButtonReceipt: Sendable, Hashable {
+    /// Limit: how long a receipt is followed. No message sounds for more than three hours.
+    package static let lifetime = GoDuration.minutes(190)
+
+    package let id: String
+    package let key: LogKey
+    package let sentAt: Timestamp
+    /// With `key` and `sentAt`, the fields of the message's token.
+    package let latestStart: Timestamp
+
+    package static let valueKey = "amserver_receipt"
+    /// The receipt before that one, so that it is cancelled even if no node has seen it as the first.
+    package static let replacedKey = "amserver_replaced_receipt"
+
+    package var integration: IntegrationID { key.integrationID }
+
+    /// Whether a text can be a receipt, and stand in a path. Pushover's have 30 letters and digits.
+    package static func isValid(_ id: String) -> Bool {
+        (1...64).contains(id.utf8.count) && id.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
+    }
+
+    /// The values for the log entry of a message; nil: none of its alerts fires.
+    /// Shape: `ID SENT LATEST-START`, and sorted by key.
+    package static func values(keeping id: String, of sent: Notification, at now: Timestamp)
+        -> [LogEntry.ReceiverPair]?
+    {
+        guard let link = AckLink(sent, sentAt: now) else { return nil }
+        // The alerts were free at the flush, by the clock of the cluster, which may be ahead of this one.
+        let text = "\(id) \(max(now, sent.flushedAt).rfc3339Nano()) \(link.latestStart.rfc3339Nano())"
+        let replaced = sent.receiverValues.filter { $0.key == valueKey }.prefix(1)
+        return [.init(key: valueKey, value: .text(text))]
+            + replaced.map { .init(key: replacedKey, value: $0.value) }
+    }
+
+    /// The latest receipt of an entry; nil: it has none that can be read.
+    package init?(_ entry: LogEntry) { self.init(entry, Self.valueKey) }
+
+    package init?(_ entry: LogEntry, _ valueKey: String) {
+        guard case .text(let text) = entry.receiverValues.first(where: { $0.key == valueKey })?.value else {
+            return nil
+        }
+        let words = text.split(separator: " ", maxSplits: 3).map(String.init)
+        guard words.count >= 3, Self.isValid(words[0]), let sentAt = Timestamp(rfc3339: words[1]),
+            let latestStart = Timestamp(rfc3339: words[2])
+        else { return nil }
+        (id, key, self.sentAt, self.latestStart) = (words[0], entry.key, sentAt, latestStart)
+    }
+
+    package func isTooOld(at now: Timestamp) -> Bool { now - sentAt > Self.lifetime }
+}
+
+/// What a node asks the service about a receipt.
+package enum ReceiptRequest: Sendable, Equatable {
+    case read(ButtonReceipt)
+    case cancel(ButtonReceipt)
+
+    package var receipt: ButtonReceipt {
+        switch self {
+        case .read(let receipt), .cancel(let receipt): receipt
+        }
+    }
+}

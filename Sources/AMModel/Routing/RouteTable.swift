@@ -1,0 +1,157 @@
+import AMText
+
+/// The routing tree as a flat list.
+package struct RouteTable: Sendable {
+    /// One route of the tree.
+    package struct Entry: Sendable {
+        /// The route; its `children` are empty here.
+        package var route: Route
+        /// The key of the route in group keys.
+        package var key: String
+        /// Unique within the tree.
+        package var id: String
+        /// Identifies the route across configurations: its key, receiver and grouping, and its number among
+        /// routes that share these.
+        package var identity: String
+        /// Positions of its children in order.
+        package var children: [Int]
+        package var receiver: Receiver
+        /// Its receiver, those of its escalation steps, and the participants and stand-ins of the on-call
+        /// ones.
+        package var recipients: [Receiver] = []
+        /// Whether the route or one of its receivers has an on-call key.
+        package var usesOnCall = false
+        /// Whether one of its recipients has an integration with `after`.
+        package var hasDelays = false
+        /// Its number among the routes that keep time and that have its key.
+        package var escalationNumber = 0
+        /// The receivers that one route with its key notifies as its own and another one in a step. The log
+        /// has one entry for both.
+        package var sharedReceivers: Set<ByteKey> = []
+
+        /// Whether its groups count the time for which nobody has acknowledged.
+        package var keepsTime: Bool { hasDelays || !route.escalation.isEmpty }
+
+        /// Whether a failure of its receiver makes a step or an integration due.
+        package var followsFailures: Bool {
+            hasDelays || route.escalation.contains { $0.condition == .failed }
+        }
+
+        /// Whether a route with this identity, of any configuration, has the same key.
+        package func hasKey(ofIdentity identity: String) -> Bool {
+            identity.utf8.starts(with: "\(key)|\"".utf8)
+        }
+
+        /// One of `recipients`; without integrations if a reload has removed it.
+        package func recipient(named name: String) -> Receiver {
+            recipients.first { $0.name.sameBytes(as: name) } ?? Receiver(name: name)
+        }
+    }
+
+    /// Shape: pre-order, so each route stands before its children; the root is 0.
+    package private(set) var entries: [Entry] = []
+    /// The names of all receivers of the configuration.
+    package private(set) var receiverNames: Set<ByteKey> = []
+
+    /// The table of a configuration's routing tree. Fault: if the receiver of a route does not exist.
+    package init(_ settings: Settings) {
+        let receivers = Dictionary(settings.receivers.map { (ByteKey($0.name), $0) }) { first, _ in first }
+        var seen: [ByteKey: Int] = [:]
+        add(settings.route, parent: nil, position: 0, receivers: receivers, seen: &seen)
+        addRecipients(settings, receivers)
+        compareRoutesWithEqualKeys(settings)
+        receiverNames = Set(receivers.keys)
+    }
+
+    private mutating func compareRoutesWithEqualKeys(_ settings: Settings) {
+        func participants(_ name: String) -> [ByteKey] {
+            (settings.schedule(named: name)?.participantsAndStandIns ?? [name]).map(ByteKey.init)
+        }
+        let byKey = Dictionary(grouping: entries.indices) { ByteKey(entries[$0].key) }
+        // any order, each route is in one list
+        for alike in byKey.values where alike.count > 1 {
+            var shared = Set<ByteKey>()
+            // Those with steps come first, so that their numbers do not depend on who stands in.
+            let timed = alike.filter { entries[$0].keepsTime }
+            let numbered =
+                timed.filter { !entries[$0].route.escalation.isEmpty }
+                + timed.filter { entries[$0].route.escalation.isEmpty }
+            for (number, i) in numbered.enumerated() {
+                entries[i].escalationNumber = number
+                let steps = Set(entries[i].route.escalation.flatMap { participants($0.receiver) })
+                let others = alike.filter { $0 != i }.flatMap { participants(entries[$0].receiver.name) }
+                shared.formUnion(steps.intersection(others))
+            }
+            for i in alike { entries[i].sharedReceivers = shared }
+        }
+    }
+
+    private mutating func addRecipients(_ settings: Settings, _ receivers: [ByteKey: Receiver]) {
+        for (i, entry) in entries.enumerated() {
+            var names = entry.route.receiverNames(settings.schedules)
+            for name in entry.route.addressees.flatMap({
+                settings.schedule(named: $0)?.overrides.map(\.standIn) ?? []
+            })
+            where !names.contains(where: name.sameBytes) {
+                names.append(name)
+            }
+            entries[i].recipients = names.compactMap { receivers[ByteKey($0)] }
+            entries[i].hasDelays = entries[i].recipients.contains {
+                $0.integrations.contains { $0.after > .zero }
+            }
+            entries[i].usesOnCall =
+                entries[i].recipients.count > 1 || entries[i].hasDelays || entry.route.notifyWhenUnmuted
+                || entry.receiver.integrations.contains {
+                    $0.notifyAcknowledged || $0.notifyResolvedWhenMuted
+                }
+        }
+    }
+
+    /// The positions of the routes by identity.
+    package var positions: [ByteKey: Int] {
+        Dictionary(
+            entries.enumerated().map { (ByteKey($1.identity), $0) }, uniquingKeysWith: { first, _ in first })
+    }
+
+    /// Whether both trees route every alert to the same receivers and groups.
+    package func routesAlike(_ other: RouteTable) -> Bool {
+        entries.count == other.entries.count
+            && zip(entries, other.entries).allSatisfy { a, b in
+                a.identity.sameBytes(as: b.identity) && a.children == b.children
+                    && a.route.continues == b.route.continues && a.route.matchers == b.route.matchers
+                    && a.route.groupBy == b.route.groupBy
+            }
+    }
+
+    @discardableResult
+    private mutating func add(
+        _ route: Route, parent: Int?, position: Int, receivers: [ByteKey: Receiver],
+        seen: inout [ByteKey: Int]
+    ) -> Int {
+        guard let receiver = receivers[ByteKey(route.receiver)] else {
+            preconditionFailure("a route names the receiver \(route.receiver), which the configuration lacks")
+        }
+        let key = GroupKey.routeKey(parent: parent.map { entries[$0].key }, matchers: route.matchers)
+        let id = GroupKey.routeID(
+            parent: parent.map { (id: entries[$0].id, index: position) }, matchers: route.matchers)
+        let grouping =
+            switch route.groupBy {
+            case .all: "..."
+            case .names(let names): names.sorted().map { Quote.quote($0) }.joined(separator: ",")
+            }
+        let base = "\(key)|\(Quote.quote(route.receiver))|\(grouping)"
+        let nth = seen[ByteKey(base), default: 0]
+        seen[ByteKey(base)] = nth + 1
+        var bare = route
+        bare.children = []
+        let at = entries.count
+        entries.append(
+            Entry(
+                route: bare, key: key, id: id, identity: "\(base)|\(nth)", children: [], receiver: receiver))
+        for (i, child) in route.children.enumerated() {
+            let c = add(child, parent: at, position: i, receivers: receivers, seen: &seen)
+            entries[at].children.append(c)
+        }
+        return at
+    }
+}

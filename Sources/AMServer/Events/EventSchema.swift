@@ -1,0 +1,183 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// Translates the engine's events into the messages of Alertmanager's event recorder.
+/// Source: eventrecorder/eventrecorderpb/eventrecorder.proto.
+struct EventSchema: Sendable {
+    /// The name of the machine.
+    let instance: String
+    /// The position of this node in the cluster.
+    var position = 0
+    /// Distinguishes the UUIDs of groups from those of other processes.
+    private let seed: UInt64
+
+    init(instance: String, seed: UInt64) {
+        self.instance = instance
+        self.seed = seed
+    }
+
+    func startup(at time: Timestamp) -> RecordedEvent {
+        let context =
+            "(amserver=\(ProgramVersion.own), revision=\(ProgramVersion.revision), "
+            + "platform=linux/\(ProgramVersion.architecture))"
+        let data = EventMessage(
+            (1, "version", .text(ProgramVersion.compatible)), (2, "buildContext", .text(context)))
+        return envelope(.alertmanagerStartupEvent, data, time)
+    }
+
+    func shutdown(at time: Timestamp) -> RecordedEvent {
+        envelope(.alertmanagerShutdownEvent, EventMessage(), time)
+    }
+
+    /// nil: the schema has no such event.
+    func translate(_ event: Event, at time: Timestamp) -> RecordedEvent? {
+        guard let kind = RecordedEvent.Kind(event), let data = data(of: event, time) else { return nil }
+        return envelope(kind, data, time)
+    }
+
+    private func envelope(_ kind: RecordedEvent.Kind, _ data: EventMessage, _ time: Timestamp)
+        -> RecordedEvent
+    {
+        let message = EventMessage(
+            (1, "@timestamp", .time(time)), (2, "instance", .text(instance)),
+            (3, "data", .message(EventMessage((kind.rawValue, kind.names.key, .message(data))))),
+            (4, "clusterPosition", .uint32(UInt32(clamping: position))))
+        return RecordedEvent(kind: kind, message: message)
+    }
+
+    private func data(of event: Event, _ time: Timestamp) -> EventMessage? {
+        switch event {
+        case .alertCreated(let alert): EventMessage((1, "alert", .message(.alert(alert.decoded(at: time)))))
+        case .alertGrouped(let alert, let group), .alertReleased(let alert, let group):
+            EventMessage(
+                (1, "alert", .message(.grouped(alert.decoded(at: time)))),
+                (2, "groupInfo", .message(.group(group))))
+        case .notification(let sent): notification(sent)
+        case .silence(let change): EventMessage((1, "silence", .message(.silence(change.silence))))
+        case .alertSilenced(let labels, let silence):
+            EventMessage(
+                (1, "silence", .message(.silence(silence))), (2, "mutedAlert", .message(.muted(labels))))
+        case .alertInhibited(let labels, let source, let rule):
+            EventMessage(
+                (1, "inhibitRules", .messages([.rule(rule)])), (2, "mutedAlert", .message(.muted(labels))),
+                (3, "inhibitingFingerprints", .uint64s([source.rawValue])))
+        case .alertEnded, .alertFiredAgain, .configuration, .node, .muteChanged, .shift: nil
+        }
+    }
+
+    /// Shape: in the order of their numbers, from 1. Other reasons are unspecified.
+    private static let reasons: [(reason: NotifyReason, name: String)] = [
+        (.firstNotification, "FIRST_NOTIFICATION"), (.newAlertsAdded, "NEW_ALERTS_IN_GROUP"),
+        (.someAlertsResolved, "NEW_RESOLVED_ALERTS"), (.allAlertsResolved, "ALL_ALERTS_RESOLVED"),
+        (.repeatIntervalElapsed, "REPEAT_INTERVAL_ELAPSED"),
+    ]
+
+    private func notification(_ sent: NotificationEvent) -> EventMessage? {
+        guard let flush = sent.flush, case .own(let attempt) = sent.origin else { return nil }
+        func hashes(_ all: [UInt64]) -> EventMessage.Value {
+            .messages(all.map { EventMessage((1, "hash", .uint64($0))) })
+        }
+        var group = EventMessage.group(sent.group)
+        group.fields.append((5, "matchers", .matchers(flush.matchers.map { .matcher($0) })))
+        group.fields.append((6, "groupUuid", .text(UUIDText.make(high: seed, low: flush.groupNumber))))
+        let reason = Self.reasons.firstIndex { $0.reason.rawValue == attempt.reason }.map {
+            EventMessage.Value.enumeration(UInt64($0 + 1), "NOTIFY_REASON_" + Self.reasons[$0].name)
+        }
+        let integration = EventMessage(
+            (1, "name", .text(sent.integration.kind)), (2, "index", .uint64(UInt64(sent.integration.index))))
+        return EventMessage(
+            (1, "alerts", .messages(sent.alerts.map(EventMessage.grouped))),
+            (2, "firingAlerts", hashes(flush.firing)),
+            (3, "resolvedAlerts", hashes(flush.resolved)), (4, "mutedAlerts", hashes(flush.muted)),
+            (5, "groupInfo", .message(group)), (6, "repeatInterval", .duration(flush.repeatInterval)),
+            (7, "reason", reason ?? .enumeration(0, "NOTIFY_REASON_UNSPECIFIED")),
+            (8, "flushId", .uint64(flush.number)), (9, "integration", .message(integration)))
+    }
+}
+
+extension EventAlert {
+    /// Unlike in a notification, a firing alert keeps its end.
+    fileprivate func decoded(at time: Timestamp) -> NotifiedAlert {
+        body.bytes.withUnsafeBytes { bytes in
+            var cursor = BodyCursor(bytes)
+            var alert = NotifiedAlert(
+                fingerprint: fingerprint, labels: LabelSet(&cursor) ?? LabelSet(),
+                annotations: LabelSet(&cursor) ?? LabelSet(), generatorURL: "", times: times,
+                isResolved: times.isResolved(at: time))
+            alert.endsAt = times.endsAt
+            return alert
+        }
+    }
+}
+
+extension EventMessage {
+    fileprivate static func alert(_ alert: NotifiedAlert) -> EventMessage {
+        EventMessage(
+            (1, "fingerprint", .uint64(alert.fingerprint.rawValue)),
+            (2, "name", .text(alert.labels["alertname"] ?? "")),
+            (3, "labels", .labels(alert.labels)), (4, "annotations", .labels(alert.annotations)),
+            (5, "startsAt", .time(alert.startsAt)), (6, "endsAt", .time(alert.endsAt)),
+            (7, "resolved", .bool(alert.isResolved)))
+    }
+
+    fileprivate static func grouped(_ alert: NotifiedAlert) -> EventMessage {
+        EventMessage(
+            (1, "hash", .uint64(AlertHash.hash(of: alert.labels))), (2, "details", .message(.alert(alert))))
+    }
+
+    fileprivate static func muted(_ labels: LabelSet) -> EventMessage {
+        EventMessage(
+            (1, "labels", .labels(labels)), (2, "fingerprint", .uint64(Fingerprint(of: labels).rawValue)))
+    }
+
+    fileprivate static func group(_ group: EventGroup) -> EventMessage {
+        EventMessage(
+            (1, "groupKey", .text(group.key)), (2, "groupLabels", .labels(group.labels)),
+            (3, "groupId", .text(Hex.encode(Digest.sha256(group.key)))),
+            (4, "receiverName", .text(group.receiver)))
+    }
+
+    /// Alertmanager leaves the annotations out.
+    fileprivate static func silence(_ silence: Silence) -> EventMessage {
+        let sets = silence.matcherSets.map { EventMessage((1, "matchers", .matchers($0))) }
+        return EventMessage(
+            (1, "id", .text(silence.id)), (2, "matchers", .matchers(silence.matcherSets.first ?? [])),
+            (4, "startsAt", .time(silence.startsAt)), (5, "endsAt", .time(silence.endsAt)),
+            (6, "updatedAt", .time(silence.updatedAt)), (7, "createdBy", .text(silence.createdBy)),
+            (8, "comment", .text(silence.comment)), (9, "matcherSets", .messages(sets)))
+    }
+
+    fileprivate static func rule(_ rule: InhibitRule) -> EventMessage {
+        EventMessage(
+            (1, "sourceMatchers", .matchers(rule.source.map { .matcher($0) })),
+            (2, "targetMatchers", .matchers(rule.target.map { .matcher($0) })),
+            (3, "equalLabels", .texts(rule.equal.sorted { $0.precedesByBytes($1) })),
+            (4, "name", .text(rule.name)))
+    }
+
+    fileprivate static func matcher(_ matcher: SilenceMatcher) -> EventMessage {
+        let type: Value =
+            switch matcher.op {
+            case .equal: .enumeration(1, "TYPE_EQUAL")
+            case .regexp: .enumeration(2, "TYPE_REGEXP")
+            case .notEqual: .enumeration(3, "TYPE_NOT_EQUAL")
+            case .notRegexp: .enumeration(4, "TYPE_NOT_REGEXP")
+            }
+        let rendered = if case .matcher(let valid) = matcher { valid.description } else { "" }
+        return EventMessage(
+            (1, "type", type), (2, "name", .text(matcher.name)), (3, "pattern", .text(matcher.value)),
+            (4, "rendered", .text(rendered)))
+    }
+}
+
+extension EventMessage.Value {
+    fileprivate static func labels(_ set: LabelSet) -> Self {
+        let pairs = set.labels.map { EventMessage((1, "key", .text($0.name)), (2, "value", .text($0.value))) }
+        return .message(EventMessage((1, "labels", .messages(pairs))))
+    }
+
+    fileprivate static func matchers(_ all: [SilenceMatcher]) -> Self {
+        .messages(all.map(EventMessage.matcher))
+    }
+}
