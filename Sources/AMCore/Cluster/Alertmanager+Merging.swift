@@ -63,7 +63,10 @@ extension Alertmanager {
             case .known where before == nil:
                 if let changedAt { answer(outdated: record, expiredAt: changedAt) }
                 continue
-            case .expired, .known: continue
+            case .known:
+                guard let before, SilenceMerge.winsTie(record, against: before) else { continue }
+                replace(record.silence())
+            case .expired: continue
             case .added where record.endsAt + options.retention <= now.wall: continue
             case .newer where before != nil: replace(record.silence())
             case .added, .newer: add(record.silence())

@@ -21,4 +21,16 @@ package enum SilenceMerge {
         guard let knownSince else { return .added }
         return knownSince < record.updatedAt ? .newer : .known
     }
+
+    /// Whether a record replaces a version that was made at the same time. Alertmanager keeps the one that it got
+    /// first, so its nodes may differ for good. A version that has lost annotations on its way does not win.
+    static func winsTie(_ record: SilenceRecord, against known: Silence) -> Bool {
+        guard record.updatedAt == known.updatedAt else { return false }
+        if record.annotations != known.annotations { return record.annotations > known.annotations }
+        let (times, knownTimes) = ((record.endsAt, record.startsAt), (known.endsAt, known.startsAt))
+        if times != knownTimes { return times < knownTimes }
+        return record.createdBy.sameBytes(as: known.createdBy)
+            ? record.comment.precedesByBytes(known.comment)
+            : record.createdBy.precedesByBytes(known.createdBy)
+    }
 }

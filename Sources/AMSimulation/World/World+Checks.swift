@@ -103,7 +103,7 @@ extension World {
             }
             guard !isChanging, Set(forms).count > 1
             else { continue }
-            checkers.fault("nodes disagree about the silence \(id): \(forms.map { $0?.updatedAt })")
+            checkers.fault("nodes disagree about the silence \(id): \(forms)")
         }
         for key in keys.sorted(by: { $0.text < $1.text }) {
             let forms = running.map { machines[$0].disk.contents.logEntries[key].map(Self.withoutExpiry) }

@@ -44,6 +44,24 @@ import Testing
         #expect(scene.faults == [])
     }
 
+    @Test(arguments: [
+        (1000, "a", 2000, "b"), (2000, "a", 1000, "b"), (1000, "a", 1000, "b"), (1000, "b", 1000, "a"),
+    ])
+    func `nodes agree on one of two changes that were made at the same time`(
+        firstEnd: Double, firstComment: String, secondEnd: Double, secondComment: String
+    ) {
+        var scene = Self.settled(3)
+        let id = scene.silence("A", until: 500, at: 0)
+        scene.run(to: 7)
+        scene.silence("A", id: id, until: firstEnd, comment: firstComment, at: 0)
+        scene.silence("A", id: id, until: secondEnd, comment: secondComment, at: 1)
+        let times = Set((0..<2).map { scene.silence(id, at: $0)?.updatedAt })
+        scene.run(to: 9)
+        let forms = Set(scene.nodes.map { $0.disk.silences[id] })
+        #expect(times.count == 1 && forms.count == 1)
+        #expect(forms.first??.endsAt == scene.wall(min(firstEnd, secondEnd)) && scene.faults == [])
+    }
+
     @Test func `an expired silence stays expired when a node returns after the retention`() {
         var scene = ClusterScene(.simple(wait: 5), count: 2) { _, options in
             options.retention = .seconds(60)
