@@ -230,13 +230,17 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether its node has just returned empty and lacks a firing alert, which may have kept the count running.
+    /// Whether its node returned empty while one sender called a firing alert resolved, and still lacks that
+    /// alert, which has kept the count running.
     private func isFromEmptyNodeWithoutAlert(_ message: ReceivedNotification) -> Bool {
-        group.plan.troubles.troubles.contains {
-            $0.isEmpty && $0.machine == message.machine
-                && (0..<Prometheus.resend).contains(message.flushSecond - $0.span.upperBound)
-        } && group.firings.contains { $0.span.contains(message.flushSecond) && $0.alert(in: message) == nil }
-            && group.plan.troubles.switches.contains(.senders)
+        let returned = group.plan.troubles.troubles.last {
+            $0.isEmpty && $0.machine == message.machine && $0.span.upperBound <= message.flushSecond
+        }?.span.upperBound
+        guard let returned else { return false }
+        return group.firings.contains { firing in
+            firing.span.contains(message.flushSecond) && firing.alert(in: message) == nil
+                && firing.doubted.covers(returned..<message.flushSecond)
+        }
     }
 
     private mutating func checkOnce(

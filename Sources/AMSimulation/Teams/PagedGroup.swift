@@ -13,6 +13,8 @@ struct PagedGroup {
         let span: Range<Double>
         /// When all senders agree that it fires.
         var undisputed = RangeSet<Double>()
+        /// From when one sender calls it resolved by mistake until the other has repeated it.
+        var doubted = RangeSet<Double>()
         /// From when somebody who got it in a message has pressed a link; nil: nobody has.
         var acknowledgedFrom: Double?
         var surelyHeld = RangeSet<Double>()
@@ -111,8 +113,9 @@ struct PagedGroup {
             if restarts.contains(where: { $0.span.overlaps(doubt..<repeated) }) {
                 repeated += Prometheus.resend
             }
-            disputed.insert(contentsOf: doubt..<posted(after: repeated))
+            firing.doubted.insert(contentsOf: doubt..<posted(after: repeated))
         }
+        disputed.formUnion(firing.doubted)
         firing.undisputed = RangeSet(firing.span).subtracting(disputed)
         firing.surelyFree = firing.undisputed
         let possiblyFiring = RangeSet(begin..<posted(after: end + lag))
@@ -141,7 +144,7 @@ struct PagedGroup {
             // The link holds the alerts of its message that the person still has as firing.
             guard firing.alert(in: press.message)?.isResolved == false, !muted.contains(at),
                 firing.undisputed.contains(at), firing.undisputed.contains(press.message.second),
-                got.compactMap(firing.alert).last?.isResolved == false
+                got.compactMap(firing.alert).last?.isResolved == false, !isOverwritten(press)
             else { continue }
             firing.surelyHeld.insert(
                 contentsOf: min(spread(after: at), press.span.upperBound)..<press.span.upperBound)
@@ -149,6 +152,14 @@ struct PagedGroup {
         firing.surelyHeld.subtract(disputed)
         firing.possiblyFree.subtract(firing.surelyHeld)
         firing.possiblyFree.formUnion(possiblyFiring.intersection(disputed))
+    }
+
+    /// Whether another node changed the same acknowledgement before it could know of a press.
+    private func isOverwritten(_ press: TeamsRecord.Acknowledgement) -> Bool {
+        (presses + extensions).contains {
+            $0.id == press.id && $0.machine != press.machine
+                && abs($0.span.lowerBound - press.span.lowerBound) < raceWindow
+        }
     }
 
     /// The end of an acknowledgement if every later press and extension in the group has extended it.

@@ -116,7 +116,7 @@ final class TeamsFeature: Feature {
         site.world.trace(
             "truth: \(person) pressed the link of \(message.second) for \(span): \(id ?? "refused")")
         guard let id else { return false }
-        record.presses.append(.init(id: id, message: message, span: span))
+        record.presses.append(.init(id: id, machine: machine, message: message, span: span))
         return true
     }
 
@@ -138,7 +138,9 @@ final class TeamsFeature: Feature {
         draft.keepsAnnotations = true
         let id = site.post(draft, on: machine)
         site.world.trace("truth: a client extended \(old.id) for \(span): \(id ?? "refused")")
-        if let id { record.extensions.append(.init(id: id, message: press.message, span: span)) }
+        if let id {
+            record.extensions.append(.init(id: id, machine: machine, message: press.message, span: span))
+        }
     }
 
     /// Notes what the API says of each firing alert, on the nodes that have had time to join.

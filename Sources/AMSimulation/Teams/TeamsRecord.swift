@@ -6,6 +6,7 @@ struct TeamsRecord {
     /// A post that was answered with the id of a silence, and the time that it asked for.
     struct Acknowledgement {
         var id: String
+        var machine: Int
         /// The message whose link made the silence.
         var message: ReceivedNotification
         var span: Range<Double>
