@@ -54,8 +54,8 @@ import Testing
         let kept = try await Self.comments(second)
         second.server.stop()
         // The other server ran meanwhile: it changed one silence and had an older version of another.
-        let later = now + .seconds(5)
-        _ = try files.write([Self.silence(1, "changed", at: later), Self.silence(2, "older", at: now)])
+        let (earlier, later) = (now - .seconds(5), now + .seconds(5))
+        _ = try files.write([Self.silence(1, "changed", at: later), Self.silence(2, "older", at: earlier)])
         let third = try TestNode(Self.plain, in: folder)
         let merged = try await Self.comments(third)
         third.server.stop()
