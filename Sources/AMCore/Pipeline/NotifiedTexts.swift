@@ -1,3 +1,5 @@
+internal import AMBytes
+
 /// The labels and details of the alerts of one notification, without a reference to the table of labels.
 ///
 /// The alerts of a group share most labels, so one that the alert before has at the same position is stored
@@ -93,9 +95,10 @@ extension NotifiedAlert {
         author: (Int) -> String? = { _ in nil }
     ) -> [NotifiedAlert] {
         let table = tables.alerts.slots
-        let all = NotifiedTexts(count: positions.count, tables.labels.texts) {
+        let texts = NotifiedTexts(count: positions.count, tables.labels.texts) {
             table[taken: Int(alerts[positions[$0]].slot)].content
         }
+        let all = Indirect<any EncodedAlerts>(wrappedValue: texts)
         return positions.indices.map { index in
             let (position, alert) = (positions[index], alerts[positions[index]])
             var notified = NotifiedAlert(

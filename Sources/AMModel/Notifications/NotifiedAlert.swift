@@ -1,3 +1,4 @@
+package import AMBytes
 package import AMText
 
 /// An alert in a notification.
@@ -8,7 +9,7 @@ package import AMText
 package struct NotifiedAlert: Sendable {
     private enum Texts: Sendable {
         indirect case decoded(labels: LabelSet, annotations: LabelSet, generatorURL: String)
-        case encoded(any EncodedAlerts, index: UInt32)
+        case encoded(Indirect<any EncodedAlerts>, index: UInt32)
     }
 
     package var fingerprint: Fingerprint
@@ -30,7 +31,7 @@ package struct NotifiedAlert: Sendable {
     }
 
     package init(
-        _ fingerprint: Fingerprint, at index: Int, of all: any EncodedAlerts, times: AlertTimes,
+        _ fingerprint: Fingerprint, at index: Int, of all: Indirect<any EncodedAlerts>, times: AlertTimes,
         isResolved: Bool
     ) {
         self.init(fingerprint, .encoded(all, index: UInt32(index)), times, isResolved: isResolved)
@@ -50,7 +51,7 @@ package struct NotifiedAlert: Sendable {
         get {
             switch texts {
             case .decoded(let labels, _, _): labels
-            case .encoded(let all, let index): all.labels(at: Int(index))
+            case .encoded(let all, let index): all.wrappedValue.labels(at: Int(index))
             }
         }
         set { texts = .decoded(labels: newValue, annotations: annotations, generatorURL: generatorURL) }
@@ -69,7 +70,7 @@ package struct NotifiedAlert: Sendable {
     private var details: (annotations: LabelSet, generatorURL: String) {
         switch texts {
         case .decoded(_, let annotations, let url): (annotations, url)
-        case .encoded(let all, let index): all.details(at: Int(index))
+        case .encoded(let all, let index): all.wrappedValue.details(at: Int(index))
         }
     }
 
@@ -86,7 +87,7 @@ package struct NotifiedAlert: Sendable {
     package func appendLabels(to out: inout ByteBuilder) {
         switch texts {
         case .decoded(let labels, _, _): out.append(list: labels)
-        case .encoded(let all, let index): all.appendLabels(at: Int(index), to: &out)
+        case .encoded(let all, let index): all.wrappedValue.appendLabels(at: Int(index), to: &out)
         }
     }
 
@@ -96,7 +97,7 @@ package struct NotifiedAlert: Sendable {
         case .decoded(_, let annotations, let url):
             out.append(list: annotations)
             url.withBytes { out.append(text: $0) }
-        case .encoded(let all, let index): all.appendDetails(at: Int(index), to: &out)
+        case .encoded(let all, let index): all.wrappedValue.appendDetails(at: Int(index), to: &out)
         }
     }
 }
