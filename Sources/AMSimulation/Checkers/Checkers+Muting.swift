@@ -27,8 +27,11 @@ extension Checkers {
                 {
                     continue
                 }
-                // A post during the wait for the node's position may have moved the start under the limit.
-                if silence.acknowledgesUpTo != nil, view.wasPosted(alert, since: notification.flushedAt) {
+                // A post during the wait for the node's position, or for a retry, may have moved the start under
+                // the limit. The alert was free at the flush.
+                if silence.acknowledgesUpTo != nil, view.cluster != nil || notification.attempt > 1,
+                    view.wasPosted(alert, since: notification.flushedAt)
+                {
                     continue
                 }
                 let listed = silence.annotations["amserver_ack_alerts"]?.split(separator: ",")
@@ -88,11 +91,10 @@ extension Checkers {
 extension AlertmanagerView {
     /// Whether a post of an alert has reached this node since a moment, perhaps by way of a peer.
     fileprivate func wasPosted(_ alert: NotifiedAlert, since moment: Timestamp) -> Bool {
-        cluster != nil
-            && (0..<alerts.count).contains { slot in
-                alerts[slot].map {
-                    $0.fingerprint == alert.fingerprint && $0.times.updatedAt + .seconds(1) > moment
-                } ?? false
-            }
+        (0..<alerts.count).contains { slot in
+            alerts[slot].map {
+                $0.fingerprint == alert.fingerprint && $0.times.updatedAt + .seconds(1) > moment
+            } ?? false
+        }
     }
 }
