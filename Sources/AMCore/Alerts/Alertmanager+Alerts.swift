@@ -142,7 +142,10 @@ extension Alertmanager {
         let (wasResolved, isResolved) = (old.isResolved(at: now.wall), times.isResolved(at: now.wall))
         if wasResolved || isResolved { events?.alertWillChange(slot, to: times, tables, at: now.wall) }
         tables.alerts[slot].times = times
-        if times.isOtherState(than: old, at: now.wall) { tellOnCall(.alertChanged(slot)) }
+        // With an earlier start, an acknowledgement may hold it.
+        if times.isOtherState(than: old, at: now.wall) || times.beganAt < old.beganAt {
+            tellOnCall(.alertChanged(slot))
+        }
         if wasResolved || old.isUnconfirmed { flushGroups(awaiting: slot) }
         if isResolved, !wasResolved { sharing?.noteEnd(of: slot, insteadOf: old.endsAt) }
         if !tables.alerts[slot].inhibits.isEmpty { tables.inhibition.refresh(tables.alerts[slot]) }

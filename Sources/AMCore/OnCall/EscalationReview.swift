@@ -79,7 +79,9 @@ struct EscalationReview {
     /// Whether all firing alerts that were notified in this escalation are acknowledged or muted by now.
     private func isAnswered(since: Timestamp) -> Bool {
         guard !otherAlerts.isEmpty else { return false }
-        let entries = sent.filter { $0.entry.timestamp >= since && ($0.escalation != nil || isOwn($0)) }
+        var entries = sent.filter { $0.entry.timestamp >= since && ($0.escalation != nil || isOwn($0)) }
+        // It has begun without a notification, for an alert that the receiver still knew.
+        if entries.isEmpty, attempts.isEmpty, failedAlerts.isEmpty { entries = sent.filter(isOwn) }
         let notified = Set(entries.flatMap(\.entry.openAlerts))
         guard otherAlerts.contains(where: notified.contains) else { return false }
         // A free alert that is only still open has begun anew, and waits for its first page.

@@ -20,6 +20,11 @@ package struct GroupWatch: Sendable, Hashable {
     package var keptAlerts: [UInt64] = []
 
     package init() {}
+
+    /// Lets an event count although a flush has seen a later one, as happens while a peer's change is on its way.
+    mutating func expectEvent(at time: Timestamp) {
+        if time <= handledUpTo { handledUpTo = time - GoDuration(nanoseconds: 1) }
+    }
 }
 
 /// The watches of groups, by the group's index.

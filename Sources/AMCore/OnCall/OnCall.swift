@@ -148,10 +148,16 @@ struct OnCall: Sendable {
         if silence.isAcknowledgement || !watches.isEmpty {
             for slot in SilencedSlots.find(silence, tables.labels, tables.alerts) {
                 for at in tables.alerts[slot].groups {
-                    if silence.isAcknowledgement { watch(at, tables) }
+                    if silence.isAcknowledgement {
+                        watch(at, tables)
+                        watches[at]?.expectEvent(at: silence.updatedAt)
+                    }
                     scheduleReview(at, in: .zero)
                 }
             }
+        }
+        if silence.isOverride {
+            for at in 0..<UInt32(watches.slots.count) { watches[at]?.expectEvent(at: silence.updatedAt) }
         }
         watch(silence, tables)
     }

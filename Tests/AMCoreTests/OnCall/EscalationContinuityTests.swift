@@ -31,6 +31,42 @@ struct EscalationContinuityTests {
         #expect(scene.pages(until: 500).contains { $0.contains("backup") })
     }
 
+    @Test func `the end of an acknowledgement at a peer pages at once, although a step came due meanwhile`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 50)]), firing: "A", "B")
+        scene.merge(SilenceDraft("A", 20...9_000, SilenceDraft.acknowledging, id: "a"), at: 20)
+        scene.merge(SilenceDraft("A", 20...59, SilenceDraft.acknowledging, id: "a"), at: 61, delay: 2)
+        #expect(scene.pages(until: 100, after: 60).contains("61 team +A+B no longer muted"))
+    }
+
+    @Test func `an acknowledgement stops it once the other sender has given the alert its earlier start`() {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 150)]), firing: "A")
+        scene.acknowledge("A", 20...9_000)
+        scene.resolve("A", at: 105)
+        scene.fire("A", at: 120)
+        scene.advance(to: 150)
+        scene.post(["alertname": "A"], from: 0, until: 1_000_000)
+        scene.fire("B", at: 160)
+        scene.resolve("A", at: 160.5)
+        #expect(
+            scene.pages(until: 400, after: 120) == [
+                "130 team +A first notification", "230 team -A+B new alerts added",
+                "380 backup +B not acknowledged",
+            ])
+    }
+
+    @Test(arguments: [SilenceDraft.acknowledging, [:]])
+    func `a count that began without a notification stops when its alert is held or muted`(
+        annotations: LabelSet
+    ) {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 100)]), firing: "A")
+        scene.resolve("A", at: 50)
+        scene.fire("A", at: 65)
+        scene.fire("B", at: 70)
+        scene.set(SilenceDraft("A", 80...9_000, annotations), at: 80)
+        let steps = scene.pages(until: 300).filter { $0.hasSuffix("not acknowledged") }
+        #expect(steps.map { $0.prefix(10) } == ["210 backup"])
+    }
+
     /// Settled nodes that share alerts; the first notifies of A at second 30.
     private static func cluster(_ settings: Settings, nodes: Int) -> ClusterScene {
         var scene = ClusterScene(settings, count: nodes) { $1.cluster?.sharesAlerts = true }

@@ -39,12 +39,13 @@ extension EngineScene {
     }
 
     /// Takes a silence as an Alertmanager of the cluster has stored it, without any check.
-    mutating func merge(_ draft: SilenceDraft, at second: Double) {
+    /// - Parameter delay: How long it has been on its way. Unit: seconds.
+    mutating func merge(_ draft: SilenceDraft, at second: Double, delay: Double = 0) {
         advance(to: second)
         let silence = Silence(
             id: draft.id,
             matcherSets: [draft.matchers.map { SilenceMatcher(name: $0.name, op: $0.op, value: $0.value) }],
-            startsAt: draft.startsAt, endsAt: draft.endsAt, updatedAt: now.wall,
+            startsAt: draft.startsAt, endsAt: draft.endsAt, updatedAt: wall(second - delay),
             annotations: draft.annotations,
             expiresAt: draft.endsAt + .hours(1))
         turn([

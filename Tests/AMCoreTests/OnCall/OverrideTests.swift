@@ -34,6 +34,19 @@ struct OverrideTests {
         #expect(scene.pages(until: 290) == ["40 two +A first notification", "60 one +A first notification"])
     }
 
+    @Test(arguments: [
+        (SilenceDraft.override(by: "all", 59...9_000, id: "a"), "61 all +A+B first notification"),
+        (.override(by: "team", 20...59, id: "b"), "61 one +A+B first notification"),
+    ])
+    func `a change at a peer pages at once, although a step has come due while it was on its way`(
+        change: SilenceDraft, page: String
+    ) {
+        var scene = EngineScene(.rotating(steps: Self.steps), firing: "A", "B")
+        scene.merge(.override(by: "team", 20...9_000, id: "b"), at: 20)
+        scene.merge(change, at: 61, delay: 2)
+        #expect(scene.pages(until: 100, after: 60) == [page])
+    }
+
     @Test func `a start that fell into a downtime pages when the node is back`() {
         var scene = EngineScene(.rotating(), firing: "A")
         scene.set(.override(by: "two", 40...9_000), at: 20)
