@@ -113,11 +113,15 @@ extension TroublePlan {
             }
     }
 
-    /// Whether the node of a message gave it up, or stopped, before it could record it or tell the others.
+    /// Whether the node of a message gave it up, stopped or was paused before it could record it or tell the others.
     func wasUnderWay(_ message: ReceivedNotification) -> Bool {
         !message.isAnswered
             || restarts.contains {
                 $0.machine == message.machine && abs($0.span.lowerBound - message.second) < race + 0.3
+            }
+            || troubles.contains {
+                $0.kind == .standstill && $0.machine == message.machine
+                    && abs($0.span.lowerBound - message.second) < 0.3
             }
     }
 

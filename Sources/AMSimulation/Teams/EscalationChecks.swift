@@ -190,6 +190,7 @@ struct EscalationChecks {
         let before = group.pages.last { $0.second < span.lowerBound }
         let tried = group.pages.filter { span.contains($0.second) } + [before].compactMap(\.self)
         return !group.deliveredPages(in: span).isEmpty || Set(tried.map(\.notification.receiver)).count > 1
+            || group.firstLine(at: span.lowerBound) != group.firstLine(at: span.upperBound)
     }
 
     private mutating func checkDue(_ step: EscalationStep, _ message: ReceivedNotification) {
@@ -230,16 +231,17 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether its node returned empty while one sender called a firing alert resolved, and still lacks that
-    /// alert, which has kept the count running.
-    private func isFromEmptyNodeWithoutAlert(_ message: ReceivedNotification) -> Bool {
+    /// Whether its node returned empty while one sender called a firing alert resolved, and still lacks that alert
+    /// or its true start. It cannot know that this alert has kept the count running.
+    private func isFromEmptyNodeInDoubt(_ message: ReceivedNotification) -> Bool {
         let returned = group.plan.troubles.troubles.last {
             $0.isEmpty && $0.machine == message.machine && $0.span.upperBound <= message.flushSecond
         }?.span.upperBound
         guard let returned else { return false }
         return group.firings.contains { firing in
-            firing.span.contains(message.flushSecond) && firing.alert(in: message) == nil
-                && firing.doubted.covers(returned..<message.flushSecond)
+            let trueStart = World.moment(firing.span.lowerBound + 0.001)
+            return firing.doubted.covers(returned..<message.flushSecond)
+                && firing.alert(in: message).map { $0.startsAt > trueStart } ?? true
         }
     }
 
@@ -257,7 +259,7 @@ struct EscalationChecks {
             first.machine == second.machine
             && group.plan.troubles.reloads.contains(where: (first.second - 3.3...first.second + 0.3).contains)
         guard !wasLost, !wasCancelled, !hasNewAlert(second), !mayCross(step, first, second),
-            !isFromEmptyNodeWithoutAlert(second)
+            !isFromEmptyNodeInDoubt(second)
         else { return }
         faults.append(
             "\(name(of: step)) was sent twice: at \(first.second.shown) by node \(first.machine) "

@@ -32,8 +32,9 @@ struct HoldChecks {
 
     /// However long an alert was held, the first line that was paged gets its end.
     private mutating func checkEnd(of firing: PagedGroup.Firing, _ group: PagedGroup) {
+        let firstLine = group.firstLine(at: .infinity)
         let last = group.messages.last { message in
-            message.notification.receiver == group.lastFirstLine
+            message.notification.receiver == firstLine
                 && message.notification.alerts.contains { $0.fingerprint == firing.fingerprint }
         }
         guard let last, firing.alert(in: last)?.isResolved == false, !group.plan.troubles.mayForget(last)

@@ -38,8 +38,6 @@ struct PagedGroup {
     /// What the group's receivers accepted, and all attempts to notify the first line. Shape: in order.
     let messages: [ReceivedNotification]
     let pages: [ReceivedNotification]
-    /// The name of the first line at the end of the run.
-    let lastFirstLine: String?
     /// The time that another node needs to learn of a notification or a silence.
     let raceWindow: Double
     private(set) var firings: [Firing] = []
@@ -54,8 +52,6 @@ struct PagedGroup {
         (self.team, plan, record) = (team, run.plan, run.record)
         messages = world.notifications.filter(isOurs)
         pages = world.attempts.filter { isOurs($0) && team.firstLine.contains($0.notification.receiver) }
-        lastFirstLine = run.plan.configurations.last?.receivers.map(\.name).first(
-            where: team.firstLine.contains)
         raceWindow = run.plan.troubles.race
         restarts = run.plan.troubles.restarts
         let alerts = zip(run.plan.timelines, run.plan.secondTimelines).flatMap { [$0, $1] }
@@ -78,6 +74,12 @@ struct PagedGroup {
 
     /// The time for which the last node waits for the others.
     var positionWait: Double { plan.troubles.positionWait }
+
+    /// The name of the first line in the configuration of a moment.
+    func firstLine(at second: Double) -> String? {
+        plan.configurations[plan.troubles.reloads.count { $0 <= second }].receivers.map(\.name)
+            .first(where: team.firstLine.contains)
+    }
 
     func outage(of attempt: ReceivedNotification) -> Outage? {
         plan.outages.first { $0.hits(attempt.notification, at: attempt.second) }
