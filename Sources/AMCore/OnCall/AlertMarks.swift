@@ -11,6 +11,8 @@ struct AlertMarks: Sendable {
     private(set) var returnedAt = Timestamp.zero
     /// Whether its resolved notification goes only to integrations at which it is open.
     var endsQuietly = false
+    /// When the latest of the running ones began.
+    private(set) var mutedAt = Timestamp.zero
     /// When one of its silences next begins or ends.
     private(set) var changesAt: Timestamp?
 
@@ -38,6 +40,7 @@ struct AlertMarks: Sendable {
         case .active:
             changesAt = min(changesAt ?? end, end)
             muting.add(silence, effect)
+            mutedAt = max(mutedAt, start)
         case .expired:
             let hasMuted = notifiesUnmuted && max(start, times.startsAt) < end
             if effect == .holds || hasMuted { freedAt = max(freedAt, end) }

@@ -32,6 +32,8 @@ struct EscalationReview {
     var freeAlerts: [FreeAlert]
     /// Hashes of the alerts that fire and are muted or held.
     var otherAlerts: [UInt64]
+    /// When the latest silence or acknowledgement of these began.
+    var mutedAt: Timestamp
     /// Whether an inhibition or a time interval mutes alerts. Their ends leave no record.
     var hasUnrecordedMute: Bool
     /// The route's receiver, or the participant who is on call for it.
@@ -81,7 +83,9 @@ struct EscalationReview {
         guard !otherAlerts.isEmpty else { return false }
         var entries = sent.filter { $0.entry.timestamp >= since && ($0.escalation != nil || isOwn($0)) }
         // It has begun without a notification, for an alert that the receiver still knew.
-        if entries.isEmpty, attempts.isEmpty, failedAlerts.isEmpty { entries = sent.filter(isOwn) }
+        if entries.isEmpty, mutedAt > since, attempts.isEmpty, failedAlerts.isEmpty {
+            entries = sent.filter(isOwn)
+        }
         let notified = Set(entries.flatMap(\.entry.openAlerts))
         guard otherAlerts.contains(where: notified.contains) else { return false }
         // A free alert that is only still open has begun anew, and waits for its first page.

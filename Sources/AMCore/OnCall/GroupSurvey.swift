@@ -8,6 +8,8 @@ struct GroupSurvey {
     let isInMuteTime: Bool
     /// When the latest acknowledgement of a held alert began.
     private(set) var acknowledgedAt = Timestamp.zero
+    /// When the latest running silence or acknowledgement of an alert began.
+    private(set) var mutedAt = Timestamp.zero
     /// Times at which silences and time intervals begin or end.
     private(set) var changeTimes: [Timestamp]
 
@@ -30,6 +32,7 @@ struct GroupSurvey {
                     held = HeldAlert(slot, marks, tables, at: now)
                 }
             }
+            mutedAt = max(mutedAt, marks.mutedAt)
             if marks.muting.isSilenced { continue }
             if tables.inhibitor(of: slot, at: now) != nil {
                 inhibitedAlerts.append(tables.alerts[slot].fingerprint.rawValue)

@@ -193,7 +193,8 @@ private struct LoggedAlerts {
         receiver = entries.first?.key.receiver
         isCurrent = entries.contains { $0.timestamp >= link.sentAt }
         for entry in entries where !isCurrent || entry.timestamp >= link.sentAt {
-            open.formUnion(entry.openAlerts)
+            // What this node alone takes for open may have been reported as resolved while it was away.
+            open.formUnion(entry.firing + entry.publishedOpen)
             resolved.formUnion(entry.resolved)
         }
     }

@@ -64,7 +64,7 @@ extension OnCall {
         }
         let mayBegin = watch.escalation.unacknowledgedSince == nil && route.keepsTime && !free.isEmpty
         return EscalationReview(
-            freeAlerts: freeAlerts, otherAlerts: others.map(tables.hash),
+            freeAlerts: freeAlerts, otherAlerts: others.map(tables.hash), mutedAt: survey.mutedAt,
             hasUnrecordedMute: survey.isInMuteTime || !survey.inhibitedAlerts.isEmpty, receiver: receiver,
             schedule: tables.settings.schedule(named: route.receiver.name),
             sent: sent(about: at, to: receiver, searchesRemoved: mayBegin, tables),

@@ -9,7 +9,7 @@ package struct AlertRegister: Sendable, Hashable {
     package var stamp: HybridStamp
     /// The node, as its number in `OriginTable`.
     package var origin: UInt16
-    /// Whether the node knew that the alert had ended before this start, although an older register still has
+    /// Whether the node knew that the alert had ended before this start, although an older register may still have
     /// it firing then. The register that had that end may have been replaced since.
     package var followsEnd: Bool
     /// A hash of annotations and generator URL. It shows whether a node holds the right ones.
@@ -25,6 +25,13 @@ package struct AlertRegister: Sendable, Hashable {
         self.details = details
         self.times = times
         self.followsEnd = followsEnd
+    }
+
+    /// Whether it shows that the alert had ended before the start which merging has left to a later post. If it
+    /// still fires then, that post would have got its start, were it not for an end in between.
+    func showsEnd(before start: Timestamp) -> Bool {
+        guard times.startsAt < start else { return followsEnd && times.startsAt == start }
+        return start < times.endsAt || times.isEndedBySender
     }
 
     /// The hash of an alert's details, the same on every node.

@@ -31,10 +31,10 @@ extension AlertSharing {
         // A peer may have got other details in between, so those of a firing alert are offered even if they repeat.
         if makesOffers, !merged.isResolved(at: now.wall) { entry.needsBody = true }
         if makesOffers, !heldNewest { entry.settle(origins, makesOffers: true) }
-        // Without an end in between, merging would have given the post the start of such a register.
-        let followsEnd = entry.registers.all.contains {
-            $0.times.startsAt < merged.startsAt && merged.startsAt < $0.times.endsAt
-        }
+        // The end also counts for registers that this node lacks, as it does after a restart.
+        let followsEnd =
+            entry.pending?.showsEnd(before: merged.startsAt) == true
+            || entry.registers.all.contains { $0.showsEnd(before: merged.startsAt) }
         entry.pending = AlertRegister(
             origin: OriginTable.own, stamp: stamp, details: entry.details, times: times,
             followsEnd: followsEnd)
