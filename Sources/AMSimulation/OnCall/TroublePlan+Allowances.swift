@@ -142,8 +142,8 @@ extension TroublePlan {
             || forgetful.touches(from: message.second, to: .infinity)
     }
 
-    /// Whether two nodes sent at once because they were out of their order: a node restarted, the old name of a
-    /// killed one was declared dead, or a service failed.
+    /// Whether two nodes sent at once because they were out of their order: a node restarted or came back, the
+    /// old name of a killed one was declared dead, or a service failed.
     /// - Parameter dueSince: From when the nodes may have been waiting to send.
     func mayCross(
         _ first: ReceivedNotification, _ second: ReceivedNotification, dueSince: Double,
@@ -155,6 +155,7 @@ extension TroublePlan {
             || restarts.contains {
                 time.overlaps($0.span.lowerBound..<$0.span.upperBound + Self.joining + cluster.peerTimeout)
             }
+            || troubles.contains { $0.kind == .absence && time.contains($0.span.upperBound) }
     }
 
     /// How many nodes the nodes may count at some moment of a time. A node that was killed and comes back
