@@ -19,7 +19,8 @@ extension Checkers {
             groupKey: notification.groupKey)
         let summary = MessageSummary(
             firing: Set(notification.alerts.filter { !$0.isResolved }.map(\.fingerprint)),
-            resolved: Set(notification.alerts.filter(\.isResolved).map(\.fingerprint)), at: second)
+            resolved: Set(notification.alerts.filter(\.isResolved).map(\.fingerprint)), at: second,
+            flushedAt: notification.flushedAt)
         var history = received[target] ?? ReceivedMessages(last: summary)
         let isFirst = received[target] == nil
         if !isFirst {
@@ -88,7 +89,12 @@ extension Checkers {
             crossed += 1
             return sender != machine && summary.at - history.last.at < strictly
         }
-        return history.byMachine[machine].map(mayRepeat) ?? true
+        guard let own = history.byMachine[machine] else { return true }
+        // A node that takes the time of the majority may move its own forward, and then repeats early.
+        let isDueByItsTime = summary.flushedAt - own.flushedAt >= notification.repeatInterval
+        return mayRepeat(own)
+            || notification.reason == .repeatIntervalElapsed && isDueByItsTime
+                && machines.contains { $0.clock.error != .zero }
     }
 
     /// Whether an alert has ended and fired again, by its sender's word or because it timed out on the node. It

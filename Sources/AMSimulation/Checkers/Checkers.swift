@@ -21,6 +21,8 @@ package struct Checkers: Sendable {
         var firing: Set<Fingerprint>
         var resolved: Set<Fingerprint>
         var at: Double
+        /// By the time that its node used.
+        var flushedAt: Timestamp
 
         /// Whether it has changes compared with an earlier notification.
         func hasChanges(after before: MessageSummary) -> Bool {
