@@ -63,11 +63,7 @@ extension Alertmanager {
         let held = tables.flushes.values.filter(\.isHeld).map(\.number).sorted()
         for number in held {
             guard var flush = tables.flushes.removeValue(forKey: number) else { continue }
-            flush.isHeld = false
-            // Nothing was decided yet, so the current state counts, including silences that were created
-            // meanwhile.
-            flush.startedAt = now
-            if let current = flush.snapshot.updated(tables, at: now.wall) { flush.snapshot = current }
+            flush.resume(tables, at: now)
             passGroupStages(&flush)
             settle(flush)
         }

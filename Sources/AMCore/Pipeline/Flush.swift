@@ -62,6 +62,14 @@ struct Flush: Sendable {
         remaining = Array(snapshot.indices)
     }
 
+    /// Ends the wait for the cluster. Nothing was decided yet, so the group counts as it is now, with the alerts
+    /// and silences that peers have brought meanwhile.
+    mutating func resume(_ tables: Tables, at now: Now) {
+        (isHeld, startedAt) = (false, now)
+        snapshot = [FlushAlert](AlertOrder.sorted(tables.groups[group].alerts, tables), tables, at: now.wall)
+        remaining = Array(snapshot.indices)
+    }
+
     /// The alerts as a delivery sees them. Shape: one for each of the snapshot, in its order.
     func alerts(of i: Int) -> [FlushAlert] { deliveries[i].seen ?? snapshot }
 

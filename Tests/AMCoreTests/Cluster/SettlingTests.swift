@@ -70,6 +70,48 @@ import Testing
         #expect(scene.sent == ["10 a +A -", "100 b +A -"] && scene.faults == [])
     }
 
+    @Test func `a flush that was held has the alerts that came meanwhile`() {
+        var scene = ClusterScene(.simple(wait: 1, interval: 60, groupBy: .names([])))
+        scene.add(peers: [])
+        scene.post(["alertname": "A"], until: 1000, to: [0])
+        scene.run(to: 5)
+        scene.post(["alertname": "B"], until: 1000, to: [0])
+        scene.run(to: 200)
+        #expect(scene.sent == ["10 a +A,B -"])
+        #expect(scene.faults == [])
+    }
+
+    /// The post is older than `group_wait`, so its flush begins before the peer has sent B.
+    @Test(arguments: [(100.0, "+B -A"), (1000, "+A,B -")])
+    func `an empty node reports no group from the one alert that was posted first`(end: Double, sent: String)
+    {
+        let settings = Settings.simple(wait: 1, interval: 300, repeatAfter: 60, groupBy: .names([]))
+        var scene = ClusterScene(settings, count: 2) { $1.cluster?.sharesAlerts = true }
+        scene.run(to: 20)
+        for name in ["A", "B"] { scene.post(["alertname": name], until: 1000, to: [0, 1]) }
+        scene.run(to: 100)
+        scene.replace(0)
+        scene.post(["alertname": "A"], from: 20, until: end, to: [0])
+        scene.run(to: 300)
+        #expect(scene.sent == ["21 a +A,B -", "110 a \(sent)"])
+        #expect(scene.faults == [])
+    }
+
+    @Test func `a flush that was held leaves out an alert that a reload has routed elsewhere`() throws {
+        var scene = ClusterScene(.simple(wait: 1, interval: 60))
+        scene.add(peers: [])
+        scene.post(["alertname": "A"], until: 1000, to: [0])
+        scene.run(to: 3)
+        var (settings, child) = (scene.settings, scene.settings.route)
+        (child.receiver, child.matchers) = ("other", [try Matcher(name: "alertname", op: .equal, value: "A")])
+        settings.route.children = [child]
+        settings.receivers.append(Receiver(name: "other", integrations: settings.receivers[0].integrations))
+        scene.turn(0, [.reload(settings, generation: 1)])
+        scene.run(to: 100)
+        #expect(scene.notifications.map(\.notification.receiver) == ["other"])
+        #expect(scene.faults == [])
+    }
+
     @Test func `a flush that was held survives a restart and a reload`() {
         var scene = ClusterScene(.simple(wait: 1, interval: 60))
         scene.add(peers: [])
