@@ -81,6 +81,14 @@ extension Alertmanager {
         for at in 0..<tables.groups.slots.count where tables.groups.slots[at] != nil {
             all.append(.group(row(of: UInt32(at))))
         }
+        addAlertsAndSilences(to: &all)
+        for entry in storedLog.all { all.append(.logEntry(entry)) }
+        all.append(.stateFiles(stateFiles))
+        return all
+    }
+
+    /// Adds the part of the whole state that clients have posted.
+    package func addAlertsAndSilences(to all: inout [Change]) {
         tables.alerts.slots.forEach { slot, alert in
             guard let alert else { return }
             let row = AlertRow(
@@ -88,8 +96,5 @@ extension Alertmanager {
             all.append(.alert(slot: UInt32(slot), row))
         }
         for silence in tables.silences.all + tables.silences.expiredIDs.rows { all.append(.silence(silence)) }
-        for entry in storedLog.all { all.append(.logEntry(entry)) }
-        all.append(.stateFiles(stateFiles))
-        return all
     }
 }

@@ -241,10 +241,13 @@ package struct World {
         for effect in turn.effects { perform(effect, process) }
     }
 
-    /// The changes of a turn. While the journal cannot write, there are none, and the whole state shows them.
+    /// The changes of a turn, for the checks. While the journal cannot write, there are none, and the state
+    /// shows them.
     private func changes(of turn: Turn, _ machine: Int) -> [Change] {
         guard let node = machines[machine].node, node.value.journalFailure != nil else { return turn.changes }
-        return [.startOver] + node.value.wholeState()
+        var state: [Change] = [.startOver]
+        node.value.addAlertsAndSilences(to: &state)
+        return state
     }
 
     private mutating func plan(_ wakeAt: SteadyTime?, _ process: ProcessID) {
