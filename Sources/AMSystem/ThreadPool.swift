@@ -7,8 +7,11 @@ package final class ThreadPool: Sendable {
     /// Returns: whether its job has more to do, after the jobs that wait by then.
     package typealias Step = @Sendable () -> Bool
 
+    /// Swift would wrap a bare function anew each time that it returns to the queue, until the stack overflows.
+    private struct QueuedJob { let step: Step }
+
     private struct State {
-        var jobs = FIFOQueue<Step>()
+        var jobs = FIFOQueue<QueuedJob>()
         /// The number of threads that have no job, or are about to take one.
         var idle = 0
         var started = 0
@@ -40,9 +43,9 @@ package final class ThreadPool: Sendable {
     }
 
     /// Runs a job that takes turns with the others. Its next step wakes no thread, because its own is free then.
-    package func runInSteps(_ job: @escaping Step) {
+    package func runInSteps(_ step: @escaping Step) {
         let needsThread = state.changeForOne { state in
-            state.jobs.append(job)
+            state.jobs.append(QueuedJob(step: step))
             guard state.idle < state.jobs.count, state.started < count else { return false }
             state.started += 1
             state.idle += 1
@@ -66,7 +69,7 @@ package final class ThreadPool: Sendable {
 
     private func runJobs(idleLimit: GoDuration?) {
         while let job = next(idleLimit: idleLimit) {
-            let hasMore = job()
+            let hasMore = job.step()
             state.withLock { state in
                 state.idle += 1
                 if hasMore { state.jobs.append(job) }
@@ -75,10 +78,10 @@ package final class ThreadPool: Sendable {
     }
 
     /// Waits for a job; nil: the thread ends.
-    private func next(idleLimit: GoDuration?) -> Step? {
+    private func next(idleLimit: GoDuration?) -> QueuedJob? {
         let end = idleLimit.map { SystemClock.steady() + $0 }
         while true {
-            let found = state.wait(until: end) { state -> Step?? in
+            let found = state.wait(until: end) { state -> QueuedJob?? in
                 let job = state.jobs.popFirst()
                 guard job != nil || state.isStopping || SystemClock.isDue(end) else { return nil }
                 state.idle -= 1

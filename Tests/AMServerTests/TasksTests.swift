@@ -33,6 +33,21 @@ import Testing
         #expect(ended.withLock { $0 } == 200)
     }
 
+    @Test func `the thousandth step of a job needs no more stack than the first`() {
+        let threads = ThreadPool(count: 1)
+        defer { threads.stop() }
+        let depths = ConditionLock<[Int]>([])
+        threads.runInSteps {
+            var local = 0
+            let address = withUnsafeMutablePointer(to: &local) { Int(bitPattern: $0) }
+            return depths.change { depths in
+                depths.append(address)
+                return depths.count < 1000
+            }
+        }
+        #expect(depths.wait { $0.count == 1000 ? Set($0).count : nil } == 1)
+    }
+
     @Test func `queues of tasks are served round-robin`() async {
         let threads = ThreadPool(count: 1)
         let (gate, order) = (Latch(), ConditionLock<[String]>([]))

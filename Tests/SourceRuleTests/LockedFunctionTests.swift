@@ -34,7 +34,7 @@ import Testing
         }
     }
 
-    /// Elements of collections and other generic types are not wrapped again.
+    /// Elements of collections and other generic types are not wrapped again while they stay there.
     private static func isLock(_ word: Word, ofAny functions: Set<String>) -> Bool {
         guard ["Mutex", "ConditionLock"].contains(word.text), word.rest.hasPrefix("<") else { return false }
         let type = word.rest.dropFirst().prefix { !"<[>".contains($0) }
