@@ -3,8 +3,7 @@ import Glibc
 
 /// A mutex with its condition variable.
 @usableFromInline
-final class Condition: @unchecked Sendable {
-    // Safe: the C objects behind the pointers are made for use by many threads, and live as long as this one.
+final class Condition {
     private let mutex: UnsafeMutablePointer<pthread_mutex_t>
     private let condition: UnsafeMutablePointer<pthread_cond_t>
 

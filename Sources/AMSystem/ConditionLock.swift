@@ -4,7 +4,7 @@ public import AMText
 /// changes.
 @usableFromInline
 package final class ConditionLock<State: Sendable>: @unchecked Sendable {
-    // Safe: `state` is accessed only with the lock held.
+    // Safe: `state` is accessed only with the lock held, and a condition is made for use by many threads.
     @usableFromInline var state: State
     @usableFromInline let condition = Condition()
 

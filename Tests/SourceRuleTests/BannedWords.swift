@@ -71,7 +71,7 @@ struct BannedWord: Sendable {
             except: [
                 "Sources/AMServer/HTTP/RequestHandler.swift",
                 "Sources/AMServer/HTTP/WebAccessControl.swift",
-                "Sources/AMSystem/Condition.swift", "Sources/AMSystem/ConditionLock.swift",
+                "Sources/AMSystem/ConditionLock.swift",
                 "Sources/AMSystem/ThreadWork.swift",
             ]
         ) { $0.before == 0x40 },
