@@ -22,11 +22,12 @@ package struct Limits: Sendable {
     /// One turn handles timers until they took so much work. The rest is due in the next turn.
     /// Unit: alerts looked at.
     package var timerWork = 4096
-    /// While an integration has so many attempts under way, its deliveries wait. It is twice the requests to
-    /// one host. Unit: `Notification.weight`.
-    package var attempts = 128
+    /// While an integration has so many attempts under way, its deliveries wait until half have ended. The
+    /// other half is twice the requests to one host, and keeps the connections busy while the next attempts wait
+    /// for the disk. Unit: `Notification.weight`.
+    package var attempts = 256
     /// While each integration of a receiver has so many, its groups wait with their flushes.
-    package var backlog = 128
+    package var backlog = 256
     /// How long they wait at most. The time begins anew whenever `backlogProgress` attempts have ended.
     package var backlogWait: GoDuration = .seconds(1)
     package var backlogProgress = 1024

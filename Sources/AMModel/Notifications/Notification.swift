@@ -79,8 +79,8 @@ package struct Notification: Sendable {
 }
 
 extension Notification {
-    /// How it counts in limits of attempts: once for each 4 alerts, and at most 16 times.
-    package var weight: Int { min(max(1, alerts.count / 4), 16) }
+    /// How it counts in limits of attempts: once for each 2 alerts, and at most 32 times.
+    package var weight: Int { min(max(1, alerts.count / 2), 32) }
 
     /// The outcome of a notification that is too late to be sent; nil: it may be sent.
     package func outcome(ifTooLateAt now: SteadyTime) -> DeliveryOutcome? {

@@ -122,7 +122,7 @@ import Testing
 
     @Test func `large notifications count as several attempts`() {
         var scene = Self.scene(.simple(interval: 60, groupBy: .names(["alertname"])), groups: 3)
-        for pod in 0..<15 {
+        for pod in 0..<7 {
             for name in ["A10", "A11"] { scene.post(["alertname": name, "pod": "\(pod)"], until: 1000) }
         }
         scene.advance(to: 5)
