@@ -64,9 +64,11 @@ extension AlertSharing {
         scheduleBatch()
     }
 
-    /// Adds an alert to the next batch.
+    /// Adds an alert to the next batch. Without peers its last post counts as sent, so that the next peer gets
+    /// it with a comparison.
     mutating func queue(_ slot: UInt32, asNews isNews: Bool) {
-        guard !peers.isEmpty, entries[Int(slot)] != nil else { return }
+        guard entries[Int(slot)] != nil else { return }
+        if peers.isEmpty { return entries[taken: Int(slot)].sendPending(origins, makesOffers: makesOffers) }
         if isNews { entries[taken: Int(slot)].isChanged = true }
         guard !entries[taken: Int(slot)].isQueued else { return }
         entries[taken: Int(slot)].isQueued = true

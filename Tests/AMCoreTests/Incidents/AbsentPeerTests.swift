@@ -47,6 +47,22 @@ import Testing
         #expect(network.summaries == ["+1 -0", "+0 -1"])
     }
 
+    /// The repeat would be sent at about 160. The end that both nodes know is 260.
+    @Test(arguments: [150.0, 170, 250, 270], [false, true])
+    func `a repeat that waited while the only peer left reaches the next one`(back: Double, isNew: Bool) {
+        var network = Self.nodes(2)
+        network.post("A", to: 1, from: 20, until: 260)
+        network.run(to: 120)
+        network.post("A", to: 1, from: 20, until: 360)
+        network.run(to: 130)
+        network.kill(0)
+        network.run(to: back)
+        if isNew { network.add("charlie") } else { network.start(0) }
+        network.run(to: 350)
+        #expect(network.summaries == ["+1 -0"])
+        #expect(network.listed(isNew ? 2 : 0) == network.listed(1))
+    }
+
     @Test func `a restart does not give an incident the start of the one before`() {
         var network = Self.nodes()
         network.post("A", to: 1, from: 20, until: 260)
