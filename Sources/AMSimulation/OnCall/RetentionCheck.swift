@@ -27,14 +27,14 @@ struct RetentionCheck {
         return site.world.checkers.faults.dropFirst(known) + site.plan.ours.flatMap(leftovers)
     }
 
-    /// The labels that the matchers of the configuration hold.
-    private var configuredLabels: Int {
+    /// What a new engine has: the labels of its matchers, and the timers of its upkeep.
+    private var blank: TableSizes {
         let (world, now) = (site.world, site.world.now(0))
         return Alertmanager(
             options: EngineOptions(dispatchAt: now.steady),
             settings: world.workload.settings[world.generation],
             randomSource: SeededRandom(seed: 1), now: now
-        ).tableSizes.labels
+        ).tableSizes
     }
 
     private func leftovers(on machine: Int) -> [String] {
@@ -50,7 +50,8 @@ struct RetentionCheck {
             ("groups", max(sizes.groups, disk.groups.count)),
             ("flushes", sizes.flushes), ("deliveries", sizes.deliveries), ("silences", silences),
             ("log entries", max(sizes.logEntries, disk.logEntries.count) - beats),
-            ("labels", disk.silences.isEmpty ? sizes.labels - configuredLabels : 0),
+            ("timers", disk.silences.isEmpty ? sizes.timers - blank.timers : 0),
+            ("labels", disk.silences.isEmpty ? sizes.labels - blank.labels : 0),
         ]
         return counts.filter { $1 > 0 }.map { "node \(machine) keeps \($1) \($0) after the retention" }
     }

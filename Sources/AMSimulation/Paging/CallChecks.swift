@@ -146,11 +146,12 @@ struct CallChecks {
     }
 
     /// The outage in which a push message from before a duty may still be under way when the duty begins. The
-    /// next one waits for it.
+    /// next one waits for it, and also for a resolved notification that hangs.
     private func outage(carriedInto duty: Duty) -> Outage? {
         let last = record.attempts.last {
             $0.notification.receiver == duty.participant && $0.notification.integration.index == 0
-                && $0.isPage(about: duty.group) && $0.second < duty.came.earliest
+                && $0.isAbout(duty.group) && $0.second < duty.came.earliest
+                && ($0.isPage(about: duty.group) || record.outage(of: $0)?.kind == .hangs)
         }
         guard let last, let outage = record.outage(of: last), outage.kind != .refuses else { return nil }
         let end = outage.kind == .hangs ? outage.span.upperBound : last.second + Self.longestRetry

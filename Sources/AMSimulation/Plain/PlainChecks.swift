@@ -60,16 +60,17 @@ struct PlainChecks {
     }
 
     /// Whether a node that came back empty reported the whole group as resolved before the sender had repeated
-    /// all its alerts.
+    /// all its alerts, and only such nodes have notified in between.
     private func wasClosedByEmptyNode(after last: ReceivedNotification) -> Bool {
-        let next = messages.first {
-            $0.second > last.second && $0.notification.groupKey == last.notification.groupKey
-        }
-        guard let next, next.notification.reason == .allAlertsResolved else { return false }
-        return plan.restarts.contains {
+        messages.filter { $0.second > last.second && $0.notification.groupKey == last.notification.groupKey }
+            .prefix(while: isFromEmptyNode).contains { $0.notification.reason == .allAlertsResolved }
+    }
+
+    private func isFromEmptyNode(_ message: ReceivedNotification) -> Bool {
+        plan.restarts.contains {
             let back = $0.span.upperBound
-            return $0.isEmpty && $0.machine == next.machine
-                && (back..<back + Prometheus.resend + 1).contains(next.flushSecond)
+            return $0.isEmpty && $0.machine == message.machine
+                && (back..<back + Prometheus.resend + 1).contains(message.flushSecond)
         }
     }
 

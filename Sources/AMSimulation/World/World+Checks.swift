@@ -75,7 +75,11 @@ extension World {
         if sizes.deliveries > 4 * (sizes.groups + schedules) {
             checkers.fault("deliveries pile up: \(sizes.deliveries)")
         }
-        if sizes.timers > 20 * (sizes.groups + 10) {
+        // The few timers of a group that has ended stay until they are due, at most for a `group_interval`.
+        let ended = notifications.count {
+            $0.notification.reason == .allAlertsResolved && second - $0.second < TroublePlan.recovery
+        }
+        if sizes.timers > 20 * (sizes.groups + 10) + 4 * ended {
             checkers.fault("timers pile up: \(sizes.timers)")
         }
         let faults = machines[machine].node?.value.brokenInvariants() ?? []
