@@ -113,6 +113,11 @@ extension Alertmanager {
         let isForgotten = old.isUnconfirmed && beginsAnew(posted.times, after: old)
         var (times, keepsNewDetails) =
             isForgotten ? (received, true) : AlertMerge.received(received, over: old, now: now.wall)
+        // Merging keeps the later of two past ends. A timeout during a pause is none, and the next incident
+        // may have begun before it.
+        if posted.times.isEndedBySender, tables.isUnconfirmed(old, at: now.wall) {
+            (times.endsAt, times.endOffset) = (received.endsAt, received.endOffset)
+        }
         let details = batch.bytes[(posted.bodyStart + posted.detailsOffset)..<posted.bodyEnd]
         let patch = keepsNewDetails ? tables.alerts.patch(slot, to: details) : nil
         let hasOthers = patch != nil

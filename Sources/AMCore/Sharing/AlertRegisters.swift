@@ -66,6 +66,10 @@ package struct AlertRegisters: Sendable, Hashable {
             if register.followsEnd || before.times.isResolved(at: register.times.updatedAt) {
                 (merged.startsAt, merged.startOffset) = (newer.startsAt, newer.startOffset)
             }
+            // A timeout does not outlast an end that the sender has posted.
+            if register.times.isEndedBySender, !before.times.isEndedBySender {
+                (merged.endsAt, merged.endOffset) = (newer.endsAt, newer.endOffset)
+            }
             result = (merged, register.details)
         }
         for register in all {

@@ -79,6 +79,25 @@ import Testing
         #expect((0..<3).map(network.listed) == [before, before, before])
     }
 
+    /// The posts wait in the sockets of the first node, whose copy runs out at 260.
+    @Test(arguments: [230.0, 300], [[0], [1], [0, 1]])
+    func `a pause does not give an incident the start of the one before`(back: Double, first: [Int]) {
+        var network = Self.nodes(2)
+        for node in first { network.post("A", to: node, from: 20, until: 260) }
+        network.run(to: 100)
+        network.nodes[0].isUp = false
+        network.run(to: 150)
+        network.post("A", to: 1, from: 20, until: 150)
+        network.run(to: 200)
+        network.post("A", to: 1, from: 200, until: 440)
+        network.run(to: back)
+        network.nodes[0].isUp = true
+        network.post("A", to: 0, from: 20, until: 150)
+        network.post("A", to: 0, from: 200, until: 440)
+        network.run(to: 400)
+        #expect((0..<2).flatMap(network.listed) == ["A 200.0 440.0 {}", "A 200.0 440.0 {}"])
+    }
+
     /// B ends shortly before the node is back, so only the peer has it.
     @Test(arguments: [1.0, 5, 10, 15])
     func `a node that returns leaves the end of an alert that it never had to its peer`(early: Double) {
