@@ -10,6 +10,7 @@ internal import AMText
 /// | fires here, but a peer has reported it as resolved during the absence | leaves it out; it becomes unconfirmed |
 /// | ended before the absence, and may be firing again at a peer | leaves it for a later flush |
 /// | ended, and a peer has reported alerts of the group that this node lacks | leaves it for a later flush |
+/// | ended, and a peer has reported alerts that an unconfirmed one inhibits here | leaves it for a later flush |
 struct RememberedAlerts {
     /// Positions in the snapshot of the alerts that go on; nil: the flush has nothing to say.
     private(set) var remaining: [Int]?
@@ -24,7 +25,8 @@ struct RememberedAlerts {
     {
         guard let absence = tables.absence else { return nil }
         let doubtsEnds = hasPeers && !absence.hadSendersTime && absence.length > absence.senderGrace
-        let lacksAlerts = doubtsEnds && flush.lacksFiringAlerts(tables)
+        let inhibited = hasPeers ? flush.inhibitedFromMemory(reportedSince: absence.begin, tables) : []
+        let lacksAlerts = !inhibited.isEmpty || doubtsEnds && flush.lacksFiringAlerts(tables)
         func isRemembered(_ position: Int) -> Bool {
             let alert = flush.snapshot[position]
             let isFromBefore = alert.times.updatedAt <= absence.begin
@@ -45,6 +47,7 @@ struct RememberedAlerts {
         let resolvedAt = entries.latestTimes(of: \.resolved)
         var (kept, listed) = ([Int](), [AlertTimes]())
         var (found, hasNews) = (Self(), false)
+        found.deferredEnds = Set(inhibited.filter(\.isResolved).map(\.slot))
         for position in flush.remaining {
             let alert = flush.snapshot[position]
             let isDoubted = isRemembered(position)
@@ -87,6 +90,20 @@ extension Flush {
     fileprivate func lacksFiringAlerts(_ tables: Tables) -> Bool {
         let reported = tables.logEntries(of: groupKey, tables.route(of: group)).flatMap(\.firing)
         return !Set(reported).isSubset(of: snapshot.map(\.hash))
+    }
+
+    /// The alerts that have been reported as firing since the absence began, and that are inhibited by one that
+    /// timed out in it.
+    fileprivate func inhibitedFromMemory(reportedSince begin: Timestamp, _ tables: Tables) -> [FlushAlert] {
+        guard remaining.count < snapshot.count else { return [] }
+        let inhibited = snapshot.filter { alert in
+            guard let source = tables.inhibitor(of: alert.slot, at: startedAt.wall) else { return false }
+            return tables.alerts[source].times.isUnconfirmed && tables.alerts[source].times.isTimeout
+        }
+        guard !inhibited.isEmpty else { return [] }
+        let newer = tables.logEntries(of: groupKey, tables.route(of: group)).filter { $0.timestamp > begin }
+        let reported = Set(newer.flatMap(\.firing))
+        return inhibited.filter { reported.contains($0.hash) }
     }
 
     /// Whether an alert of which nobody knows was on its way to the receiver when a short absence began.

@@ -121,6 +121,36 @@ import Testing
         #expect(network.sent.count { $0.notification.names.contains("-B") } == 1)
     }
 
+    /// The first node remembers Outage, which inhibits B there until 5,300.
+    @Test(arguments: [5_155.0, 9_000])
+    func `a remembered inhibition does not resolve a group that the peer has notified`(endOfB: Double) throws
+    {
+        var settings = Settings.simple(wait: 5, interval: 20, repeatAfter: 36_000, groupBy: .names([]))
+        let (source, target) = (
+            try Matcher(name: "alertname", op: .equal, value: "Outage"),
+            try Matcher(name: "alertname", op: .equal, value: "B")
+        )
+        settings.inhibitRules = [InhibitRule(source: [source], target: [target], equal: [])]
+        var network = SharingNetwork(settings: settings)
+        for name in ["alpha", "bravo"] { network.add(name, change: { $0.sharesAlerts = false }) }
+        network.run(to: 20)
+        for node in 0..<2 { network.post("Outage", to: node, from: 20, until: 260) }
+        network.run(to: 50)
+        network.kill(0)
+        network.run(to: 4_900)
+        for name in ["A", "B"] { network.post(name, to: 1, from: 4_900, until: 5_140) }
+        network.run(to: 5_000)
+        network.start(0)
+        network.run(to: 5_020)
+        network.sent = []
+        for node in 0..<2 {
+            network.post("A", to: node, from: 4_900, until: 5_155)
+            network.post("B", to: node, from: 4_900, until: endOfB)
+        }
+        network.run(to: 5_290)
+        #expect(network.sent.map(\.notification.names) == [endOfB > 5_290 ? "-A+B" : "-A-B"])
+    }
+
     @Test func `without shared alerts, the log tells a node that returns of the end`() {
         var network = Self.nodes(2, shares: false)
         for node in 0..<2 { network.post("A", to: node, from: 20, until: 1_000_000) }
