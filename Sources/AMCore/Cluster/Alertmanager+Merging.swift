@@ -124,7 +124,7 @@ extension Alertmanager {
         guard LogMerge.isNews(entry, known: tables.notificationLog[entry.key], now: now.wall) else {
             return false
         }
-        onCall.carryOpenAlerts(into: &entry, tables)
+        onCall.complete(ofPeer: &entry, tables)
         guard write(entry, isShared: false) else { return false }
         tellOnCall(.entryMerged(entry.key))
         tellQueue(about: entry)

@@ -31,10 +31,22 @@ extension OnCall {
         }
     }
 
+    /// Completes the log entry of a peer. If that wrote it during this node's absence, entries in between may
+    /// have resolved what is open here, so its own list counts alone. Only entries with a reason have one.
+    func complete(ofPeer entry: inout LogEntry, _ tables: Tables) {
+        if let absence = tables.absence, absence.begin < entry.timestamp, entry.timestamp <= absence.end.wall,
+            entry.reason != nil
+        {
+            entry.stillOpen = entry.publishedOpen
+        } else {
+            carryOpenAlerts(into: &entry, keepsAll: false, tables)
+        }
+    }
+
     /// Completes a new log entry, of this node or of a peer, with the alerts that stay open although it does
     /// not name them. Limit: no others than its author lists and its watched groups hold.
     /// - Parameter keepsAll: Whether those stay open too that the groups do not hold.
-    func carryOpenAlerts(into entry: inout LogEntry, keepsAll: Bool = false, _ tables: Tables) {
+    private func carryOpenAlerts(into entry: inout LogEntry, keepsAll: Bool, _ tables: Tables) {
         entry.stillOpen = entry.publishedOpen
         let watched = watches.groups(withKey: entry.key.groupKey)
         guard !watched.isEmpty, let previous = tables.notificationLog[entry.key] else { return }

@@ -56,6 +56,20 @@ struct OnCallClusterTests {
         #expect(scene.nodes[0].disk.logEntries.values.map(\.openAlerts.count) == [2])
     }
 
+    /// The entry that resolves A is replaced by the one for B before the node is back.
+    @Test(arguments: [false, true])
+    func `an alert that was resolved while a node was away is not open there`(sharesAlerts: Bool) {
+        var scene = Self.scene(sharesAlerts: sharesAlerts)
+        scene.kill(1)
+        scene.post(["alertname": "A"], from: 20, until: 60, to: [0])
+        scene.run(to: 150)
+        scene.post(["alertname": "B"], until: 9_000, to: [0])
+        scene.run(to: 200)
+        scene.restart(1)
+        scene.run(to: 205)
+        #expect(scene.nodes.map { $0.disk.logEntries.values.map(\.openAlerts.count) } == [[1], [1]])
+    }
+
     @Test func `a peer escalates at the same time if the notifying node dies`() {
         var scene = Self.scene()
         scene.kill(0)
