@@ -112,6 +112,8 @@ extension Alertmanager {
             } else if adopt(&entry) {
                 events?.entryMerged(entry, tables)
                 isChanged = true
+            } else {
+                takeEnds(notedIn: entry)
             }
         }
         if isChanged {

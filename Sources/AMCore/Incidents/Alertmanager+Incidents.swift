@@ -53,6 +53,16 @@ extension Alertmanager {
         }
     }
 
+    /// A node that joins empty gets each log entry from several peers, of which only some may have noted an end
+    /// in it. An Alertmanager never does.
+    mutating func takeEnds(notedIn copy: LogEntry) {
+        guard tables.absence == nil, cluster?.isHoldingNotifications == true,
+            let known = tables.notificationLog[copy.key], known.timestamp == copy.timestamp,
+            let amended = known.withoutFiring(Set(copy.publishedOpen).contains)
+        else { return }
+        amend([amended])
+    }
+
     /// Call after all alerts are restored. The journal does not say which ends were muted, so those count that were
     /// muted at the stop, or so shortly before it that no sender may have repeated them since.
     mutating func restoreMutedEnds() {

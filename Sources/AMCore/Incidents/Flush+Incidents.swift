@@ -38,7 +38,7 @@ extension Flush {
 extension LogEntry {
     /// The entry with some alerts no longer firing but still open; nil: it lists none of them. It keeps its
     /// timestamp, because nothing was sent, and every node makes the change for itself.
-    fileprivate func withoutFiring(_ hasEnded: (UInt64) -> Bool) -> LogEntry? {
+    func withoutFiring(_ hasEnded: (UInt64) -> Bool) -> LogEntry? {
         guard firing.contains(where: hasEnded) else { return nil }
         var entry = self
         entry.stillOpen = (stillOpen + firing.filter(hasEnded)).sorted()

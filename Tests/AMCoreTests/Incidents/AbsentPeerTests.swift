@@ -151,6 +151,20 @@ import Testing
         #expect(network.sent.map(\.notification.names) == [endOfB > 5_290 ? "-A+B" : "-A-B"])
     }
 
+    /// Only one node gets the alert, so the other keeps the log entry as an Alertmanager would.
+    @Test(arguments: [0, 1], [[0, 1], [1, 0]])
+    func `a new node learns of a muted end from either peer`(witness: Int, peers: [Int]) {
+        var scene = ClusterScene(.simple(wait: 5, interval: 20, repeatAfter: 36_000), count: 2)
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 100, to: [witness])
+        scene.run(to: 60)
+        scene.silence("A", until: 150, at: witness)
+        scene.run(to: 200)
+        scene.add(peers: peers)
+        scene.run(to: 230)
+        #expect(scene.nodes[2].disk.logEntries.values.map(\.firing) == [[]])
+    }
+
     @Test func `without shared alerts, the log tells a node that returns of the end`() {
         var network = Self.nodes(2, shares: false)
         for node in 0..<2 { network.post("A", to: node, from: 20, until: 1_000_000) }
