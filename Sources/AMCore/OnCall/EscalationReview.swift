@@ -157,7 +157,12 @@ struct EscalationReview {
         }
     }
 
-    private func isOwn(_ one: Sent) -> Bool { one.entry.key.receiver.sameBytes(as: receiver.name) }
+    /// Whether it is a notification of the receiver. What that has inherited from a former name is none, and
+    /// lists only the held alerts.
+    private func isOwn(_ one: Sent) -> Bool {
+        one.entry.key.receiver.sameBytes(as: receiver.name)
+            && (one.entry.timestamp >= configuredAt || one.entry.reason != nil)
+    }
 
     /// The free alerts that an entry reports and that are not about to be notified again.
     private func alerts(of entry: LogEntry) -> [FreeAlert] {

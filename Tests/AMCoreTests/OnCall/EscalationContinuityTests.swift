@@ -105,6 +105,22 @@ struct EscalationContinuityTests {
         #expect(Self.steps(&scene, until: 700) == expected)
     }
 
+    /// Only the second node has the alerts. It reviews the group while it waits to page the new name.
+    @Test(arguments: [15, 60] as [Int64])
+    func `it survives a new name of its receiver while another alert is held`(heldAfter: Int64) {
+        var scene = ClusterScene(Self.settings("team"), count: 2)
+        scene.run(to: 20)
+        for name in ["A", "B"] { scene.post(["alertname": name], until: 9_000, to: [1]) }
+        scene.run(to: Double(20 + heldAfter))
+        let draft = SilenceDraft("A", 20 + heldAfter...9_000, SilenceDraft.acknowledging)
+        scene.turn(1, [.setSilence(draft, scene.request())])
+        scene.run(to: 100)
+        scene.turn(1, [.reload(Self.settings("pager"), generation: 1)])
+        scene.run(to: 105)
+        scene.turn(1, [.reload(Self.settings("pager"), generation: 2)])
+        #expect(Self.steps(&scene, until: 400) == ["310 backup ~A+B not acknowledged"])
+    }
+
     /// The new node has an entry under the new name, for the alert that was acknowledged when it came.
     @Test func `a new node counts from a page that its peer sends under the former name`() {
         var scene = Self.cluster(Self.settings("team"), nodes: 2)
