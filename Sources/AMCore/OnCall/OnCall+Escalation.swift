@@ -68,7 +68,7 @@ extension OnCall {
             hasUnrecordedMute: survey.isInMuteTime || !survey.inhibitedAlerts.isEmpty, receiver: receiver,
             schedule: tables.settings.schedule(named: route.receiver.name),
             sent: sent(about: at, to: receiver, searchesRemoved: mayBegin, tables),
-            attempts: flush.map { attempts(of: $0, to: receiver) } ?? [],
+            attempts: flush.map { attempts(of: $0, to: receiver, tables) } ?? [],
             failedAlerts: watch.escalation.failures.isEmpty && tables.groups[at].queued.isEmpty
                 ? [] : flushedAlerts(of: tables.groups[at], tables),
             configuredAt: watches.configuredAt,
@@ -100,7 +100,7 @@ extension OnCall {
         }
     }
 
-    private func attempts(of flush: Flush, to own: Receiver) -> [EscalationReview.Attempt] {
+    private func attempts(of flush: Flush, to own: Receiver, _ tables: Tables) -> [EscalationReview.Attempt] {
         flush.deliveries.indices.compactMap { i in
             let delivery = flush.deliveries[i]
             guard delivery.receiver.name.sameBytes(as: own.name) else { return nil }
@@ -108,7 +108,9 @@ extension OnCall {
             switch delivery.state {
             case .delivering:
                 let since = now.wall + (delivery.startedAt - now.steady)
-                unanswered = (since, since + limits.unansweredAttempt)
+                // A node that stood still could not read the answer.
+                let waitsSince = max(delivery.startedAt, tables.absence?.end.steady ?? delivery.startedAt)
+                unanswered = (since, now.wall + (waitsSince - now.steady) + limits.unansweredAttempt)
             case .waiting, .failed: guard delivery.attempts > 0 else { return nil }
             case .done, .queued: return nil
             }

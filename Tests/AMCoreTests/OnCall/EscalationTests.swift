@@ -67,6 +67,19 @@ struct EscalationTests {
         #expect(scene.pages(until: 600) == ["400 backup +A not acknowledged"])
     }
 
+    @Test(arguments: [true, false])
+    func `the time in which a node stood still does not make an attempt fail`(isAnswered: Bool) {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 10, if: .failed)]), firing: "A")
+        scene.answer = { $0.receiver == "team" ? nil : .delivered(keep: nil) }
+        scene.advance(to: 10)
+        scene.standStill(for: 50)
+        let id = scene.notifications[0].notification.id
+        let outcome = DeliveryOutcome(id: id, result: .delivered(keep: nil), seconds: 50)
+        if isAnswered { scene.turn([.delivered(outcome)]) }
+        let steps = isAnswered ? [] : ["90 backup +A notification failed: team/webhook[0]"]
+        #expect(scene.pages(until: 100) == steps)
+    }
+
     @Test func `a failure is escalated while the flush retries, until a delivery`() {
         var scene = EngineScene(.onCall(steps: [.to("backup", after: 30, if: .failed)]), firing: "A")
         scene.answer = { $0.receiver == "team" ? Self.failure : .delivered(keep: nil) }
