@@ -22,9 +22,19 @@ struct BundleChecks {
         where second.second - first.second < CallsFeature.pause - 0.5 && !plan.wasUnderWay(first)
             && !plan.forgetful.touches(from: first.second, to: second.second)
             && !plan.mayCross(first, second, dueSince: first.second - CallsFeature.pause)
+            && !isForgotten(first, byNodeOf: second)
         {
             faults.append("two calls in one pause, at \(first.second.shown) and \(second.second.shown)")
         }
+    }
+
+    /// Whether a node started after the end of an alert had replaced each log entry of a call.
+    private func isForgotten(_ call: ReceivedNotification, byNodeOf next: ReceivedNotification) -> Bool {
+        let starts = plan.troubles.filter { $0.endsProcess && $0.machine == next.machine }.map(
+            \.span.upperBound)
+        guard let start = starts.last(where: (call.second..<next.second).contains) else { return false }
+        let ended = Set(run.timelines.filter { !$0.holds(at: start) }.map { Fingerprint(of: $0.labels) })
+        return call.notification.parts.allSatisfy { !ended.isDisjoint(with: $0.alerts.map(\.fingerprint)) }
     }
 
     private mutating func check(_ press: CallsFeature.Press) {

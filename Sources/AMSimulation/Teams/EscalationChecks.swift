@@ -162,12 +162,15 @@ struct EscalationChecks {
         if step.condition == .failed, hasRecovered(in: (start - Self.patience)...latest) { return }
         let since = possiblyCounted.ranges.first { $0.contains(latest) }?.lowerBound ?? free.lowerBound
         let text = "\(firing.name), free since \(free.lowerBound.shown), counted since \(start.shown)"
-        // If an earlier count has gone on, the receiver gets the alert with the first line, and needs no step.
+        // If an earlier count has gone on, the receiver gets the alert as a new one, and needs no step.
         let paged = group.messages.filter { message in
             message.notification.receiver == step.receiver && firing.alert(in: message)?.isFree == true
                 && messages(of: step).contains { $0.second < message.second }
         }
-        guard (messages(of: step) + paged).contains(where: { (since...latest).contains($0.second) }) else {
+        guard
+            messages(of: step).contains(where: { (since...latest).contains($0.second) })
+                || paged.contains(where: { (min(since, free.lowerBound)...latest).contains($0.second) })
+        else {
             return faults.append("\(name(of: step)) was not sent by \(latest.shown): \(text)")
         }
         // An alert that comes after the step goes with the next flush, which may be that of a sibling route.
