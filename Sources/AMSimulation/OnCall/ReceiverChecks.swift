@@ -151,7 +151,7 @@ struct ReceiverChecks {
         let unaware = plan.troubles.filter(\.isEmpty).map {
             $0.span.lowerBound..<$0.span.upperBound + Prometheus.resend
         }
-        let seeing = working.subtracting(RangeSet(unaware))
+        let seeing = working.subtracting(RangeSet(unaware + plan.unconfirmedAgain))
         var (incident, lastEnd) = (0.0, 0.0)
         for period in truth.timeline.firing {
             let gap = lastEnd..<period.lowerBound

@@ -102,6 +102,16 @@ extension TroublePlan {
         return times
     }
 
+    /// When alerts that were about to run out after a stop stay unconfirmed, because their node has started again.
+    var unconfirmedAgain: [Range<Double>] {
+        restarts.filter { restart in
+            troubles.contains {
+                $0.kind == .stop && $0.machine == restart.machine
+                    && (0..<Self.recovery).contains(restart.span.lowerBound - $0.span.upperBound)
+            }
+        }.map { $0.span.lowerBound..<$0.span.upperBound + Self.recovery }
+    }
+
     /// Whether people can count on a node at a moment, and on its passing their post on.
     func isCalm(at second: Double) -> Bool {
         !(switches.contains(.faults) && second < Self.phases.calm + 300)

@@ -53,6 +53,9 @@ struct StormChecks {
         guard plan.forgetful.isEmpty else { return }
         for same in [starts, ends]
         where same.count(where: { !plan.wasUnderWay($0) && $0.second < TroublePlan.phases.end }) > 1 {
+            if same.count == 2, plan.mayCross(same[0], same[1], dueSince: StormFeature.phases.storm) {
+                continue
+            }
             faults.append("notified twice at \(same.map(\.second)): \(alert.labels)")
         }
         let hadTime =
