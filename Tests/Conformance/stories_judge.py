@@ -153,6 +153,9 @@ class Judge:
     def is_known(self, alert: str, last: Notification, new: Notification) -> bool:
         """Whether the last notification had an alert as firing, and no post has resolved it since."""
         between = Span(self.flush_of(last).begin, new.time)
+        # Without `send_resolved`, the log may have closed the group unseen while the alert was muted.
+        if not WEBHOOKS[last.channel.webhook] and True in self.facts.muting(alert, between):
+            return False
         return alert in last.firing and not any(
             post.expires is None and post.request.overlaps(between) for post in self.facts.posts[alert]
         )

@@ -86,6 +86,11 @@ struct ReceiverChecks {
         if decided < end + Prometheus.alertLife { return false }
         return !missing.contains { stop in
             let knownUntil = plan.knownUntil(after: stop)
+            // Without shared alerts, only a log entry that has not expired says that a peer has paged.
+            let earlier = earlier.filter {
+                plan.sharesAlerts || $0.second < knownUntil
+                    || stop.span.upperBound < $0.second + 2 * $0.notification.repeatInterval.inSeconds
+            }
             // If a sender resolved it by mistake and began it anew, it is owed a page again.
             let isOwed = earlier.last { stop.backupAt == nil || $0.second < knownUntil - 1 }.map {
                 guard $0.flushSecond < period.upperBound, let told = truth.alert(in: $0) else { return false }
