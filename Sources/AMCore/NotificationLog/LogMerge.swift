@@ -8,6 +8,7 @@ package enum LogMerge {
         if entry.expiresAt < now { return false }
         guard let known else { return true }
         return known.timestamp < entry.timestamp
+            || known.timestamp == entry.timestamp && entry.winsTie(with: known)
     }
 
     /// Whether an entry of this node may be written: unless the known one is later.

@@ -148,6 +148,16 @@ extension LogRecord {
     }
 }
 
+extension LogEntry {
+    /// Nodes that replace the same entry from the future give theirs one timestamp. Then the earlier start wins.
+    func winsTie(with other: LogEntry) -> Bool {
+        guard key.heartbeat != nil, case .awaited(_, let since) = LogRecord(self),
+            case .awaited(_, let otherSince) = LogRecord(other)
+        else { return false }
+        return since < otherSince
+    }
+}
+
 extension NotificationLog {
     func record(_ key: LogKey) -> LogRecord? { self[key].flatMap(LogRecord.init) }
 

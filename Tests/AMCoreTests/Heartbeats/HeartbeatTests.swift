@@ -289,6 +289,20 @@ struct HeartbeatTests {
         #expect([old, new].map { $0.value.view().heartbeats[0].deadline } == [old.wall(500), old.wall(500)])
     }
 
+    /// Both date their own entry one nanosecond after the one from the future.
+    @Test func `the earliest start wins if two nodes replace that of a clock which is ahead`() throws {
+        var (old, new) = (Self.scene(try Self.job(500)), Self.scene(try Self.job(500)))
+        var ahead = Self.scene(try Self.job(500))
+        ahead.comeBackEmpty(at: 2_000)
+        old.advance(to: 300)
+        new.comeBackEmpty(at: 300)
+        old.merge(ahead)
+        new.merge(ahead)
+        old.merge(new)
+        new.merge(old)
+        #expect([old, new].map { $0.value.view().heartbeats[0].deadline } == [old.wall(500), old.wall(500)])
+    }
+
     @Test func `a node that missed an end and a new deadline gives the alert the new start`() throws {
         var (scene, peer) = (Self.scene(try Self.job()), Self.scene(try Self.job()))
         peer.beat(at: 150)
