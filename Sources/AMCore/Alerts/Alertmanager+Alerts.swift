@@ -273,13 +273,14 @@ extension Alertmanager {
         return isComplete
     }
 
-    /// The alert in a slot, if it is resolved and neither a group nor alert sharing needs it. At the limit on
+    /// The alert in a slot, if it is resolved and no group, silence or peer needs it. At the limit on
     /// all alerts, new ones need its room more.
     private func resolvedAlone(_ slot: UInt32) -> Alert? {
         guard tables.alerts.slots[Int(slot)] != nil, tables.alerts[slot].groups.isEmpty,
             tables.alerts[slot].times.isResolved(at: now.wall),
             alertLimit.isReached
                 || sharing?.isNeeded(slot, tables.alerts[slot].times, retention: options.retention) != true
+                    && !onCall.countsFromEnd(of: tables.alerts[slot], tables)
         else { return nil }
         return tables.alerts[slot]
     }

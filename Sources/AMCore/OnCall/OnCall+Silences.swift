@@ -105,6 +105,15 @@ extension OnCall {
         return nil
     }
 
+    /// Whether a silence counts its quiet time from the end of an alert. After a restart, only the alert says when
+    /// that was.
+    func countsFromEnd(of alert: Alert, _ tables: Tables) -> Bool {
+        alert.silences.contains {
+            silenceWatches[$0]?.quiet?.since == alert.times.endsAt
+                && tables.silences.slots[taken: Int($0)].purpose == .mute
+        }
+    }
+
     /// Looks at the alerts of a silence. Returns: for how long one of them fires without a refresh.
     private func observe(_ silence: Silence, _ watch: inout SilenceWatch, _ tables: Tables) -> GoDuration {
         func fires(_ slot: UInt32) -> Bool { !tables.isResolved(slot, at: now.wall) }

@@ -49,6 +49,22 @@ struct SilenceAnnotationTests {
         #expect(scene.disk.silences[id]?.endsAt == scene.wall(400))
     }
 
+    @Test(arguments: [false, true])
+    func `a silence counts from its last end over a collection and a restart`(repeatsEarlierEnd: Bool) {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.alertGCInterval = .seconds(30)
+        var scene = EngineScene(.simple(interval: 10), options: options)
+        let id = scene.set(SilenceDraft("A|B", 0...9_000, ["amserver_until_resolved": "5m"]), at: 0)
+        for name in ["A", "B"] { scene.fire(name, at: 10) }
+        scene.resolve("A", at: 50)
+        scene.resolve("B", at: 100)
+        scene.advance(to: 170)
+        if repeatsEarlierEnd { scene.repeatEnd(of: "A", 10...50, at: 170) }
+        scene.restart()
+        scene.advance(to: 1_000)
+        #expect(scene.disk.silences[id]?.endsAt == scene.wall(400))
+    }
+
     @Test func `ending the running occurrence keeps the series, ending the pending one ends it`() throws {
         var scene = Self.scene()
         let id = scene.set(SilenceDraft("A", 0...600, ["amserver_repeat": "tue,Thursday"]), at: 30)
