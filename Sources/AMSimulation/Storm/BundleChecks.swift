@@ -21,11 +21,21 @@ struct BundleChecks {
         for (first, second) in zip(calls, calls.dropFirst())
         where second.second - first.second < CallsFeature.pause - 0.5 && !plan.wasUnderWay(first)
             && !plan.forgetful.touches(from: first.second, to: second.second)
-            && !plan.mayCross(first, second, dueSince: first.second - CallsFeature.pause)
+            && !plan.mayCross(first, second, dueSince: timersSetAt(first, second))
             && !isForgotten(first, byNodeOf: second)
         {
             faults.append("two calls in one pause, at \(first.second.shown) and \(second.second.shown)")
         }
+    }
+
+    /// From when the nodes have the timers that led to two calls. As in Alertmanager, the timer of a group runs from
+    /// the first post that a node has got, so one that missed this post stays out of step while the group lasts.
+    private func timersSetAt(_ first: ReceivedNotification, _ second: ReceivedNotification) -> Double {
+        let services = (first.notification.parts + second.notification.parts).map {
+            $0.groupLabels["service"]
+        }
+        let starts = run.timelines.filter { services.contains($0.labels["service"]) }.flatMap(\.edges)
+        return starts.reduce(first.second - CallsFeature.pause, min)
     }
 
     /// Whether a node started after the end of an alert had replaced each log entry of a call.
