@@ -59,8 +59,9 @@ extension Alertmanager {
         for at in 0..<UInt32(tables.groups.slots.count) where tables.groups.slots[Int(at)] != nil {
             if tables.groups[at].alerts.isEmpty {
                 dropGroup(at)
-            } else if tables.lacksFirstNotification(at, at: now.wall) {
-                schedule(at, in: .zero)
+            } else {
+                noteEnds(inRestored: at)
+                if tables.lacksFirstNotification(at, at: now.wall) { schedule(at, in: .zero) }
             }
         }
     }

@@ -19,7 +19,10 @@ extension Alertmanager {
         collectSilences()
         counters.forgetReceivers(except: tables.routes.receiverNames)
         let living = keysInUse()
-        let expired = tables.notificationLog.collect(now: now.wall, except: living)
+        let recent = recentEntries
+        let expired = tables.notificationLog.collect(now: now.wall, except: living) {
+            recent?.contains($0) == true
+        }
         for key in shadow?.maintain(except: living, tables, at: now.wall) ?? expired {
             out.changes.append(.dropLogEntry(key: key))
         }

@@ -5,7 +5,8 @@ internal import AMText
 extension Alertmanager {
     /// The silences and the notification log as they are now.
     func snapshot() -> ClusterSnapshot {
-        let entries = shadow?.peersLog.stored ?? onCall.entriesForPeers(tables, at: now.wall)
+        var entries = shadow?.peersLog.stored ?? onCall.entriesForPeers(tables, at: now.wall)
+        recentEntries?.extend(&entries)
         return ClusterSnapshot(silences: tables.silences.all, entries: entries)
     }
 

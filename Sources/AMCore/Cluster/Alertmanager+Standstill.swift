@@ -8,9 +8,11 @@ extension Alertmanager {
         let tolerance = cluster?.standstillTolerance ?? usual
         let found = standstill.begin(moment, tolerance: tolerance, usual: usual)
         if let gap = standstill.gap, gap.noticedAt == moment.steady, found != .none {
-            tables.absence = Absence(
+            var absence = Absence(
                 from: gap.begin + (now.wall - moment.wall), to: now,
                 resolveTimeout: tables.settings.resolveTimeout, options.limits)
+            absence.takeOver(from: tables.absence)
+            tables.absence = absence
         }
         tables.absence?.advance(to: now.steady)
         if found != .none { pass(.standstill(found)) }

@@ -53,6 +53,8 @@ struct Delivery: Sendable {
     private(set) var lastFault: DeliveryFault?
     /// Whether it has waited for the nodes before this one.
     var hasWaitedForPosition = false
+    /// The resolved alerts of the log entry when that wait began. A peer's next entry no longer lists them.
+    var reportedEnds: [UInt64] = []
     /// Whether its next attempt has waited in the backlog.
     var wasInBacklog = false
     /// Whether a notification was not sent in time, so that the stages run again for it.

@@ -131,7 +131,8 @@ struct EventReporter: Sendable {
             let labels = tables.labels.texts.set(alert.labels)
             if why == .silence {
                 for silence in flush.silences(muting: i, tables) { add(.alertSilenced(labels, by: silence)) }
-            } else if let cause = tables.inhibition.table.cause(of: alert, at: flush.startedAt.wall) {
+            } else if let cause = tables.inhibitionCause(of: flush.snapshot[i].slot, at: flush.startedAt.wall)
+            {
                 let rule = tables.settings.inhibitRules[Int(cause.rule)]
                 add(.alertInhibited(labels, by: tables.alerts[cause.slot].fingerprint, rule))
             }

@@ -71,7 +71,7 @@ struct MuteReporter: Sendable {
     /// The first cause, in the order of the pipeline.
     private static func find(for i: Int, in flush: Flush, _ intervals: [String], _ tables: Tables) -> Found? {
         let slot = flush.snapshot[i].slot
-        if let source = tables.inhibition.table.cause(of: tables.alerts[slot], at: flush.startedAt.wall) {
+        if let source = tables.inhibitionCause(of: slot, at: flush.startedAt.wall) {
             return .inhibition(rule: source.rule, slot: source.slot, tables.alerts[source.slot].fingerprint)
         }
         if !intervals.isEmpty { return .timeIntervals(intervals) }

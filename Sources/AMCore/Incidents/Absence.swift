@@ -9,6 +9,9 @@ struct Absence: Sendable {
     private let resolveTimeout: GoDuration
     /// Whether the senders' time has passed since the end, by the steady clock.
     private(set) var hadSendersTime = false
+    /// The absences whose senders' time this one has interrupted. Shape: these have none of their own, so that a
+    /// node which keeps standing still resolves alerts in the end.
+    private var interrupted: [Absence] = []
 
     init(from begin: Timestamp, to end: Now, resolveTimeout: GoDuration, _ limits: Limits) {
         (self.begin, self.end, self.resolveTimeout, senderGrace) = (
@@ -16,10 +19,23 @@ struct Absence: Sendable {
         )
     }
 
+    /// Goes on waiting for the senders that the node was waiting for when this absence began.
+    mutating func takeOver(from previous: Absence?) {
+        guard var previous, !previous.hadSendersTime else { return }
+        interrupted = previous.interrupted.filter {
+            ($0.end.wall..<$0.end.wall + senderGrace).contains(begin)
+        }
+        previous.interrupted = []
+        interrupted.append(previous)
+    }
+
     var length: GoDuration { end.wall - begin }
 
     /// The journal's last sign of life may be older than the stop, and that must not make it a long one.
     func isShort(_ limits: Limits) -> Bool { length <= limits.shortAbsence + limits.signOfLifeAge }
+
+    /// Whether an alert had ended before it, and no sender has repeated that.
+    func follows(endOf times: AlertTimes) -> Bool { times.updatedAt <= begin && times.endsAt <= begin }
 
     mutating func advance(to now: SteadyTime) { hadSendersTime = now - end.steady >= senderGrace }
 
@@ -32,8 +48,9 @@ struct Absence: Sendable {
 
     /// Whether an alert that has timed out may have done so only because this node missed a post.
     func explainsTimeout(_ times: AlertTimes, at moment: Timestamp) -> Bool {
-        !hadSendersTime && !times.isEndedBySender && times.endsAt >= begin && times.updatedAt <= end.wall
+        !hadSendersTime && !times.isEndedBySender && times.updatedAt <= end.wall
             && moment < end.wall + repeatTime(of: times)
+            && (times.endsAt >= begin || interrupted.contains { $0.explainsTimeout(times, at: begin) })
     }
 
     /// The times with which an alert comes back from the journal.

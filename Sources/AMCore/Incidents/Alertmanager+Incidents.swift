@@ -2,6 +2,11 @@ internal import AMText
 
 /// What the engine does when incidents begin and end, and about alerts that it only remembers.
 extension Alertmanager {
+    /// nil: no peer relies on this node's log.
+    var recentEntries: RecentEntries? {
+        cluster == nil || shadow != nil ? nil : RecentEntries(options, at: now.wall)
+    }
+
     /// The stage that keeps alerts which no sender has confirmed from causing a notification.
     mutating func dropRemembered(_ flush: inout Flush) -> StageResult {
         let found = RememberedAlerts.of(flush, hasPeers: hasPeers, tables, at: now.wall, options.limits)
@@ -41,16 +46,30 @@ extension Alertmanager {
         return .pass
     }
 
-    /// Notes which incidents a flush has seen end.
-    /// - Parameter ended: Slots of the alerts that were resolved throughout the flush.
-    mutating func noteEnds(_ ended: Set<UInt32>, of flush: Flush) {
-        guard !ended.isEmpty else { return }
-        let positions = flush.snapshot.indices.filter { ended.contains(flush.snapshot[$0].slot) }
-        amend(flush.entries(afterEndOf: positions, tables))
+    /// Notes which incidents a flush has seen end, also if they have begun anew since: an attempt of this node or
+    /// of a peer may have reached the receiver without an answer.
+    mutating func noteEnds(seenBy flush: Flush) {
+        let positions = flush.seenEnds
+        guard !positions.isEmpty else { return }
+        let hashes = Set(positions.map { flush.snapshot[$0].hash })
+        // A later entry may be about the next incident.
+        let entries = tables.logEntries(of: flush.groupKey, tables.route(of: flush.group))
+            .filter { $0.timestamp <= flush.startedAt.wall }
+        amend(entries.compactMap { $0.withoutFiring(hashes.contains) })
         let unmuted = Set(flush.remaining)
         for i in positions {
             owedEnds.noteRelease(of: flush.snapshot[i].slot, wasMuted: !unmuted.contains(i))
         }
+    }
+
+    /// Notes the ends in a restored group whose flush was under way, or came due during the stop.
+    mutating func noteEnds(inRestored at: UInt32) {
+        guard tables.groups[at].dueAt <= max(now.steady, options.dispatchAt) else { return }
+        let ended = tables.groups[at].alerts.filter { tables.isResolved($0, at: now.wall) }
+        guard !ended.isEmpty else { return }
+        let hashes = Set(ended.map(tables.hash))
+        let entries = tables.logEntries(of: tables.key(of: at), tables.route(of: at))
+        amend(entries.compactMap { $0.withoutFiring(hashes.contains) })
     }
 
     /// A node that joins empty gets each log entry from several peers, of which only some may have noted an end

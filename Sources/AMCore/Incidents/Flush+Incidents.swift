@@ -4,15 +4,12 @@ internal import AMText
 /// or the integration sends none. Their log entries still list the alert as firing, so the next incident would
 /// pass for a repetition.
 extension Flush {
-    /// The entries that must change because the flush has seen the end of alerts.
-    /// - Parameter ended: Positions in the snapshot.
-    func entries(afterEndOf ended: [Int], _ tables: Tables) -> [LogEntry] {
-        guard !ended.isEmpty else { return [] }
-        let hashes = Set(ended.map { snapshot[$0].hash })
-        // A later entry may be about the next incident.
-        return tables.logEntries(of: groupKey, tables.route(of: group))
-            .filter { $0.timestamp <= startedAt.wall }
-            .compactMap { $0.withoutFiring(hashes.contains) }
+    /// Positions in the snapshot of the alerts that were resolved at its beginning, or are for all deliveries.
+    var seenEnds: [Int] {
+        snapshot.indices.filter { i in
+            (snapshot[i].isResolved || everyView { $0[i].isResolved })
+                && !deferredEnds.contains(snapshot[i].slot)
+        }
     }
 
     /// The entries that must change because alerts have ended and begun anew between two flushes, under a silence

@@ -24,16 +24,19 @@ struct RememberedAlerts {
         -> Self?
     {
         guard let absence = tables.absence else { return nil }
-        let doubtsEnds = hasPeers && !absence.hadSendersTime && absence.length > absence.senderGrace
+        let awaitsSenders = hasPeers && !absence.hadSendersTime
+        let doubtsEnds = awaitsSenders && absence.length > absence.senderGrace
+        let firingSince = awaitsSenders ? flush.reportedAsFiring(since: absence.begin, tables) : []
         let inhibited = hasPeers ? flush.inhibitedFromMemory(reportedSince: absence.begin, tables) : []
         let lacksAlerts = !inhibited.isEmpty || doubtsEnds && flush.lacksFiringAlerts(tables)
         func isRemembered(_ position: Int) -> Bool {
             let alert = flush.snapshot[position]
-            let isFromBefore = alert.times.updatedAt <= absence.begin
             if alert.isResolved {
-                return lacksAlerts || doubtsEnds && isFromBefore && alert.times.endsAt <= absence.begin
+                return lacksAlerts
+                    || absence.follows(endOf: alert.times) && (doubtsEnds || firingSince.contains(alert.hash))
             }
-            return hasPeers && isFromBefore || tables.isUnconfirmed(alert.times, at: now)
+            return hasPeers && alert.times.updatedAt <= absence.begin
+                || tables.isUnconfirmed(alert.times, at: now)
         }
         guard flush.remaining.contains(where: isRemembered) else { return nil }
 
@@ -92,18 +95,29 @@ extension Flush {
         return !Set(reported).isSubset(of: snapshot.map(\.hash))
     }
 
-    /// The alerts that have been reported as firing since the absence began, and that are inhibited by one that
-    /// timed out in it.
-    fileprivate func inhibitedFromMemory(reportedSince begin: Timestamp, _ tables: Tables) -> [FlushAlert] {
-        guard remaining.count < snapshot.count else { return [] }
-        let inhibited = snapshot.filter { alert in
+    /// The alerts whose source has timed out in an absence, and will soon be confirmed or resolved. Their group keeps
+    /// the resolved ones until then.
+    func inhibitedByUnconfirmed(_ tables: Tables) -> [FlushAlert] {
+        guard tables.absence != nil, remaining.count < snapshot.count else { return [] }
+        return snapshot.filter { alert in
             guard let source = tables.inhibitor(of: alert.slot, at: startedAt.wall) else { return false }
-            return tables.alerts[source].times.isUnconfirmed && tables.alerts[source].times.isTimeout
+            let times = tables.alerts[source].times
+            return times.isUnconfirmed && times.isTimeout || times.isResolved(at: startedAt.wall)
         }
+    }
+
+    /// Those of these alerts that have been reported as firing since the absence began.
+    fileprivate func inhibitedFromMemory(reportedSince begin: Timestamp, _ tables: Tables) -> [FlushAlert] {
+        let inhibited = inhibitedByUnconfirmed(tables)
         guard !inhibited.isEmpty else { return [] }
-        let newer = tables.logEntries(of: groupKey, tables.route(of: group)).filter { $0.timestamp > begin }
-        let reported = Set(newer.flatMap(\.firing))
+        let reported = reportedAsFiring(since: begin, tables)
         return inhibited.filter { reported.contains($0.hash) }
+    }
+
+    /// Hashes of the alerts that fire in the newer log entries of the group.
+    fileprivate func reportedAsFiring(since begin: Timestamp, _ tables: Tables) -> Set<UInt64> {
+        let newer = tables.logEntries(of: groupKey, tables.route(of: group)).filter { $0.timestamp > begin }
+        return Set(newer.flatMap(\.firing))
     }
 
     /// Whether an alert of which nobody knows was on its way to the receiver when a short absence began.
@@ -121,16 +135,21 @@ extension Flush {
 }
 
 extension [Flush.FlushAlert] {
-    /// The alerts as a peer has just reported them, if it has resolved one that this node only remembers. The flush
+    /// The alerts with those that this node only remembers in the state that a peer has just reported. The flush
     /// began before that report.
-    func resolvingRemembered(asIn entry: LogEntry?, _ tables: Tables) -> Self? {
+    func correctingRemembered(asIn entry: LogEntry?, _ tables: Tables) -> Self? {
         guard let absence = tables.absence, let entry, entry.timestamp > absence.begin else { return nil }
-        let remembered = indices.filter { !self[$0].isResolved && self[$0].times.updatedAt <= absence.begin }
+        let remembered = indices.filter { self[$0].times.updatedAt <= absence.begin }
         guard !remembered.isEmpty else { return nil }
-        let ended = Set(entry.resolved)
+        let (ended, firing) = (Set(entry.resolved), Set(absence.hadSendersTime ? [] : entry.firing))
         var agreed = self
-        for position in remembered where ended.contains(self[position].hash) {
-            agreed[position].isResolved = true
+        for position in remembered {
+            let alert = self[position]
+            if ended.contains(alert.hash) {
+                agreed[position].isResolved = true
+            } else if firing.contains(alert.hash), absence.follows(endOf: alert.times) {
+                agreed[position].isResolved = false
+            }
         }
         return agreed
     }

@@ -67,7 +67,18 @@ extension Chunked<Silence?> {
 extension Tables {
     /// The slot of a firing alert that inhibits the one in a slot.
     func inhibitor(of slot: UInt32, at moment: Timestamp) -> UInt32? {
-        inhibition.table.source(of: alerts[slot], at: moment)
+        inhibitionCause(of: slot, at: moment)?.slot
+    }
+
+    /// That alert, and the position of its rule. If it may have timed out only because this node was absent, it
+    /// still inhibits the alerts of which the node has not heard since.
+    func inhibitionCause(of slot: UInt32, at moment: Timestamp) -> (rule: UInt32, slot: UInt32)? {
+        if let cause = inhibition.table.cause(of: alerts[slot], at: moment) { return cause }
+        guard let absence, !absence.hadSendersTime, alerts[slot].times.updatedAt < absence.end.wall,
+            let cause = inhibition.table.cause(of: alerts[slot], at: absence.begin),
+            absence.explainsTimeout(alerts[cause.slot].times, at: moment)
+        else { return nil }
+        return cause
     }
 }
 

@@ -47,9 +47,11 @@ package struct NotificationLog: Sendable {
     /// - Parameter living: hashes of the keys of existing groups. Their entries stay: a receiver that got a
     ///   notification about a firing group must also get a resolved notification, however long it was
     ///   unreachable.
-    package mutating func collect(now: Timestamp, except living: Set<UInt64>) -> [LogKey] {
+    package mutating func collect(
+        now: Timestamp, except living: Set<UInt64>, keeping isKept: (LogEntry) -> Bool = { _ in false }
+    ) -> [LogKey] {
         let gone = stored.filter {
-            $0.expiresAt <= now && !living.contains(TextHash.of($0.key.groupKey))
+            $0.expiresAt <= now && !living.contains(TextHash.of($0.key.groupKey)) && !isKept($0)
         }
         .map { ($0.key.text, $0.key) }
         .sorted { $0.0.precedesByBytes($1.0) }.map(\.1)

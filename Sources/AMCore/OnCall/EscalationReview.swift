@@ -88,9 +88,12 @@ struct EscalationReview {
         }
         let notified = Set(entries.flatMap(\.entry.openAlerts))
         guard otherAlerts.contains(where: notified.contains) else { return false }
-        // A free alert that is only still open has begun anew, and waits for its first page.
+        // A free alert that is only still open waits for its first page if it has begun anew. Otherwise a peer
+        // that lacked it has written the entry.
         let paged = Set(entries.flatMap(\.entry.firing) + attempts.flatMap(\.hashes) + failedAlerts)
-        return !freeAlerts.contains { paged.contains($0.hash) }
+        return !freeAlerts.contains {
+            paged.contains($0.hash) || notified.contains($0.hash) && $0.freeSince <= since
+        }
     }
 
     /// Takes the earliest times from the entries with an alert that has been free ever since.

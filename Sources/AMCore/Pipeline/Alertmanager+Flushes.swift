@@ -21,6 +21,7 @@ extension Alertmanager {
         nextFlush += 1
         flush.called = called
         if let running = tables.groups[at].flush.flatMap({ tables.flushes.removeValue(forKey: $0) }) {
+            noteEnds(seenBy: running)
             flush.takeOver(running)
         }
         tables.groups[at].flush = flush.number
@@ -67,6 +68,7 @@ extension Alertmanager {
         else { return }
         if hadNoTime(flush), !flush.isDelivering {
             // Its alerts may have changed, so the flush begins again.
+            noteEnds(seenBy: flush)
             tables.groups[flush.group].flush = nil
             tables.groups[flush.group].isOverdue = false
             return beginFlush(flush.group)
@@ -103,10 +105,9 @@ extension Alertmanager {
         } else {
             onCall.keepOpenAlerts(of: &gone, after: flush, tables)
             queues.keepUnreported(of: &gone, after: flush, tables)
+            gone.subtract(flush.inhibitedByUnconfirmed(tables).map(\.slot))
         }
-        // A flush that fails lasts for the whole interval, in which a sender repeats the end.
-        noteEnds(
-            flush.reportedAsResolved(tables, despiteRepeats: true).subtracting(flush.deferredEnds), of: flush)
+        noteEnds(seenBy: flush)
         releaseAlerts(gone.union(abandonedEnds(among: ended.subtracting(gone), of: flush)), from: at)
         if tables.groups[at].alerts.isEmpty {
             dropGroup(at)

@@ -33,7 +33,9 @@ extension Alertmanager {
             let slot = ownSlot(from: sendAt, notBefore: sendAt)
             if slot + options.limits.retryWindow < flush.deadline { sendAt = slot }
         }
-        return sendAt > now.steady ? .hold(until: sendAt) : .pass
+        guard sendAt > now.steady else { return .pass }
+        flush.deliveries[i].reportedEnds = tables.notificationLog[flush.logKey(of: i)]?.resolved ?? []
+        return .hold(until: sendAt)
     }
 
     /// The first time, from `moment` on, at which this node may retry while no other node does.

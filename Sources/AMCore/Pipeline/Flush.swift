@@ -104,18 +104,14 @@ struct Flush: Sendable {
     }
 
     /// The alerts that every delivery saw as resolved and that have not changed since.
-    /// - Parameter despiteRepeats: Whether a post of the same end is no change.
-    func reportedAsResolved(_ tables: Tables, despiteRepeats: Bool = false) -> Set<UInt32> {
+    func reportedAsResolved(_ tables: Tables) -> Set<UInt32> {
         var gone = Set<UInt32>()
         for i in snapshot.indices where everyView({ $0[i].isResolved }) {
             let slot = snapshot[i].slot
             // A reload may have moved the alert to another group meanwhile.
             guard tables.alerts[slot].groups.contains(group) else { continue }
             let times = tables.alerts[slot].times
-            let isSame = everyView {
-                despiteRepeats ? $0[i].times.endsAt == times.endsAt : $0[i].times == times
-            }
-            if isSame { gone.insert(slot) }
+            if everyView({ $0[i].times == times }) { gone.insert(slot) }
         }
         return gone
     }

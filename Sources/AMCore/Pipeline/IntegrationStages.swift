@@ -25,7 +25,11 @@ extension Alertmanager {
             // time to report it. The next flush reports it, so the group must keep an alert that has ended.
             message = nil
             flush.deliveries[i].seen = nil
-        } else if hasPeers, let agreed = flush.alerts(of: i).resolvingRemembered(asIn: previous, tables),
+        } else if let whole = previous?.addingResolved(flush.deliveries[i].reportedEnds),
+            flush.message(of: i, about: flush.alerts(of: i), dedup, after: whole, tables) == nil
+        {
+            message = nil
+        } else if hasPeers, let agreed = flush.alerts(of: i).correctingRemembered(asIn: previous, tables),
             flush.message(of: i, about: agreed, dedup, after: previous, tables) == nil
         {
             message = nil
@@ -89,6 +93,16 @@ extension Alertmanager {
         notification.firstFlushedAt = delivery.firstFlushedAt
         notification.flushAlerts = lists.flushAlerts
         return .send(notification)
+    }
+}
+
+extension LogEntry {
+    /// The entry with the resolved alerts of an earlier one, unless they have fired since; nil: it lacks none.
+    fileprivate func addingResolved(_ earlier: [UInt64]) -> LogEntry? {
+        guard !earlier.isEmpty, earlier != resolved else { return nil }
+        var entry = self
+        entry.resolved = Set(earlier).subtracting(openAlerts).union(resolved).sorted()
+        return entry
     }
 }
 

@@ -82,7 +82,9 @@ extension Tracer {
             if isBySilences {
                 let event = kept.contains(position) ? "Silencer does not mute alert" : "Silencer mutes alert"
                 check.addEvent(event, silenceCounts(of: position, flush, tables))
-            } else if let source = tables.inhibition.table.source(of: alert, at: flush.startedAt.wall) {
+            } else if let source = tables.inhibitor(
+                of: flush.snapshot[position].slot, at: flush.startedAt.wall)
+            {
                 let fingerprint = tables.alerts[source].fingerprint.description
                 check.addEvent(
                     "alert inhibited", ["alerting.inhibit_rule.source.fingerprint": .text(fingerprint)])

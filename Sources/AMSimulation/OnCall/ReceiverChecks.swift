@@ -86,11 +86,6 @@ struct ReceiverChecks {
         if decided < end + Prometheus.alertLife { return false }
         return !missing.contains { stop in
             let knownUntil = plan.knownUntil(after: stop)
-            // Without shared alerts, only a log entry that has not expired says that a peer has paged.
-            let earlier = earlier.filter {
-                plan.sharesAlerts || $0.second < knownUntil
-                    || stop.span.upperBound < $0.second + 2 * $0.notification.repeatInterval.inSeconds
-            }
             // If a sender resolved it by mistake and began it anew, it is owed a page again.
             let isOwed = earlier.last { stop.backupAt == nil || $0.second < knownUntil - 1 }.map {
                 guard $0.flushSecond < period.upperBound, let told = truth.alert(in: $0) else { return false }
@@ -123,7 +118,24 @@ struct ReceiverChecks {
         {
             known = max(known, trouble.span.upperBound + Prometheus.resend + 1)
         }
-        if known < message.flushSecond { report("resolved while it fires", alert, in: message) }
+        if known < message.flushSecond || isOvertaken(truth, in: message, since: firing.lowerBound) {
+            report("resolved while it fires", alert, in: message)
+        }
+    }
+
+    /// Whether a message resolves the whole group with an old end, although the log showed its node that a peer
+    /// had paged for the next incident.
+    private func isOvertaken(
+        _ truth: AlertTruth, in message: ReceivedNotification, since start: Double
+    ) -> Bool {
+        let last = messages[truth.fingerprint, default: []].dropLast().last {
+            IntegrationID($0.notification) == IntegrationID(message.notification)
+                && $0.notification.groupKey == message.notification.groupKey
+        }
+        guard let last, message.notification.reason == .allAlertsResolved else { return false }
+        return start < last.flushSecond && last.second < message.flushSecond - plan.race
+            && truth.alert(in: last)?.isResolved == false && !plan.wasUnderWay(last)
+            && !plan.forgetful.touches(from: last.second, to: message.second)
     }
 
     // MARK: A page for each new incident

@@ -54,7 +54,7 @@ struct PlainChecks {
         guard let last = messages.last(where: { truth.alert(in: $0) != nil }),
             truth.alert(in: last)?.isResolved == false, !plan.mayForget(last),
             !truth.muted.touches(from: last.flushSecond, to: .infinity),
-            !wasClosedByEmptyNode(after: last)
+            plan.sharesAlerts || !wasClosedByEmptyNode(after: last)
         else { return }
         faults.append("the end was never sent: \(truth.timeline.labels), last sent at \(last.second.shown)")
     }

@@ -177,6 +177,63 @@ import Testing
         #expect(network.summaries == ["+1 -0", "+0 -1"])
     }
 
+    @Test(arguments: [400.0, 1500, 3500], [false, true])
+    func `the log tells a node that has never flushed of the end, however short the repeat interval`(
+        away: Double, isMuted: Bool
+    ) {
+        var network = SharingNetwork(settings: .simple(wait: 5, interval: 20, repeatAfter: 120))
+        for name in ["alpha", "bravo"] { network.add(name, change: { $0.sharesAlerts = false }) }
+        network.run(to: 20)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
+        network.kill(1)
+        network.run(to: 50)
+        if isMuted { network.set(SilenceDraft("A", 50...200), on: 0) }
+        network.post("A", to: 0, from: 20, until: 50)
+        network.run(to: 20 + away)
+        network.start(1)
+        network.run(to: 500 + away)
+        #expect(network.summaries.count { $0 == "+1 -0" } == 1)
+    }
+
+    /// The alert fires anew while the second node waits for its position.
+    @Test(arguments: [false, true])
+    func `a peer pages for the next incident if a node died with the answer to the resolved notification`(
+        shares: Bool
+    ) {
+        var network = Self.nodes(2, shares: shares)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
+        network.run(to: 62)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 62) }
+        while network.sent.count < 2, network.seconds < 70 { network.run(to: network.seconds + 0.002) }
+        network.kill(0)
+        network.run(to: 70)
+        network.post("A", to: 1, from: 70, until: 310)
+        network.run(to: 200)
+        #expect(network.summaries == ["+1 -0", "+0 -1", "+1 -0"])
+    }
+
+    /// The peer pages before the flush of the node that was away, or while that waits for its position.
+    @Test(arguments: [(0, 100.0), (1, 100), (1, 128)])
+    func `a node does not report a stored end after its peer has paged for the next incident`(
+        away: Int, start: Double
+    ) {
+        var network = SharingNetwork(settings: .simple(wait: 12, interval: 20, repeatAfter: 36_000))
+        for name in ["alpha", "bravo"] { network.add(name, change: { $0.sharesAlerts = false }) }
+        network.run(to: 20)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
+        network.run(to: 50)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 50) }
+        network.kill(away)
+        network.run(to: start)
+        network.post("A", to: 1 - away, from: start, until: start + 240)
+        network.run(to: 130)
+        network.start(away)
+        network.run(to: start + 120)
+        for node in 0..<2 { network.post("A", to: node, from: start, until: start + 360) }
+        network.run(to: 400)
+        #expect(network.summaries == ["+1 -0", "+0 -1", "+1 -0"])
+    }
+
     /// The second node is back a little before the first one reports the end, and waits for its position meanwhile.
     @Test(arguments: [110.0, 130, 135, 150])
     func `a waiting node does not page for an alert that the peer resolves meanwhile`(back: Double) {

@@ -122,6 +122,31 @@ import Testing
         #expect(scene.pages(until: 600).last == "310 team +A first notification")
     }
 
+    /// The receiver may have got it, and have closed the incident.
+    @Test(arguments: [false, true])
+    func `the next incident pages although it began while the resolved notification had no answer`(
+        isTakenOver: Bool
+    ) {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 9000)]), firing: "A", "B")
+        scene.answer = { $0.alerts[0].isResolved ? nil : .delivered(keep: nil) }
+        scene.resolve("A", at: 50)
+        scene.fire("A", at: 120)
+        if isTakenOver { scene.acknowledge("B", 125...3000) }
+        #expect(scene.pages(until: 600).last?.contains("team +A") == true)
+    }
+
+    @Test(arguments: [1.0, 400])
+    func `the next incident pages although a crash cost the answer to the resolved notification`(away: Double)
+    {
+        var scene = EngineScene(.onCall(), firing: "A")
+        scene.answer = { $0.alerts[0].isResolved ? nil : .delivered(keep: nil) }
+        scene.resolve("A", at: 50)
+        scene.advance(to: 111)
+        scene.restart(after: away, dispatchAfter: 10)
+        scene.fire("A", at: scene.seconds + 1)
+        #expect(scene.pages(until: 900).last?.hasSuffix("team +A first notification") == true)
+    }
+
     @Test func `a repeated end resolves a group whose last listed alert has ended under a silence`() {
         var scene = EngineScene(.onCall(), firing: "A")
         scene.set(SilenceDraft("A", 50...400), at: 50)

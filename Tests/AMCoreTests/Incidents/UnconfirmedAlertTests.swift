@@ -142,6 +142,33 @@ import Testing
         #expect(scene.pages(until: 700) == [])
     }
 
+    @Test(arguments: [false, true], [1, 3])
+    func `an alert that waits for its sender goes on waiting over standstills`(
+        restarts: Bool, standstills: Int
+    ) {
+        var scene = EngineScene(.simple())
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 60)
+        if restarts { scene.restart(after: 175) } else { scene.standStill(for: 175) }
+        for _ in 0..<standstills {
+            scene.advance(to: scene.seconds + 20)
+            scene.standStill(for: 15)
+        }
+        scene.advance(to: 360)
+        scene.post(["alertname": "A"], from: 0, until: 720)
+        #expect(scene.pages(until: 700) == [])
+    }
+
+    @Test func `a node that keeps standing still resolves an alert that has run out`() {
+        var scene = EngineScene(.simple())
+        scene.post(["alertname": "A"], until: 240)
+        while scene.seconds < 240 + 2 * 135 {
+            scene.advance(to: scene.seconds + 20)
+            scene.standStill(for: 15)
+        }
+        #expect(scene.pages(until: scene.seconds).map(\.withoutTime) == ["team -A all alerts resolved"])
+    }
+
     @Test func `a new alert does not wait for the senders of others after a standstill`() {
         var scene = EngineScene(.simple(groupBy: .names([])))
         scene.post(["alertname": "A"], until: 240)

@@ -156,6 +156,11 @@ struct SharingNetwork {
         turn(number, [.alerts(intake, RequestID(number: nextRequest))])
     }
 
+    mutating func set(_ draft: SilenceDraft, on number: Int) {
+        nextRequest += 1
+        turn(number, [.setSilence(draft, RequestID(number: nextRequest))])
+    }
+
     /// Stops the node in order, with some time to say goodbye.
     mutating func stop(_ number: Int) {
         turn(number, [.stop])

@@ -102,10 +102,11 @@ struct EngineScene {
     }
 
     /// Ends the process and starts a new one from the disk.
-    mutating func restart(after downtime: Double = 0) {
+    mutating func restart(after downtime: Double = 0, dispatchAfter delay: Int64 = 0) {
         move(to: now.steady + GoDuration(nanoseconds: Int64(downtime * 1e9)))
         value = Alertmanager(
-            options: EngineOptions(dispatchAt: now.steady), settings: value.settings, recovered: disk,
+            options: EngineOptions(dispatchAt: now.steady + .seconds(delay)), settings: value.settings,
+            recovered: disk,
             randomSource: SeededRandom(seed: 2), now: now)
         turn([.wake])
     }

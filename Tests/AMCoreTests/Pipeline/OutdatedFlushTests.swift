@@ -1,0 +1,49 @@
+import AMCore
+import AMText
+import Testing
+
+/// A node may send a group as it was before its peer's last notification.
+@Suite struct OutdatedFlushTests {
+    private static func nodes(_ settings: Settings) -> SharingNetwork {
+        var network = SharingNetwork(settings: settings)
+        for name in ["alpha", "bravo"] {
+            network.add(
+                name, change: { $0.sharesAlerts = false }, options: { $0.alertGCInterval = .seconds(10) })
+        }
+        return network
+    }
+
+    /// The second node flushes ten seconds before the first, and has dropped `B` when its end is repeated.
+    @Test(arguments: [[], [EscalationStep.to("backup", after: 9000)]])
+    func `an end is not sent again because a peer notified during the wait`(steps: [EscalationStep]) {
+        var network = Self.nodes(.onCall(steps: steps))
+        for (node, second) in [(1, 20.0), (0, 30)] {
+            network.run(to: second)
+            for name in ["A", "B"] { network.post(name, to: node, from: 20, until: 9000) }
+        }
+        for (node, second) in [(0, 135.0), (1, 135), (1, 200)] {
+            network.run(to: second)
+            network.post("B", to: node, from: 20, until: 135)
+        }
+        network.run(to: 235)
+        for node in 0..<2 { network.post("C", to: node, from: 235, until: 9000) }
+        network.run(to: 600)
+        #expect(network.summaries == ["+2 -0", "+1 -1", "+2 -0"])
+    }
+
+    /// Only the first node has `A`, and only the second gets the end of `C`.
+    @Test func `a notification that lacks the free alert does not restart the time to its step`() {
+        var network = Self.nodes(.onCall(steps: [.to("backup", after: 300)]))
+        network.run(to: 20)
+        for node in 0..<2 {
+            for name in ["B", "C"] { network.post(name, to: node, from: 20, until: 9000) }
+        }
+        network.run(to: 60)
+        network.set(SilenceDraft("B|C", 60...3000, SilenceDraft.acknowledging), on: 0)
+        network.run(to: 100)
+        network.post("A", to: 0, from: 100, until: 9000)
+        network.post("C", to: 1, from: 20, until: 100)
+        network.run(to: 700)
+        #expect(network.sent.first { $0.notification.receiver == "backup" }.map { Int($0.seconds) } == 430)
+    }
+}
