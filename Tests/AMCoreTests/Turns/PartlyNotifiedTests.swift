@@ -36,13 +36,13 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `those who know of an end are notified when the alert fires again`(_ hasReachedSome: Bool) throws {
+    func `an alert that fires anew is notified, whoever has got its end`(_ hasReachedSome: Bool) throws {
         var scene = EngineScene(.simple(interval: 60))
         scene.post(["alertname": "A"], until: 30)
         scene.advance(to: 30)
         try Self.fail(&scene, at: 61, hasReachedSome: hasReachedSome)
         scene.post(["alertname": "A"], until: 10_000)
         let reasons = Self.following(&scene, nextFlush: 121)
-        #expect(reasons == (hasReachedSome ? [.newAlertsAdded] : []))
+        #expect(reasons == [.firstNotification])
     }
 }
