@@ -148,15 +148,19 @@ package struct LinkedAlerts: Sendable {
         if isEachHeld { acknowledgements = running.map(\.silence) }
         let ofLinks = running.filter { [Self.comment, Self.buttonComment].contains($0.silence.comment) }
         guard !ofLinks.isEmpty else { return }
-        var others: [Fingerprint: AlertTimes] = [:]
+        var known: [Fingerprint: AlertTimes] = [:]
         view.alerts.forEach { _, alert in
-            if let alert { others[alert.fingerprint] = alert.times }
+            if let alert { known[alert.fingerprint] = alert.times }
         }
-        for alert in alerts { others[alert.fingerprint] = nil }
+        let own = Set(alerts.map(\.fingerprint))
+        let hasMovingStart = alerts.contains(where: \.times.hasMovingStart)
         // A second sender may continue a resolved alert, so an extension must not begin to hold that either.
-        extensible = ofLinks.filter { _, silence in
-            silence.terms.listedAlerts?.compactMap { others[$0] }
-                .allSatisfy { $0.isResolved(at: now) && silence.holds($0, at: now) } == true
+        // One that this node lacks may have begun anew.
+        extensible = ofLinks.filter { [link] _, silence in
+            let keepsLimit = !hasMovingStart && link.latestStart <= silence.acknowledgesUpTo ?? .zero
+            return silence.terms.listedAlerts?.filter { !own.contains($0) }.allSatisfy { listed in
+                known[listed].map { $0.isResolved(at: now) && silence.holds($0, at: now) } ?? keepsLimit
+            } == true
         }
     }
 }

@@ -156,6 +156,22 @@ struct AckLinkTests {
         #expect(scene.held == ["A web2", "A web3"])
     }
 
+    /// The second incident of web1 begins at 100, but the node hears of it only after the press.
+    @Test func `a later link does not make an acknowledgement hold an alert that the node lacks`() throws {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.alertGCInterval = .seconds(5)
+        var scene = EngineScene(.onCall(), options: options)
+        for host in ["web1", "web2"] { scene.fire(on: host) }
+        try scene.press(0, 20...900)
+        scene.post(["alertname": "A", "host": "web1"], until: 20)
+        scene.advance(to: 101)
+        scene.fire(on: "web3", from: 101)
+        scene.advance(to: 120)
+        try scene.press(scene.notifications.count - 1, 120...900)
+        scene.fire(on: "web1", from: 100)
+        #expect(scene.held == ["A web2", "A web3"])
+    }
+
     @Test(arguments: [(501, 0, 2), (60, 700, 3)])
     func `a long list is split, and a second press extends each part`(count: Int, size: Int, parts: Int)
         throws
