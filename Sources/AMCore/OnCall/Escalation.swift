@@ -25,7 +25,7 @@ package struct Escalation: Sendable, Hashable {
     package var unacknowledgedSince: Timestamp?
     /// Shape: the oldest first, each integration once.
     package var failures: [Failure] = []
-    /// Whether an earlier escalation of the group has ended.
+    /// Whether an earlier escalation of the group has ended, or its page has left when no alert was free.
     package var hasEnded = false
     /// Ends of acknowledgements and log entries up to this time no longer change the count; zero: none. It is
     /// the latest such end at which the count went on because other alerts were free, or the last entry

@@ -72,6 +72,10 @@ struct EscalationReview {
     /// Ends the escalation. After a mute that leaves no record, what was sent so far must not bring it back.
     private func stop(_ escalation: inout Escalation) {
         if escalation.unacknowledgedSince != nil { escalation.end() }
+        // After a reload or a start, the entry alone would no longer begin a count.
+        if sent.contains(where: { $0.escalation == nil && !$0.entry.firing.isEmpty && hadSteps($0) }) {
+            escalation.hasEnded = true
+        }
         guard hasUnrecordedMute, escalation.hasEnded, let latest = sent.map(\.entry.timestamp).max() else {
             return
         }
@@ -127,12 +131,16 @@ struct EscalationReview {
             one -> Timestamp? in
             let sentAt = one.entry.timestamp
             guard
-                one.escalation != nil || escalation.hasEnded || sentAt >= configuredAt
-                    || isFirst && one.entry.reason != nil,
+                escalation.hasEnded || hadSteps(one),
                 let freeSince = alerts(of: one.entry).map(\.freeSince).min()
             else { return nil }
             return sentAt <= escalation.interruptedAt ? now : max(sentAt, freeSince)
         }.min()
+    }
+
+    /// Whether the route had its steps when a notification was sent, as far as this node can tell.
+    private func hadSteps(_ one: Sent) -> Bool {
+        one.escalation != nil || one.entry.timestamp >= configuredAt || isFirst && one.entry.reason != nil
     }
 
     private func updateFailures(_ escalation: inout Escalation) {

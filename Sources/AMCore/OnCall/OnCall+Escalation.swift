@@ -7,9 +7,14 @@ extension OnCall {
         let route = tables.route(of: at)
         if route.followsFailures { scheduleReview(at, in: limits.unansweredAttempt) }
         guard route.keepsTime, watches[at]?.escalation.unacknowledgedSince == nil else { return }
-        // A retry may have only alerts that were muted or resolved since its flush began.
+        // It may have only alerts that are unconfirmed, or were muted or resolved since its flush began. Then the
+        // count begins when they are free.
         let free = GroupSurvey(of: at, tables, at: now.wall).freeAlerts.map { tables.hash(of: $0.slot) }
-        if !Set(hashes).isDisjoint(with: free) { beginEscalation(at, tables) }
+        if Set(hashes).isDisjoint(with: free) {
+            watches[at]?.escalation.hasEnded = true
+        } else {
+            beginEscalation(at, tables)
+        }
     }
 
     mutating func beginEscalation(_ at: UInt32, _ tables: Tables) {

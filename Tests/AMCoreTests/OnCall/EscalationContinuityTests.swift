@@ -383,6 +383,36 @@ struct EscalationContinuityTests {
         #expect(scene.pages(until: 200).last == "160 backup ~A+B not acknowledged")
     }
 
+    @Test(arguments: [false, true])
+    func `an alert that has paged unconfirmed reaches its step over a reload or a restart`(restarts: Bool) {
+        var scene = EngineScene(.onCall(steps: [.to("backup", after: 150)]))
+        scene.post(["alertname": "A"], until: 240)
+        scene.restart(after: 300)
+        scene.advance(to: 310)
+        if restarts { scene.restart() } else { scene.turn([.reload(scene.value.settings, generation: 1)]) }
+        scene.advance(to: 360)
+        scene.post(["alertname": "A"], from: 0, until: 9_000)
+        #expect(
+            scene.pages(until: 900) == ["300 team +A first notification", "450 backup +A not acknowledged"])
+    }
+
+    /// The first node has no on-call route, and the silence begins while the second waits for its position.
+    @Test(arguments: [false, true])
+    func `an alert that was silenced while its page waited reaches its step afterwards`(isReplaced: Bool) {
+        var network = SharingNetwork(settings: .onCall(steps: [.to("backup", after: 150)]))
+        network.add("alpha", settings: .onCall(route: { $0.receiver = "nobody" }))
+        network.add("bravo")
+        network.run(to: 20)
+        network.post("A", to: 1, from: 20, until: 9_000)
+        network.run(to: 35)
+        network.set(SilenceDraft("A", 35...300), on: 1)
+        network.run(to: 100)
+        network.stop(1)
+        if isReplaced { network.add("charlie") } else { network.start(1) }
+        network.run(to: 600)
+        #expect(network.sent.map(\.notification.receiver) == ["team", "backup"])
+    }
+
     @Test func `after a time interval it begins anew`() {
         var settings = Settings.onCall(steps: [.to("backup", after: 250)]) { _ in
         } route: {
