@@ -51,11 +51,7 @@ extension Alertmanager {
     mutating func noteEnds(seenBy flush: Flush) {
         let positions = flush.seenEnds
         guard !positions.isEmpty else { return }
-        let hashes = Set(positions.map { flush.snapshot[$0].hash })
-        // A later entry may be about the next incident.
-        let entries = tables.logEntries(of: flush.groupKey, tables.route(of: flush.group))
-            .filter { $0.timestamp <= flush.startedAt.wall }
-        amend(entries.compactMap { $0.withoutFiring(hashes.contains) })
+        amend(flush.entries(afterEndOf: positions, tables))
         let unmuted = Set(flush.remaining)
         for i in positions {
             owedEnds.noteRelease(of: flush.snapshot[i].slot, wasMuted: !unmuted.contains(i))

@@ -12,6 +12,20 @@ extension Flush {
         }
     }
 
+    /// The entries that must change because the flush has seen the end of alerts.
+    /// - Parameter ended: Positions in the snapshot.
+    func entries(afterEndOf ended: [Int], _ tables: Tables) -> [LogEntry] {
+        // An entry from after the node has last known of an end may be about the next incident.
+        var knownAt = [UInt64: Timestamp](minimumCapacity: ended.count)
+        for alert in ended.lazy.map({ snapshot[$0] }) {
+            let absentFrom = tables.absence.flatMap { $0.follows(endOf: alert.times) ? $0.begin : nil }
+            knownAt[alert.hash] = absentFrom ?? startedAt.wall
+        }
+        return tables.logEntries(of: groupKey, tables.route(of: group)).compactMap { entry in
+            entry.withoutFiring { knownAt[$0].map { entry.timestamp <= $0 } ?? false }
+        }
+    }
+
     /// The entries that must change because alerts have ended and begun anew between two flushes, under a silence
     /// that is over now. Without a silence, such a short pause continues the incident, as in Alertmanager.
     func entriesBeforeNewStarts(_ tables: Tables) -> [LogEntry] {

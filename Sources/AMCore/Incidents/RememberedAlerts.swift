@@ -44,9 +44,12 @@ struct RememberedAlerts {
         let newer = entries.filter { $0.timestamp > absence.begin }
         // The old entry of an integration that keeps failing says less than what the others have got since.
         let current = newer.isEmpty ? entries : newer
-        let (known, endedMeanwhile) = (Set(current.flatMap(\.firing)), Set(newer.flatMap(\.resolved)))
+        // So does that of a former receiver, which is told of ends only when all its alerts are over.
+        let endedMeanwhile = newer.latestTimes(of: \.resolved)
+        func stands(_ hash: UInt64, listedAt: Timestamp) -> Bool { endedMeanwhile[hash] ?? .zero < listedAt }
+        let known = current.latestTimes(of: \.firing).filter(stands).keys
         // A flush has seen these end, but the receiver was not told.
-        let untold = current.latestTimes(of: \.stillOpen)
+        let untold = current.latestTimes(of: \.stillOpen).filter(stands)
         let resolvedAt = entries.latestTimes(of: \.resolved)
         var (kept, listed) = ([Int](), [AlertTimes]())
         var (found, hasNews) = (Self(), false)
@@ -69,7 +72,7 @@ struct RememberedAlerts {
                 guard newer.isEmpty, !wasResolved,
                     flush.owesNotification(of: position, absence, tables, at: now, limits)
                 else { continue }
-            } else if isDoubted, endedMeanwhile.contains(alert.hash), !known.contains(alert.hash) {
+            } else if isDoubted, endedMeanwhile[alert.hash] != nil, !known.contains(alert.hash) {
                 found.contradicted.append(alert.slot)
                 continue
             }

@@ -18,17 +18,11 @@ extension Alertmanager {
             if cluster != nil, let previous {
                 tables.groups[flush.group].note(previous, of: flush.deliveries[i])
             }
-        } else if flush.deliveries[i].seen != nil,
-            flush.message(of: i, about: flush.snapshot, dedup, after: previous, tables) == nil
-        {
+        } else if !flush.hadReasonBeforeWait(i, dedup, after: previous, tables) {
             // A change during the wait is no reason by itself, because the nodes before this one had no
             // time to report it. The next flush reports it, so the group must keep an alert that has ended.
             message = nil
             flush.deliveries[i].seen = nil
-        } else if let whole = previous?.addingResolved(flush.deliveries[i].reportedEnds),
-            flush.message(of: i, about: flush.alerts(of: i), dedup, after: whole, tables) == nil
-        {
-            message = nil
         } else if hasPeers, let agreed = flush.alerts(of: i).correctingRemembered(asIn: previous, tables),
             flush.message(of: i, about: agreed, dedup, after: previous, tables) == nil
         {
@@ -96,17 +90,20 @@ extension Alertmanager {
     }
 }
 
-extension LogEntry {
-    /// The entry with the resolved alerts of an earlier one, unless they have fired since; nil: it lacks none.
-    fileprivate func addingResolved(_ earlier: [UInt64]) -> LogEntry? {
-        guard !earlier.isEmpty, earlier != resolved else { return nil }
-        var entry = self
-        entry.resolved = Set(earlier).subtracting(openAlerts).union(resolved).sorted()
-        return entry
-    }
-}
-
 extension Flush {
+    /// Whether the alerts as they were before a delivery waited still call for a notification. Ends do not count
+    /// that the log had then, or whose alerts fire again, unless the receiver has these as firing.
+    fileprivate func hadReasonBeforeWait(
+        _ i: Int, _ dedup: Dedup, after previous: LogEntry?, _ tables: Tables
+    ) -> Bool {
+        guard deliveries[i].seen != nil || !deliveries[i].reportedEnds.isEmpty else { return true }
+        let returned = zip(snapshot, alerts(of: i)).filter { $0.isResolved && !$1.isResolved }.map(\.0.hash)
+        var entry = previous
+        entry?.resolved += Set(deliveries[i].reportedEnds + returned).subtracting(previous?.openAlerts ?? [])
+            .sorted()
+        return message(of: i, about: snapshot, dedup, after: entry, tables) != nil
+    }
+
     /// The alerts of a delivery with their current texts.
     fileprivate func currentAlerts(of i: Int, at positions: [Int], _ tables: Tables) -> Delivery.SentAlerts {
         let all = alerts(of: i)

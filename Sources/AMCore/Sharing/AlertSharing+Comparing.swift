@@ -18,9 +18,23 @@ extension AlertSharing {
 
     /// Schedules sending a digest to any one of the peers.
     mutating func compareWithAnyPeer(using random: inout SeededRandom) {
-        if let chosen = peers.randomElement(using: &random) {
+        if let chosen = answeringPeers.randomElement(using: &random) {
             scheduleComparison(with: chosen, steps: limits.steps)
         }
+    }
+
+    /// The peers that have lately sent a message, or else all. A killed node stays a member for a while.
+    var answeringPeers: [NodeName] {
+        let heard = peers.filter { known[$0]?.ahead(at: now.steady) != nil }
+        return heard.isEmpty ? peers : heard
+    }
+
+    /// Makes the first comparison of a new node one with the first peer that greets it. The one that it has chosen
+    /// may be its own predecessor.
+    mutating func compareFirst(with name: NodeName) {
+        guard peers.contains(name) else { return }
+        for peer in peers { known[peer]?.steps = nil }
+        scheduleComparison(with: name, steps: limits.steps)
     }
 
     /// Sends a digest to the peers for which that is scheduled.

@@ -8,7 +8,7 @@ extension AlertSharing {
         countMissingSenders()
         findProblems()
         forgetLost()
-        guard let chosen = peers.randomElement(using: &random) else { return }
+        guard let chosen = answeringPeers.randomElement(using: &random) else { return }
         send(header(), to: peers.filter { $0 != chosen })
         var message = header()
         message.digest = digest

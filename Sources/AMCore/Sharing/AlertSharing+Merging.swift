@@ -55,6 +55,7 @@ extension AlertSharing {
         if message.isStatus {
             known[name]?.missingSenders = message.missingSenders.alerts
             known[name]?.via = message.missingSenders.via.map { message.names[$0] }.sorted()
+            if !isAligned, message.digest.isEmpty { compareFirst(with: name) }
         }
         alignClock()
     }

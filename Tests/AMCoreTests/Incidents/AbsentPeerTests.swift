@@ -234,6 +234,35 @@ import Testing
         #expect(network.summaries == ["+1 -0", "+0 -1", "+1 -0"])
     }
 
+    @Test(arguments: 0..<3)
+    func `a new node gets the alerts at once although its dead predecessor is still a member`(dead: Int) {
+        var network = Self.nodes()
+        network.post("A", to: dead, from: 20, until: 9000)
+        network.run(to: 60)
+        network.kill(dead)
+        network.add("delta")
+        network.run(to: 63)
+        #expect(network.listed(3).count == 1)
+    }
+
+    @Test func `a stored end that is muted does not make a peer's page count as that of an earlier incident`()
+    {
+        var network = Self.nodes(2, shares: false)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
+        network.run(to: 50)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 50) }
+        network.kill(1)
+        network.run(to: 300)
+        network.post("A", to: 0, from: 300, until: 9000)
+        network.run(to: 350)
+        network.set(SilenceDraft("A", 350...500), on: 0)
+        network.start(1)
+        network.run(to: 420)
+        network.post("A", to: 1, from: 300, until: 9000)
+        network.run(to: 700)
+        #expect(network.summaries == ["+1 -0", "+0 -1", "+1 -0"])
+    }
+
     /// The second node is back a little before the first one reports the end, and waits for its position meanwhile.
     @Test(arguments: [110.0, 130, 135, 150])
     func `a waiting node does not page for an alert that the peer resolves meanwhile`(back: Double) {

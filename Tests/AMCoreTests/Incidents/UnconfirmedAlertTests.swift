@@ -39,7 +39,10 @@ import Testing
     }
 
     /// The log is changed as a peer would have: only the first integration has got the end of B.
-    @Test func `the old entry of a failing integration brings no remembered alert back`() throws {
+    @Test(arguments: [10.0, 300], [false, true])
+    func `the old entry of a failing integration brings no remembered alert back`(
+        writtenAt: Double, hasSeenEnd: Bool
+    ) throws {
         var settings = Settings.onCall()
         settings.receivers[0].integrations.append(IntegrationRef(kind: "slack", index: 0, sendResolved: true))
         var scene = EngineScene(settings)
@@ -47,6 +50,10 @@ import Testing
         scene.advance(to: 60)
         var entry = try #require(scene.disk.logEntries.values.first { $0.key.integration == "webhook" })
         (entry.timestamp, entry.resolved) = (scene.wall(500), [entry.firing.removeLast()])
+        var old = try #require(scene.disk.logEntries.values.first { $0.key.integration == "slack" })
+        old.timestamp = scene.wall(writtenAt)
+        if hasSeenEnd { old.stillOpen = [old.firing.removeLast()] }
+        scene.disk.logEntries[old.key] = old
         scene.disk.logEntries[entry.key] = entry
         scene.restart(after: 5000)
         scene.post(["alertname": "A"], from: 0, until: 9000)

@@ -31,6 +31,19 @@ import Testing
         #expect(network.summaries == ["+2 -0", "+1 -1", "+2 -0"])
     }
 
+    /// Only the second node has an old end of `B` when it flushes at 130.
+    @Test func `an end that is over by the end of the wait is no reason to notify before the first node`() {
+        var network = Self.nodes(.onCall())
+        network.run(to: 20)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 9000) }
+        network.run(to: 100)
+        network.post("B", to: 1, from: 5, until: 10)
+        network.run(to: 140)
+        for node in 0..<2 { network.post("B", to: node, from: 140, until: 9000) }
+        network.run(to: 600)
+        #expect(network.summaries == ["+1 -0", "+2 -0"] && network.sent.map(\.node) == [0, 0])
+    }
+
     /// Only the first node has `A`, and only the second gets the end of `C`.
     @Test func `a notification that lacks the free alert does not restart the time to its step`() {
         var network = Self.nodes(.onCall(steps: [.to("backup", after: 300)]))
