@@ -170,9 +170,10 @@ extension TroublePlan {
 
     /// How many nodes the nodes may count at some moment of a time. A node that was killed and comes back
     /// empty has a new name, and its old one keeps its position until it is declared dead: after at most two
-    /// rounds of probes, the probe that fails, and four intervals of suspicion.
+    /// rounds of probes, the probe that fails, and four intervals of suspicion. Among four names memberlist awaits
+    /// two confirmations, and takes twelve intervals with one: a new node does not learn a name that is suspect.
     func members(in time: ClosedRange<Double>) -> Int {
-        let detection = Double(2 * cluster.nodes + 1 + 4) * cluster.probeInterval
+        let detection = Double(2 * cluster.nodes + 1 + (cluster.nodes > 2 ? 12 : 4)) * cluster.probeInterval
         return cluster.nodes
             + troubles.count {
                 $0.isKilled && $0.isEmpty

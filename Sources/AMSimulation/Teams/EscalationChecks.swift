@@ -200,8 +200,9 @@ struct EscalationChecks {
         let decided = message.flushSecond
         // A count may begin at the very time of an event, and these times are rounded.
         let start = decided - step.after.inSeconds + 0.001
+        // The log entry of a peer passes its count on.
         let sentMeanwhile = group.messages.filter {
-            $0.machine == message.machine && (start...max(start, message.second)).contains($0.second)
+            (start...max(start, message.second)).contains($0.second)
         }
         guard !group.plan.troubles.forgetful.touches(from: start, to: decided),
             !sentMeanwhile.contains(where: knowsOneSender)
@@ -218,17 +219,19 @@ struct EscalationChecks {
         }
     }
 
-    /// Whether a node that came back without an alert has heard only the sender that gives a later start, which
-    /// no acknowledgement holds.
+    /// Whether a node that came back without an alert, or after it had run out, has heard only the sender that
+    /// gives a later start, which no acknowledgement holds.
     private func knowsOneSender(_ message: ReceivedNotification) -> Bool {
         let trouble = group.plan.troubles.troubles.last {
             $0.endsProcess && $0.machine == message.machine
                 && (0..<Prometheus.resend).contains(message.flushSecond - $0.span.upperBound)
         }
         guard let trouble else { return false }
+        let lacksAll =
+            trouble.isEmpty || trouble.span.lowerBound + Prometheus.alertLife < trouble.span.upperBound
         return group.firings.contains { firing in
             guard let alert = firing.alert(in: message), alert.isFree,
-                trouble.isEmpty || trouble.backupAt ?? trouble.span.lowerBound < firing.span.lowerBound + 1
+                lacksAll || trouble.backupAt ?? trouble.span.lowerBound < firing.span.lowerBound + 1
             else { return false }
             return alert.startsAt > World.moment(firing.span.lowerBound + 0.001)
         }
