@@ -7,6 +7,7 @@ internal import AMText
 /// | fires, free | yes | as in `Dedup`, and after an event that is later than the last notification |
 /// | fires, held | yes | once with `notify_acknowledged`, if it is open |
 /// | fires, muted | no | no |
+/// | resolved, but left to a later flush | no | no |
 /// | resolved | yes; if it ends quietly, only if it is open | as in `Dedup` |
 /// | resolved, muted | with `notify_resolved_when_muted`, if it is open | when no open alert fires |
 ///
@@ -56,10 +57,11 @@ struct OnCallDedup {
         let unmuted = Set(flush.remaining)
         for (i, one) in alerts.enumerated() {
             let (marks, isOpen) = (marks[i], reported.contains(one.hash))
-            if isOpen, !one.isResolved { hasOpenFiring = true }
+            let mayFire = !one.isResolved || flush.deferredEnds.contains(one.slot)
+            if isOpen, mayFire { hasOpenFiring = true }
             if !isOpen, getsOnlyOpen || one.isResolved && marks.endsQuietly { continue }
             if !unmuted.contains(i) {
-                guard isOpen, one.isResolved, delivery.integration.notifyResolvedWhenMuted else { continue }
+                guard isOpen, !mayFire, delivery.integration.notifyResolvedWhenMuted else { continue }
             } else if one.isResolved {
                 resolvedHashes.append(one.hash)
             } else if marks.muting.acknowledgedBy != nil {

@@ -263,6 +263,25 @@ import Testing
         #expect(network.summaries == ["+1 -0", "+0 -1", "+1 -0"])
     }
 
+    @Test func `a stored end that waits for its sender is not reported as a muted one`() {
+        var network = SharingNetwork(settings: .onCall(integration: { $0.notifyResolvedWhenMuted = true }))
+        for name in ["alpha", "bravo"] { network.add(name, change: { $0.sharesAlerts = false }) }
+        network.run(to: 20)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
+        network.run(to: 50)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 50) }
+        network.kill(1)
+        network.run(to: 300)
+        network.post("A", to: 0, from: 300, until: 9000)
+        network.run(to: 350)
+        network.start(1)
+        for node in 0..<2 { network.post("B", to: node, from: 350, until: 9000) }
+        network.run(to: 420)
+        network.post("A", to: 1, from: 300, until: 9000)
+        network.run(to: 700)
+        #expect(network.summaries.count { $0.hasSuffix("-1") } == 1)
+    }
+
     /// The second node is back a little before the first one reports the end, and waits for its position meanwhile.
     @Test(arguments: [110.0, 130, 135, 150])
     func `a waiting node does not page for an alert that the peer resolves meanwhile`(back: Double) {
