@@ -127,6 +127,17 @@ import Testing
     }
 
     @Test(arguments: [false, true])
+    func `a later silence does not change whether a notification is owed`(wasSilenced: Bool) {
+        var scene = EngineScene(.onCall())
+        scene.set(SilenceDraft(wasSilenced ? "A" : "B", 0...500), at: 0)
+        scene.set(SilenceDraft("A", 400...800), at: 0)
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 5)
+        scene.restart(after: 1000)
+        #expect(scene.pages(until: 1100).count == (wasSilenced ? 0 : 1))
+    }
+
+    @Test(arguments: [false, true])
     func `an alert that runs out just after an absence waits for its sender`(isStandstill: Bool) {
         var scene = EngineScene(.simple())
         scene.post(["alertname": "A"], until: 240)
