@@ -51,7 +51,7 @@ extension Alertmanager {
     mutating func noteEnds(seenBy flush: Flush) {
         let positions = flush.seenEnds
         guard !positions.isEmpty else { return }
-        amend(flush.entries(afterEndOf: positions, tables))
+        amend(flush.entries(afterEndOf: positions, tables, at: now))
         let unmuted = Set(flush.remaining)
         for i in positions {
             owedEnds.noteRelease(of: flush.snapshot[i].slot, wasMuted: !unmuted.contains(i))

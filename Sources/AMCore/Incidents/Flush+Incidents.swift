@@ -14,12 +14,14 @@ extension Flush {
 
     /// The entries that must change because the flush has seen the end of alerts.
     /// - Parameter ended: Positions in the snapshot.
-    func entries(afterEndOf ended: [Int], _ tables: Tables) -> [LogEntry] {
+    func entries(afterEndOf ended: [Int], _ tables: Tables, at now: Now) -> [LogEntry] {
+        // If the clock was set back meanwhile, the entries from during the flush would look older than it.
+        let begin = min(startedAt.wall, now.wall + (startedAt.steady - now.steady) + ClusterTime.jitter)
         // An entry from after the node has last known of an end may be about the next incident.
         var knownAt = [UInt64: Timestamp](minimumCapacity: ended.count)
         for alert in ended.lazy.map({ snapshot[$0] }) {
             let absentFrom = tables.absence.flatMap { $0.follows(endOf: alert.times) ? $0.begin : nil }
-            knownAt[alert.hash] = absentFrom ?? startedAt.wall
+            knownAt[alert.hash] = absentFrom ?? begin
         }
         return tables.logEntries(of: groupKey, tables.route(of: group)).compactMap { entry in
             entry.withoutFiring { knownAt[$0].map { entry.timestamp <= $0 } ?? false }

@@ -18,6 +18,9 @@ package struct ClusterTime: Sendable {
     private var base: Timestamp?
     private let tolerance: GoDuration
 
+    /// A wall clock that moves by more than this against the steady one has been set.
+    static let jitter = GoDuration.seconds(1)
+
     /// - Parameter tolerance: the largest difference between clocks that agree.
     package init(tolerance: GoDuration) { self.tolerance = tolerance }
 
@@ -26,7 +29,7 @@ package struct ClusterTime: Sendable {
     package mutating func begin(_ moment: Now) -> (now: Now, wasSet: Bool) {
         ownWall = moment.wall
         let fresh = moment.wall - GoDuration(nanoseconds: moment.steady.nanoseconds)
-        let wasSet = base.map { !Self.areNear(fresh - $0, .zero, .seconds(1)) } ?? false
+        let wasSet = base.map { !Self.areNear(fresh - $0, .zero, Self.jitter) } ?? false
         base = fresh
         if wasSet {
             correction = .zero
