@@ -87,9 +87,12 @@ extension AlertSharing {
         let left = shared - decisionTime
         // No wait if the alert ends earlier than the others know.
         let longest = end < shared ? .zero : left - limits.shortestLead
-        let patience = min(left - (end - shared) + limits.delayPerRank * rank, longest)
+        let untilHalf = left - (end - shared)
+        let patience = min(untilHalf + limits.delayPerRank * rank, longest)
         if patience > limits.sweepSpacing {
-            if !entries[taken: Int(slot)].isDelayed { delay(slot, by: patience) }
+            // An earlier post has planned it for later, because it gained less time.
+            let isOvertaken = untilHalf <= limits.sweepSpacing
+            if isOvertaken || !entries[taken: Int(slot)].isDelayed { delay(slot, by: patience) }
             return
         }
         // If the post itself makes the refresh due, it does so on all nodes. With new details even the first

@@ -117,6 +117,18 @@ import Testing
                 && (received?.alerts ?? 0) < 2000, "\(String(describing: received))")
     }
 
+    /// The peers need that time to notice that the node has failed, and to wait for the sender.
+    @Test(arguments: 0..<3, [15.0, 60])
+    func `each node sends a refresh when half of the time is left`(node: Int, interval: Double) {
+        var network = Self.threeNodes()
+        for second in [20, 20 + interval, 20 + 2 * interval] {
+            network.run(to: second)
+            network.post("A", to: node, from: 20, until: second + 4 * interval)
+        }
+        network.run(to: 27 + 2 * interval)
+        #expect(network.listed((node + 1) % 3) == ["A 20.0 \(20 + 6 * interval) {}"])
+    }
+
     @Test func `a node that leaves sends its delayed refreshes`() {
         var network = Self.threeNodes()
         network.post("A", to: 2, from: 20, until: 260)
