@@ -131,7 +131,7 @@ extension Flush {
         let alert = tables.alerts[slot]
         // The age of the post tells of a long absence before the last one.
         return absence.isShort(limits) && now - alert.times.updatedAt <= limits.shortAbsence * 2
-            && !tables.hadSilence(alert, at: absence.begin)
+            && !tables.silences.covered(alert, at: absence.begin, tables.labels.texts)
             && tables.inhibitor(of: slot, at: absence.begin) == nil
             && tables.settings.intervals(muting: tables.route(of: group).route, at: absence.begin).isEmpty
     }
@@ -163,26 +163,4 @@ extension [LogEntry] {
     fileprivate func latestTimes(of list: (LogEntry) -> [UInt64]) -> [UInt64: Timestamp] {
         Dictionary(flatMap { entry in list(entry).map { ($0, entry.timestamp) } }) { Swift.max($0, $1) }
     }
-}
-
-extension Tables {
-    /// Whether a silence muted or held an alert at a past time. Of those that have ended, the alert lists only
-    /// the last, which may hide an earlier one.
-    fileprivate func hadSilence(_ alert: Alert, at moment: Timestamp) -> Bool {
-        guard silences.slots.muting(of: alert, at: moment).isFree else { return true }
-        guard alert.silences.contains(where: { silences.slots[taken: Int($0)].endsAt > moment }) else {
-            return false
-        }
-        let labelSet = labels.texts.set(alert.labels)
-        return (0..<silences.slots.count).contains { number in
-            guard silences.slots[number]?.state(at: moment) == .active else { return false }
-            let silence = silences.slots[taken: number]
-            return silence.matches(labelSet) && !silence.leavesOut(alert.fingerprint)
-                && silence.effect(onAlertSince: alert.times.beganAt) != .predates
-        }
-    }
-}
-
-extension Muting {
-    fileprivate var isFree: Bool { !isSilenced && acknowledgedBy == nil }
 }

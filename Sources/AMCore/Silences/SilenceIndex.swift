@@ -30,6 +30,11 @@ struct SilenceIndex {
             for label in accepted { cached[label, default: []].append(anchored) }
         }
 
+        /// Appends the sets whose anchor has the prefix of a label's value.
+        func appendByPrefix(_ label: LabelID, _ texts: LabelTexts, to found: inout [Anchored]) {
+            texts.withValue(label) { byPrefix.visit(prefixesOf: $0) { found.append($0.anchored) } }
+        }
+
         /// Appends the sets whose anchor may accept a label.
         mutating func appendCandidates(
             _ label: LabelID, _ table: borrowing LabelTable, to found: inout [Anchored]
@@ -37,7 +42,7 @@ struct SilenceIndex {
             let texts = table.texts
             guard !texts.entries[Int(label)].slots.isEmpty else {
                 // Many labels never have a second alert.
-                return texts.withValue(label) { byPrefix.visit(prefixesOf: $0) { found.append($0.anchored) } }
+                return appendByPrefix(label, texts, to: &found)
             }
             if generation != table.generation || cached.count >= SilenceIndex.cacheLimit {
                 generation = table.generation
@@ -177,6 +182,17 @@ struct SilenceIndex {
             }
         }
         found.sort()
+        return found
+    }
+
+    /// The same for a reader that cannot fill the cache. Shape: in any order, and with more that do not match.
+    func uncachedCandidates(_ run: LabelRun, _ texts: LabelTexts) -> [Anchored] {
+        var found = anywhere
+        for element in run {
+            let label = LabelID(truncatingIfNeeded: element)
+            found += byLabel[label] ?? []
+            byName[UInt32(element >> 32)]?.appendByPrefix(label, texts, to: &found)
+        }
         return found
     }
 

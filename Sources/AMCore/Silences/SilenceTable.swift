@@ -145,6 +145,18 @@ extension SilenceTable {
         return found
     }
 
+    /// Whether a silence muted or held an alert at a past time. Its list does not tell: of the silences that have
+    /// ended it has only the last, which may hide an earlier one.
+    func covered(_ alert: Alert, at moment: Timestamp, _ texts: LabelTexts) -> Bool {
+        guard !alert.silences.isEmpty else { return false }
+        return index.uncachedCandidates(alert.labels, texts).contains { candidate in
+            let silence = slots[taken: Int(candidate.number)]
+            return silence.state(at: moment) == .active && !silence.leavesOut(alert.fingerprint)
+                && silence.effect(onAlertSince: alert.times.beganAt) != .predates
+                && silence.matcherSets[Int(candidate.set)].matches(alert.labels, texts)
+        }
+    }
+
     /// A list without the ended silences that mean nothing for its alert; nil: it has none.
     func shortened(_ list: ContiguousArray<UInt32>, _ times: AlertTimes) -> ContiguousArray<UInt32>? {
         var ended = EndedSilences(of: times)
