@@ -146,7 +146,7 @@ struct RandomChanges {
         watch.escalation.failures = (0..<number(0...2)).map {
             .init(integration: .init(receiver: text(), kind: "sns", index: $0), since: moment())
         }
-        (watch.escalation.hasEnded, watch.wasInMuteTime) = (number(0...1) == 1, number(0...1) == 1)
+        (watch.escalation.hasPaged, watch.wasInMuteTime) = (number(0...1) == 1, number(0...1) == 1)
         (watch.reviewedAt, watch.handledUpTo, watch.unmutedAt) = (moment(), moment(), moment())
         watch.escalation.interruptedAt = moment()
         (watch.inhibitedAlerts, watch.keptAlerts) = (groups(), groups())

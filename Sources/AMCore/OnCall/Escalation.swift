@@ -25,8 +25,9 @@ package struct Escalation: Sendable, Hashable {
     package var unacknowledgedSince: Timestamp?
     /// Shape: the oldest first, each integration once.
     package var failures: [Failure] = []
-    /// Whether an earlier escalation of the group has ended, or its page has left when no alert was free.
-    package var hasEnded = false
+    /// Whether the group has paged with steps before, so that its log entries begin a count even if they are older
+    /// than a reload or a start.
+    package var hasPaged = false
     /// Ends of acknowledgements and log entries up to this time no longer change the count; zero: none. It is
     /// the latest such end at which the count went on because other alerts were free, or the last entry
     /// before an inhibition or a time interval stopped it.
@@ -35,7 +36,7 @@ package struct Escalation: Sendable, Hashable {
     package init() {}
 
     mutating func end() {
-        hasEnded = hasEnded || unacknowledgedSince != nil
+        hasPaged = hasPaged || unacknowledgedSince != nil
         unacknowledgedSince = nil
         interruptedAt = .zero
         failures = []

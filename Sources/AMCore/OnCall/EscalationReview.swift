@@ -74,9 +74,9 @@ struct EscalationReview {
         if escalation.unacknowledgedSince != nil { escalation.end() }
         // After a reload or a start, the entry alone would no longer begin a count.
         if sent.contains(where: { $0.escalation == nil && !$0.entry.firing.isEmpty && hadSteps($0) }) {
-            escalation.hasEnded = true
+            escalation.hasPaged = true
         }
-        guard hasUnrecordedMute, escalation.hasEnded, let latest = sent.map(\.entry.timestamp).max() else {
+        guard hasUnrecordedMute, escalation.hasPaged, let latest = sent.map(\.entry.timestamp).max() else {
             return
         }
         escalation.interruptedAt = latest
@@ -131,7 +131,7 @@ struct EscalationReview {
             one -> Timestamp? in
             let sentAt = one.entry.timestamp
             guard
-                escalation.hasEnded || hadSteps(one),
+                escalation.hasPaged || hadSteps(one),
                 let freeSince = alerts(of: one.entry).map(\.freeSince).min()
             else { return nil }
             return sentAt <= escalation.interruptedAt ? now : max(sentAt, freeSince)

@@ -11,7 +11,7 @@ extension OnCall {
         // count begins when they are free.
         let free = GroupSurvey(of: at, tables, at: now.wall).freeAlerts.map { tables.hash(of: $0.slot) }
         if Set(hashes).isDisjoint(with: free) {
-            watches[at]?.escalation.hasEnded = true
+            watches[at]?.escalation.hasPaged = true
         } else {
             beginEscalation(at, tables)
         }

@@ -70,7 +70,7 @@ enum GroupRowCodec {
 
     private static func write(_ watch: GroupWatch, to row: inout RowWriter) {
         let since = watch.escalation.unacknowledgedSince
-        for flag in [watch.wasInMuteTime, watch.escalation.hasEnded, since != nil] { row.byte(flag ? 1 : 0) }
+        for flag in [watch.wasInMuteTime, watch.escalation.hasPaged, since != nil] { row.byte(flag ? 1 : 0) }
         if let since { row.moment(since) }
         row.number(UInt64(watch.escalation.failures.count))
         for failure in watch.escalation.failures {
@@ -86,7 +86,7 @@ enum GroupRowCodec {
     private static func watch(_ row: inout RowReader) -> GroupWatch {
         var watch = GroupWatch()
         watch.wasInMuteTime = row.byte() != 0
-        watch.escalation.hasEnded = row.byte() != 0
+        watch.escalation.hasPaged = row.byte() != 0
         if row.byte() != 0 { watch.escalation.unacknowledgedSince = row.moment() }
         for _ in 0..<row.count(ofSize: 5) {
             watch.escalation.failures.append(
