@@ -248,13 +248,7 @@ import Testing
     @Test func `a stored end that is muted does not make a peer's page count as that of an earlier incident`()
     {
         var network = Self.nodes(2, shares: false)
-        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
-        network.run(to: 50)
-        for node in 0..<2 { network.post("A", to: node, from: 20, until: 50) }
-        network.kill(1)
-        network.run(to: 300)
-        network.post("A", to: 0, from: 300, until: 9000)
-        network.run(to: 350)
+        network.missNextIncident()
         network.set(SilenceDraft("A", 350...500), on: 0)
         network.start(1)
         network.run(to: 420)
@@ -267,13 +261,7 @@ import Testing
         var network = SharingNetwork(settings: .onCall(integration: { $0.notifyResolvedWhenMuted = true }))
         for name in ["alpha", "bravo"] { network.add(name, change: { $0.sharesAlerts = false }) }
         network.run(to: 20)
-        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
-        network.run(to: 50)
-        for node in 0..<2 { network.post("A", to: node, from: 20, until: 50) }
-        network.kill(1)
-        network.run(to: 300)
-        network.post("A", to: 0, from: 300, until: 9000)
-        network.run(to: 350)
+        network.missNextIncident()
         network.start(1)
         for node in 0..<2 { network.post("B", to: node, from: 350, until: 9000) }
         network.run(to: 420)
@@ -462,5 +450,18 @@ import Testing
         network.post("A", to: 0, from: 20, until: 21, annotations: annotations)
         network.run(to: 22)
         #expect(network.listed(1).isEmpty)
+    }
+}
+
+extension SharingNetwork {
+    /// The second node is killed with the end of `A`, which fires anew at 300. It is 350 afterwards.
+    fileprivate mutating func missNextIncident() {
+        for node in 0..<2 { post("A", to: node, from: 20, until: 260) }
+        run(to: 50)
+        for node in 0..<2 { post("A", to: node, from: 20, until: 50) }
+        kill(1)
+        run(to: 300)
+        post("A", to: 0, from: 300, until: 9000)
+        run(to: 350)
     }
 }
