@@ -173,12 +173,14 @@ extension TroublePlan {
     /// rounds of probes, the probe that fails, and four intervals of suspicion. Among four names memberlist awaits
     /// two confirmations, and takes twelve intervals with one: a new node does not learn a name that is suspect.
     func members(in time: ClosedRange<Double>) -> Int {
-        let detection = Double(2 * cluster.nodes + 1 + (cluster.nodes > 2 ? 12 : 4)) * cluster.probeInterval
-        return cluster.nodes
-            + troubles.count {
-                $0.isKilled && $0.isEmpty
-                    && time.overlaps($0.span.upperBound...$0.span.lowerBound + detection)
-            }
+        let oldNames = troubles.count { trouble in
+            guard trouble.isKilled, trouble.isEmpty else { return false }
+            let (killedAt, backAt) = (trouble.span.lowerBound, trouble.span.upperBound)
+            let mayBeSuspect = cluster.nodes > 2 && backAt + 1 - killedAt >= cluster.probeInterval
+            let detection = Double(2 * cluster.nodes + 1 + (mayBeSuspect ? 12 : 4)) * cluster.probeInterval
+            return time.overlaps(backAt...killedAt + detection)
+        }
+        return cluster.nodes + oldNames
     }
 
     /// The longest wait of a node for its slot, in which it retries while no other node does.
