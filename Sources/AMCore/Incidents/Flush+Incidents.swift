@@ -21,7 +21,7 @@ extension Flush {
         var knownAt = [UInt64: Timestamp](minimumCapacity: ended.count)
         for alert in ended.lazy.map({ snapshot[$0] }) {
             let absentFrom = tables.absence.flatMap { $0.follows(endOf: alert.times) ? $0.begin : nil }
-            knownAt[alert.hash] = absentFrom ?? begin
+            knownAt[alert.hash] = min(absentFrom ?? begin, begin)
         }
         return tables.logEntries(of: groupKey, tables.route(of: group)).compactMap { entry in
             entry.withoutFiring { knownAt[$0].map { entry.timestamp <= $0 } ?? false }

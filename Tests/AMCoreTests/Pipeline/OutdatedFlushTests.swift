@@ -59,6 +59,20 @@ import Testing
         #expect(network.summaries == ["+1 -0"])
     }
 
+    /// The same flush goes on after the standstill, or begins again because its deadline has passed.
+    @Test(arguments: [330.0, 500])
+    func `a page is not sent again because the node stood still during a flush`(resumesAt: Double) {
+        var network = Self.nodes(.onCall(repeatAfter: 36_000))
+        network.run(to: 300)
+        network.post("A", to: 1, from: 200, until: 250)
+        network.run(to: 303)
+        for node in 0..<2 { network.post("A", to: node, from: 280, until: 9000) }
+        network.run(to: 310)
+        network.standStill(1, until: resumesAt)
+        network.run(to: 900)
+        #expect(network.summaries == ["+1 -0"])
+    }
+
     /// Only the first node has `A`, and only the second gets the end of `C`.
     @Test func `a notification that lacks the free alert does not restart the time to its step`() {
         var network = Self.nodes(.onCall(steps: [.to("backup", after: 300)]))

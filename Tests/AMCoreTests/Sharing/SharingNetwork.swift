@@ -171,6 +171,14 @@ struct SharingNetwork {
     /// Sets the wall clock of a node.
     mutating func setClock(_ number: Int, ahead skew: GoDuration) { nodes[number].skew = skew }
 
+    /// Suspends a node. What is sent to it meanwhile is lost.
+    mutating func standStill(_ number: Int, until seconds: Double) {
+        nodes[number].isUp = false
+        run(to: seconds)
+        nodes[number].isUp = true
+        turn(number, [.wake])
+    }
+
     mutating func reload(_ number: Int, _ settings: Settings) {
         turn(number, [.reload(settings, generation: 1)])
     }
