@@ -83,9 +83,7 @@ extension AlertSharing {
     /// Clocks that differ. If most clocks agree, the others are wrong; otherwise it is unknown which are
     /// wrong.
     private func clockProblems() -> [ClusterHealth.ClusterProblem] {
-        var clocks: [(name: NodeName, ahead: GoDuration)] = live.compactMap { node in
-            node.peer.ahead(at: now.steady).map { (node.name, $0) }
-        }
+        var clocks = otherClocks.filter { peers.contains($0.name) }.sorted { $0.name < $1.name }
         clocks.append((own, .zero))
         let right = ClusterTime.majority(of: clocks.map(\.ahead), limits.clockTolerance)
         let reference = right ?? .zero

@@ -60,11 +60,26 @@ extension AlertSharing {
         alignClock()
     }
 
+    /// How far the clocks of the other nodes are ahead. A machine that returns under a new name must not count twice,
+    /// so a new peer is left out until those with the same time have been heard again. Shape: in any order.
+    var otherClocks: [(name: NodeName, ahead: GoDuration)] {
+        let all = known.compactMap { name, peer in
+            peer.ahead(at: now.steady).map { (name: name, peer: peer, ahead: $0) }
+        }
+        let counted = all.filter { new in
+            !all.contains {
+                $0.peer.receivedAt < new.peer.knownSince
+                    && ClusterTime.areNear($0.ahead, new.ahead, limits.clockTolerance)
+            }
+        }
+        return counted.map { ($0.name, $0.ahead) }
+    }
+
     /// Determines the time of the cluster and adjusts this node's stamps to it. Otherwise the changes of a
     /// node with a wrong clock would always win, or never. Of the known clocks the median counts, of two the
     /// slower one.
     private mutating func alignClock() {
-        let differences = known.values.compactMap { $0.ahead(at: now.steady) }
+        let differences = otherClocks.map(\.ahead)
         time.consider(differences)
         let clocks = (differences + [.zero]).sorted()
         let median = clocks[(clocks.count - 1) / 2] - time.correction

@@ -5,6 +5,8 @@ import AMText
 struct PeerKnowledge: Sendable {
     /// When its last message arrived; before the first one, when it joined.
     var receivedAt: SteadyTime
+    /// When this node learned of it.
+    let knownSince: SteadyTime
     /// When it left without a goodbye; nil: it is in the cluster.
     var lostAt: SteadyTime?
     /// The hash of its configuration; 0: unknown.
@@ -20,7 +22,7 @@ struct PeerKnowledge: Sendable {
     /// Shape: the last few, oldest first.
     private var samples: [(at: SteadyTime, ahead: GoDuration)] = []
 
-    init(at now: SteadyTime) { receivedAt = now }
+    init(at now: SteadyTime) { (receivedAt, knownSince) = (now, now) }
 
     /// Notes that a message arrived.
     /// - Parameters:

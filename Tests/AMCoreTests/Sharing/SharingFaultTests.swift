@@ -106,6 +106,20 @@ import Testing
         #expect(faults.isEmpty, "\(faults.joined(separator: "\n"))")
     }
 
+    @Test func `a wrong clock does not count twice when its node returns under a new name`() {
+        var network = SharingNetwork(settings: .simple(wait: 5, interval: 20, repeatAfter: 100_000))
+        network.add("alpha")
+        network.add("bravo", skew: .hours(1))
+        network.run(to: 40)
+        network.post("A", to: 0, from: 40, until: 900)
+        network.run(to: 100)
+        network.kill(1)
+        network.run(to: 102)
+        network.add("charlie", skew: .hours(1))
+        network.run(to: 400)
+        #expect(network.summaries == ["+1 -0"])
+    }
+
     @Test func `setting a clock back by ten minutes neither loses nor repeats a notification`() {
         var network = AlertSharingTests.threeNodes(seed: 6)
         _ = network.feed("A", from: 20, to: 500)
