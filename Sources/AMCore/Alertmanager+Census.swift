@@ -1,4 +1,5 @@
 internal import AMGossip
+package import AMText
 
 /// The number of entries in each table, for tests and for the limits that the simulation checks.
 package struct TableSizes: Sendable, Equatable {
@@ -106,6 +107,9 @@ extension Alertmanager {
 
     /// How many live nodes come before this one; nil: the node is in no cluster.
     package var position: Int? { cluster?.position }
+
+    /// The time of the last turn, which may be that of the other nodes' clocks.
+    package var timeInUse: Timestamp { now.wall }
 
     /// Broken invariants of the cluster and of flushes that wait for it.
     private func brokenClusterInvariants() -> [String] {

@@ -33,14 +33,16 @@ extension Checkers {
         if machine < clockLeads.count {
             clockLeads[machine] = max(clockLeads[machine], wall - World.moment(second))
         }
+        if wall > World.moment(second + 0.1) { furthestWrongTime = max(furthestWrongTime, wall) }
         let before = exchange(&machines[machine].clock, with: (wall, wall - World.moment(second)))
         if wall < before.wall { machines[machine].setBack = (before.wall, second) }
         if case .startOver? = changes.first { watchDropped(changes, machine, wall, second) }
         for change in changes {
             switch change {
             case .alert(let slot, let row):
-                let wasFiring = machines[machine].rows[slot].map { $0.endsAt > wall } ?? false
-                if !wasFiring { machines[machine].firingSince[row.body.fingerprint] = wall }
+                let moment = max(wall, machines[machine].timeInUse)
+                let wasFiring = machines[machine].rows[slot].map { $0.endsAt > moment } ?? false
+                if !wasFiring { machines[machine].firingSince[row.body.fingerprint] = moment }
                 if machines[machine].dropped.remove(row.body.fingerprint) != nil {
                     machines[machine].firedAgainAt[row.body.fingerprint] = second
                 }
@@ -66,8 +68,11 @@ extension Checkers {
         _ slot: UInt32, to times: AlertTimes, _ machine: Int, _ wall: Timestamp, _ second: Double
     ) {
         guard let known = machines[machine].rows[slot] else { return }
-        if known.endsAt <= wall { machines[machine].firingSince[known.fingerprint] = wall }
-        if known.endsAt <= wall, times.endsAt > wall, !times.isUnconfirmed {
+        let inUse = machines[machine].timeInUse
+        if known.endsAt <= max(wall, inUse) {
+            machines[machine].firingSince[known.fingerprint] = max(wall, inUse)
+        }
+        if [wall, inUse].contains(where: { known.endsAt <= $0 && $0 < times.endsAt }), !times.isUnconfirmed {
             machines[machine].firedAgainAt[known.fingerprint] = second
         }
         machines[machine].rows[slot]?.endsAt = times.endsAt
@@ -113,7 +118,8 @@ extension Checkers {
             // A flush from before the clock was set back may still wait for its position, and seems to be
             // later.
             let flushed = machines[machine].setBack.flatMap { second - $0.at < 120 ? $0.from : nil }
-            machines[machine].learned[silence.id] = (silence.updatedAt, max(wall, flushed ?? wall))
+            let learnedAt = max(wall, machines[machine].timeInUse, flushed ?? wall)
+            machines[machine].learned[silence.id] = (silence.updatedAt, learnedAt)
         }
         guard let known = machines[machine].silences[silence.id] else { return }
         if silence.updatedAt < known.updatedAt {

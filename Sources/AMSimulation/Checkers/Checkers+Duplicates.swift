@@ -20,7 +20,7 @@ extension Checkers {
         let summary = MessageSummary(
             firing: Set(notification.alerts.filter { !$0.isResolved }.map(\.fingerprint)),
             resolved: Set(notification.alerts.filter(\.isResolved).map(\.fingerprint)), at: second,
-            flushedAt: notification.flushedAt)
+            flushedAt: notification.flushedAt, hadWrongClock: machines.contains { $0.clock.error != .zero })
         var history = received[target] ?? ReceivedMessages(last: summary)
         let isFirst = received[target] == nil
         if !isFirst {
@@ -72,7 +72,7 @@ extension Checkers {
     ) -> Bool {
         func mayRepeat(_ before: MessageSummary) -> Bool {
             summary.hasChanges(after: before) || hasNewIncident(notification, since: before.at, machine)
-                || hasStartAhead(notification, secondsAgo: summary.at - before.at)
+                || hasStartAhead(notification, at: before)
                 || summary.at - before.at >= notification.repeatInterval.inSeconds - 30
         }
         if mayRepeat(history.last) || history.excused.contains(machine) { return true }
@@ -86,15 +86,22 @@ extension Checkers {
         }
         if let strictly {
             let sender = history.byMachine.filter { $0.value.at == history.last.at }.keys.min()
-            crossed += 1
+            if !areInStep(summary, history.last) { crossed += 1 }
             return sender != machine && summary.at - history.last.at < strictly
         }
         guard let own = history.byMachine[machine] else { return true }
-        // A node that takes the time of the majority may move its own forward, and then repeats early.
+        // A node whose clock is corrected, or that takes the time of the majority, may repeat early.
         let isDueByItsTime = summary.flushedAt - own.flushedAt >= notification.repeatInterval
         return mayRepeat(own)
             || notification.reason == .repeatIntervalElapsed && isDueByItsTime
-                && machines.contains { $0.clock.error != .zero }
+                && (own.hadWrongClock || summary.hadWrongClock)
+    }
+
+    /// Whether two flushes are whole intervals apart. The wait of one node then always ends with that of another,
+    /// so they cross whenever a post arrives between their timers.
+    private func areInStep(_ one: MessageSummary, _ other: MessageSummary) -> Bool {
+        let distance = abs((one.flushedAt - other.flushedAt).inSeconds)
+        return distance > 1 && abs(distance.remainder(dividingBy: groupInterval)) < 0.1
     }
 
     /// Whether an alert has ended and fired again, by its sender's word or because it timed out on the node. It
@@ -107,13 +114,12 @@ extension Checkers {
             }
     }
 
-    /// Whether an alert had yet to start some time ago, by the node's clock. It then passes for a new incident
-    /// once, if a silence has ended since.
-    private func hasStartAhead(_ notification: Notification, secondsAgo: Double) -> Bool {
-        let then = notification.flushedAt - GoDuration(nanoseconds: Int64(secondsAgo * 1e9))
-        return [.firstNotification, .newAlertsAdded].contains(notification.reason)
+    /// Whether an alert had yet to start at an earlier notification, by the clock of that one's node. It then passes
+    /// for a new incident once, if a silence has ended since.
+    private func hasStartAhead(_ notification: Notification, at before: MessageSummary) -> Bool {
+        [.firstNotification, .newAlertsAdded].contains(notification.reason)
             && notification.alerts.contains {
-                !$0.isResolved && then < $0.startsAt && $0.startsAt <= notification.flushedAt
+                !$0.isResolved && before.flushedAt < $0.startsAt && $0.startsAt <= notification.flushedAt
             }
     }
 

@@ -23,6 +23,8 @@ package struct Checkers: Sendable {
         var at: Double
         /// By the time that its node used.
         var flushedAt: Timestamp
+        /// Whether some clock was wrong when it arrived.
+        var hadWrongClock: Bool
 
         /// Whether it has changes compared with an earlier notification.
         func hasChanges(after before: MessageSummary) -> Bool {
@@ -62,6 +64,8 @@ package struct Checkers: Sendable {
         var hasStarted = false
         /// Its clock at its last turn, and how far that was from the correct time.
         var clock: (wall: Timestamp, error: GoDuration) = (.zero, .zero)
+        /// The time that its node used in that turn, which may be that of the majority.
+        var timeInUse = Timestamp.zero
         /// What its clock showed before it was last set back, and the second of the run at which that
         /// happened.
         var setBack: (from: Timestamp, at: Double)?
@@ -74,6 +78,8 @@ package struct Checkers: Sendable {
     /// Those of the strict phase, and how many of them crossed another one.
     var strictlyAccepted = 0
     var crossed = 0
+    /// The `group_interval` of all routes in the strict phase. Unit: seconds.
+    var groupInterval = Double.infinity
     /// The start of the strict phase. Unit: seconds of the run.
     var strictSince = 0.0
     /// Whether clocks were wrong before the strict phase.
@@ -83,6 +89,8 @@ package struct Checkers: Sendable {
     var followsOnCall = false
     /// The most that each node's clock was ahead. Shape: empty unless nodes may follow wrong clocks.
     var clockLeads: [GoDuration] = []
+    /// The latest time that a wrong clock has shown.
+    var furthestWrongTime = Timestamp.zero
     var received: [GroupReceiver: ReceivedMessages] = [:]
     var machines: [MachineRecord] = []
 
@@ -123,6 +131,12 @@ package struct Checkers: Sendable {
         for (target, known) in received where (known.byMachine[machine]?.at ?? -1) >= second {
             received[target]?.excused = all
         }
+    }
+
+    /// A node that starts goes by its own clock until it has heard the others, and may take alerts for resolved.
+    mutating func excuseStartAmongWrongClocks(of machine: Int) {
+        // any order, each is changed on its own
+        for target in received.keys { received[target]?.excused.insert(machine) }
     }
 
     /// From now on earlier faults excuse no repetition.

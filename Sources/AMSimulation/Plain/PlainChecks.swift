@@ -7,8 +7,8 @@ struct PlainChecks {
     /// The time within which a new description reaches every node.
     /// Source: docs/guides/clustering.md, "Where to send alerts".
     private static let spreading = 7.0
-    /// Posts of two senders within this time may count as equally new.
-    private static let twinLag = 2.1
+    /// Posts within this time may arrive in any order.
+    private static let transit = 0.1
 
     private(set) var faults: [String] = []
     private let plan: TroublePlan
@@ -86,7 +86,7 @@ struct PlainChecks {
                     $0.span.overlaps(newest - TroublePlan.joining..<message.second)
                 })
             else { continue }
-            let allowed = values.filter { (newest - Self.twinLag...message.second).contains($0.second) }
+            let allowed = values.filter { (newest - Self.transit...message.second).contains($0.second) }
             guard !allowed.contains(where: { $0.text == alert.annotations["description"] }) else { continue }
             faults.append(
                 "sent with an old description at \(message.second.shown) by node \(message.machine): "

@@ -102,7 +102,10 @@ extension World {
         }
         if isStrict, !checkers.followsOnCall { checkTruth(notification, from: process.machine) }
         // A paused node cannot inform the others, and may give the attempt up before it reads the answer.
-        let isAnswerReceived = ownsAnswer && !isCancelled && machines[process.machine].standstill == nil
+        // So does a reload that moves alerts, although its cancellation may still wait for the disk.
+        let machine = machines[process.machine]
+        let isMoved = workload.moves && notification.generation != machine.node?.value.generation
+        let isAnswerReceived = ownsAnswer && !isCancelled && machine.standstill == nil && !isMoved
         checkers.accepted(
             notification, from: process, at: second, ownsAnswer: isAnswerReceived,
             strictly: isStrict ? (isCluster ? raceWindow : 0) : nil)

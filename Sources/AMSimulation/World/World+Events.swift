@@ -96,6 +96,9 @@ extension World {
             machines[machine].clockError = GoDuration(nanoseconds: Int64(skew * 1e9))
             checkers.excuseAll()
         }
+        if isCluster, clusterNodes.contains(where: { machines[$0].clockError != .zero }) {
+            checkers.excuseStartAmongWrongClocks(of: machine)
+        }
         let now = now(machine)
         let delay = GoDuration(nanoseconds: Int64(workload.startDelay * 1e9))
         var options = EngineOptions(dispatchAt: now.steady + delay)
@@ -189,6 +192,8 @@ extension World {
         trace("from here on duplicate notifications are errors")
         isStrict = true
         checkers.strictSince = second
+        let route = workload.settings[generation % workload.settings.count].route
+        checkers.groupInterval = route.groupInterval.inSeconds
         checkers.hadWrongClocks =
             faultPlan.clockJumps > 0 || network.clockSkew > 0
             || faultPlan.standstills * faultPlan.frozenClocks > 0

@@ -7,8 +7,8 @@ extension World {
     /// The time within which a new description reaches every node. Unit: seconds.
     /// Source: docs/guides/clustering.md, "Where to send alerts".
     private static let spreading = 7.0
-    /// Posts of two senders within this time may count as equally new. Unit: seconds.
-    private static let twinLag = 2.0
+    /// Posts within this time may arrive in any order. Unit: seconds.
+    private static let transit = 0.1
 
     /// An alert as a sender posts it now.
     func bodyWithValue(_ labels: LabelSet, sender: Int) -> AlertBody {
@@ -30,8 +30,9 @@ extension World {
         // A paused node keeps its posts to itself, and then takes them for new ones.
         guard clusterNodes.allSatisfy({ machines[$0].lastPause.upperBound < newest - 2 * workload.resend })
         else { return }
-        let mayBeTwins = workload.senders > 1
-        let oldest = mayBeTwins ? newest - Self.twinLag - 0.1 : newest
+        // Stamps of a clock that was ahead only count on, and order no posts that have not spread yet.
+        let hasStampsAhead = checkers.furthestWrongTime > Self.moment(newest)
+        let oldest = newest - (hasStampsAhead ? Self.spreading : Self.transit)
         for alert in notification.alerts where !alert.isResolved {
             let word = alert.annotations["description"]?.split(separator: " ").last
             guard let value = word.flatMap({ Double($0) }), value < oldest else { continue }

@@ -225,6 +225,7 @@ package struct World {
         else { return }
         turns += 1
         let process = ProcessID(machine: machine, life: life)
+        checkers.machines[machine].timeInUse = machines[machine].node?.value.timeInUse ?? now.wall
         checkers.watch(changes(of: turn, machine), on: machine, wall: now.wall, at: second)
         if let position = machines[machine].node?.value.position,
             position != machines[machine].positions.last?.position
