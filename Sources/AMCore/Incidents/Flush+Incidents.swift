@@ -16,7 +16,8 @@ extension Flush {
     /// - Parameter ended: Positions in the snapshot.
     func entries(afterEndOf ended: [Int], _ tables: Tables, at now: Now) -> [LogEntry] {
         // If the clock was set back meanwhile, the entries from during the flush would look older than it.
-        let begin = min(startedAt.wall, now.wall + (startedAt.steady - now.steady) + ClusterTime.jitter)
+        let byPresentClock = now.wall + (startedAt.steady - now.steady)
+        let begin = startedAt.wall - byPresentClock > ClusterTime.jitter ? byPresentClock : startedAt.wall
         // An entry from after the node has last known of an end may be about the next incident.
         var knownAt = [UInt64: Timestamp](minimumCapacity: ended.count)
         for alert in ended.lazy.map({ snapshot[$0] }) {

@@ -45,14 +45,14 @@ import Testing
     }
 
     /// The second node's flush at 300 has the end of `A`, and the first node pages during its wait.
-    @Test(arguments: [100, 3000] as [Int64])
-    func `a page is not sent again because the clock was set back during a flush`(lead: Int64) {
+    @Test(arguments: [100, 3000] as [Int64], [300.5, 303])
+    func `a page is not sent again because the clock was set back during a flush`(lead: Int64, at: Double) {
         var network = Self.nodes(.onCall(repeatAfter: 36_000))
         network.run(to: 20)
         network.setClock(1, ahead: .seconds(lead))
         network.run(to: 300)
         network.post("A", to: 1, from: 200, until: 250)
-        network.run(to: 303)
+        network.run(to: at)
         network.setClock(1, ahead: .zero)
         for node in 0..<2 { network.post("A", to: node, from: 280, until: 9000) }
         network.run(to: 900)
