@@ -27,20 +27,26 @@ extension Checkers {
         for alert in alerts { machines[machine].alerts[alert.fingerprint] = alert.times.endsAt }
     }
 
+    /// Notes the clock of a machine in a turn, and the time that its node has used.
+    mutating func noteTime(_ wall: Timestamp, inUse: Timestamp, on machine: Int, at second: Double) {
+        let error = wall - World.moment(second)
+        if machine < clockLeads.count { clockLeads[machine] = max(clockLeads[machine], error) }
+        if error > .milliseconds(100) { furthestWrongTime = max(furthestWrongTime, wall) }
+        machines[machine].clockError = error
+        let before = exchange(&machines[machine].timeInUse, with: inUse)
+        if inUse < before {
+            machines[machine].setBack = (max(before, machines[machine].latestFlushTime(at: second)), second)
+        }
+    }
+
     /// Checks what a node writes to its disk. By its own clock, it may drop an alert once that is resolved,
     /// and a silence once its retention has ended.
     mutating func watch(_ changes: [Change], on machine: Int, wall: Timestamp, at second: Double) {
-        if machine < clockLeads.count {
-            clockLeads[machine] = max(clockLeads[machine], wall - World.moment(second))
-        }
-        if wall > World.moment(second + 0.1) { furthestWrongTime = max(furthestWrongTime, wall) }
-        let before = exchange(&machines[machine].clock, with: (wall, wall - World.moment(second)))
-        if wall < before.wall { machines[machine].setBack = (before.wall, second) }
         if case .startOver? = changes.first { watchDropped(changes, machine, wall, second) }
         for change in changes {
             switch change {
             case .alert(let slot, let row):
-                let moment = max(wall, machines[machine].timeInUse)
+                let moment = machines[machine].latestFlushTime(at: second)
                 let wasFiring = machines[machine].rows[slot].map { $0.endsAt > moment } ?? false
                 if !wasFiring { machines[machine].firingSince[row.body.fingerprint] = moment }
                 if machines[machine].dropped.remove(row.body.fingerprint) != nil {
@@ -50,7 +56,7 @@ extension Checkers {
             case .details(let slot, _, let times): moved(slot, to: times, machine, wall, second)
             case .refresh(let all): for one in all { moved(one.slot, to: one.times, machine, wall, second) }
             case .dropAlert(let slot): dropped(slot, machine, wall, second)
-            case .silence(let silence): changed(silence, machine, wall, second)
+            case .silence(let silence): changed(silence, machine, second)
             case .dropSilence(let id):
                 machines[machine].learned[id] = nil
                 if let silence = machines[machine].silences.removeValue(forKey: id), silence.expiresAt > wall
@@ -68,9 +74,9 @@ extension Checkers {
         _ slot: UInt32, to times: AlertTimes, _ machine: Int, _ wall: Timestamp, _ second: Double
     ) {
         guard let known = machines[machine].rows[slot] else { return }
-        let inUse = machines[machine].timeInUse
-        if known.endsAt <= max(wall, inUse) {
-            machines[machine].firingSince[known.fingerprint] = max(wall, inUse)
+        let (inUse, moment) = (machines[machine].timeInUse, machines[machine].latestFlushTime(at: second))
+        if known.endsAt <= moment {
+            machines[machine].firingSince[known.fingerprint] = moment
         }
         if [wall, inUse].contains(where: { known.endsAt <= $0 && $0 < times.endsAt }), !times.isUnconfirmed {
             machines[machine].firedAgainAt[known.fingerprint] = second
@@ -111,14 +117,9 @@ extension Checkers {
         }
     }
 
-    private mutating func changed(
-        _ silence: Silence, _ machine: Int, _ wall: Timestamp, _ second: Double
-    ) {
+    private mutating func changed(_ silence: Silence, _ machine: Int, _ second: Double) {
         if machines[machine].learned[silence.id]?.version != silence.updatedAt {
-            // A flush from before the clock was set back may still wait for its position, and seems to be
-            // later.
-            let flushed = machines[machine].setBack.flatMap { second - $0.at < 120 ? $0.from : nil }
-            let learnedAt = max(wall, machines[machine].timeInUse, flushed ?? wall)
+            let learnedAt = machines[machine].latestFlushTime(at: second)
             machines[machine].learned[silence.id] = (silence.updatedAt, learnedAt)
         }
         guard let known = machines[machine].silences[silence.id] else { return }
@@ -157,5 +158,14 @@ extension Checkers {
         where endsAt > wall && !alerts.contains(fingerprint) {
             fault("an alert is gone after the restart at \(second): \(fingerprint)")
         }
+    }
+}
+
+extension Checkers.MachineRecord {
+    /// The latest time that a running flush can have. One from before the time went back may still wait for its
+    /// position.
+    fileprivate func latestFlushTime(at second: Double) -> Timestamp {
+        guard let setBack, second - setBack.at < 120 else { return timeInUse }
+        return max(timeInUse, setBack.from)
     }
 }

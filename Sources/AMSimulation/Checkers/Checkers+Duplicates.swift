@@ -20,7 +20,8 @@ extension Checkers {
         let summary = MessageSummary(
             firing: Set(notification.alerts.filter { !$0.isResolved }.map(\.fingerprint)),
             resolved: Set(notification.alerts.filter(\.isResolved).map(\.fingerprint)), at: second,
-            flushedAt: notification.flushedAt, hadWrongClock: machines.contains { $0.clock.error != .zero })
+            flushedAt: min(notification.flushedAt, machines[process.machine].timeInUse),
+            hadWrongClock: machines.contains { $0.clockError != .zero })
         var history = received[target] ?? ReceivedMessages(last: summary)
         let isFirst = received[target] == nil
         if !isFirst {
@@ -51,12 +52,16 @@ extension Checkers {
         // The logs of other nodes may be out of date for this receiver from now on.
         // any order, each is checked on its own
         for (machine, own) in history.byMachine where machine != process.machine && !own.isSame(as: summary) {
-            guard strictly == nil else { break }
+            if let strictly {
+                // Of notifications that cross, the log may keep another one than the receiver got last.
+                if second - own.at < strictly { history.excused = Set(machines.indices) }
+                continue
+            }
             history.excused.insert(machine)
             // The earlier entry replaces this one if it is still on its way, and is the later one by the
             // clocks.
             let lead =
-                machines[machine].clock.error.inSeconds - machines[process.machine].clock.error.inSeconds
+                machines[machine].clockError.inSeconds - machines[process.machine].clockError.inSeconds
             if second - own.at < min(lead, 120) { history.excused.insert(process.machine) }
         }
         if !ownsAnswer { history.excused = Set(machines.indices) }
@@ -91,7 +96,7 @@ extension Checkers {
         }
         guard let own = history.byMachine[machine] else { return true }
         // A node whose clock is corrected, or that takes the time of the majority, may repeat early.
-        let isDueByItsTime = summary.flushedAt - own.flushedAt >= notification.repeatInterval
+        let isDueByItsTime = notification.flushedAt - own.flushedAt >= notification.repeatInterval
         return mayRepeat(own)
             || notification.reason == .repeatIntervalElapsed && isDueByItsTime
                 && (own.hadWrongClock || summary.hadWrongClock)

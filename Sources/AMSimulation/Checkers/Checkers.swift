@@ -21,7 +21,7 @@ package struct Checkers: Sendable {
         var firing: Set<Fingerprint>
         var resolved: Set<Fingerprint>
         var at: Double
-        /// By the time that its node used.
+        /// By the time that its node used; the time of its arrival if that has gone back since.
         var flushedAt: Timestamp
         /// Whether some clock was wrong when it arrived.
         var hadWrongClock: Bool
@@ -62,11 +62,11 @@ package struct Checkers: Sendable {
         /// The second of the run at which an alert that was over for the node last fired again.
         var firedAgainAt: [Fingerprint: Double] = [:]
         var hasStarted = false
-        /// Its clock at its last turn, and how far that was from the correct time.
-        var clock: (wall: Timestamp, error: GoDuration) = (.zero, .zero)
+        /// How far its clock was from the correct time at its last turn.
+        var clockError = GoDuration.zero
         /// The time that its node used in that turn, which may be that of the majority.
         var timeInUse = Timestamp.zero
-        /// What its clock showed before it was last set back, and the second of the run at which that
+        /// What that time was before it last went back, and the second of the run at which that
         /// happened.
         var setBack: (from: Timestamp, at: Double)?
     }

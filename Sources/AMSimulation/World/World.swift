@@ -225,7 +225,8 @@ package struct World {
         else { return }
         turns += 1
         let process = ProcessID(machine: machine, life: life)
-        checkers.machines[machine].timeInUse = machines[machine].node?.value.timeInUse ?? now.wall
+        checkers.noteTime(
+            now.wall, inUse: machines[machine].node?.value.timeInUse ?? now.wall, on: machine, at: second)
         checkers.watch(changes(of: turn, machine), on: machine, wall: now.wall, at: second)
         if let position = machines[machine].node?.value.position,
             position != machines[machine].positions.last?.position
