@@ -6,6 +6,10 @@
 set -euo pipefail
 folder=$(mkdir -p "${1:?the folder is missing}" && cd "$1" && pwd)
 
+# Tests that run side by side share the folder.
+exec {lock}<"$folder"
+flock "$lock"
+
 if [ ! -x "$folder/usr/bin/prometheus" ] || [ ! -x "$folder/usr/bin/prometheus-alertmanager" ]; then
     # Debian unstable has the newest version. The mirror is that of the system.
     mirror=$(grep -rhoE 'https?://[^ ]+/debian/?( |$)' /etc/apt/sources.list /etc/apt/sources.list.d 2>/dev/null |
