@@ -66,7 +66,7 @@ route:
   - {matchers: [team=office], active_time_intervals: [office-hours]}
 receivers:
 - name: duty
-  on_call: [{receivers: [phone-1, phone-2], start: 2026-01-05 09:00, location: Europe/Berlin}]
+  on_call: [{receivers: [phone-1, phone-2], start: YESTERDAY 09:00, location: Europe/Berlin}]
 - {name: backup, on_call: [{receivers: [phone-2]}]}
 - name: phone-1
   webhook_configs: [{url: 'HOOK/page'}]
@@ -322,6 +322,8 @@ def hand_over(node: Client) -> None:
     matchers = [{"name": "amserver_on_call", "value": "duty", "isRegex": False}]
     override = silence(matchers=matchers, annotations={"amserver_override": "phone-2"})
     node.post(V2 + "silences", override)
+    node.wait(OWN + "history?kind=turn", lambda page: any("override" in turn for turn in page["records"]))
+    node.get(OWN + "history?kind=turn")
     node.get(OWN + "oncall?receiver=duty&member=phone-2")
     node.get(f"{OWN}oncall?start={moment(days=-1)}")
     node.send("GET", OWN + "oncall?format=ics")
@@ -409,6 +411,8 @@ def play(program: str, contract: Contract, stack: ExitStack) -> None:
     text = CONFIGURATION.replace("HOOK", f"http://127.0.0.1:{hook.server_port}").replace(
         "DAYS", ",".join(days)
     )
+    # So the first member is on call in every week, and the override changes that.
+    text = text.replace("YESTERDAY", moment(days=-1)[:10])
 
     def start(headers: dict[str, str], *flags: str, more: str = "") -> Client:
         server = Server(program, text + more, ["--web.ack-key-file=ack.key", *flags])
