@@ -209,6 +209,21 @@ import Testing
         #expect(bench.node.counts.updatesSent.count == 3 && bench.node.counts.updatesSent.bytes == 12)
     }
 
+    /// A node that misses a log entry sends its notification again.
+    @Test(arguments: 4...6)
+    func `two rounds of gossip reach up to six other nodes`(others: Int) {
+        for rounds in 0..<20 {
+            var bench = Bench { $0.probeInterval = .seconds(3600) }
+            bench.addMembers(1...others)
+            _ = bench.wait(.milliseconds(Int64(200 * rounds)))
+            _ = bench.handle(.broadcast(Array("news".utf8)))
+            let news = Self.sent(bench.wait(.milliseconds(400))).filter {
+                $0.message == .user(Array("news".utf8))
+            }
+            #expect(Set(news.map(\.to)).count == others)
+        }
+    }
+
     @Test func `no packet is longer than the budget before compression`() {
         var longest = 0
         var bench = Bench {

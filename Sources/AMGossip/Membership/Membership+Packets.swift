@@ -115,15 +115,7 @@ extension Membership {
     /// for each of them.
     mutating func gossip(_ step: inout Step) {
         if membershipQueue.isEmpty && userQueue.isEmpty { return }
-        let now = step.now
-        let targets = randomMembers(settings.gossipNodes, &step) { member in
-            guard member.name != settings.name else { return false }
-            switch member.state {
-            case .alive, .suspect: return true
-            case .dead: return now - member.changedAt <= settings.deadNodeRetention
-            case .left: return false
-            }
-        }
+        let targets = nextGossipTargets(&step)
         // All nodes get the same messages. If each got those sent least, then with many waiting messages some
         // would send all their copies to one node.
         let queued = pickQueued(behind: 0, targets: targets.count)
@@ -133,5 +125,24 @@ extension Membership {
             sendPacket(
                 messages, to: target.endpoint, withChecksum: Self.wantsChecksum(target), &step)
         }
+    }
+
+    /// Random nodes, if possible none of the last round. By chance alone, all nodes may leave out the same one.
+    private mutating func nextGossipTargets(_ step: inout Step) -> [Member] {
+        let now = step.now
+        let drawn = randomMembers(2 * settings.gossipNodes, &step) { member in
+            guard member.name != settings.name else { return false }
+            switch member.state {
+            case .alive, .suspect: return true
+            case .dead: return now - member.changedAt <= settings.deadNodeRetention
+            case .left: return false
+            }
+        }
+        guard drawn.count > settings.gossipNodes else { return drawn }
+        let last = lastGossipTargets
+        let ordered = drawn.filter { !last.contains($0.name) } + drawn.filter { last.contains($0.name) }
+        let targets = Array(ordered.prefix(settings.gossipNodes))
+        lastGossipTargets = targets.map(\.name)
+        return targets
     }
 }

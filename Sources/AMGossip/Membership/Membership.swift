@@ -30,6 +30,7 @@ package struct Membership: Sendable {
     var relaysEnd = Nanoseconds(.max)
     var membershipQueue = BroadcastQueue()
     var userQueue = BroadcastQueue()
+    var lastGossipTargets: [NodeName] = []
 
     var probe: Probe?
     /// The position in `members` where the next probe begins to look.
