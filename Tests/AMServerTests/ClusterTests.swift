@@ -47,12 +47,19 @@ import Testing
         while try await !holds() { await Task.yield() }
     }
 
+    /// A node may hear of its peer by gossip before its own join has ended, and is not ready until then.
+    private static func untilJoined(_ nodes: TestNode...) async throws {
+        for node in nodes {
+            try await until { try await names(node) == ["alpha", "bravo"] }
+            try await until { try await cluster(node)["status"]?.string == "ready" }
+        }
+    }
+
     @Test func `members join, exchange silences, and leave at a stop`() async throws {
         let first = try Self.node("alpha")
         let address = try await Self.address(first)
         let second = try Self.node("bravo", peers: [address])
-        try await Self.until { try await Self.names(first) == ["alpha", "bravo"] }
-        try await Self.until { try await Self.names(second) == ["alpha", "bravo"] }
+        try await Self.untilJoined(first, second)
         let status = try await Self.cluster(second)
         _ = try await first.silence("X", comment: "from alpha")
         try await Self.until { try await second.get("/api/v2/silences").text.contains("from alpha") }
@@ -88,8 +95,7 @@ import Testing
         let first = try Self.node("alpha", file, flags: ["--cluster.peer-timeout=700ms"])
         let address = try await Self.address(first)
         let second = try Self.node("bravo", file, peers: [address], flags: ["--cluster.peer-timeout=700ms"])
-        try await Self.until { try await Self.names(first).count == 2 }
-        try await Self.until { try await Self.names(second).count == 2 }
+        try await Self.untilJoined(first, second)
         _ = try await second.post("Up")
         _ = try await first.post("Up")
         let notification = await receiver.next()
@@ -108,8 +114,7 @@ import Testing
         let first = try Self.node("alpha")
         let address = try await Self.address(first)
         let second = try Self.node("bravo", peers: [address])
-        try await Self.until { try await Self.names(first).count == 2 }
-        try await Self.until { try await Self.names(second).count == 2 }
+        try await Self.untilJoined(first, second)
         let place = try await Self.cluster(second)["peers"]?[1]?["address"]?.string ?? ""
         second.server.stop()
         _ = try await first.silence("X", comment: "meanwhile")
