@@ -6,6 +6,9 @@ import Testing
 
 /// Connections with mail servers: replies, TLS from the first byte, and failures.
 @Suite struct MailClientTests {
+    /// Reading those of the system has a time limit, which a debug build can exceed on a busy machine.
+    private static let withoutAuthorities = ["SSL_CERT_FILE": "/missing", "SSL_CERT_DIR": "/missing"]
+
     /// A server that sends the first text, then one more after each line it receives, then closes the
     /// connection.
     private static func server(_ replies: [String], hangsUp: Bool = true) -> UInt16 {
@@ -39,7 +42,7 @@ import Testing
     }
 
     @Test func `replies of one and of several lines are read`() async throws {
-        let client = MailClient()
+        let client = MailClient(environment: Self.withoutAuthorities)
         let port = Self.server(["220 here\r\n", "250-first\r\n250 AUTH PLAIN\r\n", "221\r\n"])
         let connection = try await client.connect(Self.settings(port))
         var replies = [try await connection.reply()]
@@ -69,7 +72,7 @@ import Testing
     @Test(arguments: faults.indices)
     func `an invalid reply ends the connection`(_ index: Int) async throws {
         let fault = Self.faults[index]
-        let client = MailClient()
+        let client = MailClient(environment: Self.withoutAuthorities)
         let connection = try await client.connect(Self.settings(Self.server([fault.reply])))
         let failure = await #expect(throws: TransportFailure.self) { try await connection.reply() }
         #expect(failure?.text == fault.words)
@@ -92,7 +95,7 @@ import Testing
         var tls = HTTPClientOptions.TLS()
         // Reading the system's authorities would use up the time.
         tls.insecureSkipVerify = true
-        let client = MailClient()
+        let client = MailClient(environment: Self.withoutAuthorities)
         let late = await #expect(throws: TransportFailure.self) {
             let connection = try await client.connect(Self.settings(port, milliseconds: milliseconds, tls))
             for _ in 0..<2 { _ = try await connection.reply() }
@@ -102,7 +105,7 @@ import Testing
     }
 
     @Test func `a closed port refuses the connection`() async {
-        let client = MailClient()
+        let client = MailClient(environment: Self.withoutAuthorities)
         let refused = await #expect(throws: TransportFailure.self) {
             try await client.connect(Self.settings(1))
         }
@@ -111,7 +114,7 @@ import Testing
     }
 
     @Test func `a server that does not greet is given up at the limit for the greeting`() async throws {
-        let client = MailClient()
+        let client = MailClient(environment: Self.withoutAuthorities)
         var settings = Self.settings(Self.server([], hangsUp: false))
         settings.greetingMilliseconds = 1
         let connection = try await client.connect(settings)
@@ -126,7 +129,7 @@ import Testing
         let identity = OpenSSLServer.identity(in: folder, "mail", names: "DNS:localhost")
         // This server answers each line with its reverse.
         let server = try #require(OpenSSLServer(identity, mode: "-rev"))
-        let client = MailClient()
+        let client = MailClient(environment: Self.withoutAuthorities)
         var tls = HTTPClientOptions.TLS()
         let untrusted = await #expect(throws: TransportFailure.self) {
             try await client.connect(Self.settings(server.port, host: "localhost", isTLS: true, tls))
