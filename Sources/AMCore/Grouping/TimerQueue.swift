@@ -32,7 +32,7 @@ struct TimerQueue: Sendable {
     }
 
     /// With no more entries than this, removing outdated ones is not worth the time.
-    private static let alwaysKept = 1024
+    private static let alwaysKept = 128
 
     private var items = TimeOrderedQueue<SteadyTime, Item>()
     /// How many entries the last removal left.

@@ -21,14 +21,15 @@ import Testing
 
     @Test func `the timer queue does not grow with groups that come and go`() {
         var scene = EngineScene(.simple(interval: 86_400))
+        var most = 0
         for round in 0..<3000 {
             let now = scene.seconds
             scene.post(["alertname": "A\(round)"], from: now - 100, until: now - 50)
             scene.advance(to: now + 1)
+            most = max(most, scene.value.tableSizes.timers)
         }
-        let sizes = scene.value.tableSizes
-        #expect(sizes.groups == 0)
-        #expect(sizes.timers <= 1100)
+        #expect(scene.value.tableSizes.groups == 0)
+        #expect(most <= 150)
         #expect(scene.value.brokenInvariants() == [])
     }
 
