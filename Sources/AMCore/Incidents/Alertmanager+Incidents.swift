@@ -40,9 +40,10 @@ extension Alertmanager {
         }
     }
 
-    /// The stage that makes alerts which have begun anew under a silence count as new.
+    /// The stage that makes alerts which have begun anew under a silence count as new, and prepares `noteEnds`.
     mutating func noteNewIncidents(_ flush: inout Flush) -> StageResult {
         amend(flush.entriesBeforeNewStarts(tables))
+        flush.notePostdatedEntries(tables)
         return .pass
     }
 

@@ -12,6 +12,15 @@ extension Flush {
         }
     }
 
+    /// Call at its beginning. Afterwards these entries look like those that were written during the flush.
+    mutating func notePostdatedEntries(_ tables: Tables) {
+        guard snapshot.contains(where: \.isResolved) else { return }
+        for entry in tables.logEntries(of: groupKey, tables.route(of: group))
+        where entry.timestamp - startedAt.wall > ClusterTime.jitter {
+            postdatedEntries[entry.key] = entry.timestamp
+        }
+    }
+
     /// The entries that must change because the flush has seen the end of alerts.
     /// - Parameter ended: Positions in the snapshot.
     func entries(afterEndOf ended: [Int], _ tables: Tables, at now: Now) -> [LogEntry] {
@@ -25,7 +34,8 @@ extension Flush {
             knownAt[alert.hash] = min(absentFrom ?? begin, begin)
         }
         return tables.logEntries(of: groupKey, tables.route(of: group)).compactMap { entry in
-            entry.withoutFiring { knownAt[$0].map { entry.timestamp <= $0 } ?? false }
+            let writtenBy = postdatedEntries[entry.key] == entry.timestamp ? begin : entry.timestamp
+            return entry.withoutFiring { knownAt[$0].map { writtenBy <= $0 } ?? false }
         }
     }
 

@@ -31,6 +31,8 @@ struct Flush: Sendable {
     var remaining: [Int]
     /// Slots of resolved alerts that it leaves to a later flush.
     var deferredEnds: Set<UInt32> = []
+    /// The timestamps of log entries that are older than the flush, although a wrong clock has dated them later.
+    var postdatedEntries: [LogKey: Timestamp] = [:]
     var plan = FlushPlan.ordinary
     /// The integration whose queue is sending; nil: the flush is for all of them.
     var called: IntegrationID?

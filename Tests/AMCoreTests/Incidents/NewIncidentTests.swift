@@ -60,6 +60,22 @@ import Testing
         #expect(scene.targetPages(until: 900) == ["510 team +A first notification"])
     }
 
+    enum UntoldEnd: CaseIterable { case silenced, refused, notWanted }
+
+    @Test(arguments: UntoldEnd.allCases)
+    func `the next incident pages although a wrong clock has dated the last page ahead`(end: UntoldEnd) {
+        var scene = EngineScene(
+            .onCall(integration: { $0.sendResolved = end != .notWanted }), firing: "A", "B")
+        scene.answer = { $0.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
+        scene.now.wall = scene.wall(7200)
+        scene.advance(to: 40)
+        scene.now.wall = scene.wall(40)
+        if end == .silenced { scene.set(SilenceDraft("A", 50...300), at: 50) }
+        scene.repeatEnd(of: "A", 0...60, at: 60)
+        scene.fire("A", at: 450)
+        #expect(scene.pages(until: 900, after: 450) == ["510 team +A+B new alerts added"])
+    }
+
     @Test func `the next incident reaches the first receiver before the step`() throws {
         var scene = try Self.endedUnderMute(.silence, steps: [.to("backup", after: 200)])
         scene.fire("A", at: 1000)
