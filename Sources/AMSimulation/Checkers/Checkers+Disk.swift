@@ -46,7 +46,7 @@ extension Checkers {
         for change in changes {
             switch change {
             case .alert(let slot, let row):
-                let moment = machines[machine].latestFlushTime(at: second)
+                let moment = machines[machine].timeInUse
                 let wasFiring = machines[machine].rows[slot].map { $0.endsAt > moment } ?? false
                 if !wasFiring { machines[machine].firingSince[row.body.fingerprint] = moment }
                 if machines[machine].dropped.remove(row.body.fingerprint) != nil {
@@ -74,10 +74,8 @@ extension Checkers {
         _ slot: UInt32, to times: AlertTimes, _ machine: Int, _ wall: Timestamp, _ second: Double
     ) {
         guard let known = machines[machine].rows[slot] else { return }
-        let (inUse, moment) = (machines[machine].timeInUse, machines[machine].latestFlushTime(at: second))
-        if known.endsAt <= moment {
-            machines[machine].firingSince[known.fingerprint] = moment
-        }
+        let inUse = machines[machine].timeInUse
+        if known.endsAt <= inUse { machines[machine].firingSince[known.fingerprint] = inUse }
         if [wall, inUse].contains(where: { known.endsAt <= $0 && $0 < times.endsAt }), !times.isUnconfirmed {
             machines[machine].firedAgainAt[known.fingerprint] = second
         }

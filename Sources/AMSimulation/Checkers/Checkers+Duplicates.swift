@@ -21,7 +21,7 @@ extension Checkers {
             firing: Set(notification.alerts.filter { !$0.isResolved }.map(\.fingerprint)),
             resolved: Set(notification.alerts.filter(\.isResolved).map(\.fingerprint)), at: second,
             flushedAt: min(notification.flushedAt, machines[process.machine].timeInUse),
-            hadWrongClock: machines.contains { $0.clockError != .zero })
+            hadWrongClock: machines.contains { abs($0.clockError.inSeconds) > 0.1 })
         var history = received[target] ?? ReceivedMessages(last: summary)
         let isFirst = received[target] == nil
         if !isFirst {
@@ -49,12 +49,12 @@ extension Checkers {
             }
         }
         history.excused.remove(process.machine)
+        history.crossedByLast = []
         // The logs of other nodes may be out of date for this receiver from now on.
         // any order, each is checked on its own
         for (machine, own) in history.byMachine where machine != process.machine && !own.isSame(as: summary) {
             if let strictly {
-                // Of notifications that cross, the log may keep another one than the receiver got last.
-                if second - own.at < strictly { history.excused = Set(machines.indices) }
+                if second - own.at < strictly { history.crossedByLast.append(own) }
                 continue
             }
             history.excused.insert(machine)
@@ -81,6 +81,7 @@ extension Checkers {
                 || summary.at - before.at >= notification.repeatInterval.inSeconds - 30
         }
         if mayRepeat(history.last) || history.excused.contains(machine) { return true }
+        if history.crossedByLast.contains(where: summary.hasChanges) { return true }
         // Log entries from a time of wrong clocks have wrong times. These decide when to repeat, and can
         // replace later entries. And if an answer was lost, no node knows what the receiver got.
         if history.last.at < strictSince,

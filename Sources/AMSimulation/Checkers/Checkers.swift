@@ -36,6 +36,8 @@ package struct Checkers: Sendable {
     /// What a receiver got so far.
     struct ReceivedMessages: Sendable {
         var last: MessageSummary
+        /// Different notifications that crossed the last one. The log may have kept any of them.
+        var crossedByLast: [MessageSummary] = []
         /// The last notification from each machine.
         var byMachine: [Int: MessageSummary] = [:]
         /// The state of every alert in its notifications.
@@ -133,10 +135,15 @@ package struct Checkers: Sendable {
         }
     }
 
-    /// A node that starts goes by its own clock until it has heard the others, and may take alerts for resolved.
-    mutating func excuseStartAmongWrongClocks(of machine: Int) {
-        // any order, each is changed on its own
-        for target in received.keys { received[target]?.excused.insert(machine) }
+    /// A node that starts goes by its own clock for up to ten seconds. Alerts that have ended by that clock, but
+    /// not by the slowest one, then fire again.
+    mutating func started(_ machine: Int, at second: Double, wall: Timestamp, slowestClock: Timestamp) {
+        guard slowestClock < wall else { return }
+        // any order, each is noted on its own
+        for row in machines[machine].rows.values
+        where (slowestClock...wall + .seconds(10)).contains(row.endsAt) {
+            machines[machine].firedAgainAt[row.fingerprint] = second
+        }
     }
 
     /// From now on earlier faults excuse no repetition.

@@ -96,9 +96,6 @@ extension World {
             machines[machine].clockError = GoDuration(nanoseconds: Int64(skew * 1e9))
             checkers.excuseAll()
         }
-        if isCluster, clusterNodes.contains(where: { machines[$0].clockError != .zero }) {
-            checkers.excuseStartAmongWrongClocks(of: machine)
-        }
         let now = now(machine)
         let delay = GoDuration(nanoseconds: Int64(workload.startDelay * 1e9))
         var options = EngineOptions(dispatchAt: now.steady + delay)
@@ -136,6 +133,8 @@ extension World {
             machines[machine].lastDowntime = machines[machine].lastDowntime.lowerBound..<second
             checkers.restarted(
                 machine, value.view(), machines[machine].disk.contents, at: second, wall: now.wall)
+            let slowest = clusterNodes.map { self.now($0).wall }.min() ?? now.wall
+            checkers.started(machine, at: second, wall: now.wall, slowestClock: slowest)
         }
         publish(machine)
         turn(machine, [.wake])
