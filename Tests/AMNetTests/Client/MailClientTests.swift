@@ -92,12 +92,9 @@ import Testing
         defer { for descriptor in [queued, listener] { close(descriptor) } }
 
         let port = accepts ? Self.server(["220 here\r\n"], hangsUp: false) : crowded
-        var tls = HTTPClientOptions.TLS()
-        // Reading the system's authorities would use up the time.
-        tls.insecureSkipVerify = true
         let client = MailClient(environment: Self.withoutAuthorities)
         let late = await #expect(throws: TransportFailure.self) {
-            let connection = try await client.connect(Self.settings(port, milliseconds: milliseconds, tls))
+            let connection = try await client.connect(Self.settings(port, milliseconds: milliseconds))
             for _ in 0..<2 { _ = try await connection.reply() }
         }
         #expect(late?.kind == .timeout, "\(late?.text ?? "")")
