@@ -10,6 +10,7 @@ struct AlertTruth {
     let undisputed: RangeSet<Double>
     /// When the nodes may not know its state.
     let upsets: RangeSet<Double>
+    let unheard: RangeSet<Double>
     /// When a silence, an acknowledgement or an inhibition may apply to it.
     private(set) var muted = RangeSet<Double>()
 
@@ -18,6 +19,7 @@ struct AlertTruth {
         (self.timeline, fingerprint) = (timeline, Fingerprint(of: timeline.labels))
         undisputed = timeline.times.intersection(second.times)
         upsets = plan.upsets(of: [timeline, second])
+        unheard = plan.unheard([timeline, second])
         for silence in site.postedSilences where silence.matches(timeline.labels) {
             muted.insert(contentsOf: silence.span.lowerBound..<silence.span.upperBound + plan.race + 1)
         }
@@ -29,7 +31,8 @@ struct AlertTruth {
                 let upsets = plan.upsets(of: [source])
                 for period in source.firing {
                     let known = upsets.ranges.first { $0.contains(period.upperBound) }?.upperBound
-                    muted.insert(contentsOf: period.lowerBound..<(known ?? period.upperBound) + 1)
+                    let end = min(known ?? period.upperBound, period.upperBound + Prometheus.alertLife)
+                    muted.insert(contentsOf: period.lowerBound..<end + 1)
                 }
             }
         }

@@ -5,9 +5,8 @@ internal import AMText
 /// resolved notification for one that fires, and a page for each new incident.
 /// Unit of all times: seconds of the run.
 struct ReceiverChecks {
-    /// An alert of which nobody was notified is still notified after a stop of an hour. A node knows the
-    /// length of a stop only to the age of its last sign of life.
-    private static let longestOwedStop = 3_600 + Limits().signOfLifeAge.inSeconds
+    /// For so long after its last post, an alert of which nobody was told is still notified.
+    private static let longestOwed = 3_600.0
 
     private(set) var faults: [String] = []
     private let plan: TroublePlan
@@ -92,14 +91,7 @@ struct ReceiverChecks {
                 return told.isResolved
                     || World.moment($0.second) < truth.alert(in: message)?.startsAt ?? .zero
             }
-            // The page is still owed after a restart or a standstill that came before the alert had run out.
-            let later = (plan.restarts + plan.troubles.filter { $0.kind == .standstill }).map(\.span)
-            let back = later.sorted { $0.lowerBound < $1.lowerBound }.reduce(stop.span.upperBound) {
-                back, span in
-                (back..<back + TroublePlan.recovery).contains(span.lowerBound) ? span.upperBound : back
-            }
-            return stop.span.upperBound - knownUntil <= Self.longestOwedStop
-                && decided < back + TroublePlan.recovery && isOwed ?? true
+            return decided < min(end + Self.longestOwed, plan.unconfirmedUntil(after: stop)) && isOwed ?? true
         }
     }
 
@@ -141,7 +133,7 @@ struct ReceiverChecks {
     // MARK: A page for each new incident
 
     private mutating func checkPaged(_ truth: AlertTruth, on route: Route, to receivers: [String]) {
-        var working = RangeSet(0..<plan.end).subtracting(truth.upsets)
+        var working = RangeSet(0..<plan.end).subtracting(truth.unheard)
         for outage in outages
         where outage.index ?? 0 == 0 && outage.receivers.contains(where: receivers.contains) {
             guard outage.alertName ?? truth.timeline.labels["alertname"] == truth.timeline.labels["alertname"]
@@ -168,7 +160,7 @@ struct ReceiverChecks {
         let unaware = plan.troubles.filter(\.isEmpty).map {
             $0.span.lowerBound..<$0.span.upperBound + Prometheus.resend
         }
-        let seeing = working.subtracting(RangeSet(unaware + plan.unconfirmedAgain))
+        let seeing = working.subtracting(RangeSet(unaware))
         var (incident, lastEnd) = (0.0, 0.0)
         for period in truth.timeline.firing {
             let gap = lastEnd..<period.lowerBound

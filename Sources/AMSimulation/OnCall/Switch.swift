@@ -67,13 +67,17 @@ package enum Switch: String, Sendable, CaseIterable {
     /// At the end the retention passes, and the tables must be empty.
     case retention
 
-    // MARK: Features whose place keeps the switches of earlier seeds
+    // MARK: Switches whose place keeps the switches of earlier seeds
 
     /// 30 groups fire at once, and ring one telephone.
     case calls
+    /// Senders restart with the nodes, post once, give no end, or have long intervals.
+    case jobs
+    /// Soon after a stop or a pause, a node is restarted or paused again.
+    case secondGaps
 
     package static let features: [Switch] = [
-        .plain, .teams, .mutes, .paging, .overrides, .heartbeats, .storm, .calls,
+        .plain, .teams, .mutes, .paging, .overrides, .heartbeats, .storm, .calls, .jobs,
     ]
 
     /// In how many runs it is on. A trouble that is always present would hide what happens without it.
@@ -82,7 +86,7 @@ package enum Switch: String, Sendable, CaseIterable {
         case .storm, .calls: 0.03
         case .faults: 0.08
         case .days, .backups, .absences, .stops, .partitions, .standstills: 0.13
-        case .mutes, .paging, .overrides, .heartbeats, .mixed, .disks, .retention: 0.25
+        case .mutes, .paging, .overrides, .heartbeats, .mixed, .disks, .retention, .jobs: 0.25
         case .links: 0.8
         default: 0.5
         }

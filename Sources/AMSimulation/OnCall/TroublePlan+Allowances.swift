@@ -77,10 +77,51 @@ extension TroublePlan {
         return times
     }
 
-    /// The same for a group. A node that has missed a post of its alerts, and gets none from a peer, does not
-    /// know their state before the sender repeats it.
+    /// The same for a group.
     func upsets(of timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
-        var times = upsets
+        adding(missedPostsOf: timelines, to: upsets)
+    }
+
+    /// When a node may not have heard the state of an alert. That ends with the next post of it to a ready node.
+    func unheard(_ timelines: [Workload.AlertTimeline]) -> RangeSet<Double> {
+        var times = RangeSet(unknown)
+        let edges = timelines.flatMap(\.edges)
+        for trouble in troubles where trouble.kind == .stop || trouble.kind == .standstill {
+            let back = trouble.span.upperBound
+            let posted = edges.filter { back < $0 }.reduce(back + Prometheus.resend + 1, min)
+            let ready = back + (cluster.nodes > 1 ? Self.joining : 0)
+            times.insert(contentsOf: trouble.span.lowerBound..<max(posted, ready))
+        }
+        let losesLog = troubles.contains { $0.kind == .partition || $0.backupAt != nil }
+        return adding(missedPostsOf: timelines, to: losesLog ? times.union(forgetful) : times)
+    }
+
+    /// Until when an alert stays unconfirmed that ran out during a trouble: three times `resolve_timeout`, anew after
+    /// each further gap of the node.
+    func unconfirmedUntil(after trouble: Trouble) -> Double {
+        let (back, wait) = (trouble.span.upperBound, 900.0)
+        return troubles.filter { $0.machine == trouble.machine && ($0.endsProcess || $0.kind == .standstill) }
+            .reduce(back + wait) { (back..<$0).contains($1.span.lowerBound) ? $1.span.upperBound + wait : $0 }
+    }
+
+    /// A node that has missed a post, and gets none from a peer, does not know the state of the alert before the
+    /// sender repeats it. If it has missed all posts of an end, the alert is unconfirmed.
+    private func adding(missedPostsOf timelines: [Workload.AlertTimeline], to others: RangeSet<Double>)
+        -> RangeSet<Double>
+    {
+        var times = others
+        for trouble in troubles where trouble.missesEnds {
+            let (from, back) = (knownUntil(after: trouble), trouble.span.upperBound)
+            for timeline in timelines {
+                guard let last = timeline.firing.last(where: { $0.lowerBound < back }),
+                    from - 1 < last.upperBound,
+                    last.upperBound + Workload.resolvedRetention < back + 2 * Prometheus.resend
+                else { continue }
+                let next = timeline.edges.filter { back < $0 }.reduce(
+                    unconfirmedUntil(after: trouble) + 1, min)
+                times.insert(contentsOf: back..<next)
+            }
+        }
         let edges = timelines.flatMap(\.edges)
         for restart in restarts where !sharesAlerts || cluster.senderRoute == .anyNode {
             let (start, end) = (restart.span.lowerBound, restart.span.upperBound)
@@ -100,16 +141,6 @@ extension TroublePlan {
             times.insert(contentsOf: period.lowerBound..<period.upperBound + lag + 1)
         }
         return times
-    }
-
-    /// When alerts that were about to run out after a stop stay unconfirmed, because their node has started again.
-    var unconfirmedAgain: [Range<Double>] {
-        restarts.filter { restart in
-            troubles.contains {
-                $0.kind == .stop && $0.machine == restart.machine
-                    && (0..<Self.recovery).contains(restart.span.lowerBound - $0.span.upperBound)
-            }
-        }.map { $0.span.lowerBound..<$0.span.upperBound + Self.recovery }
     }
 
     /// Whether people can count on a node at a moment, and on its passing their post on.

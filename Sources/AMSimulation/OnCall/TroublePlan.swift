@@ -27,6 +27,11 @@ struct TroublePlan {
         var backupAt: Double?
 
         var endsProcess: Bool { [.restart, .absence, .stop].contains(kind) }
+        /// Whether Prometheus may stop repeating an end before the node has heard it.
+        var missesEnds: Bool {
+            backupAt != nil
+                || span.upperBound - span.lowerBound > Workload.resolvedRetention - Prometheus.resend
+        }
     }
 
     /// When the random faults end, when the alerts and troubles are over, and when their ends have arrived.
@@ -61,8 +66,12 @@ struct TroublePlan {
         }
     }
 
-    /// When the checks run.
-    var end: Double { backAfterDays.map { $0 + 1_500 } ?? Self.phases.end }
+    /// When the checks run: after the resolved notifications of alerts whose ends no node has heard.
+    var end: Double {
+        if let backAfterDays { return backAfterDays + 2_000 }
+        return troubles.filter(\.missesEnds).map { unconfirmedUntil(after: $0) + 400 }.reduce(
+            Self.phases.end, max)
+    }
     /// The machines that run AMServer.
     var ours: [Int] { (0..<cluster.nodes).filter { $0 != original } }
 
@@ -99,6 +108,7 @@ struct TroublePlan {
             let absence = trouble(kind, random.pick(ours), at, for: 1_200..<1_500)
             if daysFrom == nil || kind == .stop, absence.span.upperBound + 60 < daysFrom ?? .infinity {
                 troubles.append(absence)
+                if daysFrom == nil { addSecondGap() }
             } else if kind == .absence {
                 absent = absence
             }
@@ -107,6 +117,7 @@ struct TroublePlan {
         while at < (daysFrom ?? Self.phases.over) - 500, !kinds.isEmpty {
             let kind = random.pick(kinds)
             add(kind, at: at)
+            if kind == .stops || kind == .standstills { addSecondGap() }
             if kind == .backups { kinds.removeAll { $0 == kind } }
             at = (troubles.map(\.span.upperBound).max() ?? at) + random.draw(100..<800)
         }
@@ -139,6 +150,15 @@ struct TroublePlan {
                 troubles.append(trouble(.stop, machine, at, for: length..<length + 10))
             }
         }
+    }
+
+    private mutating func addSecondGap() {
+        guard switches.contains(.secondGaps), let last = troubles.last, last.machine != original else {
+            return
+        }
+        let (kind, after) = (random.pick([Trouble.Kind.restart, .standstill]), random.draw(15..<120))
+        troubles.append(
+            trouble(kind, last.machine, last.span.upperBound + after, for: 5..<Self.longestRestart))
     }
 
     /// The next node goes only when the last has had time to join.

@@ -53,28 +53,9 @@ struct PlainChecks {
     private mutating func checkEnd(_ truth: AlertTruth) {
         guard let last = messages.last(where: { truth.alert(in: $0) != nil }),
             truth.alert(in: last)?.isResolved == false, !plan.mayForget(last),
-            !truth.muted.touches(from: last.flushSecond, to: .infinity),
-            !wasClosedByEmptyNode(truth, after: last)
+            !truth.muted.touches(from: last.flushSecond, to: .infinity)
         else { return }
         faults.append("the end was never sent: \(truth.timeline.labels), last sent at \(last.second.shown)")
-    }
-
-    /// Whether a node that came back empty reported the whole group as resolved before the sender had repeated
-    /// all its alerts, and only such nodes have notified in between. Peers give it only the alerts that fire.
-    private func wasClosedByEmptyNode(_ truth: AlertTruth, after last: ReceivedNotification) -> Bool {
-        messages.filter { $0.second > last.second && $0.notification.groupKey == last.notification.groupKey }
-            .prefix(while: isFromEmptyNode).contains {
-                $0.notification.reason == .allAlertsResolved
-                    && !(plan.sharesAlerts && truth.undisputed.contains($0.flushSecond))
-            }
-    }
-
-    private func isFromEmptyNode(_ message: ReceivedNotification) -> Bool {
-        plan.restarts.contains {
-            let back = $0.span.upperBound
-            return $0.isEmpty && $0.machine == message.machine
-                && (back..<back + Prometheus.resend + 1).contains(message.flushSecond)
-        }
     }
 
     private mutating func checkValues(_ truth: AlertTruth, _ values: [(second: Double, text: String)]) {

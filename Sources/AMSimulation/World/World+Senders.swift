@@ -5,6 +5,7 @@ package import AMText
 package struct Posted: Sendable {
     package var body: AlertBody
     package var startsAt: Timestamp
+    /// Zero: the sender gives none.
     package var endsAt: Timestamp
 
     /// An alert as its sender reports it. Unit: seconds of the run.
@@ -77,7 +78,10 @@ extension World {
         for one in posted {
             let begin = batch.bytes.count
             batch.bytes.append(contentsOf: one.body.bytes)
-            let times = AlertTimes(startsAt: one.startsAt, endsAt: one.endsAt, updatedAt: wall)
+            var times = AlertTimes(startsAt: one.startsAt, endsAt: one.endsAt, updatedAt: wall)
+            if one.endsAt.isZero {
+                (times.endsAt, times.isTimeout) = (wall + workload.settings[0].resolveTimeout, true)
+            }
             batch.alerts.append(
                 PostedAlert(
                     fingerprint: one.body.fingerprint, times: times, bodyStart: begin,

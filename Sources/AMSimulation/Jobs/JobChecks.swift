@@ -1,0 +1,40 @@
+internal import AMCore
+internal import AMText
+
+/// No stop or pause makes a receiver lose a lasting alert, or hear of it again, and a flapping neighbour makes no noise.
+/// Unit of all times: seconds of the run.
+struct JobChecks {
+    private(set) var faults: [String] = []
+
+    init(_ feature: JobsFeature, _ site: Site) {
+        let plan = site.plan
+        // What is posted once is gone with the disks that had it.
+        let losses = plan.troubles.filter { $0.isEmpty || $0.backupAt != nil }.map(\.span.lowerBound)
+        let end = plan.unknown.isEmpty ? losses.reduce(feature.span.upperBound, min) : 0
+        guard end > 0 else { return }
+        let all = feature.own(site.world.notifications).filter { $0.second < end }
+        for sender in JobsFeature.Sender.allCases {
+            let messages = all.filter { $0.notification.groupLabels["job"] == sender.rawValue }
+            if messages.isEmpty { faults.append("never notified: \(sender.labels)") }
+            for message in messages
+            where !message.notification.alerts.contains(where: { $0.labels == sender.labels && $0.isFree }) {
+                faults.append("not listed as firing at \(message.second.shown): \(sender.labels)")
+            }
+            // Beside an unconfirmed alert, the neighbour begins anew as in a restarted Alertmanager.
+            let calm = sender == .once ? plan.forgetful.ranges.first : plan.troubles.first?.span
+            let chat = messages.filter {
+                $0.notification.integration.index == 1 && !plan.wasUnderWay($0)
+                    && $0.second < min(calm?.lowerBound ?? end, TroublePlan.phases.end)
+            }
+            if zip(chat, chat.dropFirst()).count(where: { $1.second - $0.second > plan.race }) > 1 {
+                faults.append("a flapping alert has made \(chat.count) messages for \(sender)")
+            }
+            let due = (messages.last?.second ?? 0) + feature.route.repeatInterval.inSeconds
+            if plan.deadline(due + feature.route.groupInterval.inSeconds) < end, sender != .slow,
+                end == feature.span.upperBound
+            {
+                faults.append("not repeated after a long stop: \(sender.labels)")
+            }
+        }
+    }
+}
