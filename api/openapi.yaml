@@ -1308,6 +1308,7 @@ components:
       required: [routes]
       properties:
         routes: {$ref: "#/components/schemas/RouteIDs"}
+        unconfirmed: {type: boolean, description: As in an explanation.}
     AlertGroup:
       type: object
       additionalProperties: false
@@ -1419,7 +1420,7 @@ components:
         acknowledgedBy: {type: string}
         unconfirmed:
           type: boolean
-          description: Present if no sender has repeated the alert since the server was down.
+          description: Present if the alert has run out, and no sender has posted it since the server was down.
         groups: {type: array, items: {$ref: "#/components/schemas/ExplainedGroup"}}
     GroupMembers:
       type: object

@@ -4,7 +4,8 @@ internal import AMText
 extension Alertmanager {
     /// Restores everything that the journal held.
     mutating func restore(_ contents: JournalContents) {
-        if let aliveAt = contents.aliveAt { restore(aliveAt: aliveAt) }
+        if let aliveAt = contents.aliveAt { tables.hearing.restore(aliveAt: aliveAt) }
+        tables.hearing.restore(contents.gaps)
         restore(silences: Array(contents.silences.values))
         for entry in contents.logEntries.values.sorted(by: { $0.timestamp }, thenBy: { $0.key.text }) {
             _ = tables.notificationLog.put(entry)
@@ -17,12 +18,6 @@ extension Alertmanager {
             restore(row, slot: slot)
         }
         endRestoring()
-    }
-
-    /// Notes when the node last ran. Call before alerts are restored.
-    mutating func restore(aliveAt: Timestamp) {
-        tables.absence = Absence(
-            from: aliveAt, to: now, resolveTimeout: tables.settings.resolveTimeout, options.limits)
     }
 
     /// Restores all silences, given in any order.
@@ -54,7 +49,7 @@ extension Alertmanager {
         configureQueues()
         restoreMutedEnds()
         restoreShadow()
-        // With the first sign of life, or the next start would take these alerts for ones that timed out.
+        noteGap()
         writeRefreshes()
         for at in 0..<UInt32(tables.groups.slots.count) where tables.groups.slots[Int(at)] != nil {
             if tables.groups[at].alerts.isEmpty {
@@ -103,10 +98,7 @@ extension Alertmanager {
     /// Restores an alert.
     /// Shape: call with ascending slots.
     mutating func restore(_ row: AlertRow, slot: UInt32) {
-        let times =
-            tables.absence?.restored(
-                row.times, isInGroup: !row.groups.isEmpty,
-                options.limits) ?? row.times
+        let times = row.times.upgraded(after: tables.hearing.latest)
         let fingerprint = row.body.fingerprint
         if let known = tables.alerts.find(fingerprint) {
             // Damage has cost the record that dropped one of the two. The later one counts.
@@ -120,14 +112,18 @@ extension Alertmanager {
             return setDetails(known, details, patch, joins: joins)
         }
         let matched = store(fingerprint, row.body, times, at: slot).routes
+        let isUnconfirmed = tables.life(of: slot, at: now.wall) == .unconfirmed
         sharing?.restore(tables.alerts[slot], at: slot)
-        if options.perAlertnameLimit > 0, !times.isUnconfirmed {
+        if isUnconfirmed {
+            sharing?.withhold(tables.alerts[slot], at: slot, askingFor: tables.hearing.senderGrace)
+        }
+        if options.perAlertnameLimit > 0, !isUnconfirmed {
             let name = tables.labels.texts.value(of: "alertname", in: probe.run)
             _ = nameLimit.admits(
                 tables.alerts[slot].fingerprint, name: name, endsAt: times.endsAt, now: now.wall)
         }
         // If a resolved alert is in no group, its end was already reported.
-        let needsNotification = !row.groups.isEmpty || !times.isResolved(at: now.wall)
+        let needsNotification = !row.groups.isEmpty || !tables.isResolved(slot, at: now.wall)
         for route in matched {
             if let known = probedGroup(of: route), row.groups.contains(tables.groups[known].number) {
                 insert(slot, known)
@@ -139,6 +135,18 @@ extension Alertmanager {
             out.changes.append(.membership(slot: slot, groups: groupNumbers(slot)))
         }
         if times != row.times { writeLater(slot) }
+    }
+}
+
+extension AlertTimes {
+    /// Stored times without an end that a start of version 0.3.0 has made up.
+    fileprivate func upgraded(after gap: Gap) -> AlertTimes {
+        var times = self
+        times.hasFormat6Flag = false
+        if hasFormat6Flag, isTimeout, endsAt != updatedAt + gap.resolveTimeout {
+            times.endsAt = min(endsAt, gap.end)
+        }
+        return times
     }
 }
 

@@ -7,8 +7,21 @@ extension Alertmanager {
     mutating func stayAlive() {
         let next = now.steady + options.limits.aliveInterval
         timers.add(.alive, at: next)
-        guard tables.alerts.count > 0, next > signOfLifeDue else { return }
+        guard tables.alerts.count > 0, next > signOfLifeDue || hasRecentTimeout else { return }
         if out.changes.allSatisfy(\.isSilence) { out.changes.append(.alive(now.wall)) }
+    }
+
+    /// Whether an alert has run out since the last sign of life. A start would take it for unconfirmed.
+    private var hasRecentTimeout: Bool {
+        let (end, age) = (now.wall, now.steady - signOfLifeDue + options.limits.signOfLifeAge)
+        guard age >= options.limits.refreshLag else { return false }
+        let begin = end - age
+        for slot in 0..<tables.alerts.slots.count {
+            if let endsAt = tables.alerts.slots[slot]?.times.endsAt, begin < endsAt, endsAt <= end {
+                return true
+            }
+        }
+        return false
     }
 
     /// Forgets silences and log entries whose retention is over.
@@ -86,6 +99,7 @@ extension Alertmanager {
         }
         addAlertsAndSilences(to: &all)
         for entry in storedLog.all { all.append(.logEntry(entry)) }
+        if tables.alerts.count > 0 { all.append(.gaps(tables.hearing.gaps)) }
         all.append(.stateFiles(stateFiles))
         return all
     }

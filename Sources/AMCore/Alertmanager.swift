@@ -94,7 +94,9 @@ package struct Alertmanager: Sendable {
         var labels = LabelTable(deadBeforeReuse: options.limits.labelsBeforeReuse)
         router = Router(routes, labels: &labels)
         let inhibition = InhibitionRules(settings.inhibitRules, labels: &labels)
-        tables = Tables(settings: settings, routes: routes, labels: labels, inhibition: inhibition)
+        tables = Tables(
+            settings: settings, routes: routes, labels: labels, inhibition: inhibition,
+            hearing: Hearing(at: now.wall, settings, options.limits))
         onCall = OnCall(options, at: now)
         backlog = Backlog(options.limits)
         heartbeats = Heartbeats(settings.heartbeats, options.limits, at: now)

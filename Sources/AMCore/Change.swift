@@ -78,6 +78,8 @@ package enum Change: Sendable, Hashable {
     case dropLogEntry(key: LogKey)
     /// The node was alive at this moment.
     case alive(Timestamp)
+    /// All gaps of the node that it keeps.
+    case gaps([Gap])
     /// How the two snapshot files of Alertmanager looked when they were last read or written.
     indirect case stateFiles(SnapshotFileStamps)
     /// Delete everything: the changes after this one are the whole state, written anew from memory.
@@ -107,6 +109,7 @@ package struct JournalContents: Sendable, Hashable {
     package var logEntries: [LogKey: LogEntry] = [:]
     /// The last time at which the node certainly ran; nil for a new journal.
     package var aliveAt: Timestamp?
+    package var gaps: [Gap] = []
     /// How the two snapshot files of Alertmanager looked when they were last read or written.
     package var stateFiles = SnapshotFileStamps()
 
@@ -132,6 +135,7 @@ package struct JournalContents: Sendable, Hashable {
         case .logEntry(let entry): logEntries[entry.key] = entry
         case .dropLogEntry(let key): logEntries[key] = nil
         case .alive(let moment): aliveAt = moment
+        case .gaps(let all): gaps = all
         case .stateFiles(let files): stateFiles = files
         case .startOver: self = JournalContents()
         }

@@ -89,10 +89,10 @@ package struct Limits: Sendable {
     package var senderGrace: GoDuration = .seconds(135)
     /// How often a silence that ends itself is reviewed while it waits for senders.
     package var senderCheckInterval: GoDuration = .seconds(5)
-    /// How long an alert that ran out during a stop stays at least, unless `resolve_timeout` is shorter.
-    package var unconfirmedLife: GoDuration = .minutes(5)
-    /// After a longer absence of the node, all its alerts are unconfirmed, and none of them is notified.
-    package var shortAbsence: GoDuration = .hours(1)
+    /// The longest wait for the sender of an unconfirmed alert, and for how long its last post still counts.
+    package var longestUnconfirmed: GoDuration = .hours(1)
+    /// So many gaps are kept.
+    package var gaps = 64
     /// How many ids of expired silences a node of a cluster keeps after their retention, and for how long.
     package var expiredSilenceIDs = 10_000
     package var expiredSilenceIDLife: GoDuration = .hours(30 * 24)

@@ -28,7 +28,8 @@ package struct Recovery: Sendable {
         if !change.isSilence { restoreSilences() }
         if safeStart?.holds(change) == true { return }
         switch change {
-        case .alive(let moment): engine.restore(aliveAt: moment)
+        case .alive(let moment): engine.tables.hearing.restore(aliveAt: moment)
+        case .gaps(let gaps): engine.tables.hearing.restore(gaps)
         case .stateFiles(let files): engine.stateFiles = files
         case .silence(let silence): silences.append(silence)
         case .logEntry(let entry): _ = engine.tables.notificationLog.put(entry)
@@ -66,6 +67,7 @@ package struct Recovery: Sendable {
         engine.alertLimit.lower(to: safe.limit, at: engine.now.steady)
         engine.log(safe.line)
         needsWholeState = true
+        engine.tables.hearing = Hearing(at: engine.now.wall, engine.settings, engine.options.limits)
     }
 
     private mutating func restoreSilences() {

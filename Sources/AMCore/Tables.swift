@@ -18,24 +18,17 @@ struct Tables: Sendable {
     var flushes: [UInt64: Flush] = [:]
     /// Set by alert sharing.
     var endRule = EndRule()
-    /// nil: the node began empty and has never stood still.
-    var absence: Absence?
+    var hearing: Hearing
     /// Makes the compiler pass the tables by address, and with them the engine, which has 7 kB. Swift copies any
     /// other struct before a mutating method calls one that only reads, also if it is noncopyable. A closure
     /// that captures the engine still copies it: keep those out of code that runs for each alert.
     private let passedByAddress: (any Sendable)? = nil
 
-    /// Whether notifications treat an alert as resolved.
-    func isResolved(_ slot: UInt32, at moment: Timestamp) -> Bool {
-        let times = alerts[slot].times
-        return endRule.isResolved(times, at: moment) && absence?.explainsTimeout(times, at: moment) != true
+    func life(of slot: UInt32, at moment: Timestamp) -> Life {
+        hearing.life(of: alerts[slot].times, endRule, at: moment)
     }
 
-    /// Whether an alert that notifications treat as firing may be over, because this node has missed posts.
-    func isUnconfirmed(_ times: AlertTimes, at moment: Timestamp) -> Bool {
-        times.isUnconfirmed
-            || times.isResolved(at: moment) && absence?.explainsTimeout(times, at: moment) == true
-    }
+    func isResolved(_ slot: UInt32, at moment: Timestamp) -> Bool { life(of: slot, at: moment) == .resolved }
 
     /// The entries of the notification log that the integrations of a route have for a group.
     func logEntries(of groupKey: String, _ route: RouteTable.Entry) -> [LogEntry] {

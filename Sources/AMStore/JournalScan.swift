@@ -55,6 +55,13 @@ struct JournalScan {
         }
         let recent = version < 5 ? RecentEntries() : try readRecent(sequence: sequence, aliveAt: &aliveAt)
         if let aliveAt { each(.alive(aliveAt)) }
+        if version >= 7 {
+            try walk("SELECT id, row FROM gaps WHERE id >= ?1 ORDER BY id") { _, row in
+                guard let gaps = GapsRowCodec.read(row.bytes(1)) else { return false }
+                each(.gaps(gaps))
+                return true
+            }
+        }
         var patterns = SilenceRowCodec.Patterns()
         try walk("SELECT id, name, row FROM silence WHERE id >= ?1 ORDER BY id") { scan, row in
             guard let silence = SilenceRowCodec.read(row.bytes(2), id: row.text(1), &patterns) else {

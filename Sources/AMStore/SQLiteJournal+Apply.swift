@@ -38,6 +38,10 @@ extension SQLiteJournal {
             case .alive(let moment):
                 state.aliveAt = moment
                 state.isNodeStale = true
+            case .gaps(let gaps):
+                scratch.clear()
+                GapsRowCodec.write(gaps, to: &scratch)
+                try statements.putGaps.run(borrowing: scratch, at: 1)
             case .stateFiles(let files):
                 scratch.clear()
                 SnapshotStampsRowCodec.write(files, to: &scratch)
@@ -65,7 +69,7 @@ extension SQLiteJournal {
 
     /// Empties every table.
     private func startOver() throws(SQLiteFailure) {
-        for table in ["recent", "record", "grp", "silence", "log", "files", "node"] {
+        for table in ["recent", "record", "grp", "silence", "log", "files", "gaps", "node"] {
             try database.run("DELETE FROM \(table)")
         }
         pending.clear()

@@ -133,7 +133,7 @@ extension Change {
     fileprivate var isLasting: Bool {
         switch self {
         case .alert, .details, .refresh, .membership, .dropAlert, .group, .dropGroup: false
-        case .silence, .dropSilence, .logEntry, .dropLogEntry, .alive, .stateFiles, .startOver: true
+        case .silence, .dropSilence, .logEntry, .dropLogEntry, .alive, .gaps, .stateFiles, .startOver: true
         }
     }
 }

@@ -84,12 +84,12 @@ import Testing
 
     @Test func `a file of a newer version is refused and left alone`() throws {
         let (folder, _) = try Self.filled()
-        Self.sql(folder, "PRAGMA user_version = 7")
+        Self.sql(folder, "PRAGMA user_version = 8")
         let before = folder.read("amserver.db")
         let text = Self.refusal(of: folder.path)
         #expect(
             text == "\(folder.path)/amserver.db was written by a newer version of AMServer "
-                + "(format 7, this one knows 6)")
+                + "(format 8, this one knows 7)")
         #expect(folder.read("amserver.db") == before && folder.names == ["amserver.db", "amserver.lock"])
     }
 

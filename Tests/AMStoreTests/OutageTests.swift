@@ -134,7 +134,7 @@ import Testing
             _ = try SQLiteJournal.start(directory: folder.path, at: .epoch)
         }
         first.close()
-        OpeningTests.sql(folder, "PRAGMA user_version = 7")
+        OpeningTests.sql(folder, "PRAGMA user_version = 8")
         let newer = Self.failure { () throws(JournalFailure) in
             _ = try SQLiteJournal.start(directory: folder.path, at: .epoch)
         }
@@ -145,7 +145,7 @@ import Testing
             inUse == "\(folder.path) is in use by another process (pid \(getpid()))",
             second == "\(folder.path) is in use by another process",
             newer == "\(folder.path)/amserver.db was written by a newer version of AMServer "
-                + "(format 7, this one knows 6)",
+                + "(format 8, this one knows 7)",
             below == "mkdir \(folder.path)/amserver.db: not a directory",
         ]
         #expect(facts.allSatisfy { $0 }, "\(facts) \(second ?? "") \(newer ?? "") \(below ?? "")")

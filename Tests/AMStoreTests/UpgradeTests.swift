@@ -33,7 +33,8 @@ struct UpgradeTests {
 
         (group.watch, entry.stillOpen) = (GroupWatch(), [7])
         group.missed.append(IntegrationID(receiver: "backup", kind: "sns", index: 0))
-        let changes: [Change] = [.group(group), .logEntry(entry)]
+        let gap = Gap(begin: .zero, end: entry.timestamp, resolveTimeout: .minutes(5))
+        let changes: [Change] = [.group(group), .logEntry(entry), .gaps([gap, gap])]
         try journal.commit(changes)
         journal.close()
         for change in changes { contents.apply(change) }

@@ -34,7 +34,7 @@ import Testing
                 + "[],\"receiver\":\"all\",\"state\":\"unprocessed\",\"integrations\":[]}]}]\n")
     }
 
-    @Test func `an alert from before a long stop is unconfirmed until it is posted again`() throws {
+    @Test func `an alert that ran out during a stop is unconfirmed until it is posted again`() throws {
         var server = try TestServer(file: Self.file)
         let stop = server.now.wall - .hours(2)
         var disk = JournalContents()
@@ -47,6 +47,7 @@ import Testing
             recovered: disk, randomSource: SeededRandom(seed: 1), now: server.now)
         let explain = HTTPRequest("GET", "/api/amserver/v1/explain")
         #expect(text(server.answer(explain)).contains("\"unconfirmed\":true"))
+        #expect(text(server.answer(HTTPRequest("GET", "/api/amserver/v1/alerts"))).contains("unconfirmed"))
         _ = server.answer(HTTPRequest("POST", "/api/v2/alerts", json: #"[{"labels":{"alertname":"A"}}]"#))
         #expect(!text(server.answer(explain)).contains("unconfirmed"))
     }

@@ -48,6 +48,7 @@ UNSEEN = {
     "StreamEvent.data.now",
     # The server must have been down for longer than the life of an alert.
     "Explanation.unconfirmed",
+    "RoutedAlert.unconfirmed",
 }
 
 CONFIGURATION = """

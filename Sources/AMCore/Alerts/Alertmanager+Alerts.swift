@@ -110,14 +110,8 @@ extension Alertmanager {
         {
             received.settleStart(after: old, now: now.wall)
         }
-        let isForgotten = old.isUnconfirmed && beginsAnew(posted.times, after: old)
-        var (times, keepsNewDetails) =
-            isForgotten ? (received, true) : AlertMerge.received(received, over: old, now: now.wall)
-        // Merging keeps the later of two past ends. A timeout during a pause is none, and the next incident
-        // may have begun before it.
-        if posted.times.isEndedBySender, tables.isUnconfirmed(old, at: now.wall) {
-            (times.endsAt, times.endOffset) = (received.endsAt, received.endOffset)
-        }
+        var (times, keepsNewDetails) = AlertMerge.received(received, over: old, now: now.wall)
+        if tables.life(of: slot, at: now.wall) == .unconfirmed { confirm(slot, by: received, &times) }
         let details = batch.bytes[(posted.bodyStart + posted.detailsOffset)..<posted.bodyEnd]
         let patch = keepsNewDetails ? tables.alerts.patch(slot, to: details) : nil
         let hasOthers = patch != nil
@@ -151,7 +145,9 @@ extension Alertmanager {
         if times.isOtherState(than: old, at: now.wall) || times.beganAt < old.beganAt {
             tellOnCall(.alertChanged(slot))
         }
-        if wasResolved || old.isUnconfirmed { flushGroups(awaiting: slot) }
+        if wasResolved, old.updatedAt < tables.hearing.latest.end {
+            for at in tables.alerts[slot].groups { wake(at, for: slot) }
+        }
         if isResolved, !wasResolved { sharing?.noteEnd(of: slot, insteadOf: old.endsAt) }
         if !tables.alerts[slot].inhibits.isEmpty { tables.inhibition.refresh(tables.alerts[slot]) }
         let routeCount = tables.routeSets.lists[Int(tables.alerts[slot].routeSet)].count

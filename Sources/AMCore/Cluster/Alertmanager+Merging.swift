@@ -49,6 +49,7 @@ extension Alertmanager {
         // A shadow passes on no state, because it may be that of its own files.
         merge(silences: state.silences, shadow == nil ? state.silenceBytes : [])
         merge(entries: state.entries, shadow == nil ? state.entryBytes : [])
+        if shadow == nil, !tables.hearing.isTrusted(at: now.wall) { forgetEntries(outlivedBy: state.entries) }
         shadow?.stateMerged(at: now)
         pass(.merged)
     }
@@ -104,7 +105,8 @@ extension Alertmanager {
 
     /// Merges the log entries that are new or newer, and forwards the received bytes if there were any.
     mutating func merge(entries: [LogEntry], _ data: [UInt8]) {
-        var isChanged = false
+        var (isChanged, groupsWithEnds) = (false, Set<UInt64>())
+        let missedUntil = tables.hearing.latest.end + options.limits.longestUnconfirmed
         if let newest = entries.map(\.timestamp).max() { pass(.newest(newest)) }
         for var entry in entries {
             checkCrossing(entry)
@@ -113,10 +115,14 @@ extension Alertmanager {
             } else if adopt(&entry) {
                 events?.entryMerged(entry, tables)
                 isChanged = true
+                if !entry.resolved.isEmpty, entry.timestamp < missedUntil {
+                    groupsWithEnds.insert(TextHash.of(entry.key.groupKey))
+                }
             } else {
                 takeEnds(notedIn: entry)
             }
         }
+        if !groupsWithEnds.isEmpty { takeReportedEnds(inGroups: groupsWithEnds) }
         if isChanged {
             pass(.forward(data, kind: .entries, subject: entries.count == 1 ? entries[0].key.text : nil))
         }

@@ -7,14 +7,12 @@ extension Alertmanager {
         let usual = options.limits.standstill
         let tolerance = cluster?.standstillTolerance ?? usual
         let found = standstill.begin(moment, tolerance: tolerance, usual: usual)
-        if let gap = standstill.gap, gap.noticedAt == moment.steady, found != .none {
-            var absence = Absence(
-                from: gap.begin + (now.wall - moment.wall), to: now,
-                resolveTimeout: tables.settings.resolveTimeout, options.limits)
-            absence.takeOver(from: tables.absence)
-            tables.absence = absence
+        tables.hearing.advance(to: now.wall)
+        if let length = standstill.gapLength {
+            tables.hearing.add(
+                Gap(begin: now.wall - length, end: now.wall, resolveTimeout: settings.resolveTimeout))
+            noteGap()
         }
-        tables.absence?.advance(to: now.steady)
         if found != .none { pass(.standstill(found)) }
     }
 

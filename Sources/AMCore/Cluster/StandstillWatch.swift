@@ -17,8 +17,8 @@ struct StandstillWatch: Sendable {
 
     /// When the last standstill ended; nil: there was none.
     private(set) var resumedAt: SteadyTime?
-    /// The wall clock time since which alerts may not have been received, and when the node noticed that.
-    private(set) var gap: (begin: Timestamp, noticedAt: SteadyTime)?
+    /// The time by the wall clock since the turn before, if posts may have been missed in it.
+    private(set) var gapLength: GoDuration?
     private var last: Now?
     /// When the next turn was due.
     private var expected = SteadyTime(nanoseconds: .max)
@@ -27,6 +27,7 @@ struct StandstillWatch: Sendable {
     /// - Parameter usual: the largest delay that is normal.
     mutating func begin(_ moment: Now, tolerance: GoDuration, usual: GoDuration) -> Standstill {
         defer { last = moment }
+        gapLength = nil
         guard let last else { return .none }
         let span = moment.steady - last.steady
         let delay = moment.steady - max(expected, last.steady)
@@ -34,7 +35,7 @@ struct StandstillWatch: Sendable {
         guard isLate || (moment.wall - last.wall) - span > tolerance else {
             return delay > usual ? .wasLate : .none
         }
-        gap = (last.wall, moment.steady)
+        gapLength = max(moment.wall - last.wall, .zero)
         guard isLate else { return .wasSetForward }
         resumedAt = moment.steady
         return .stoodStill(span)

@@ -5,9 +5,11 @@ extension Alertmanager {
     /// Adds an alert to its group of a route, and creates the group if there is none. `probe` must hold the
     /// alert's labels.
     mutating func join(_ slot: UInt32, _ route: Int) {
-        if let known = probedGroup(of: route) { return insert(slot, known) }
+        if let known = probedGroup(of: route) {
+            insert(slot, known)
+            return wake(known, for: slot)
+        }
         let run = router.withGroupLabels(of: route, probe) { LabelRun($0) }
-        let options = tables.routes.entries[route].route
         tables.labels.retain(run: run)
         let at = tables.groups.insert(
             Group(
@@ -18,10 +20,14 @@ extension Alertmanager {
         events?.groupCreated(at, groupCount: tables.groups.slots.count)
         tellOnCall(.groupCreated(at))
         insert(slot, at)
-        // An alert that is older than `group_wait` has already waited, at its client.
-        let isOld = tables.alerts[slot].times.startsAt + options.groupWait < now.wall
-        schedule(at, in: isOld ? .zero : options.groupWait)
+        schedule(at, in: firstWait(of: slot, in: at))
         writeGroup(at)
+    }
+
+    /// How long a new group waits. An alert that is older than `group_wait` has already waited, at its client.
+    func firstWait(of slot: UInt32, in at: UInt32) -> GoDuration {
+        let wait = tables.routes.entries[tables.groups[at].route].route.groupWait
+        return tables.alerts[slot].times.startsAt + wait < now.wall ? .zero : wait
     }
 
     /// The group of a route that the probed alert belongs in, if it exists.

@@ -31,8 +31,8 @@ package struct Group: Sendable {
     package var mutedBy: [String]
     /// Whether its last flush failed.
     package var hasFailed = false
-    /// Whether its last flush held back alerts that no sender had repeated since this node's absence.
-    package var awaitsSenders = false
+    /// Whether it may hold alerts that nobody has posted since a gap. This spares other groups the search.
+    var mayHaveUnheard = false
     /// The integrations in whose queues it waits. Shape: each once.
     package var queued: [IntegrationID] = []
     /// Distinguishes the current timer from those that it replaced in the queue.

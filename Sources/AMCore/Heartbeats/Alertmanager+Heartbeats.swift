@@ -29,9 +29,9 @@ extension Alertmanager {
 
     mutating func reviewHeartbeats(all: Bool = false) {
         guard !isStopping else { return }
-        let node = HeartbeatCondition(
-            isInformed: cluster?.isHoldingNotifications != true, resumedAt: standstill.gap?.noticedAt)
-        perform(heartbeats.review(all: all, node, tables, at: now).map(FeatureAction.heartbeat))
+        let isInformed = cluster?.isHoldingNotifications != true
+        perform(
+            heartbeats.review(all: all, isInformed: isInformed, tables, at: now).map(FeatureAction.heartbeat))
     }
 
     mutating func perform(_ action: HeartbeatAction) {

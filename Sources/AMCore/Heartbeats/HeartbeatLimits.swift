@@ -10,9 +10,6 @@ package struct HeartbeatLimits: Sendable {
     /// Source: Prometheus, rules/alerting.go.
     package var resend: GoDuration = .minutes(1)
     package var alertLife: GoDuration = .minutes(4)
-    /// So many standstills in a row put off an alert that is due. A machine that stalls all the time must
-    /// still raise it.
-    package var standstills = 3
 
     package init() {}
 }

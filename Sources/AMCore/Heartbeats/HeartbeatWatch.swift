@@ -21,16 +21,14 @@ package struct HeartbeatWatch: Sendable {
     private var wroteAt: SteadyTime?
     /// When this node is to post the alert again; nil: it has not raised it.
     private var renewAt: SteadyTime?
-    /// Since when senders have had the chance to reach this node.
-    private var listensSince: SteadyTime
-    /// The last standstill that was taken into account, and how many have put off the alert that is due.
-    private var standstills: (last: SteadyTime?, count: Int) = (nil, 0)
+    /// When its matchers were set, or a peer ended its alert.
+    private var expectedSince: SteadyTime
 
     init(_ heartbeat: Heartbeat, at now: Now) {
         self.heartbeat = heartbeat
         fingerprint = Fingerprint(of: heartbeat.alertLabels)
         awaitedSince = now.wall
-        listensSince = now.steady
+        expectedSince = now.steady
         reviewAt = now.steady
     }
 
@@ -54,7 +52,7 @@ package struct HeartbeatWatch: Sendable {
     mutating func replace(by new: Heartbeat, _ tables: Tables, at now: Now) -> [HeartbeatAction] {
         guard new != heartbeat else { return [] }
         let actions = new.alertLabels == heartbeat.alertLabels ? [] : resolve(tables, at: now.wall)
-        if new.matchers != heartbeat.matchers { listensSince = now.steady }
+        if new.matchers != heartbeat.matchers { expectedSince = now.steady }
         if renewAt != nil { renewAt = now.steady }
         heartbeat = new
         fingerprint = Fingerprint(of: new.alertLabels)
@@ -64,18 +62,19 @@ package struct HeartbeatWatch: Sendable {
 
     /// Ends the alert, if it fires.
     func resolve(_ tables: Tables, at moment: Timestamp) -> [HeartbeatAction] {
-        guard let times = alertTimes(tables), !times.isResolved(at: moment) else { return [] }
+        guard let times = alertTimes(tables), tables.hearing.life(of: times, at: moment) != .resolved else {
+            return []
+        }
         return [post(from: min(times.startsAt, moment), until: moment)]
     }
 
     /// Reads the log, and raises, renews or resolves the alert.
-    mutating func review(_ node: HeartbeatCondition, _ tables: Tables, at now: Now, _ limits: Limits)
+    mutating func review(isInformed: Bool, _ tables: Tables, at now: Now, _ limits: Limits)
         -> [HeartbeatAction]
     {
         reviewAt = now.steady + limits.longestReviewPause
         readBeat(tables, at: now.wall, limits)
-        let start = agreeOnStart(node, tables, at: now.wall, limits)
-        noteStandstill(node, at: now.wall, limits)
+        let start = agreeOnStart(isInformed: isInformed, tables, at: now.wall, limits)
         if alertTimes(tables) != nil { notifiedAt = nil }
         guard isMissing(at: now.wall) else {
             reviewAt = now.steady + min(deadline - now.wall, limits.longestReviewPause)
@@ -88,7 +87,7 @@ package struct HeartbeatWatch: Sendable {
             renewAt = nil
             return start + (isOver ? resolve(tables, at: now.wall) : [])
         }
-        return start + raise(node, tables, at: now, limits)
+        return start + raise(isInformed: isInformed, tables, at: now, limits)
     }
 
     private mutating func readBeat(_ tables: Tables, at moment: Timestamp, _ limits: Limits) {
@@ -101,37 +100,31 @@ package struct HeartbeatWatch: Sendable {
     /// Until the first beat, keeps the earliest start in the log. A node that came back empty and found no
     /// peer has written a later one.
     private mutating func agreeOnStart(
-        _ node: HeartbeatCondition, _ tables: Tables, at moment: Timestamp, _ limits: Limits
+        isInformed: Bool, _ tables: Tables, at moment: Timestamp, _ limits: Limits
     ) -> [HeartbeatAction] {
         guard lastSeen == nil else { return [] }
         let logged = heartbeat.loggedStart(tables)
         awaitedSince = min(awaitedSince, logged ?? moment, moment)
-        guard node.isInformed, logged != awaitedSince else { return [] }
+        guard isInformed, logged != awaitedSince else { return [] }
         return [.record(heartbeat.startEntry(since: awaitedSince, tables, at: moment, limits.heartbeats))]
     }
 
-    private mutating func noteStandstill(_ node: HeartbeatCondition, at moment: Timestamp, _ limits: Limits) {
-        if !isMissing(at: moment) { standstills.count = 0 }
-        guard let resumedAt = node.resumedAt, resumedAt != standstills.last else { return }
-        standstills = (resumedAt, standstills.count + 1)
-        if standstills.count <= limits.heartbeats.standstills { listensSince = max(listensSince, resumedAt) }
-    }
-
-    private mutating func raise(_ node: HeartbeatCondition, _ tables: Tables, at now: Now, _ limits: Limits)
+    private mutating func raise(isInformed: Bool, _ tables: Tables, at now: Now, _ limits: Limits)
         -> [HeartbeatAction]
     {
         let times = alertTimes(tables)
-        let firing = times.flatMap { $0.isResolved(at: now.wall) ? nil : $0 }
+        let firing = times.flatMap { tables.hearing.life(of: $0, at: now.wall) == .resolved ? nil : $0 }
         let isReported = reportedAt.map { isMissing(at: $0) && times?.endsAt ?? .zero < $0 } ?? false
         if renewAt == nil, firing != nil || isReported || (notifiedAt != nil && !hasBeatSinceNotification) {
             // It was raised before a restart, or by a peer.
             renewAt = now.steady
         } else if renewAt != nil, firing == nil, let times, times.isEndedBySender, times.endsAt > deadline {
             // A peer has ended it, for a beat or a configuration that is about to arrive here too.
-            (renewAt, listensSince) = (nil, now.steady)
+            (renewAt, expectedSince) = (nil, now.steady)
         }
-        guard node.isInformed else { return [] }
-        let dueAt = renewAt ?? listensSince + min(limits.senderGrace, heartbeat.timeout)
+        guard isInformed else { return [] }
+        let listensSince = now.steady + (tables.hearing.listensSince - now.wall)
+        let dueAt = renewAt ?? max(expectedSince, listensSince) + min(limits.senderGrace, heartbeat.timeout)
         guard dueAt <= now.steady else {
             reviewAt = min(reviewAt, dueAt)
             return []

@@ -8,14 +8,6 @@ enum HeartbeatAction: Sendable {
     case post(PlainAlert)
 }
 
-/// What heartbeats must know of the node.
-struct HeartbeatCondition: Sendable {
-    /// Whether it has had the time to learn the log of its peers.
-    var isInformed: Bool
-    /// When its last standstill ended; nil: there was none.
-    var resumedAt: SteadyTime?
-}
-
 /// The heartbeats of the configuration. What must outlast the process is in the notification log.
 ///
 /// Beats, entries of peers and reloads only make a review due. It follows all inputs of the turn, so that it
@@ -94,13 +86,14 @@ struct Heartbeats: Sendable {
     }
 
     /// Looks at the heartbeats that are due, or at all of them.
-    mutating func review(all: Bool, _ node: HeartbeatCondition, _ tables: Tables, at now: Now)
+    /// - Parameter isInformed: Whether the node has had the time to learn the log of its peers.
+    mutating func review(all: Bool, isInformed: Bool, _ tables: Tables, at now: Now)
         -> [HeartbeatAction]
     {
-        if node.isInformed, !hasReadNotifications { readNotifications(tables) }
+        if isInformed, !hasReadNotifications { readNotifications(tables) }
         var actions: [HeartbeatAction] = []
         for i in watches.indices where all || watches[i].reviewAt <= now.steady {
-            actions += watches[i].review(node, tables, at: now, limits)
+            actions += watches[i].review(isInformed: isInformed, tables, at: now, limits)
         }
         wakeAt = watches.lazy.map(\.reviewAt).min()
         return actions

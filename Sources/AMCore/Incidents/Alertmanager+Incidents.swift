@@ -1,45 +1,7 @@
 internal import AMText
 
-/// What the engine does when incidents begin and end, and about alerts that it only remembers.
+/// What the engine does when incidents begin and end.
 extension Alertmanager {
-    /// nil: no peer relies on this node's log.
-    var recentEntries: RecentEntries? {
-        cluster == nil || shadow != nil ? nil : RecentEntries(options, at: now.wall)
-    }
-
-    /// The stage that keeps alerts which no sender has confirmed from causing a notification.
-    mutating func dropRemembered(_ flush: inout Flush) -> StageResult {
-        let found = RememberedAlerts.of(flush, hasPeers: hasPeers, tables, at: now.wall, options.limits)
-        tables.groups[flush.group].awaitsSenders = found.map { $0.remaining != flush.remaining } ?? false
-        guard let found else { return .pass }
-        for slot in found.contradicted {
-            var times = tables.alerts[slot].times
-            times.isUnconfirmed = true
-            _ = setTimes(slot, times)
-            out.changes.append(.refresh([Change.Refresh(slot: slot, times: times)]))
-        }
-        flush.deferredEnds = found.deferredEnds
-        flush.remaining = found.remaining ?? []
-        return found.remaining == nil ? .drop : .pass
-    }
-
-    /// Whether a post keeps its own start, instead of that of an unconfirmed alert. What was last heard long ago says
-    /// nothing about this incident, and neither does an end that a start has put off.
-    func beginsAnew(_ posted: AlertTimes, after unconfirmed: AlertTimes) -> Bool {
-        now.wall - unconfirmed.updatedAt > options.limits.shortAbsence
-            || unconfirmed.isTimeout && !posted.hasMadeUpStart
-                && posted.startsAt > unconfirmed.updatedAt + options.limits.senderGrace
-    }
-
-    /// Flushes the groups that have waited for news of an alert. The other alerts of the post arrive meanwhile.
-    mutating func flushGroups(awaiting slot: UInt32) {
-        let delay = options.limits.reviewDelay
-        for at in tables.alerts[slot].groups where tables.groups[at].awaitsSenders {
-            tables.groups[at].awaitsSenders = false
-            if tables.groups[at].dueAt > now.steady + delay { schedule(at, in: delay) }
-        }
-    }
-
     /// The stage that makes alerts which have begun anew under a silence count as new, and prepares `noteEnds`.
     mutating func noteNewIncidents(_ flush: inout Flush) -> StageResult {
         amend(flush.entriesBeforeNewStarts(tables))
@@ -64,15 +26,15 @@ extension Alertmanager {
         guard tables.groups[at].dueAt <= max(now.steady, options.dispatchAt) else { return }
         let ended = tables.groups[at].alerts.filter { tables.isResolved($0, at: now.wall) }
         guard !ended.isEmpty else { return }
-        let hashes = Set(ended.map(tables.hash))
-        let entries = tables.logEntries(of: tables.key(of: at), tables.route(of: at))
+        let (hashes, route) = (Set(ended.map(tables.hash)), tables.route(of: at))
+        let entries = tables.logEntries(of: tables.key(of: at), route).filter { tables.countsEnds($0, route) }
         amend(entries.compactMap { $0.withoutFiring(hashes.contains) })
     }
 
     /// A node that joins empty gets each log entry from several peers, of which only some may have noted an end
     /// in it. An Alertmanager never does.
     mutating func takeEnds(notedIn copy: LogEntry) {
-        guard tables.absence == nil, cluster?.isHoldingNotifications == true,
+        guard tables.hearing.latest.begin.isZero, cluster?.isHoldingNotifications == true,
             let known = tables.notificationLog[copy.key], known.timestamp == copy.timestamp,
             let amended = known.withoutFiring(Set(copy.publishedOpen).contains)
         else { return }
@@ -82,10 +44,10 @@ extension Alertmanager {
     /// Call after all alerts are restored. The journal does not say which ends were muted, so those count that were
     /// muted at the stop, or so shortly before it that no sender may have repeated them since.
     mutating func restoreMutedEnds() {
-        guard let absence = tables.absence else { return }
-        let moments = [absence.begin, absence.begin - absence.senderGrace]
+        let stop = tables.hearing.latest.begin
+        let moments = [stop, stop - options.limits.senderGrace]
         for slot in 0..<UInt32(tables.alerts.slots.count)
-        where tables.alerts.slots[Int(slot)]?.times.isResolved(at: absence.begin) == true {
+        where tables.alerts.slots[Int(slot)]?.times.isResolved(at: stop) == true {
             let end = tables.alerts[slot].times.endsAt
             owedEnds.noteRelease(
                 of: slot, wasMuted: moments.contains { tables.isMuted(slot, at: max($0, end)) })

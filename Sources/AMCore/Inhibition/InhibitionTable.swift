@@ -1,4 +1,4 @@
-package import AMText
+internal import AMText
 
 /// The sources of all inhibition rules. It finds the source that inhibits an alert now. Views copy it.
 package struct InhibitionTable: Sendable {
@@ -107,13 +107,8 @@ package struct InhibitionTable: Sendable {
 
 // Finds the source that inhibits an alert.
 extension InhibitionTable {
-    /// The slot of the first source, in the order of the rules, that fires and inhibits an alert. An alert
+    /// The first source, in the order of the rules, that fires and inhibits an alert, and its rule. An alert
     /// that matches both sides of a rule is not inhibited by another that does, and so not by itself.
-    package func source(of alert: borrowing Alert, at moment: Timestamp) -> UInt32? {
-        cause(of: alert, at: moment)?.slot
-    }
-
-    /// That source, and the position of its rule.
     func cause(of alert: borrowing Alert, at moment: Timestamp) -> (rule: UInt32, slot: UInt32)? {
         guard alert.inhibitedAs != 0 else { return nil }
         var best: (rule: UInt32, slot: UInt32)?

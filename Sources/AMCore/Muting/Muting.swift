@@ -70,15 +70,9 @@ extension Tables {
         inhibitionCause(of: slot, at: moment)?.slot
     }
 
-    /// That alert, and the position of its rule. If it may have timed out only because this node was absent, it
-    /// still inhibits the alerts of which the node has not heard since.
+    /// That alert, and the position of its rule.
     func inhibitionCause(of slot: UInt32, at moment: Timestamp) -> (rule: UInt32, slot: UInt32)? {
-        if let cause = inhibition.table.cause(of: alerts[slot], at: moment) { return cause }
-        guard let absence, !absence.hadSendersTime, alerts[slot].times.updatedAt < absence.end.wall,
-            let cause = inhibition.table.cause(of: alerts[slot], at: absence.begin),
-            absence.explainsTimeout(alerts[cause.slot].times, at: moment)
-        else { return nil }
-        return cause
+        inhibition.table.cause(of: slot, among: alerts.slots, hearing, at: moment)
     }
 }
 

@@ -36,7 +36,7 @@ extension Alertmanager {
         NodeCondition(
             mayChangeSilences: journalFailure == nil && cluster?.isHoldingNotifications != true
                 && shadow == nil,
-            gapNoticedAt: standstill.gap?.noticedAt,
+            awaitsSenders: !tables.hearing.isTrusted(at: now.wall) && !tables.hearing.latest.begin.isZero,
             isAlone: cluster.map { $0.peers.count + $0.failed.count <= 1 } ?? true,
             hasFailedPeers: cluster?.failed.count ?? 0 > 0, sharesAlerts: sharing != nil)
     }

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// The firing alerts of a group at one moment. Each is unconfirmed, muted, held by an acknowledgement, or free.
+/// The firing alerts of a group at one moment. Each is muted, held by an acknowledgement, or free.
 struct GroupSurvey {
     private(set) var freeAlerts: [(slot: UInt32, marks: AlertMarks)] = []
     /// Fingerprints.
@@ -20,8 +20,7 @@ struct GroupSurvey {
             .map { $0.boundary(after: now) }
         guard !isInMuteTime else { return }
         var held: HeldAlert?
-        for slot in tables.groups[group].alerts where !tables.isResolved(slot, at: now) {
-            if tables.isUnconfirmed(tables.alerts[slot].times, at: now) { continue }
+        for slot in tables.groups[group].alerts where tables.life(of: slot, at: now) == .firing {
             let marks: AlertMarks
             if let held, held.isLike(tables.alerts[slot]) {
                 marks = held.marks

@@ -97,7 +97,7 @@ package struct LinkedAlerts: Sendable {
                 && muting.acknowledgedBy == nil
         }
         let firing = known.filter {
-            !$0.alert.times.isResolved(at: now) && !claimed.contains($0.alert.fingerprint)
+            !view.isResolved($0.alert.times, at: now) && !claimed.contains($0.alert.fingerprint)
         }
         var chosen = Self.choose(firing.filter { !$0.isNewer(than: link) }, isLogged: logged.isCurrent)
         if let freeSince {
@@ -159,7 +159,7 @@ package struct LinkedAlerts: Sendable {
         extensible = ofLinks.filter { [link] _, silence in
             let keepsLimit = !hasMovingStart && link.latestStart <= silence.acknowledgesUpTo ?? .zero
             return silence.terms.listedAlerts?.filter { !own.contains($0) }.allSatisfy { listed in
-                known[listed].map { $0.isResolved(at: now) && silence.holds($0, at: now) } ?? keepsLimit
+                known[listed].map { view.isResolved($0, at: now) && silence.holds($0, at: now) } ?? keepsLimit
             } == true
         }
     }
@@ -248,7 +248,7 @@ extension AlertmanagerView {
         guard routedAt.seconds > link.sentAt.seconds else { return false }
         return (0..<alerts.count).contains { slot in
             guard let times = alerts[slot]?.times else { return false }
-            return times.beganAt <= link.latestStart && !times.isResolved(at: now)
+            return times.beganAt <= link.latestStart && !isResolved(times, at: now)
         }
     }
 

@@ -42,7 +42,6 @@ extension LogEntry {
     private static let reasonKey = "amserver_reason"
     private static let escalationKey = "amserver_escalation"
     private static let stepKey = "amserver_step"
-    private static let openKey = "amserver_open"
 
     /// Why the notification was sent, so that every node can show it; nil: it is not known.
     package var reason: NotifyReason? {
@@ -65,18 +64,9 @@ extension LogEntry {
         set { self[text: Self.stepKey] = newValue?.rfc3339Nano() }
     }
 
-    /// `stillOpen` as the entry's author has it, for a new node, which lacks the entries before this one.
-    var publishedOpen: [UInt64] {
-        get { self[bound: Self.openKey]?.split(separator: " ").compactMap { UInt64($0, radix: 16) } ?? [] }
-        set {
-            let words = newValue.map { String($0, radix: 16) }
-            self[bound: Self.openKey] = words.isEmpty ? nil : words.joined(separator: " ")
-        }
-    }
-
     /// A value that holds for this entry alone. Shape: it follows the entry's timestamp, because an
     /// Alertmanager copies the values of an entry into its next one.
-    private subscript(bound key: String) -> String? {
+    subscript(bound key: String) -> String? {
         get {
             guard let text = self[text: key], let space = text.firstIndex(of: " "),
                 Timestamp(rfc3339: String(text[..<space])) == timestamp

@@ -114,8 +114,7 @@ extension OnCall {
             case .delivering:
                 let since = now.wall + (delivery.startedAt - now.steady)
                 // A node that stood still could not read the answer.
-                let waitsSince = max(delivery.startedAt, tables.absence?.end.steady ?? delivery.startedAt)
-                unanswered = (since, now.wall + (waitsSince - now.steady) + limits.unansweredAttempt)
+                unanswered = (since, max(since, tables.hearing.latest.end) + limits.unansweredAttempt)
             case .waiting, .failed: guard delivery.attempts > 0 else { return nil }
             case .done, .queued: return nil
             }

@@ -24,36 +24,29 @@ extension OnCall {
                     route: route.escalationNumber, deliveredAt: moment, since: since, failure: failure)
             }
         }
-        carryOpenAlerts(into: &entry, keepsAll: now.steady < mayLackAlertsUntil, tables)
-        entry.publishedOpen = entry.stillOpen
+        // After a gap, a node may lack alerts that its peers have notified.
+        let keepsAll = isClustered && !tables.hearing.isTrusted(at: moment)
+        entry.keepOpen(unnamedOpenAlerts(of: entry, keepsAll: keepsAll, tables), isOwn: true)
         if route.sharedReceivers.contains(ByteKey(entry.key.receiver)) {
             entry.stepSentAt = replaced?.stepSentAt
         }
     }
 
-    /// Completes the log entry of a peer. If that wrote it during this node's absence, entries in between may
+    /// Completes the log entry of a peer. If that wrote it during a gap of this node, entries in between may
     /// have resolved what is open here, so its own list counts alone. Only entries with a reason have one.
     func complete(ofPeer entry: inout LogEntry, _ tables: Tables) {
-        if let absence = tables.absence, absence.begin < entry.timestamp, entry.timestamp <= absence.end.wall,
-            entry.reason != nil
-        {
-            entry.stillOpen = entry.publishedOpen
-        } else {
-            carryOpenAlerts(into: &entry, keepsAll: false, tables)
-        }
+        let countsAlone = tables.hearing.latest.contains(entry.timestamp) && entry.reason != nil
+        entry.keepOpen(countsAlone ? [] : unnamedOpenAlerts(of: entry, keepsAll: false, tables))
     }
 
-    /// Completes a new log entry, of this node or of a peer, with the alerts that stay open although it does
-    /// not name them. Limit: no others than its author lists and its watched groups hold.
+    /// The alerts of watched groups that stay open although a new entry does not name them.
     /// - Parameter keepsAll: Whether those stay open too that the groups do not hold.
-    private func carryOpenAlerts(into entry: inout LogEntry, keepsAll: Bool, _ tables: Tables) {
-        entry.stillOpen = entry.publishedOpen
+    private func unnamedOpenAlerts(of entry: LogEntry, keepsAll: Bool, _ tables: Tables) -> Set<UInt64> {
         let watched = watches.groups(withKey: entry.key.groupKey)
-        guard !watched.isEmpty, let previous = tables.notificationLog[entry.key] else { return }
+        guard !watched.isEmpty, let previous = tables.notificationLog[entry.key] else { return [] }
         let unnamed = Set(previous.openAlerts).subtracting(entry.firing).subtracting(entry.resolved)
-        guard !unnamed.isEmpty else { return }
-        let held = unnamed.intersection(watched.flatMap { tables.groups[$0].alerts.map(tables.hash) })
-        entry.stillOpen = (keepsAll ? unnamed : held).union(entry.stillOpen).sorted()
+        guard !keepsAll, !unnamed.isEmpty else { return unnamed }
+        return unnamed.intersection(watched.flatMap { tables.groups[$0].alerts.map(tables.hash) })
     }
 
     /// The notification log for other nodes. They take no expired entry, but a group may be acknowledged for

@@ -15,8 +15,8 @@ struct SilenceWatch: Sendable {
 struct NodeCondition {
     /// False while its journal cannot write, while the others may know later versions, and for a shadow.
     var mayChangeSilences: Bool
-    /// When it last noticed that it may have missed posts.
-    var gapNoticedAt: SteadyTime?
+    /// Whether senders may have yet to repeat what it missed during a stop or a pause.
+    var awaitsSenders: Bool
     /// Whether it knows of no other node, alive or failed.
     var isAlone: Bool
     var hasFailedPeers: Bool
@@ -144,7 +144,7 @@ extension OnCall {
         of silence: Silence, _ watch: SilenceWatch, since: SteadyTime, _ node: NodeCondition
     ) -> Bool {
         let grace = limits.senderGrace
-        if let noticedAt = node.gapNoticedAt, now.steady - noticedAt < grace { return false }
+        if node.awaitsSenders { return false }
         guard !node.isAlone else {
             // Of two senders, one may call an alert resolved that the other is about to repeat.
             return !silence.isAcknowledgement || now.steady - since >= grace

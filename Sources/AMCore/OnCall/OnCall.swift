@@ -61,8 +61,7 @@ struct OnCall: Sendable {
     /// What the next occurrence of a repeating silence needs.
     let zones: ZoneDatabase
     let retention: GoDuration
-    /// Until senders have had time to post, a new node of a cluster may lack alerts that its peers have notified.
-    let mayLackAlertsUntil: SteadyTime
+    let isClustered: Bool
 
     var watches = WatchTable()
     /// The silences that end themselves or return, by number.
@@ -76,7 +75,7 @@ struct OnCall: Sendable {
 
     init(_ options: EngineOptions, at now: Now) {
         (limits, zones, retention) = (options.limits, options.zones, options.retention)
-        mayLackAlertsUntil = now.steady + (options.cluster == nil ? .zero : options.limits.senderGrace)
+        isClustered = options.cluster != nil
         self.now = now
         watches.configuredAt = now.wall
     }

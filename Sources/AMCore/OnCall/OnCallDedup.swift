@@ -7,7 +7,7 @@ internal import AMText
 /// | fires, free | yes | as in `Dedup`, and after an event that is later than the last notification |
 /// | fires, held | yes | once with `notify_acknowledged`, if it is open |
 /// | fires, muted | no | no |
-/// | resolved, but left to a later flush | no | no |
+/// | unconfirmed | if the receiver has it as firing | no |
 /// | resolved | yes; if it ends quietly, only if it is open | as in `Dedup` |
 /// | resolved, muted | with `notify_resolved_when_muted`, if it is open | when no open alert fires |
 ///
@@ -54,17 +54,18 @@ struct OnCallDedup {
         let makesUp = dedup.mustReportMissed && flush.remaining.allSatisfy { alerts[$0].isResolved }
         getsOnlyOpen = delivery.role == .former && !makesUp
         let reported = Set(previous?.openAlerts ?? [])
-        let unmuted = Set(flush.remaining)
+        let unreported = flush.unreported(among: alerts, after: previous, dedup, tables.hearing)
+        let unmuted = Set(flush.remaining).subtracting(unreported)
         for (i, one) in alerts.enumerated() {
             let (marks, isOpen) = (marks[i], reported.contains(one.hash))
-            let mayFire = !one.isResolved || flush.deferredEnds.contains(one.slot)
+            let mayFire = !one.isResolved || unreported.contains(i)
             if isOpen, mayFire { hasOpenFiring = true }
             if !isOpen, getsOnlyOpen || one.isResolved && marks.endsQuietly { continue }
             if !unmuted.contains(i) {
                 guard isOpen, !mayFire, delivery.integration.notifyResolvedWhenMuted else { continue }
             } else if one.isResolved {
                 resolvedHashes.append(one.hash)
-            } else if marks.muting.acknowledgedBy != nil {
+            } else if marks.muting.acknowledgedBy != nil || one.life == .unconfirmed {
                 hasHeld = true
                 if isOpen { events.acknowledgedAt = max(events.acknowledgedAt, marks.muting.acknowledgedAt) }
             } else {

@@ -5,18 +5,13 @@ internal import AMText
 struct SuspendedEscalation: Sendable {
     let escalation: Escalation
     private let stoppedAt: Timestamp
-    /// The ends of the group's resolved alerts, by hash. An unconfirmed one may have ended just after its last post.
+    /// The ends of the group's alerts that do not fire, by hash.
     private var ends: [UInt64: Timestamp] = [:]
 
     init(_ escalation: Escalation, of group: UInt32, _ tables: Tables, at now: Timestamp) {
         (self.escalation, stoppedAt) = (escalation, now)
-        for slot in tables.groups[group].alerts {
-            let times = tables.alerts[slot].times
-            if tables.isUnconfirmed(times, at: now) {
-                ends[tables.hash(of: slot)] = times.updatedAt + .seconds(1)
-            } else if tables.isResolved(slot, at: now) {
-                ends[tables.hash(of: slot)] = min(times.endsAt, now)
-            }
+        for slot in tables.groups[group].alerts where tables.life(of: slot, at: now) != .firing {
+            ends[tables.hash(of: slot)] = tables.alerts[slot].times.endsAt
         }
     }
 

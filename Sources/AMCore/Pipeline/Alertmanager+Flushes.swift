@@ -55,6 +55,8 @@ extension Alertmanager {
             }
             flush.stage += 1
         }
+        let heardFrom = tables.hearing.latest.end
+        tables.groups[flush.group].mayHaveUnheard = flush.snapshot.contains { $0.times.updatedAt < heardFrom }
         events?.flushPassedMutes(flush, tables)
         shadow?.flushPassedMutes(flush)
         tables.groups[flush.group].noteStates(of: flush, unmuted: active)
@@ -97,7 +99,7 @@ extension Alertmanager {
         tables.groups[at].hasFailed = flush.failure != nil
         tracer.flushEnded(of: at, hasFailed: tables.groups[at].hasFailed, at: now.wall)
         for id in queues.idleIntegrations(after: flush, tables) { withdraw(id, of: at) }
-        let ended = flush.reportedAsResolved(tables).subtracting(flush.deferredEnds)
+        let ended = flush.defersEnds ? [] : flush.reportedAsResolved(tables)
         var gone = ended
         if let failure = flush.failure {
             log(flush.failing(failure))
@@ -105,7 +107,6 @@ extension Alertmanager {
         } else {
             onCall.keepOpenAlerts(of: &gone, after: flush, tables)
             queues.keepUnreported(of: &gone, after: flush, tables)
-            gone.subtract(flush.inhibitedByUnconfirmed(tables).map(\.slot))
         }
         noteEnds(seenBy: flush)
         releaseAlerts(gone.union(abandonedEnds(among: ended.subtracting(gone), of: flush)), from: at)

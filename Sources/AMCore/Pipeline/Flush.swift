@@ -9,7 +9,9 @@ struct Flush: Sendable {
         var hash: UInt64
         var times: AlertTimes
         var slot: UInt32
-        var isResolved: Bool
+        var life: Life
+
+        var isResolved: Bool { life == .resolved }
     }
 
     /// Counted from 1.
@@ -29,8 +31,8 @@ struct Flush: Sendable {
     var snapshot: [FlushAlert]
     /// Positions in the snapshot of the alerts that no stage removed.
     var remaining: [Int]
-    /// Slots of resolved alerts that it leaves to a later flush.
-    var deferredEnds: Set<UInt32> = []
+    /// Whether a delivery leaves the resolved alerts to a later flush.
+    var defersEnds = false
     /// The timestamps of log entries that are older than the flush, although a wrong clock has dated them later.
     var postdatedEntries: [LogKey: Timestamp] = [:]
     var plan = FlushPlan.ordinary
@@ -200,7 +202,7 @@ extension [Flush.FlushAlert] {
             append(
                 Flush.FlushAlert(
                     hash: hash, times: tables.alerts[slot].times, slot: slot,
-                    isResolved: tables.isResolved(slot, at: now)))
+                    life: tables.life(of: slot, at: now)))
         }
     }
 
@@ -209,11 +211,11 @@ extension [Flush.FlushAlert] {
         var current: Self?
         for one in self { tables.alerts.slots.prefetch(Int(one.slot)) }
         for (i, one) in enumerated() {
-            let (times, isResolved) = (tables.alerts[one.slot].times, tables.isResolved(one.slot, at: now))
-            guard isResolved != one.isResolved || times != one.times else { continue }
+            let (times, life) = (tables.alerts[one.slot].times, tables.life(of: one.slot, at: now))
+            guard (life == .resolved) != one.isResolved || times != one.times else { continue }
             if current == nil { current = self }
             current?[i].times = times
-            current?[i].isResolved = isResolved
+            current?[i].life = life
         }
         return current
     }

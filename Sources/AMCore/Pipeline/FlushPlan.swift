@@ -57,15 +57,22 @@ extension Flush {
         of i: Int, about alerts: [FlushAlert], _ dedup: Dedup, after previous: LogEntry?, _ tables: Tables
     ) -> FlushPlan.Message? {
         switch plan {
-        // The alerts of a flush that was taken over may all be muted by now.
-        case .ordinary where remaining.isEmpty: return nil
         case .ordinary:
-            let firing = alerts.hashes(at: remaining, resolved: false)
-            let resolved = alerts.hashes(at: remaining, resolved: true)
+            let unreported = unreported(among: alerts, after: previous, dedup, tables.hearing)
+            let selected = unreported.isEmpty ? remaining : remaining.filter { !unreported.contains($0) }
+            // The alerts of a flush that was taken over may all be muted by now.
+            guard !selected.isEmpty else { return nil }
+            let firing = alerts.hashes(at: selected, resolved: false)
+            let resolved = alerts.hashes(at: selected, resolved: true)
             var dedup = dedup
             dedup.hasOnlyEndedOpen = true
-            return dedup.reason(previous: previous, firing: firing, resolved: resolved, now: startedAt.wall)
-                .map { FlushPlan.Message(reason: $0) }
+            let reason = dedup.reason(
+                previous: previous, firing: firing, resolved: resolved, now: startedAt.wall)
+            let isOfEnds = reason == .someAlertsResolved || reason == .allAlertsResolved
+            guard let reason, isOfEnds || selected.contains(where: { alerts[$0].life == .firing }) else {
+                return nil
+            }
+            return FlushPlan.Message(reason: reason, selected: unreported.isEmpty ? nil : selected)
         case .onCall(_, let marks):
             return OnCallDedup(alerts, marks: marks, of: self, i, dedup, previous: previous, tables).message
         }

@@ -23,10 +23,6 @@ extension Alertmanager {
             // time to report it. The next flush reports it, so the group must keep an alert that has ended.
             message = nil
             flush.deliveries[i].seen = nil
-        } else if hasPeers, let agreed = flush.alerts(of: i).correctingRemembered(asIn: previous, tables),
-            flush.message(of: i, about: agreed, dedup, after: previous, tables) == nil
-        {
-            message = nil
         }
         tracer.deduplicated(flush, needsUpdate: message != nil, at: now.wall)
         guard let message else { return .drop }

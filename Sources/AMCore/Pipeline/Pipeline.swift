@@ -16,7 +16,6 @@ enum StageResult {
 
 /// A stage that a flush passes as a whole.
 struct GroupStage {
-    let name: String
     /// Why it removes alerts; nil: it removes none. Such a stage is skipped when no alert is left.
     var suppresses: Counters.Suppression?
     let run: @Sendable (inout Alertmanager, inout Flush) -> StageResult
@@ -27,7 +26,6 @@ struct GroupStage {
 
 /// A stage that each delivery of a flush passes separately. It gets the delivery's position.
 struct IntegrationStage {
-    let name: String
     let run: @Sendable (inout Alertmanager, inout Flush, Int) -> StageResult
 }
 
@@ -36,27 +34,26 @@ struct IntegrationStage {
 /// second list starts again, so that every attempt reads the current notification log.
 enum Pipeline {
     static let perGroup = [
-        GroupStage(name: "settled") { $0.waitForCluster(&$1) },
-        GroupStage(name: "uninhibited", suppresses: .inhibition) { $0.dropInhibited(&$1) },
-        GroupStage(name: "inActiveTime", suppresses: .activeTimeInterval) {
-            $0.dropOutsideActiveTime(&$1)
-        },
-        GroupStage(name: "outsideMuteTime", suppresses: .muteTimeInterval) { $0.dropInMuteTime(&$1) },
-        GroupStage(name: "unsilenced", suppresses: .silence) { $0.dropSilenced(&$1) },
-        GroupStage(name: "confirmed") { $0.dropRemembered(&$1) },
-        GroupStage(name: "newIncidents") { $0.noteNewIncidents(&$1) },
-        GroupStage(name: "acknowledged") { $0.planOnCall(&$1) },
-        GroupStage(name: "addressed") { $0.beginDeliveries(&$1) },
+        GroupStage { $0.waitForCluster(&$1) },
+        GroupStage(suppresses: .inhibition) { $0.dropInhibited(&$1) },
+        GroupStage(suppresses: .activeTimeInterval) { $0.dropOutsideActiveTime(&$1) },
+        GroupStage(suppresses: .muteTimeInterval) { $0.dropInMuteTime(&$1) },
+        GroupStage(suppresses: .silence) { $0.dropSilenced(&$1) },
+        GroupStage { $1.releaseOwed($0.tables) },
+        GroupStage { $0.noteNewIncidents(&$1) },
+        GroupStage { $0.planOnCall(&$1) },
+        GroupStage { $0.beginDeliveries(&$1) },
     ]
 
     static let perIntegration = [
-        IntegrationStage(name: "position") { $0.waitForPosition(&$1, $2) },
-        IntegrationStage(name: "deduplicated") { $0.deduplicate(&$1, $2) },
-        IntegrationStage(name: "ownRoute") { $0.dropIfLeftToOtherRoute($1, $2) },
-        IntegrationStage(name: "noticesApart") { $0.pauseBetweenNotices(&$1, $2) },
-        IntegrationStage(name: "positionOfStep") { $0.waitForPositionOfStep($1, $2) },
-        IntegrationStage(name: "backlog") { $0.waitInBacklog(&$1, $2) },
-        IntegrationStage(name: "paced") { $0.waitInQueue(&$1, $2) },
-        IntegrationStage(name: "deliver") { $0.makeNotification(&$1, $2) },
+        IntegrationStage { $0.waitForPosition(&$1, $2) },
+        IntegrationStage { $0.deduplicate(&$1, $2) },
+        IntegrationStage { $1.waitForSenders($2, hasPeers: $0.hasPeers, $0.tables) },
+        IntegrationStage { $0.dropIfLeftToOtherRoute($1, $2) },
+        IntegrationStage { $0.pauseBetweenNotices(&$1, $2) },
+        IntegrationStage { $0.waitForPositionOfStep($1, $2) },
+        IntegrationStage { $0.waitInBacklog(&$1, $2) },
+        IntegrationStage { $0.waitInQueue(&$1, $2) },
+        IntegrationStage { $0.makeNotification(&$1, $2) },
     ]
 }

@@ -27,7 +27,7 @@ extension Alertmanager {
             return false
         }
         var entry = received
-        entry.stillOpen = entry.publishedOpen
+        entry.keepOpen()
         shadow?.notePeers(entry, tables, at: now)
         out.changes.append(.logEntry(entry))
         events?.entryMerged(entry, tables)

@@ -13,8 +13,7 @@ extension AlertSharing {
     func isNeeded(_ slot: UInt32, _ times: AlertTimes, retention: GoDuration) -> Bool {
         if entry(slot)?.isQueued == true { return true }
         let firesAtPeer = entry(slot)?.registers.all.contains { $0.times.endsAt > now.wall } == true
-        let span = min(
-            firesAtPeer || endedEarly.contains(slot) ? limits.keepsEndedEarly : limits.keepsEnded, retention)
+        let span = firesAtPeer || endedEarly.contains(slot) ? retention : min(limits.keepsEnded, retention)
         guard now.wall - max(times.endsAt, times.updatedAt) < span else { return false }
         return firesAtPeer || peerMissingAt.map { now.steady - $0 < span } == true
     }

@@ -6,24 +6,28 @@ import AMText
 /// last post. So such an alert gets its entry only when another node appears.
 extension AlertSharing {
     /// Adds an alert that was restored from the journal. Its register keeps the time at which the alert was
-    /// last received, so all changes made while this node was down are newer. An unconfirmed alert gets none.
+    /// last received, so all changes made while this node was down are newer.
     mutating func restore(_ alert: Alert, at slot: UInt32) {
-        let lastPost = HybridStamp(min(alert.times.updatedAt, now.wall))
-        clock.receive(lastPost, at: now.wall)
-        guard alert.times.isUnconfirmed else {
-            lacksEntries = true
-            return restored.insert(slot)
-        }
+        clock.receive(HybridStamp(min(alert.times.updatedAt, now.wall)), at: now.wall)
+        lacksEntries = true
+        restored.insert(slot)
+        // The journal does not say which end its sender had given before.
+        if alert.times.isEndedBySender { endedEarly.insert(slot) }
+    }
+
+    /// Keeps an alert from the peers whose times may be outdated, and asks for theirs.
+    mutating func withhold(_ alert: Alert, at slot: UInt32, askingFor span: GoDuration) {
+        forget(slot)
         var entry = SharedAlert(
             alert.fingerprint, details: AlertRegister.hash(details: alert.details), at: now.steady)
-        entry.awaitConfirmation(
-            lastPost: lastPost, askingUntil: min(alert.times.endsAt, now.wall + limits.asksFor))
+        entry.withhold(
+            lastPost: HybridStamp(min(alert.times.updatedAt, now.wall)), askingUntil: now.wall + span)
         add(entry, at: slot)
     }
 
     /// Notes a post to a node without peers. Returns: whether the alert needs no entry.
     mutating func staysWithoutEntry(_ slot: UInt32) -> Bool {
-        guard Int(slot) >= entries.count || entries[Int(slot)]?.isUnconfirmed != false else { return false }
+        guard Int(slot) >= entries.count || entries[Int(slot)]?.isWithheld != false else { return false }
         forget(slot)
         lacksEntries = true
         return true

@@ -147,7 +147,7 @@ extension AlertSharing {
         guard record.registers.contains(where: { numbers[$0.origin] != nil }), Int(slot) < entries.count,
             var entry = entries[Int(slot)].take()
         else { return nil }
-        if entry.isUnconfirmed {
+        if entry.isWithheld {
             // The end of an earlier incident says nothing about this one.
             let lastPost = entry.detailsAt
             guard record.registers.contains(where: { $0.times.endsAt > now.wall || $0.stamp >= lastPost })

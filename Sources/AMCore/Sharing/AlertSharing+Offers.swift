@@ -68,7 +68,7 @@ extension AlertSharing {
 
     private mutating func lacks(_ offer: PeerMessage.Offer, _ slot: UInt32) -> Bool {
         let index = Int(slot)
-        guard index < entries.count, entries[index]?.isUnconfirmed == false else { return true }
+        guard index < entries.count, entries[index]?.isWithheld == false else { return true }
         let stamp = HybridStamp(wall: offer.postedAt)
         if entries[taken: index].details == offer.details {
             let heldNewest = entries[taken: index].holdsNewestDetails

@@ -26,7 +26,7 @@ extension AlertSharing {
         guard var entry = entries[Int(slot)].take() else { return merged }
         let stamp = clock.stamp(at: now.wall, after: entry.newest)
         let heldNewest = entry.holdsNewestDetails
-        if entry.isUnconfirmed { entry.confirm() }
+        if entry.isWithheld { entry.confirm() }
         entry.noteDetails(details.map { AlertRegister.hash(details: $0) }, postedAt: stamp)
         // A peer may have got other details in between, so those of a firing alert are offered even if they repeat.
         if makesOffers, !merged.isResolved(at: now.wall) { entry.needsBody = true }

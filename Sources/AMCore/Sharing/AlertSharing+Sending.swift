@@ -25,8 +25,10 @@ extension AlertSharing {
         let isBlocked = isBlocked
         var remaining: ArraySlice<UInt32> = []
         while changes.bytes + refreshes.bytes < room, let slot = outbox.popFirst() {
-            // It may have been dropped meanwhile.
-            guard var entry = entries[Int(slot)].take() else { continue }
+            // It may have been dropped or withheld meanwhile.
+            guard entries[Int(slot)]?.isWithheld == false, var entry = entries[Int(slot)].take() else {
+                continue
+            }
             let hasBody = entry.needsBody && (entry.isChanged || !makesOffers)
             let isBehindDisk = entry.isChanged || hasBody || entry.batch > lastSentBatch
             // A refresh may have taken the register along, without the details.

@@ -92,7 +92,7 @@ extension Alertmanager {
         let joins = setTimes(slot, times)
         if let details = change.details, let patch = tables.alerts.patch(slot, to: details) {
             setDetails(slot, details, patch, joins: joins)
-        } else if joins || old.isUnconfirmed || times.startsAt != old.startsAt || times.endsAt != old.endsAt {
+        } else if joins || times.startsAt != old.startsAt || times.endsAt != old.endsAt {
             // That another node got the same post a moment later is not worth a write.
             writeTimes(slot, old: old, joins: joins)
         }

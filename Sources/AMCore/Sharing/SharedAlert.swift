@@ -20,11 +20,11 @@ struct SharedAlert: Sendable {
     /// When it became known, and when a sender last posted it to this node.
     /// Unit: seconds of the steady clock.
     var knownSince: Int32
-    /// The end that results from `registers`. Of an unconfirmed alert: until when peers are asked for theirs.
+    /// The end that results from `registers`. Of a withheld alert: until when peers are asked for theirs.
     var sharedEnd = Timestamp.zero
     var postedAt: Int32
-    /// Whether this node only remembers the alert. Then it has no registers, so peers learn nothing of it.
-    private(set) var isUnconfirmed = false
+    /// Whether it has no registers, so that peers learn nothing of it.
+    private(set) var isWithheld = false
     /// Whether this node's register was restored from the journal, so that its stamp is as old as possible.
     var isRestored = false
     /// Whether other nodes may not have its labels and details.
@@ -58,21 +58,21 @@ struct SharedAlert: Sendable {
     /// Whether it is part of a digest at this time. Resolved alerts are not compared.
     func isCompared(at moment: Timestamp) -> Bool { mark != 0 && sharedEnd > moment }
 
-    /// Makes a new entry that of an unconfirmed alert. Nodes that all only remember it have the same mark.
-    mutating func awaitConfirmation(lastPost: HybridStamp, askingUntil end: Timestamp) {
-        (isUnconfirmed, isRestored) = (true, true)
+    /// Makes a new entry that of a withheld alert. Nodes that all withhold it have the same mark.
+    mutating func withhold(lastPost: HybridStamp, askingUntil end: Timestamp) {
+        (isWithheld, isRestored) = (true, true)
         (detailsAt, sharedEnd) = (lastPost, end)
         mark = max(AlertRegisters.mix(fingerprint.rawValue), 1)
     }
 
-    /// Call before an unconfirmed alert gets its first register.
-    mutating func confirm() { (isUnconfirmed, mark, sharedEnd) = (false, 0, .zero) }
+    /// Call before a withheld alert gets its first register.
+    mutating func confirm() { (isWithheld, mark, sharedEnd) = (false, 0, .zero) }
 
     /// Updates `mark` and `sharedEnd` after `registers` changed.
     /// - Parameter makesOffers: whether details spread by offers. Then nodes hold different ones most of the
     ///   time, and the mark shows only those that are older than the newest register.
     mutating func settle(_ origins: borrowing OriginTable, makesOffers: Bool) {
-        guard !isUnconfirmed else { return }
+        guard !isWithheld else { return }
         let shared = registers.effective(pending: nil, origins)
         let shown = makesOffers && holdsNewestDetails ? shared?.details : nil
         mark = registers.mark(fingerprint, details: shown ?? details, origins)

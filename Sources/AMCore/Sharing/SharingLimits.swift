@@ -24,8 +24,6 @@ package struct SharingLimits: Sendable {
     package var offerRound: GoDuration = .seconds(2)
     /// An offer that a peer has not answered is repeated after this time.
     package var offerRepeat: GoDuration = .seconds(10)
-    /// For how long after a start a node asks its peers for an alert that it only remembers.
-    package var asksFor: GoDuration = .minutes(10)
     /// How often a node sends its status, and compares its alerts with one other node.
     package var heartbeat: GoDuration = .seconds(10)
     /// The largest number of alerts that one step of a comparison lists.
@@ -44,10 +42,9 @@ package struct SharingLimits: Sendable {
     package var lostFor: GoDuration = .minutes(2)
     /// While there is such a peer, an expired alert counts as firing for this long.
     package var lapseGrace: GoDuration = .seconds(30)
-    /// How long a resolved alert is kept for a peer that is missing, and how long if that peer's copy would still
-    /// fire then. The first must be longer than `Limits.shortAbsence`: a peer that was down longer doubts its copy.
-    package var keepsEnded: GoDuration = .minutes(65)
-    package var keepsEndedEarly: GoDuration = .hours(24)
+    /// How long a resolved alert is kept for a peer that is missing. If that peer's copy would still fire then, it
+    /// is kept for the retention.
+    package var keepsEnded: GoDuration = .hours(1)
     /// Operators are warned if clocks differ by more than this.
     package var clockTolerance: GoDuration = .seconds(5)
     /// How long configurations may differ before operators are warned, because reloads reach one node after

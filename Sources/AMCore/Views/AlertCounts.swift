@@ -34,7 +34,7 @@ extension AlertmanagerView {
         }
         var counts = AlertCounts()
         for at in 0..<alerts.count where strongest[at] > 0 {
-            guard alerts[at]?.times.isResolved(at: now) == false,
+            guard isListed(at, at: now),
                 let state = GroupedAlertState(rawValue: strongest[at] - 1)
             else { continue }
             counts.add(state)
@@ -52,7 +52,7 @@ extension AlertmanagerView {
                 routeKey: routes.entries[group.route].key, labels: labels.set(group.labels))
             var counts = byKey[key] ?? AlertCounts()
             for (slot, state) in zip(group.alerts, group.states)
-            where alerts[Int(slot)]?.times.isResolved(at: now) == false {
+            where isListed(Int(slot), at: now) {
                 counts.add(state)
             }
             byKey[key] = counts

@@ -51,6 +51,7 @@ package struct AlertRevisions: Sendable {
                 var digest = ContentDigest()
                 digest.add(alert, alert.mayBeSuppressed ? statuses.status(of: slot) : AlertStatus())
                 digest.add(muting.intervals(routeSet: alert.routeSet))
+                digest.add(view.life(of: alert.times, at: now) == .unconfirmed ? 1 : 0)
                 current = Entry(fingerprint: alert.fingerprint, digest: digest, revision: next)
             }
             let previous = entries[Int(slot)]

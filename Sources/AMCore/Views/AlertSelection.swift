@@ -52,11 +52,11 @@ struct AlertSelector {
         isOpen = filter.isOpen
     }
 
-    /// Whether an alert matches. Alerts that ended before `now` never do.
+    /// Whether an alert matches. Alerts that were resolved before `now` never do.
     mutating func accepts(_ slot: UInt32) -> Bool {
         // Fields are read one by one, because copying the whole alert would cost more than everything else.
         guard let endsAt = view.alerts[Int(slot)]?.times.endsAt else { return false }
-        if !endsAt.isZero && endsAt < now { return false }
+        if endsAt < now, !view.isListed(Int(slot), at: now) { return false }
         if !isOpen {
             guard let labels = view.alerts[Int(slot)]?.labels, filter.matches(labels) else { return false }
         }

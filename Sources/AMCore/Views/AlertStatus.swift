@@ -42,7 +42,7 @@ package struct StatusReader {
             status.silencedBy.append(silence.id)
         }
         (status.isSilenced, status.acknowledgedBy) = (muting.isSilenced, muting.acknowledgedBy)
-        if let source = view.inhibition.source(of: view.alerts[taken: Int(slot)], at: now) {
+        if let source = view.inhibition.cause(of: slot, among: view.alerts, view.hearing, at: now)?.slot {
             status.inhibitedBy = view.alerts[Int(source)]?.fingerprint
         }
         return status
@@ -55,7 +55,7 @@ extension AlertmanagerView {
         var reader = StatusReader(self, at: now)
         var counted = Set<UInt32>()
         for at in 0..<watches.count where watches[at] != nil {
-            for slot in groups[at]?.alerts ?? [] where alerts[Int(slot)]?.times.isResolved(at: now) == false {
+            for slot in groups[at]?.alerts ?? [] where isListed(Int(slot), at: now) {
                 if reader.status(of: slot).isAcknowledged { counted.insert(slot) }
             }
         }

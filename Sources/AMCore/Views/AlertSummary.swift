@@ -77,7 +77,8 @@ extension AlertmanagerView {
     ) -> [[(source: Fingerprint, target: Fingerprint)]] {
         var byRule = settings.inhibitRules.map { _ in [(source: Fingerprint, target: Fingerprint)]() }
         for slot in slots {
-            guard let target = alerts[Int(slot)], let cause = inhibition.cause(of: target, at: now),
+            guard let target = alerts[Int(slot)],
+                let cause = inhibition.cause(of: slot, among: alerts, hearing, at: now),
                 let source = alerts[Int(cause.slot)]?.fingerprint
             else { continue }
             byRule[Int(cause.rule)].append((source, target.fingerprint))

@@ -14,6 +14,7 @@ package final class AlertmanagerView: Sendable {
     /// Silences by number; nil: the silence was deleted.
     package let silences: Chunked<Silence?>
     package let inhibition: InhibitionTable
+    let hearing: Hearing
     package let routeSets: RouteSets
     package let settings: Settings
     /// The generation of the configuration, as `Input.reload` gave it.
@@ -58,6 +59,7 @@ package final class AlertmanagerView: Sendable {
         counters.alertLimit = engine.alertLimit.status
         self.counters = counters
         heartbeats = engine.heartbeats.watches
+        hearing = tables.hearing
         routeSets = tables.routeSets
         generation = engine.generation
         routes = tables.routes

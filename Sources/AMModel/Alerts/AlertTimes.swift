@@ -12,8 +12,8 @@ package struct AlertTimes: Sendable, Hashable {
     @usableFromInline package var endOffset: Int16
     /// Whether the end was set by `resolve_timeout` and not by the sender.
     @usableFromInline package var isTimeout: Bool
-    /// Whether this node only remembers that it fires: no sender has repeated it since an absence of the node.
-    @usableFromInline package var isUnconfirmed = false
+    /// Only in rows that version 0.3.0 wrote: a start had found it unconfirmed, and may have put off its end.
+    @usableFromInline package var hasFormat6Flag = false
     /// When it was last received.
     @usableFromInline package var updatedAt: Timestamp
 
@@ -35,9 +35,13 @@ package struct AlertTimes: Sendable, Hashable {
     @inlinable
     package func isResolved(at moment: Timestamp) -> Bool { !endsAt.isZero && endsAt <= moment }
 
-    /// Whether the alert has ended, begun again or been confirmed between other times and these.
+    /// Whether the end had passed when it was posted.
+    @inlinable
+    package var isEndedBySender: Bool { endsAt <= updatedAt }
+
+    /// Whether the alert has run out, been ended or begun again between other times and these.
     @inlinable
     package func isOtherState(than old: AlertTimes, at moment: Timestamp) -> Bool {
-        isResolved(at: moment) != old.isResolved(at: moment) || isUnconfirmed != old.isUnconfirmed
+        isResolved(at: moment) != old.isResolved(at: moment) || isEndedBySender != old.isEndedBySender
     }
 }

@@ -63,7 +63,7 @@ extension Checkers {
                 {
                     fault("a silence was dropped before its time at \(second) by \(machine): \(id)")
                 }
-            case .membership, .group, .dropGroup, .logEntry, .dropLogEntry, .alive, .stateFiles,
+            case .membership, .group, .dropGroup, .logEntry, .dropLogEntry, .alive, .gaps, .stateFiles,
                 .startOver:
                 break
             }
@@ -76,7 +76,7 @@ extension Checkers {
         guard let known = machines[machine].rows[slot] else { return }
         let inUse = machines[machine].timeInUse
         if known.endsAt <= inUse { machines[machine].firingSince[known.fingerprint] = inUse }
-        if [wall, inUse].contains(where: { known.endsAt <= $0 && $0 < times.endsAt }), !times.isUnconfirmed {
+        if [wall, inUse].contains(where: { known.endsAt <= $0 && $0 < times.endsAt }) {
             machines[machine].firedAgainAt[known.fingerprint] = second
         }
         machines[machine].rows[slot]?.endsAt = times.endsAt

@@ -4,17 +4,18 @@ import CSQLite
 /// Brings a journal of an earlier format to the current one, in one transaction.
 ///
 /// Version 2 added the table for the stamps of Alertmanager's state files. Version 5 has alerts in records
-/// instead of rows. Version 6 added only a flag. Older rows of all other tables stay as they are.
+/// instead of rows. Version 6 added only a flag, and version 7 the table of gaps.
+/// Older rows of all other tables stay as they are.
 enum Upgrade {
     /// Throws: also if an alert is damaged. The file then stays as it is.
     static func run(_ database: Database, from version: Int64, _ options: JournalOptions)
         throws(SQLiteFailure)
     {
-        guard version < 5 else { return try database.run("PRAGMA user_version = \(Schema.version)") }
         defer { database.rollBack() }
+        try database.run("BEGIN IMMEDIATE; \(Schema.tableOfGaps)")
+        guard version < 5 else { return try database.run("PRAGMA user_version = \(Schema.version); COMMIT;") }
         try database.run(
             """
-            BEGIN IMMEDIATE;
             CREATE TABLE IF NOT EXISTS files(id INTEGER PRIMARY KEY, row BLOB);
             \(Schema.tablesOfAlerts)
             """)

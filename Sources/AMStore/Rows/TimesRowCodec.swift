@@ -34,7 +34,7 @@ struct TimesRowCodec {
             nanoseconds: times.endsAt.nanoseconds &- times.updatedAt.nanoseconds)
         let isEndless = times.endsAt.isZero
         var flags: UInt8 = times.isTimeout ? Self.timeout : 0
-        if times.isUnconfirmed { flags |= Self.unconfirmed }
+        if times.hasFormat6Flag { flags |= Self.unconfirmed }
         if times.startOffset != 0 || times.endOffset != 0 { flags |= Self.offsets }
         if times.updatedAt == update { flags |= Self.sameUpdate }
         if isEndless { flags |= Self.endless } else if length == self.length { flags |= Self.sameLength }
@@ -81,7 +81,7 @@ struct TimesRowCodec {
         var times = AlertTimes(
             startsAt: start, endsAt: flags & Self.endless != 0 ? .zero : end, updatedAt: update,
             isTimeout: flags & Self.timeout != 0)
-        times.isUnconfirmed = flags & Self.unconfirmed != 0
+        times.hasFormat6Flag = flags & Self.unconfirmed != 0
         if flags & Self.offsets != 0 {
             times.startOffset = Int16(truncatingIfNeeded: row.signed())
             times.endOffset = Int16(truncatingIfNeeded: row.signed())

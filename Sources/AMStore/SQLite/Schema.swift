@@ -2,7 +2,7 @@
 enum Schema {
     /// Marks the file as a journal, in its header: "AMsv".
     static let applicationID: Int64 = 0x414D_7376
-    static let version: Int64 = 6
+    static let version: Int64 = 7
 
     /// Settings of the file itself; they must come before the first table.
     static let ofNewFile = "PRAGMA page_size = 4096; PRAGMA auto_vacuum = INCREMENTAL;"
@@ -29,10 +29,13 @@ enum Schema {
         CREATE TABLE silence(id INTEGER PRIMARY KEY, name BLOB UNIQUE, row BLOB);
         CREATE TABLE log(id INTEGER PRIMARY KEY, name BLOB UNIQUE, row BLOB);
         CREATE TABLE files(id INTEGER PRIMARY KEY, row BLOB);
+        \(tableOfGaps)
         PRAGMA application_id = \(applicationID);
         PRAGMA user_version = \(version);
         COMMIT;
         """
+
+    static let tableOfGaps = "CREATE TABLE gaps(id INTEGER PRIMARY KEY, row BLOB);"
 
     static let tablesOfAlerts = """
         CREATE TABLE recent(id INTEGER PRIMARY KEY, page BLOB);
@@ -55,6 +58,7 @@ struct Statements {
     let putLogEntry: Statement
     let dropLogEntry: Statement
     let putFiles: Statement
+    let putGaps: Statement
     let freePages: Statement
     let allPages: Statement
 
@@ -76,6 +80,7 @@ struct Statements {
             "INSERT INTO log(name, row) VALUES(?1, ?2) ON CONFLICT(name) DO UPDATE SET row = excluded.row")
         dropLogEntry = try database.prepare("DELETE FROM log WHERE name = ?1")
         putFiles = try database.prepare("INSERT OR REPLACE INTO files(id, row) VALUES(0, ?1)")
+        putGaps = try database.prepare("INSERT OR REPLACE INTO gaps(id, row) VALUES(0, ?1)")
         freePages = try database.prepare("PRAGMA freelist_count")
         allPages = try database.prepare("PRAGMA page_count")
     }

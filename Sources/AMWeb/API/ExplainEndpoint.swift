@@ -45,7 +45,7 @@ private struct ExplanationList: ResponseWriter {
         if let name = statuses.status(of: slot).acknowledgedBy {
             JSONText.append("acknowledgedBy", name, to: &out)
         }
-        if view.alerts[Int(slot)]?.times.isUnconfirmed == true {
+        if let times = view.alerts[Int(slot)]?.times, view.life(of: times, at: now) == .unconfirmed {
             out.append(contentsOf: ",\"unconfirmed\":true".utf8)
         }
         out.append(contentsOf: ",\"groups\":[".utf8)

@@ -80,7 +80,7 @@ private struct GroupList: ResponseWriter {
             return NotifiedAlert(
                 fingerprint: alert.fingerprint, labels: view.labels.set(alert.labels),
                 annotations: annotations, generatorURL: url, times: alert.times,
-                isResolved: alert.times.isResolved(at: now))
+                isResolved: view.isResolved(alert.times, at: now))
         }
         return context.routeLabels(
             RouteLabelsRequest(route: entry, groupLabels: view.labels.set(group.labels), alerts: alerts))

@@ -25,6 +25,7 @@ enum AlertChangesEndpoint {
 /// time intervals that mute them.
 struct RoutedAlertList: ResponseWriter {
     private let view: AlertmanagerView
+    private let now: Timestamp
     private let head: JSONObject
     private let slots: [UInt32]
     private var next = 0
@@ -35,7 +36,7 @@ struct RoutedAlertList: ResponseWriter {
 
     /// - Parameter head: The other members of the object; at least one.
     init(_ slots: [UInt32], after head: JSONObject, _ context: ResponseContext, _ options: WebOptions) {
-        view = context.view
+        (view, now) = (context.view, context.now.wall)
         self.head = head
         self.slots = slots
         writer = AlertWriter(view, count: slots.count, zone: options.localZone, at: context.now.wall)
@@ -77,12 +78,13 @@ struct RoutedAlertList: ResponseWriter {
         if next > 0 { out.append(UInt8(ascii: ",")) }
         next += writer.append(someOf: slots[next...], to: &out) { alert in
             let set = alert.routeSet
-            if let known = routings[set] { return known }
+            let isUnconfirmed = view.life(of: alert.times, at: now) == .unconfirmed
+            if !isUnconfirmed, let known = routings[set] { return known }
             let ids = view.routeSets.lists[Int(set)].map { String($0) }.joined(separator: ",")
             let routing = AlertRouting(
                 receivers: view.receivers(routeSet: set), mutedBy: muting.intervals(routeSet: set),
-                extraMembers: ",\"routes\":[\(ids)]")
-            routings[set] = routing
+                extraMembers: ",\"routes\":[\(ids)]" + (isUnconfirmed ? ",\"unconfirmed\":true" : ""))
+            if !isUnconfirmed { routings[set] = routing }
             return routing
         }
         return true

@@ -20,6 +20,7 @@ interface ApiAlert {
   receivers: { name: string }[];
   status: { silencedBy: string[]; inhibitedBy: string[]; mutedBy?: string[] };
   routes?: number[];
+  unconfirmed?: boolean;
 }
 
 interface ApiAlertGroup {

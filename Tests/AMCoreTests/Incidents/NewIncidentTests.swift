@@ -65,7 +65,9 @@ import Testing
     @Test(arguments: UntoldEnd.allCases)
     func `the next incident pages although a wrong clock has dated the last page ahead`(end: UntoldEnd) {
         var scene = EngineScene(
-            .onCall(integration: { $0.sendResolved = end != .notWanted }), firing: "A", "B")
+            .onCall(
+                steps: end == .notWanted ? [.to("backup", after: 90_000)] : [],
+                integration: { $0.sendResolved = end != .notWanted }), firing: "A", "B")
         scene.answer = { $0.alerts[0].isResolved ? .refused : .delivered(keep: nil) }
         scene.now.wall = scene.wall(7200)
         scene.advance(to: 40)
@@ -173,11 +175,17 @@ import Testing
         #expect(scene.pages(until: 900).count { $0.hasSuffix("team -A all alerts resolved") } == 1)
     }
 
-    @Test func `the next incident pages an integration without resolved notifications while others fire`() {
-        var scene = EngineScene(.onCall(integration: { $0.sendResolved = false }), firing: "A", "B")
+    @Test(arguments: [false, true], [false, true])
+    func `without send_resolved, an alert that flaps beside another pages only on a route with on-call`(
+        hasSteps: Bool, restarts: Bool
+    ) {
+        let steps = hasSteps ? [EscalationStep.to("backup", after: 9000)] : []
+        var scene = EngineScene(
+            .onCall(steps: steps, integration: { $0.sendResolved = false }), firing: "A", "B")
         scene.resolve("A", at: 50)
+        if restarts { scene.restart(after: 60) }
         scene.fire("A", at: 150)
-        #expect(scene.pages(until: 600) == ["210 team +A+B new alerts added"])
+        #expect(scene.pages(until: 600) == (hasSteps ? ["210 team +A+B new alerts added"] : []))
     }
 
     @Test func `an end is noted by a flush that took over an attempt which never ends`() {

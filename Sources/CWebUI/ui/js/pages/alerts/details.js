@@ -126,7 +126,12 @@ function knownAlert(alert, facts) {
       pairs([
         ["Started", calendar.full(alert.startsAt)],
         ["Last received", timeText(alert.raw.updatedAt)],
-        ["Resolves", [timeText(alert.raw.endsAt), " unless sent again"]],
+        alert.raw.unconfirmed
+          ? [
+              "Unconfirmed",
+              ["ran out ", timeText(alert.raw.endsAt), ", and not sent since the server was down"],
+            ]
+          : ["Resolves", [timeText(alert.raw.endsAt), " unless sent again"]],
         ["Fingerprint", h("code", alert.id)],
       ]),
     ),

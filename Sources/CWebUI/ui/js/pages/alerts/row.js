@@ -97,6 +97,7 @@ export function cursorProps(list, alert) {
 
 /** @param {Alert} alert */
 function conditionNote(alert) {
+  if (alert.condition === "firing" && alert.raw.unconfirmed) return h("span.reason", "unconfirmed");
   return (
     alert.condition !== "firing" &&
     h(

@@ -15,8 +15,3 @@ struct EndRule: Sendable {
         return times.isEndedBySender || decisionTime - times.endsAt >= grace
     }
 }
-
-extension AlertTimes {
-    /// Whether the end had passed when it was posted.
-    var isEndedBySender: Bool { endsAt <= updatedAt }
-}

@@ -2,8 +2,8 @@ import AMCore
 import AMText
 import Testing
 
-/// A source that a server only remembers costs no resolved notification, and frees no alert that it only remembers.
-@Suite struct RememberedInhibitionTests {
+/// An unconfirmed source inhibits only what nobody has posted since the gap.
+@Suite struct UnconfirmedSourceTests {
     private var scene: EngineScene
 
     init() throws {
@@ -18,7 +18,7 @@ import Testing
     private mutating func missRepeatOfSource(standsStill: Bool) {
         scene.post(["alertname": "Source"], until: 240)
         scene.advance(to: 100)
-        scene.post(["alertname": "A"], until: 500)
+        scene.post(["alertname": "A"], until: 5000)
         scene.advance(to: 115)
         if standsStill { scene.standStill(for: 115) } else { scene.restart(after: 115) }
     }
@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    mutating func `a remembered target stays inhibited while the source waits for its sender`(
+    mutating func `an unheard target stays inhibited while the source waits for its sender`(
         standsStill: Bool
     ) {
         missRepeatOfSource(standsStill: standsStill)
@@ -41,7 +41,7 @@ import Testing
     @Test(arguments: [false, true])
     mutating func `the target pages when the sender of the source has had its time`(standsStill: Bool) {
         missRepeatOfSource(standsStill: standsStill)
-        #expect(sentOfTarget(until: 400) == ["370.0 +A - first notification"])
+        #expect(sentOfTarget(until: 1200) == ["1130.0 +A - first notification"])
     }
 
     @Test(arguments: [false, true])
@@ -52,32 +52,20 @@ import Testing
         #expect(sentOfTarget(until: 400) == ["270.0 +A - first notification"])
     }
 
-    /// `A` has paged. Its end is posted once, while a source that ran out during a stop inhibits it until 700.
-    private mutating func endUnderUnconfirmedSource() {
+    @Test(arguments: [false, true])
+    mutating func `the end and the next incident of a target do not wait for the source`(restartsAgain: Bool)
+    {
         scene.post(["alertname": "A"], until: 9000)
         scene.advance(to: 20)
         scene.post(["alertname": "Source"], until: 260)
         scene.advance(to: 100)
         scene.restart(after: 300)
         scene.repeatEnd(of: "A", 0...410, at: 410)
-    }
-
-    @Test mutating func `an end is notified when the source has run out`() {
-        endUnderUnconfirmedSource()
-        #expect(sentOfTarget(until: 2000).dropFirst() == ["700.0 + -A all alerts resolved"])
-    }
-
-    @Test mutating func `an end stays muted if a sender confirms the source`() {
-        endUnderUnconfirmedSource()
-        scene.advance(to: 500)
-        scene.post(["alertname": "Source"], from: 20, until: 800)
-        #expect(sentOfTarget(until: 2000).count == 1)
-    }
-
-    @Test mutating func `the next incident pages although the end was kept back`() {
-        endUnderUnconfirmedSource()
-        scene.advance(to: 500)
-        scene.post(["alertname": "A"], until: 9000)
-        #expect(sentOfTarget(until: 2000).dropFirst() == ["700.0 +A - first notification"])
+        scene.fire("A", at: 500)
+        if restartsAgain { scene.restart(after: 5) }
+        #expect(
+            sentOfTarget(until: 2000).dropFirst() == [
+                "420.0 + -A all alerts resolved", "510.0 +A - first notification",
+            ])
     }
 }

@@ -121,10 +121,9 @@ import Testing
         #expect(network.sent.count { $0.notification.names.contains("-B") } == 1)
     }
 
-    /// The first node remembers Outage, which inhibits B there until 5,300.
+    /// The first node has Outage, the source for B, as unconfirmed.
     @Test(arguments: [5_155.0, 9_000])
-    func `a remembered inhibition does not resolve a group that the peer has notified`(endOfB: Double) throws
-    {
+    func `an unconfirmed source does not resolve a group that the peer has notified`(endOfB: Double) throws {
         var settings = Settings.simple(wait: 5, interval: 20, repeatAfter: 36_000, groupBy: .names([]))
         let (source, target) = (
             try Matcher(name: "alertname", op: .equal, value: "Outage"),
@@ -304,6 +303,40 @@ import Testing
         network.start(0)
         network.run(to: 2_000)
         #expect(network.summaries == ["+1 -0", "+0 -1"])
+    }
+
+    /// The first node leaves before its first flush. The peer's last entry no longer names the alert.
+    @Test(arguments: [false, true]) func `a second gap does not page for an old alert`(isPause: Bool) {
+        var network = SharingNetwork(settings: .simple(wait: 5, interval: 20, groupBy: .names([])))
+        for name in ["alpha", "bravo"] { network.add(name, change: { $0.sharesAlerts = false }) }
+        network.run(to: 20)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
+        network.kill(0)
+        network.run(to: 300)
+        network.post("B", to: 1, from: 300, until: 400)
+        network.run(to: 500)
+        network.start(0)
+        network.run(to: 550)
+        if isPause { network.nodes[0].isUp = false } else { network.kill(0) }
+        network.run(to: 560)
+        if isPause { network.nodes[0].isUp = true } else { network.start(0) }
+        network.run(to: 1_600)
+        #expect(network.sent.map(\.notification.names) == ["+A", "-A", "+B", "-B"])
+    }
+
+    @Test func `a node with an old volume repeats no end that its peer has reported and forgotten`() {
+        var network = SharingNetwork(settings: .simple(wait: 5, interval: 20, repeatAfter: 600))
+        for name in ["alpha", "bravo"] { network.add(name, options: { $0.alertGCInterval = .seconds(100) }) }
+        network.run(to: 20)
+        for node in 0..<2 { network.post("A", to: node, from: 20, until: 260) }
+        network.run(to: 50)
+        network.kill(0)
+        network.run(to: 4_800)
+        network.post("B", to: 1, from: 4_800, until: 4_900)
+        network.run(to: 5_000)
+        network.start(0)
+        network.run(to: 6_000)
+        #expect(network.sent.map(\.notification.names) == ["+A", "-A", "+B", "-B"])
     }
 
     /// The first node may be back before the alert has run out, and the others after.

@@ -2,7 +2,7 @@ import AMCore
 import AMText
 import Testing
 
-/// What a single server does with alerts that it only remembers.
+/// What a single server does with alerts that nobody has posted since a gap.
 @Suite struct UnconfirmedAlertTests {
     /// The alerts are posted as Prometheus does, have paged at 10, and the server stops at 60.
     private static func paged(_ names: String..., end: Double = 240) -> EngineScene {
@@ -19,8 +19,9 @@ import Testing
         var scene = Self.paged("A")
         scene.restart(after: away)
         for _ in 0..<restarts { scene.restart(after: 1) }
-        scene.advance(to: away + 290)
-        #expect(scene.value.view().alerts[0]?.times.isResolved(at: scene.now.wall) == false)
+        #expect(scene.lifeOfFirst(at: away + 950) == .unconfirmed)
+        #expect(scene.value.view().select(AlertQuery(), at: scene.now.wall) == [0])
+        #expect(scene.disk.alerts[0]?.times.endsAt == scene.wall(240))
         #expect(scene.pages(until: away + 2000).map(\.withoutTime) == ["team -A all alerts resolved"])
     }
 
@@ -40,7 +41,7 @@ import Testing
 
     /// The log is changed as a peer would have: only the first integration has got the end of B.
     @Test(arguments: [10.0, 300], [false, true])
-    func `the old entry of a failing integration brings no remembered alert back`(
+    func `the old entry of a failing integration brings no unconfirmed alert back`(
         writtenAt: Double, hasSeenEnd: Bool
     ) throws {
         var settings = Settings.onCall()
@@ -57,7 +58,8 @@ import Testing
         scene.disk.logEntries[entry.key] = entry
         scene.restart(after: 5000)
         scene.post(["alertname": "A"], from: 0, until: 9000)
-        #expect(!scene.pages(until: 5300).contains { $0.contains("+B") })
+        scene.advance(to: 5300)
+        #expect(scene.notifications.count == 2)
     }
 
     @Test func `a short resolve_timeout is not prolonged by the length of the stop`() {
@@ -67,7 +69,7 @@ import Testing
         scene.post(["alertname": "A"], until: 8)
         scene.advance(to: 3)
         scene.restart(after: 97)
-        #expect(scene.pages(until: 300) == ["108 team -A all alerts resolved"])
+        #expect(scene.pages(until: 300) == ["124 team -A all alerts resolved"])
     }
 
     @Test func `what was due is sent as soon as a sender confirms the alert`() {
@@ -81,19 +83,23 @@ import Testing
             ])
     }
 
-    @Test func `an end that lies far ahead does not make a backup page`() {
+    @Test func `an alert whose end lies ahead repeats and escalates after any stop`() {
         var scene = Self.paged("A", end: 10_000_000)
         scene.restart(after: 300_000)
-        scene.advance(to: 301_000)
-        scene.restart(after: 5)
-        #expect(scene.pages(until: 303_000) == [])
+        #expect(
+            scene.pages(until: 300_100) == [
+                "300060 team +A repeat interval elapsed", "300060 backup +A not acknowledged",
+            ])
     }
 
-    @Test func `a resolved alert of the same group does not page for the remembered one`() {
+    @Test func `an end does not wait for an unconfirmed alert of its group`() {
         var scene = Self.paged("A", "B")
         scene.resolve("B", at: 60)
         scene.restart(after: 1000)
-        #expect(scene.pages(until: 3000).map(\.withoutTime) == ["team -A-B all alerts resolved"])
+        #expect(
+            scene.pages(until: 3000).map(\.withoutTime) == [
+                "team +A-B some alerts resolved", "team -A all alerts resolved",
+            ])
     }
 
     @Test func `a new alert of the same group pages, and its escalation counts from then`() {
@@ -101,8 +107,8 @@ import Testing
         scene.restart(after: 1000)
         scene.fire("B", at: 1070)
         let pages = scene.pages(until: 1600)
-        #expect(pages.first == "1160 team +A+B new alerts added")
-        #expect(pages.filter { $0.contains("backup") } == ["1560 backup +B not acknowledged"])
+        #expect(pages.first == "1080 team +A+B new alerts added")
+        #expect(pages.filter { $0.contains("backup") } == ["1480 backup +B not acknowledged"])
     }
 
     @Test(arguments: [(600.0, true), (3590, true), (3700, false), (300_000, false)])
@@ -138,7 +144,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `an alert that runs out just after an absence waits for its sender`(isStandstill: Bool) {
+    func `an alert that runs out just after a gap waits for its sender`(isStandstill: Bool) {
         var scene = EngineScene(.simple())
         scene.post(["alertname": "A"], until: 240)
         scene.advance(to: 60)
@@ -148,7 +154,7 @@ import Testing
         #expect(scene.pages(until: 590) == [])
     }
 
-    @Test func `an alert that runs out just after an absence waits for its sender over a second restart`() {
+    @Test func `an alert that runs out just after a gap waits for its sender over a second restart`() {
         var scene = EngineScene(.simple())
         scene.post(["alertname": "A"], until: 240)
         scene.advance(to: 60)
@@ -177,27 +183,17 @@ import Testing
         #expect(scene.pages(until: 700) == [])
     }
 
-    @Test func `a node that keeps standing still resolves an alert that has run out`() {
-        var scene = EngineScene(.simple())
-        scene.post(["alertname": "A"], until: 240)
-        while scene.seconds < 240 + 2 * 135 {
-            scene.advance(to: scene.seconds + 20)
-            scene.standStill(for: 15)
-        }
-        #expect(scene.pages(until: scene.seconds).map(\.withoutTime) == ["team -A all alerts resolved"])
-    }
-
     @Test func `a new alert does not wait for the senders of others after a standstill`() {
         var scene = EngineScene(.simple(groupBy: .names([])))
         scene.post(["alertname": "A"], until: 240)
         scene.advance(to: 60)
         scene.standStill(for: 500)
         scene.fire("B", at: 561)
-        #expect(scene.pages(until: 600) == ["565 team +A+B new alerts added"])
+        #expect(scene.pages(until: 600) == ["562 team +A+B new alerts added"])
     }
 
     @Test(arguments: [false, true])
-    func `an alert that was inhibited before an absence is owed no notification`(isStandstill: Bool) throws {
+    func `an alert that was inhibited before a gap is owed no notification`(isStandstill: Bool) throws {
         var settings = Settings.simple()
         let source = try Matcher(name: "alertname", op: .equal, value: "B")
         let target = try Matcher(name: "alertname", op: .equal, value: "A")
@@ -209,7 +205,7 @@ import Testing
         #expect(!scene.pages(until: 2000).contains { $0.contains("+A") })
     }
 
-    @Test func `a post is no memory, even if the clock is set back to before the absence`() {
+    @Test func `a post is no memory, even if the clock is set back to before the gap`() {
         var scene = EngineScene(.onCall())
         scene.advance(to: 60)
         scene.restart(after: 10)
@@ -221,24 +217,41 @@ import Testing
         #expect(scene.notifications.map { $0.notification.alerts[0].isResolved } == [false, true, false])
     }
 
-    @Test func `an acknowledgement does not hold an incident that began after its alert ran out`() {
-        var scene = Self.paged("A")
-        scene.acknowledge("A", 60...10_000)
-        scene.restart(after: 600)
-        scene.fire("A", at: 700)
-        #expect(scene.pages(until: 900).count { $0.contains("team +A") } == 1)
+    /// The rule is pending for five minutes, and then fires with a later start.
+    @Test(arguments: [60.0, 600], [false, true])
+    func `a restart of sender and server together sends nothing`(away: Double, isAcknowledged: Bool) {
+        var scene = EngineScene(.onCall(steps: isAcknowledged ? [.to("backup", after: 400)] : []))
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 60)
+        if isAcknowledged { scene.acknowledge("A", 60...10_000) }
+        scene.restart(after: away)
+        for second in stride(from: away + 400, to: 3000, by: 120) {
+            scene.advance(to: second)
+            scene.post(["alertname": "A"], from: away + 400, until: second + 240)
+        }
+        #expect(scene.pages(until: 3000) == [])
     }
 
-    @Test func `the steps of an incident that began during an absence count from its start`() {
+    @Test func `the steps go on when a restarted sender confirms the alert`() {
         var scene = Self.paged("A")
-        scene.restart(after: 1000)
-        scene.advance(to: 1070)
-        scene.post(["alertname": "A"], from: 1050, until: 9000)
-        #expect(!scene.pages(until: 1440).contains { $0.contains("backup") })
-        #expect(scene.pages(until: 1600).contains { $0.contains("backup") })
+        scene.restart(after: 60)
+        scene.fire("A", at: 400)
+        #expect(scene.pages(until: 500) == ["410 backup +A not acknowledged"])
     }
 
-    @Test func `an incident that begins after a long absence has its own start`() {
+    @Test func `beside an unconfirmed alert, a new incident pages without send_resolved`() {
+        var scene = EngineScene(.onCall(integration: { $0.sendResolved = false }))
+        scene.post(["alertname": "A"], until: 240)
+        scene.advance(to: 60)
+        scene.restart(after: 300)
+        scene.fire("B", at: 400)
+        scene.resolve("B", at: 450)
+        scene.fire("B", at: 550)
+        #expect(
+            scene.pages(until: 900) == ["410 team +A+B new alerts added", "560 team +A+B new alerts added"])
+    }
+
+    @Test func `an incident that begins after a long gap has its own start`() {
         var scene = Self.paged("A")
         scene.restart(after: 300_000)
         scene.fire("A", at: 300_100)
