@@ -273,6 +273,49 @@ paths:
         "400": {$ref: "#/components/responses/BadQuery"}
         default: {$ref: "#/components/responses/NotServed"}
 
+  /api/amserver/v1/alerts/resolve:
+    post:
+      operationId: resolveAlerts
+      summary: End up to 500 alerts by hand
+      description: >-
+        It ends inbound alerts, and those whose end is more than 15 minutes away. If the right does not cover one of
+        the alerts, the answer is 403 and none is ended.
+      tags: [Alerts]
+      x-right: silence
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [fingerprints]
+              properties:
+                fingerprints: {type: array, items: {type: string}}
+                createdBy: {type: string, description: Required unless a user is signed in.}
+      responses:
+        "200":
+          description: The fingerprints of the alerts that were firing.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [resolved, repeated]
+                properties:
+                  resolved: {type: array, items: {type: string}}
+                  repeated:
+                    type: array
+                    items: {type: string}
+                    description: These go on firing, because their sender would post them again.
+        "400": {$ref: "#/components/responses/BadBody"}
+        "409":
+          description: One of the alerts began anew during the request, and none is ended.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        default: {$ref: "#/components/responses/NotServed"}
+
   /api/amserver/v1/bootstrap:
     get:
       operationId: getBootstrap
@@ -492,6 +535,24 @@ paths:
     post:
       operationId: postInbound
       summary: Send a body that an entry of `inbound_webhooks` turns into alerts
+      tags: [Alerts]
+      x-right: send
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+      requestBody:
+        description: JSON if it begins with `{` or `[`, whatever its content type. Another body is a form.
+        required: true
+        content:
+          application/json: {schema: {}}
+      responses:
+        "200": {description: All alerts of the body are stored.}
+        "400": {$ref: "#/components/responses/InboundRefused"}
+        "404": {$ref: "#/components/responses/UnknownInbound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
+    put:
+      operationId: putInbound
+      summary: The same as POST
       tags: [Alerts]
       x-right: send
       parameters:
@@ -837,6 +898,26 @@ paths:
     post:
       operationId: postSignedInbound
       summary: Send a body to an inbound webhook, from a service that can set no header
+      tags: [Alerts]
+      x-right: send
+      security: []
+      requestBody:
+        description: JSON if it begins with `{` or `[`, whatever its content type. Another body is a form.
+        required: true
+        content:
+          application/json: {schema: {}}
+      responses:
+        "200": {description: All alerts of the body are stored.}
+        "400": {$ref: "#/components/responses/InboundRefused"}
+        "403":
+          description: The signature is wrong.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        "404": {$ref: "#/components/responses/UnknownInbound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/NotServed"}
+    put:
+      operationId: putSignedInbound
+      summary: The same as POST
       tags: [Alerts]
       x-right: send
       security: []
@@ -1418,6 +1499,7 @@ components:
       properties:
         alert: {$ref: "#/components/schemas/Alert"}
         acknowledgedBy: {type: string}
+        resolvable: {type: boolean, description: Present if a person can resolve the alert.}
         unconfirmed:
           type: boolean
           description: Present if the alert has run out, and no sender has posted it since the server was down.

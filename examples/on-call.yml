@@ -89,8 +89,8 @@ receivers:
   slack_configs:
   - channel: '#alerts'
     text: |-
-      {{ range .Alerts }}{{ if eq .Status "resolved" }}Resolved: {{ end -}}
-      {{ or .Annotations.summary .Labels.alertname }}
+      {{ range .Alerts }}{{ if eq .Status "resolved" }}{{ or .Annotations.amserver_ended "Resolved" | serviceEscape }}: {{ end -}}
+      {{ or .Annotations.summary .Labels.alertname | serviceEscape }}
       {{ end }}
     send_resolved: true
     ack_button: true

@@ -26,6 +26,7 @@ package struct Alertmanager: Sendable {
     var backlog: Backlog
     var heartbeats: Heartbeats
     var handovers: Handovers
+    var inbound: Inbound
     /// nil: no events are reported.
     var events: EventReporter?
     var tracer: Tracer
@@ -101,6 +102,7 @@ package struct Alertmanager: Sendable {
         backlog = Backlog(options.limits)
         heartbeats = Heartbeats(settings.heartbeats, options.limits, at: now)
         handovers = Handovers(options.limits, at: now)
+        inbound = Inbound(reserve: InboundReserve(options.limits.inbound))
         events = EventReporter(options.events, options.limits, isShadow: options.shadow != nil)
         tracer = Tracer(seededBy: randomSource, alertLimit: options.limits.tracedAlerts)
         nameLimit = AlertnameLimit(limit: options.perAlertnameLimit)
@@ -215,7 +217,9 @@ package struct Alertmanager: Sendable {
 
     private mutating func take(_ input: Input) {
         switch input {
-        case .alerts(let intake, let request): take(intake, request)
+        case .alerts(let intake, let request):
+            if let post = intake.inbound { take(post, intake, request) } else { take(intake, request) }
+        case .resolve(let resolution, let request): resolve(resolution, request)
         case .setSilence(let draft, let request): setSilence(draft, request)
         case .expireSilence(let id, let request, let user, let permission):
             expireSilence(id: id, request, user: user, permission)

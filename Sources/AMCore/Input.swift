@@ -12,6 +12,8 @@ package struct RequestID: Sendable, Hashable {
 package enum Input: Sendable {
     /// The alerts of one request.
     indirect case alerts(AlertBatch, RequestID)
+    /// A person ends alerts. The reply is `notFound` if one of them has begun anew.
+    indirect case resolve(Resolution, RequestID)
     /// Create or change a silence.
     indirect case setSilence(SilenceDraft, RequestID)
     /// Expire a silence. The user of the request is for the history.

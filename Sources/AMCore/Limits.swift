@@ -139,6 +139,7 @@ package struct Limits: Sendable {
     package var bundle = 200
     package var heartbeats = HeartbeatLimits()
     package var overload = OverloadLimits()
+    package var inbound = InboundAlertLimits()
     /// Limits of sharing alerts between AMServer nodes.
     package var sharing = SharingLimits()
 

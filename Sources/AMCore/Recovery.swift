@@ -7,6 +7,8 @@ package struct Recovery: Sendable {
     /// They wait for the last one, because they are restored in the order of their changes.
     private var silences: [Silence] = []
     private var safeStart: SafeStart?
+    /// The inbound alerts that a safe start keeps in any case.
+    private var spared: [Change] = []
     /// Whether alerts were left out or have other slots, so that the journal must be written anew.
     private var needsWholeState = false
 
@@ -26,7 +28,12 @@ package struct Recovery: Sendable {
     /// Shape: the node's own records, silences, log entries, groups by number, and alerts by slot.
     package mutating func take(_ change: Change) {
         if !change.isSilence { restoreSilences() }
-        if safeStart?.holds(change) == true { return }
+        if safeStart?.holds(change) == true {
+            if case .alert(_, let row) = change, engine.sparesInbound(row.body, row.times) {
+                spared.append(change)
+            }
+            return
+        }
         switch change {
         case .alive(let moment): engine.tables.hearing.restore(aliveAt: moment)
         case .gaps(let gaps): engine.tables.hearing.restore(gaps)
@@ -52,7 +59,10 @@ package struct Recovery: Sendable {
     /// Restores an alert if the limit on all alerts allows it. One that came during a storm and has outlasted
     /// it gets a low slot: the tables take memory up to the highest.
     private mutating func restore(_ row: AlertRow, slot stored: UInt32) {
-        guard engine.alertLimit.admits(row.body, at: engine.now.steady) else { return needsWholeState = true }
+        guard
+            engine.alertLimit.admits(row.body, at: engine.now.steady)
+                || engine.sparesInbound(row.body, row.times)
+        else { return needsWholeState = true }
         let isSparse = Int(stored) >= 2 * engine.tables.alerts.count + Self.harmlessGap
         if isSparse { needsWholeState = true }
         let slot = needsWholeState ? UInt32(engine.tables.alerts.slots.count) : stored
@@ -68,6 +78,7 @@ package struct Recovery: Sendable {
         engine.log(safe.line)
         needsWholeState = true
         engine.tables.hearing = Hearing(at: engine.now.wall, engine.settings, engine.options.limits)
+        for row in spared { take(row) }
     }
 
     private mutating func restoreSilences() {

@@ -48,7 +48,7 @@ final class Server: Sendable {
         let services = Services(
             options, features, sink, zones, externalURL: external.url, ackBaseURL: ackBaseURL,
             started: started)
-        let listener = try HTTPServerConfiguration(services, accessControl)
+        var listener = try HTTPServerConfiguration(services, accessControl)
 
         // Then the engine, which notifies from here on.
         let engine = RunningEngine(services, inbox, journal, cluster, file, configuration)
@@ -64,6 +64,8 @@ final class Server: Sendable {
         webOptions.interface = interface.options(connections: listener.limits.connections)
         let app = WebApp(webOptions, storage: engine.storage)
         let handler = RequestHandler(app, accessControl, services, engine, reloader)
+        listener.bodyPolicy = { handler.bodyPolicy(of: $0) }
+        listener.refused = { handler.noteRefusal(of: $0, with: $1) }
         web = HTTPServer(configuration: listener, handler: { handler.handle($0, $1) })
         (self.services, self.engine, self.reloader, self.handler) = (services, engine, reloader, handler)
         self.ackChannels = ackChannels

@@ -35,6 +35,10 @@ package final class RenderContext {
     /// Whether a missing field is the empty text, which in turn has no fields and no elements. Templates of
     /// notifications follow Go instead.
     let isMissingEmpty: Bool
+    /// With `isMissingEmpty`: how often templates have found a field other than an object, and have missed one.
+    package var fields = (found: 0, missing: 0)
+    /// The output of renderings that have failed. Unit: bytes.
+    var discardedBytes = 0
     /// What is left of the limits. Renderings within functions share them.
     var limits: RenderLimits
     /// What is left of the total length of texts. Unit: bytes.
@@ -72,6 +76,24 @@ extension RenderContext {
             throw TemplateCallError("exceeded maximum size of patterns and layouts (\(maximumPattern) bytes)")
         }
         return text
+    }
+
+    /// Whether the steps or the room for texts are used up, so that no further rendering can succeed.
+    package var isExhausted: Bool { limits.steps < 0 || textsLeft < 0 }
+
+    package func takeDiscardedBytes() -> Int {
+        defer { discardedBytes = 0 }
+        return discardedBytes
+    }
+
+    /// Counts a field in `fields`. Returns: its value, or the empty text if it is missing.
+    package func counted(field value: TemplateValue?) -> TemplateValue {
+        switch value {
+        case nil, .nothing, .null: fields.missing += 1
+        case .map: break
+        default: fields.found += 1
+        }
+        return value ?? .text("")
     }
 
     /// Limit: of each text. Unit: bytes.

@@ -36,9 +36,9 @@ extension TemplateRenderer {
         }
         if context.isMissingEmpty {
             if case .map(let map) = receiver.value {
-                return Boxed(value: map.value(TemplateText(name.text)) ?? .text(""))
+                return Boxed(value: context.counted(field: map.value(TemplateText(name.text))))
             }
-            if receiver.value.isEmpty { return Boxed(value: .text("")) }
+            if receiver.value.isEmpty { return Boxed(value: context.counted(field: nil)) }
         }
         switch receiver.value {
         case .map(let map):
@@ -146,7 +146,7 @@ extension TemplateRenderer {
             steps = context.limits.steps
             stack.append(value)
         } catch {
-            site = call.site
+            (site, steps) = (call.site, min(steps, context.limits.steps))
             throw failure("error calling \(call.function.name): \(error.message)")
         }
     }

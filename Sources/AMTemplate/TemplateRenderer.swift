@@ -87,7 +87,12 @@ struct TemplateRenderer {
         renderer.out.reserveCapacity(1024)
         renderer.openVariables(root)
         defer { context.limits.steps = renderer.steps }
-        try renderer.run()
+        do throws(TemplateError) {
+            try renderer.run()
+        } catch {
+            context.discardedBytes += renderer.out.count
+            throw error
+        }
         return TemplateText(renderer.out)
     }
 

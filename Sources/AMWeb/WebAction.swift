@@ -78,8 +78,6 @@ package indirect enum WebAction: Sendable {
     case decode(@Sendable (ResponseContext) -> WebAction)
     /// The same, but never on the thread of the connection: templates can make much of a small body.
     case convert(@Sendable (ResponseContext) -> WebAction)
-    /// Count and log the body that an inbound webhook has refused, then send the response.
-    case refuse(RefusedBodies.Refusal, HTTPResponse)
     /// Take a view with all alerts and perform the returned action, on a thread for readers.
     case inspect(@Sendable (ResponseContext) -> WebAction)
     /// Submit the input to the engine, then send the response that is built from the reply.
@@ -96,7 +94,6 @@ package indirect enum WebAction: Sendable {
         case .read(let make): .read { change(make($0)) }
         case .decode(let next): .decode { next($0).mapAnswer(change) }
         case .convert(let next): .convert { next($0).mapAnswer(change) }
-        case .refuse(let refusal, let response): .refuse(refusal, change(response))
         case .inspect(let next): .inspect { next($0).mapAnswer(change) }
         case .input(let make, let answer): .input(make) { change(answer($0)) }
         case .reload(let user, let answer): .reload(user: user) { change(answer($0)) }

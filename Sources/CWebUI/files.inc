@@ -111,6 +111,9 @@ static const unsigned char ui_js_components_lane_js[] = {
 static const unsigned char ui_js_components_line_js[] = {
 #embed "ui/js/components/line.js"
 };
+static const unsigned char ui_js_components_resolve_js[] = {
+#embed "ui/js/components/resolve.js"
+};
 static const unsigned char ui_js_components_sign_in_js[] = {
 #embed "ui/js/components/sign-in.js"
 };
@@ -489,6 +492,7 @@ static const am_webui_file files[] = {
     {"js/components/freshness.js", "text/javascript; charset=utf-8", ui_js_components_freshness_js, sizeof ui_js_components_freshness_js},
     {"js/components/lane.js", "text/javascript; charset=utf-8", ui_js_components_lane_js, sizeof ui_js_components_lane_js},
     {"js/components/line.js", "text/javascript; charset=utf-8", ui_js_components_line_js, sizeof ui_js_components_line_js},
+    {"js/components/resolve.js", "text/javascript; charset=utf-8", ui_js_components_resolve_js, sizeof ui_js_components_resolve_js},
     {"js/components/sign-in.js", "text/javascript; charset=utf-8", ui_js_components_sign_in_js, sizeof ui_js_components_sign_in_js},
     {"js/components/signs.js", "text/javascript; charset=utf-8", ui_js_components_signs_js, sizeof ui_js_components_signs_js},
     {"js/components/story.js", "text/javascript; charset=utf-8", ui_js_components_story_js, sizeof ui_js_components_story_js},

@@ -22,16 +22,16 @@ extension Tool {
     func testInbound() throws(ToolError) {
         let (webhook, route) = try inboundWebhook(named: options.argument)
         let body = try inboundBody()
-        let alerts: [PlainAlert]
+        let events: [InboundEvent]
         do throws(InboundFault) {
-            let converted = try webhook.alerts(from: body, at: system.now())
-            alerts = converted.alerts
+            let converted = try webhook.post(from: body, at: system.now())
+            events = converted.events
             for text in converted.warnings { warn("Warning: \(text).") }
         } catch {
             throw ToolError("the server would refuse this body: \(error.text)", hasBlankLine: false)
         }
-        let routed = alerts.map {
-            RoutedAlert(alert: $0, receivers: RouteTree.receivers(of: route, for: $0.labels))
+        let routed = events.map {
+            RoutedAlert(event: $0, receivers: RouteTree.receivers(of: route, for: $0.alert.labels))
         }
         if options.output == .json { return write(OutputFormats.list(routed.map(\.json))) }
         write(routed.isEmpty ? "No alerts.\n" : routed.map(\.text).joined(separator: "\n"))
@@ -71,8 +71,10 @@ extension Tool {
 }
 
 private struct RoutedAlert {
-    var alert: PlainAlert
+    var event: InboundEvent
     var receivers: [String]
+
+    private var alert: PlainAlert { event.alert }
 
     var text: String {
         let life = (alert.endsAt ?? .zero) - (alert.startsAt ?? .zero)
@@ -80,6 +82,8 @@ private struct RoutedAlert {
         let source = alert.generatorURL.isEmpty ? [] : ["  generator URL: \(alert.generatorURL)"]
         let annotations = alert.annotations.labels.map { "    \($0.name): \(Quote.quote($0.value))" }
         var lines = ["\(alert.labels)", "  \(state)", "  receivers: \(receivers.joined(separator: ", "))"]
+        if let identity = event.identity { lines.append("  identified by: \(identity)") }
+        if let time = event.time { lines.append("  event time: \(time.apiText())") }
         lines += source + (annotations.isEmpty ? [] : ["  annotations:"]) + annotations
         return lines.map { VisibleText.line($0) + "\n" }.joined()
     }

@@ -195,6 +195,7 @@ extension ToolOptions {
                         )
                     ] + additionFlags,
                     arguments: [all("matchers", "Matchers, or labels with --config.file.")]),
+                alertResolve,
             ])
     }
 

@@ -177,6 +177,19 @@ import Testing
         #expect(counters.current.heldBodyBytes == 0)
     }
 
+    @Test(arguments: [true, false])
+    func `a body that the application does not want takes no memory`(isSkipped: Bool) {
+        var client = SimulatedConnection { $0.bodyPolicy = { _ in isSkipped ? .skip : .readAtMost(5) } }
+        client.sendHead("POST /", ["Transfer-Encoding": "chunked"])
+        _ = client.sendBody("123456")
+        #expect(client.counters.current.heldBodyBytes == 0)
+        #expect(
+            client.actions.first
+                == (isSkipped ? "handle 0 POST /" : "send HTTP/1.1 413 Request Entity Too Large"))
+        client.respond(0)
+        #expect(client.actions.contains("close output"))
+    }
+
     @Test func `a body beyond the limit is refused, declared or not`() {
         var declared = SimulatedConnection { $0.limits.bodyBytes = 5 }
         let refusal = "send HTTP/1.1 413 Request Entity Too Large"

@@ -61,9 +61,9 @@ struct InboundEndpointTests {
 
     @Test func `nothing of a refused body is taken, and it is logged, counted and shown`() throws {
         var scene = try Self.scene()
-        let body = #"[{"name": "A"}, {"note": "\#(String(repeating: "x", count: 3_000))"}]"#
+        let body = #"[{"name": "A"}, {"note": "\#(String(repeating: "x", count: 3_000))"}"#
         let answer = scene.ask(Self.sender, "POST", Self.path + "up", body)
-        #expect(answer.status == 400 && text(answer).contains("element 2 of 2: labels: "))
+        #expect(answer.status == 400 && text(answer).contains("cannot be read as JSON"))
         #expect(scene.ask(Self.sender, "POST", Self.path + "other", Self.down).status == 404)
         #expect(try Self.alerts(&scene) == [])
         #expect(
@@ -93,6 +93,31 @@ struct InboundEndpointTests {
             #expect(scene.ask(AccessScene.Person(), "POST", String(wrong), Self.down).status == 403)
         }
         #expect(scene.server.log.count { $0.message.hasPrefix("Refused the body") } == 5)
+    }
+
+    @Test func `PUT is taken, and another method is counted`() throws {
+        var scene = try Self.scene()
+        let url = try Self.signedURL(&scene)
+        for target in [url, Self.path + "up"] {
+            #expect(scene.ask(Self.sender, "PUT", target + "?note=a;97%", Self.down).status == 200)
+            #expect(scene.ask(Self.sender, "GET", target).status == 405)
+        }
+        #expect(scene.ask(AccessScene.Person(), "GET", "/inbound/wrong").status == 405)
+        #expect(
+            Self.refusals(&scene) == [
+                #"{reason="method",webhook="up"} 2"#, #"{reason="signature",webhook=""} 1"#,
+            ])
+    }
+
+    @Test func `a published path takes a large body only with the right signature`() throws {
+        var scene = try Self.scene()
+        let targets = [
+            try Self.signedURL(&scene), "/api/v2/alerts", "/inbound/x", "//inbound/x/y?z", "/ack/x/call",
+        ]
+        let policies = targets.map {
+            scene.server.app.bodyPolicy(of: HTTPRequest("POST", $0)) { scene.server.context }
+        }
+        #expect(policies == [.read, .read, .skip, .skip, .readAtMost(64 << 10)])
     }
 
     @Test func `to ask for a URL without the right loses no alert`() throws {

@@ -128,6 +128,11 @@ struct TestServer {
         log += route.log
         if let refusal = concurrencyLimit.enter(method: request.method) { return security.marked(refusal) }
         let answer = perform(route.action, request)
+        if let refusal = app.refusal(of: request, with: answer, { context }),
+            let line = http.refusedBodies.note(refusal, of: request, at: now.steady)
+        {
+            log.append(line)
+        }
         concurrencyLimit.leave(method: request.method)
         var size = 0
         if case .bytes(let body) = answer.body { size = body.count }
@@ -161,9 +166,6 @@ struct TestServer {
         case .answer(let answer): return answer
         case .read(let make): return make(context)
         case .decode(let next), .convert(let next), .inspect(let next): return perform(next(context), request)
-        case .refuse(let refusal, let answer):
-            if let line = http.refusedBodies.note(refusal, of: request, at: now.steady) { log.append(line) }
-            return answer
         case .input(let make, let answer):
             let id = RequestID(number: nextRequest)
             nextRequest += 1

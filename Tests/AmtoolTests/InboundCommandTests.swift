@@ -20,7 +20,7 @@ struct InboundCommandTests {
         inbound_webhooks: [{name: up, labels: {a: '{{ .b'}, lasts: 1h}]
         """,
         "body.json": #"[{"team": "db", "text": "a\u001b[2J\nb"}, {"team": "web", "ok": true}]"#,
-        "/dev/stdin": "[{}]",
+        "/dev/stdin": "[{]",
     ]
 
     private static func test(_ arguments: String...) async -> FakeMachine.Outcome {
@@ -54,7 +54,7 @@ struct InboundCommandTests {
 
     @Test func `a refusal, an unknown name and a broken template fail with their cause`() async {
         for (outcome, text) in [
-            (await Self.test("up"), "would refuse this body: element 1 of 1: labels"),
+            (await Self.test("up"), "would refuse this body: the body cannot be read as JSON"),
             (await Self.test("down", "body.json"), #"is named "down"; the configuration has up"#),
             (await FakeMachine(files: Self.files).run("check-config", "broken.yml"), "labels.a: template: "),
         ] {

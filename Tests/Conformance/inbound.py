@@ -4,8 +4,11 @@
 """
 
 import json
+import re
+import socket
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -46,15 +49,24 @@ def running(program: str, twilio: Twilio, *flags: str) -> Iterator[Server]:
         server.stop()
 
 
+def tool(amtool: str, server: Server, *arguments: str, status: int = 0) -> str:
+    command = [amtool, f"--alertmanager.url=http://127.0.0.1:{server.port}", *arguments]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == status, done
+    return done.stderr if status else done.stdout
+
+
 def signed_path(amtool: str, server: Server, name: str) -> str:
-    command = [amtool, f"--alertmanager.url=http://127.0.0.1:{server.port}", "inbound", "url", name]
-    url = subprocess.run(command, capture_output=True, text=True, check=True).stdout.strip()
+    url = tool(amtool, server, "inbound", "url", name).strip()
     assert url.startswith(PUBLISHED + "/inbound/"), url
     return url.removeprefix(PUBLISHED)
 
 
 def post(server: Server, path: str, body: str) -> int:
-    return int(server.request("POST", path, (EXAMPLES / f"bodies/{body}.json").read_bytes(), FORM)[0])
+    """Posts a body of the examples as an event of now."""
+    sent = (EXAMPLES / f"bodies/{body}.json").read_text()
+    dated = re.sub(r'"time": "[^"]*"', f'"time": "{time.time()}"', sent)
+    return int(server.request("POST", path, dated.encode(), FORM)[0])
 
 
 def get(server: Server, path: str) -> Any:
@@ -113,22 +125,73 @@ def any_node_takes_the_next_post(program: str, amtool: str) -> None:
         until("the end at the first node", lambda: get(one, "alerts") == [])
         until("the recovery", lambda: any("[RESOLVED] CheckDown" in text for text in texts(twilio)))
 
+        assert post(one, path, "healthchecks-down") == 200
+        until("the next failure at the other node", lambda: get(two, "alerts"))
+        tool(amtool, two, "alert", "resolve", "--author=primary", "CheckDown")
+        until("the author at the first node", lambda: "by primary" in tool(amtool, one, "history"))
 
-def the_log_shows_the_confirmation_of_sns(program: str, amtool: str) -> None:
+
+def a_person_ends_an_alert_whose_recovery_is_lost(program: str, amtool: str) -> None:
+    twilio = Twilio("completed")
+    with running(program, twilio, ALONE) as server:
+        path = signed_path(amtool, server, "healthchecks")
+
+        def fail(count: int) -> str:
+            assert post(server, path, "healthchecks-down") == 200
+            said = twilio.awaited("POST", "Calls", count).fields["Twiml"]
+            until("the text", lambda: sum("FIRING" in text for text in texts(twilio)) == count)
+            action: str = said.split('action="')[1].split('"')[0].removeprefix(PUBLISHED)
+            assert "Acknowledged by phone" in server.request("POST", action, "Digits=1", FORM)[2]
+            return action.partition("/call")[0]
+
+        old = fail(1)
+        assert "Nightly backup" in tool(amtool, server, "alert", "resolve", "--author=primary", "CheckDown")
+        until("the end", lambda: any("[RESOLVED by primary]" in text for text in texts(twilio)))
+        link = fail(2)
+        server.request("POST", old, "action=resolve", FORM)
+        assert len(get(server, "alerts")) == 1, "the link of one incident has ended the next"
+        assert 'value="resolve"' in server.request("GET", link)[2]
+        assert "Resolved by backup" in server.request("POST", link, "action=resolve&createdBy=backup", FORM)[2]
+        fail(3)
+        until("its record", lambda: "by backup" in tool(amtool, server, "history"))
+
+        tool(amtool, server, "alert", "add", "Repeated")
+        assert "amtool silence add" in tool(amtool, server, "alert", "resolve", "Repeated", status=1)
+        assert "give matchers" in tool(amtool, server, "alert", "resolve", status=1)
+        assert len(get(server, "alerts")) == 2
+
+
+def the_confirmation_of_sns_is_a_notice(program: str, amtool: str) -> None:
     with running(program, Twilio("completed"), ALONE) as server:
-        assert post(server, signed_path(amtool, server, "cloudwatch"), "cloudwatch-subscription") == 400
+        assert post(server, signed_path(amtool, server, "cloudwatch"), "cloudwatch-subscription") == 200
         link = json.loads((EXAMPLES / "bodies/cloudwatch-subscription.json").read_text())["SubscribeURL"]
-        until("the line", lambda: link in server.log_text())
-        assert any('"cloudwatch" were refused' in text for text in get(server, "status")["warnings"])
-        counted = 'amserver_inbound_refused_total{reason="body",webhook="cloudwatch"} 1'
-        assert counted in server.request("GET", "/metrics")[2]
+        assert [alert["generatorURL"] for alert in get(server, "alerts")] == [link]
+        assert "cloudwatch" not in str(get(server, "status").get("warnings"))
+
+
+def every_refusal_is_counted(program: str, amtool: str) -> None:
+    with running(program, Twilio("completed"), ALONE) as server:
+        path = signed_path(amtool, server, "sentry")
+        for start, size, status, reason in (
+            (f"GET {path}", 0, 405, "method"),
+            (f"POST {path}", 1 << 30, 413, "body"),
+            ("POST /inbound/outdated", 1 << 20, 403, "signature"),
+        ):
+            # The answer comes without the body.
+            with socket.create_connection(("127.0.0.1", server.port), timeout=30) as client:
+                client.sendall(f"{start} HTTP/1.1\r\nHost: a\r\nContent-Length: {size}\r\n\r\n".encode())
+                assert client.recv(100).startswith(b"HTTP/1.1 %d" % status)
+            assert re.search(f'inbound_refused_total.reason="{reason}".* 1', server.request("GET", "/metrics")[2])
+            assert f"got {status}" in str(get(server, "status")["warnings"])
 
 
 def main(program: str, amtool: str) -> None:
     for scene in (
         a_check_calls_a_key_acknowledges_and_the_recovery_ends_it,
         any_node_takes_the_next_post,
-        the_log_shows_the_confirmation_of_sns,
+        a_person_ends_an_alert_whose_recovery_is_lost,
+        the_confirmation_of_sns_is_a_notice,
+        every_refusal_is_counted,
     ):
         scene(program, amtool)
         print("ok:", scene.__name__.replace("_", " "), flush=True)

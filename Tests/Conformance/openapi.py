@@ -33,6 +33,7 @@ UNSEEN = {
     # These need a disk that fails or is damaged, or an overloaded server.
     *("postAlerts 503", "postSilence 503", "expireSilence 500", "expireSilence 503", "acknowledgeByLink 503"),
     *("postBeat 503", "getBeat 503", "postInbound 503", "postSignedInbound 503"),
+    *("putInbound 503", "putSignedInbound 503"),
     *("Status.journal", "Status.warnings", "HistoryPage.warning", "ExportError.error"),
     *("ServerDetails.storage.failure", "ServerDetails.history.damaged", "ServerDetails.history.failure"),
     # A silence with several sets of matchers, which only a peer can send.
@@ -40,7 +41,9 @@ UNSEEN = {
     # The URL of a calendar whose receiver a reload has removed; calendar_feed.py has that.
     "getCalendar 404",
     # The URL of an inbound webhook that a reload has removed.
-    "postSignedInbound 404",
+    *("postSignedInbound 404", "putSignedInbound 404"),
+    # An alert that begins anew during the request.
+    "resolveAlerts 409",
     # A mail server that refuses one of several recipients.
     "NotificationRecord.unreached",
     # A day, 135 seconds or 15 seconds must pass.
@@ -288,11 +291,12 @@ def make_mistakes(node: Client) -> None:
         node.send("GET", OWN + path + "?filter=%7B%22", 400)
     for path in ("history?kind=x", "inhibitions?limit=-1", "intervals?from=soon", "oncall?end=soon"):
         node.send("GET", OWN + path, 400)
-    for target in (V2 + "alerts", V2 + "silences", OWN + "routes/test", OWN + "silences/preview"):
+    with_object = ("routes/test", "silences/preview", "alerts/resolve")
+    for target in (V2 + "alerts", V2 + "silences", *(OWN + path for path in with_object)):
         node.send("POST", target, 400, "{")
         node.send("POST", target, 415, "{}", Content_Type="text/plain")
         node.send("POST", target, 422, "")
-    for path in ("routes/test", "silences/preview"):
+    for path in with_object:
         node.send("POST", OWN + path, 413, " " * (1 << 20) + "{}")
     node.send("POST", V2 + "alerts", 400, [alert("Slow", "web"), {"labels": {}}])
     node.send("POST", V2 + "alerts", 422, [alert("Slow", "web"), {}])
@@ -339,11 +343,14 @@ def hand_over(node: Client) -> None:
 def send_inbound(node: Client) -> None:
     signed = urlsplit(node.get(OWN + "inbound-url?name=uptime")["url"]).path
     node.send("GET", OWN + "inbound-url?name=other", 404)
-    for path in (OWN + "inbound/uptime", signed):
-        node.send("POST", path, body={"checks": []})
-        node.send("POST", path, 400, body={"checks": [{}]})
-    node.send("POST", OWN + "inbound/other", 404, body={})
-    node.send("POST", signed + "A", 403, body={})
+    for method in ("POST", "PUT"):
+        for path in (OWN + "inbound/uptime", signed):
+            node.send(method, path, body={"checks": [{"name": "Shop"}]})
+            node.send(method, path, 400, body="{")
+        node.send(method, OWN + "inbound/other", 404, body={})
+        node.send(method, signed + "A", 403, body={})
+    fingerprints = [one["alert"]["fingerprint"] for one in node.get(OWN + "explain?filter=alertname=Shop")]
+    node.send("POST", OWN + "alerts/resolve", body={"fingerprints": fingerprints, "createdBy": "primary"})
 
 
 def reload(node: Client) -> None:

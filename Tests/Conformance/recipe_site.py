@@ -25,7 +25,7 @@ class Site:
     def __init__(self, machine: Machine, amserver: Path, amtool: Path) -> None:
         self.machine, self.amserver, self.amtool = machine, amserver, amtool
         self.provider, self.outside = IdentityProvider(), Webhooks()
-        listeners = "https", "server", "proxy", "ntfy", "smtp", "mailpit"
+        listeners = "https", "server", "second", "proxy", "ntfy", "smtp", "mailpit"
         self.ports = {name: machine.port() for name in listeners}
         # Two names for one port, as in the example.
         self.url = f"https://localhost:{self.ports['https']}"
@@ -55,6 +55,7 @@ class Site:
             "alerts.example.org": f"localhost:{self.ports['https']}",
             "ack.example.org": address["https"],
             "127.0.0.1:9093": address["server"],
+            "192.0.2.2:9093": address["second"],
             "127.0.0.1:4180": address["proxy"],
             "https://login.example.org": self.provider.url,
             "https://ntfy.example.org": "http://" + address["ntfy"],

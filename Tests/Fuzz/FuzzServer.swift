@@ -85,7 +85,7 @@ struct FuzzServer: Sendable {
             $0.route.route.labels
         }
         switch action {
-        case .answer(let answer), .refuse(_, let answer): drain(answer)
+        case .answer(let answer): drain(answer)
         case .read(let make): drain(make(context))
         case .decode(let next), .convert(let next), .inspect(let next):
             return perform(next(context), &value, now)

@@ -1,3 +1,4 @@
+import AMBytes
 import AMConfig
 import AMCore
 import AMNotify
@@ -18,9 +19,18 @@ enum InboundBodies {
                 tags: '{{ join "," .tags }} {{ range .deep.a.b }}{{ . }}{{ end }}'
                 inner: '{{ (fromJson .inner).state.code }} {{ eq .ok true }} {{ toJson . }}'
               generator_url: '{{ .url }}'
-              resolved: '{{ eq .status "up" }}'
+              resolved: '{{ eq .status "up" 1 }}'
+              identified_by: [alertname, site]
+              event_time: '{{ .at }}'
+              notice: '{{ lt .level 2.5 }}'
               lasts: 1h
-            - {name: each, for_each: checks, labels: {a: '{{ .name }}{{ $.site }}'}, lasts: 1h}
+            - name: each
+              for_each: checks
+              labels: {a: '{{ .name }}{{ $.site }}', severity: '{{ .level }}'}
+              identified_by: [a]
+              resolved: '{{ eq "up" .status $.status }}'
+              event_time: '{{ .at }}'
+              lasts: 1h
             """
         let zones = ZoneDatabase { _ in nil }
         let loader = ConfigurationLoader<any Integration>(
@@ -31,13 +41,23 @@ enum InboundBodies {
         return webhooks
     }()
 
-    static func convert(_ body: [UInt8]) {
+    /// What follows a zero byte at the start, up to the next one, is the query. A one at the start packs the rest.
+    static func convert(_ input: [UInt8]) {
+        let query = input.first == 0 ? input.dropFirst().prefix { $0 != 0 } : []
+        let body =
+            input.first == 1
+            ? Gzip.compress(Array(input.dropFirst()))
+            : Array(input.dropFirst(input.first == 0 ? query.count + 2 : 0))
         for webhook in webhooks.values {
             do throws(InboundFault) {
-                let alerts = try webhook.alerts(from: body, at: now).alerts
+                let post = try webhook.post(
+                    from: body, query: String(decoding: query, as: UTF8.self), at: now)
+                let alerts = post.alerts
                 must(
-                    AlertBatch(alerts: alerts, now: now).errors.isEmpty, "a body is taken whole or not at all"
-                )
+                    post.webhook == "each" || alerts.count == 1, "a body that is not refused gives its alert")
+                must(post.warnings.allSatisfy { $0.utf8.count <= 1_000 }, "warnings are short")
+                must(post.events.allSatisfy { $0.time ?? now <= now }, "no event lies ahead")
+                must(isTaken(post), "the engine takes a post whole")
                 must(
                     alerts.allSatisfy {
                         $0.generatorURL.isEmpty || $0.generatorURL.lowercased().hasPrefix("http")
@@ -50,5 +70,17 @@ enum InboundBodies {
         must(
             InboundToken(String(decoding: body, as: UTF8.self)).isSigned(by: .simulated) == false,
             "a token needs a signature")
+    }
+
+    private static func isTaken(_ post: InboundPost) -> Bool {
+        let moment = Now(wall: now, steady: SteadyTime(nanoseconds: 1))
+        var engine = Alertmanager(
+            options: EngineOptions(dispatchAt: moment.steady),
+            settings: Settings(
+                route: Route(receiver: "r"), receivers: [Receiver(name: "r", integrations: [])]),
+            randomSource: SeededRandom(seed: 1), now: moment)
+        let input = Input.alerts(AlertBatch(post, now: now), RequestID(number: 1))
+        let effects = engine.turn([input, input], at: moment).effects
+        return effects.count { if case .reply(_, .done) = $0 { true } else { false } } == 2
     }
 }

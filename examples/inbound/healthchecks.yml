@@ -1,21 +1,25 @@
 # Healthchecks: add a Webhook integration. For both "down" and "up", choose POST and enter this body:
 #   {"code": "$CODE", "name": $NAME_JSON, "status": "$STATUS", "time": "$NOW"}
-# The code is also the end of the check's ping URL. If those who read alerts must not know it, send $SLUG.
+# The code is also the end of the check's ping URL. If readers must not know it, leave out generator_url.
 inbound_webhooks:
 - name: healthchecks
   labels:
     alertname: CheckDown
-    severity: page
-    check: '{{ .code }}'
+    severity: '{{ if eq .name "TEST" }}info{{ else }}page{{ end }}'
+    check: '{{ .name }}'
+    check_id: '{{ printf "%.8s" .code }}'
+  identified_by: [check_id]
   annotations:
-    summary: '{{ .name }} is {{ .status }} since {{ .time }}'
-  generator_url: 'https://healthchecks.io/checks/{{ .code }}/details/'
+    summary: '{{ .name }} went down at {{ .time }}'
+  generator_url: 'https://healthchecks.io/checks/{{ .code | urlquery }}/details/'
   resolved: '{{ eq .status "up" }}'
+  event_time: '{{ .time }}'
+  notice: '{{ eq .name "TEST" }}'   # the Test button
   lasts: 7d
 
 route:
   receiver: team
-  group_by: [alertname]
+  group_by: [alertname, check]
 
 receivers:
 - name: team

@@ -1,21 +1,34 @@
-# Uptime Kuma: add a notification of the type Webhook with the preset application/json.
-# "Resend Notification if Down X times" keeps an outage firing for longer than `lasts`.
+# Uptime Kuma: add a notification of the type Webhook. Both presets work: multipart/form-data has the same JSON in
+# the field `data`. "Resend Notification if Down X times" keeps an outage firing for longer than `lasts`.
+#
+# The Test button and expiring certificates send only `msg`, and become notices. No recovery comes if a monitor
+# is mended during a maintenance: resolve its alert by hand.
 inbound_webhooks:
 - name: uptime-kuma
   labels:
-    # The test button and expiring certificates send only `msg`.
-    alertname: '{{ if .heartbeat }}MonitorDown{{ else }}UptimeKumaNotice{{ end }}'
-    severity: '{{ if .heartbeat }}page{{ else }}info{{ end }}'
-    monitor: '{{ .monitor.id }}'
-    notice: '{{ if not .heartbeat }}{{ .msg }}{{ end }}'
+    alertname: >-
+      {{ $body := or (fromJson .data) . -}}
+      {{ if $body.heartbeat }}MonitorDown{{ else if $body.msg }}UptimeKumaNotice{{ end }}
+    severity: >-
+      {{ $body := or (fromJson .data) . -}}
+      {{ if and $body.msg (not $body.heartbeat) }}info{{ else }}page{{ end }}
+    monitor: '{{ (or (fromJson .data) .).monitor.name }}'
+    monitor_id: '{{ (or (fromJson .data) .).monitor.id }}'
+    notice: '{{ with or (fromJson .data) . }}{{ if not .heartbeat }}{{ .msg }}{{ end }}{{ end }}'
+  identified_by: [monitor_id, notice]
   annotations:
-    summary: '{{ if .heartbeat }}{{ .monitor.name }}: {{ .heartbeat.msg }}{{ else }}{{ .msg }}{{ end }}'
-  resolved: '{{ eq .heartbeat.status "1" }}'
+    summary: >-
+      {{ with or (fromJson .data) . -}}
+      {{ if .heartbeat }}{{ .monitor.name }}: {{ .heartbeat.msg }}{{ else }}{{ .msg }}{{ end }}
+      {{- end }}
+  resolved: '{{ eq (or (fromJson .data) .).heartbeat.status 1 }}'
+  event_time: '{{ (or (fromJson .data) .).heartbeat.time }}'
+  notice: '{{ not (or (fromJson .data) .).heartbeat }}'
   lasts: 24h
 
 route:
   receiver: team
-  group_by: [alertname]
+  group_by: [alertname, monitor]
 
 receivers:
 - name: team

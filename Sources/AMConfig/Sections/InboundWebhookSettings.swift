@@ -11,6 +11,12 @@ package struct InboundWebhookSettings: Sendable {
     package var annotations: [String: String] = [:]
     package var generatorURL = ""
     package var resolved = ""
+    /// The labels that make an alert the same one; empty: all.
+    package var identifiedBy: [String] = []
+    /// A template for the time of the event, which orders posts.
+    package var eventTime = ""
+    /// A template that is `true` for a post that no recovery follows.
+    package var notice = ""
     /// How long an alert fires after its last post.
     package var lasts = GoDuration.zero
 
@@ -31,6 +37,9 @@ package struct InboundWebhookSettings: Sendable {
             Field("annotations", \.annotations, .map(.string)),
             Field("generator_url", \.generatorURL, .string),
             Field("resolved", \.resolved, .string),
+            Field("identified_by", \.identifiedBy, .list(.string)),
+            Field("event_time", \.eventTime, .string),
+            Field("notice", \.notice, .string),
             Field("lasts", \.lasts, .duration),
         ]
     ) { (webhook, decoding) throws(ConfigError) in
@@ -49,6 +58,11 @@ package struct InboundWebhookSettings: Sendable {
             throw ConfigError(
                 "for_each must be a path such as data.checks, or . for the whole body, in \(which)",
                 at: ConfigPath().key("for_each"))
+        }
+        if let name = identifiedBy.first(where: { labels[$0] == nil }) {
+            throw ConfigError(
+                "identified_by has \(Quote.quote(name)), which is not among the labels of \(which)",
+                at: ConfigPath().key("identified_by"))
         }
         for (key, texts) in [("labels", labels), ("annotations", annotations)] {
             for name in texts.keys.sorted() where !dialect.isValidLabelName(name) {

@@ -39,6 +39,8 @@ package struct AlertBatch: Sendable {
     package var log: [LogLine] = []
     /// Whether the server has made the alerts itself. No limit drops them.
     var isOwn = false
+    /// Set if the request went to an inbound webhook. Shape: one event for each alert.
+    var inbound: InboundPost?
     /// The span of the request, if it is traced.
     package var trace: TraceContext?
 
@@ -56,7 +58,10 @@ package struct AlertBatch: Sendable {
     /// A range of the alerts; shares the bytes. Only the last piece carries the errors for the reply.
     package func piece(_ range: Range<Int>) -> AlertBatch {
         var piece = self
-        if range != alerts.indices { piece.alerts = Array(alerts[range]) }
+        if range != alerts.indices {
+            piece.alerts = Array(alerts[range])
+            if let inbound { piece.inbound?.events = Array(inbound.events[range]) }
+        }
         guard range.upperBound < alerts.count else { return piece }
         piece.errors = []
         piece.isContinued = true

@@ -67,6 +67,18 @@ extension Alertmanager {
         sharing?.add(tables.alerts[slot], at: slot)
     }
 
+    /// Receives the end of an alert that is not in the table. Only the peers learn of it, and the receivers that were
+    /// told that it fires.
+    mutating func receive(unknownEnd posted: PostedAlert, _ body: AlertBody) {
+        let slot = store(posted.fingerprint, body, posted.times).slot
+        if rejoin(slot, isRepeatedEnd: true) {
+            events?.add(.alertCreated(EventAlert(posted.fingerprint, body, posted.times)))
+        }
+        out.changes.append(
+            .alert(slot: slot, AlertRow(body: body, times: posted.times, groups: groupNumbers(slot))))
+        sharing?.add(tables.alerts[slot], at: slot)
+    }
+
     /// Adds an alert that is not in the table, and adds it to its groups.
     mutating func insert(_ fingerprint: Fingerprint, _ body: AlertBody, _ times: AlertTimes) -> UInt32 {
         let (slot, matched) = store(fingerprint, body, times)
@@ -174,6 +186,7 @@ extension Alertmanager {
         out.changes.append(.details(slot: slot, patch, tables.alerts.times(of: slot)))
         let content = content(tables.alerts.labels(of: slot), details)
         tables.alerts.setContent(content, of: slot)
+        events?.detailsChanged(slot, tables)
     }
 
     private mutating func content(_ run: some Collection<UInt64>, _ details: ArraySlice<UInt8>)
@@ -260,6 +273,7 @@ extension Alertmanager {
         tables.labels.removeSlots(gone.map(\.alert.labels), dropped: Set(gone.map(\.slot)))
         for (slot, alert) in gone {
             alertLimit.remove(alert, at: slot, tables.labels.texts)
+            inbound.reserve.remove(alert.fingerprint)
             tables.inhibition.remove(alert)
             tables.labels.release(alert.labels)
             tables.alerts.remove(slot)

@@ -138,6 +138,7 @@ extension Alertmanager {
         tellOnCall(.entryMerged(entry.key))
         tellQueue(about: entry)
         heartbeats.entryMerged(entry, at: now)
+        followInbound(entry)
         return true
     }
 }

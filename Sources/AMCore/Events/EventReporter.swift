@@ -86,6 +86,18 @@ struct EventReporter: Sendable {
         }
     }
 
+    /// A post changes the times first. A new incident has its own texts, and an end says who or what has caused it.
+    mutating func detailsChanged(_ slot: UInt32, _ tables: Tables) {
+        switch latest.last {
+        case .alertFiredAgain(let alert) where alert.fingerprint == tables.alerts[slot].fingerprint:
+            latest[latest.count - 1] = .alertFiredAgain(tables.eventAlert(slot, alert.times))
+        case .alertEnded(let alert) where alert.fingerprint == tables.alerts[slot].fingerprint:
+            guard !tables.alerts[slot].annotationsAndURL.annotations.ownNames.isEmpty else { return }
+            latest[latest.count - 1] = .alertEnded(tables.eventAlert(slot, alert.times))
+        default: break
+        }
+    }
+
     /// Call while the alert still lists the group that releases it.
     mutating func alertReleased(_ slot: UInt32, from group: UInt32, _ tables: Tables, at now: Timestamp) {
         let times = tables.alerts[slot].times
@@ -97,7 +109,7 @@ struct EventReporter: Sendable {
     /// Reports the end of an alert, once.
     private mutating func reportEnd(_ slot: UInt32, _ times: AlertTimes, _ tables: Tables, at now: Timestamp)
     {
-        if !isEndReported(slot, tables, at: now) { add(.alertEnded(tables.eventAlert(slot, times))) }
+        if !isEndReported(slot, tables, at: now) { add(.alertEnded(tables.endedAlert(slot, times))) }
         if !times.isEndedBySender { reportedEnds[slot] = times.endsAt }
     }
 

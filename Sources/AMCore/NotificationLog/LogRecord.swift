@@ -15,6 +15,9 @@ enum LogRecord: Sendable, Equatable {
     case bundle(Bundle)
     /// Whether a node has given up fetching the presses of an integration's buttons.
     case fetching(hasFailed: Bool, source: String, node: String)
+    case inboundAlert(Fingerprint, InboundOrigin)
+    /// The timestamp of its entry is the time of the post.
+    case inboundState(InboundState)
 }
 
 /// The key of a real group never begins with one of these prefixes, and no kind of integration has the suffix.
@@ -23,6 +26,7 @@ private enum Name {
     static let handover = "oncall/"
     static let bundle = Bundle.keyPrefix
     static let fetching = "presses/"
+    static let inbound = "inbound/"
     static let statusSuffix = "_status"
 }
 
@@ -32,6 +36,10 @@ private enum Value {
     static let status = "amserver_status"
     static let groups = "amserver_groups"
     static let fetching = "amserver_fetching"
+    static let webhook = "amserver_webhook"
+    static let eventTime = "amserver_event_time"
+    static let firing = "amserver_firing"
+    static let labelPrefix = "amserver_label_"
 }
 
 extension LogKey {
@@ -55,13 +63,23 @@ extension LogKey {
             index: id.index)
     }
 
+    static func inbound(_ alert: Fingerprint) -> LogKey {
+        LogKey(
+            groupKey: Name.inbound + alert.description, receiver: "inbound", integration: "alert", index: 0)
+    }
+
+    var isInbound: Bool { groupKey.utf8.starts(with: Name.inbound.utf8) }
+
+    /// The alert whose origin its entry has.
+    var inboundAlert: Fingerprint? { rest(after: Name.inbound).flatMap(Fingerprint.init(hex:)) }
+
     /// The name of the heartbeat that its entry belongs to.
     var heartbeat: String? { rest(after: Name.heartbeat) }
 
     /// Whether its entry is the last notification about a group, and no `LogRecord`.
     var isOfGroup: Bool {
         !integration.hasSuffix(Name.statusSuffix)
-            && ![Name.heartbeat, Name.handover, Name.bundle, Name.fetching].contains {
+            && ![Name.heartbeat, Name.handover, Name.bundle, Name.fetching, Name.inbound].contains {
                 groupKey.utf8.starts(with: $0.utf8)
             }
     }
@@ -85,6 +103,11 @@ extension LogRecord {
             LogKey(
                 groupKey: Name.fetching + source + "/" + node, receiver: LogKey.fetchingReceiver,
                 integration: "node", index: 0)
+        case .inboundAlert(let alert, _): .inbound(alert)
+        case .inboundState(let state):
+            LogKey(
+                groupKey: "\(Name.inbound)\(state.origin.webhook)/\(Fingerprint(of: state.identity))",
+                receiver: "inbound", integration: "state", index: 0)
         }
     }
 
@@ -119,6 +142,10 @@ extension LogRecord {
             self = .fetching(
                 hasFailed: words[0] == "failed", source: String(rest.dropLast(words[1].count + 1)),
                 node: words[1])
+        } else if key.isInbound, let origin = entry.inboundOrigin {
+            self =
+                key.inboundAlert.map { .inboundAlert($0, origin) }
+                ?? .inboundState(entry.inboundState(origin))
         } else {
             return nil
         }
@@ -144,11 +171,42 @@ extension LogRecord {
         case .bundle(let bundle): entry[text: Value.groups] = bundle.text
         case .fetching(let hasFailed, _, let node):
             entry[text: Value.fetching] = (hasFailed ? "failed " : "works ") + node
+        case .inboundAlert(_, let origin): entry.inboundOrigin = origin
+        case .inboundState(let state):
+            entry.inboundOrigin = state.origin
+            entry[text: Value.firing] = state.firing.map(\.description).joined(separator: " ")
+            for label in state.identity.labels { entry[text: Value.labelPrefix + label.name] = label.value }
         }
     }
 }
 
 extension LogEntry {
+    fileprivate var inboundOrigin: InboundOrigin? {
+        get {
+            self[text: Value.webhook].map {
+                InboundOrigin(
+                    webhook: $0, eventTime: self[text: Value.eventTime].flatMap(Timestamp.init(rfc3339:)))
+            }
+        }
+        set {
+            self[text: Value.webhook] = newValue?.webhook
+            self[text: Value.eventTime] = newValue?.eventTime?.rfc3339Nano()
+        }
+    }
+
+    fileprivate func inboundState(_ origin: InboundOrigin) -> InboundState {
+        let labels = receiverValues.compactMap { pair -> Label? in
+            guard pair.key.hasPrefix(Value.labelPrefix), case .text(let value) = pair.value else {
+                return nil
+            }
+            return Label(String(pair.key.dropFirst(Value.labelPrefix.count)), value)
+        }
+        let firing = self[text: Value.firing]?.split(separator: " ").compactMap {
+            Fingerprint(hex: String($0))
+        }
+        return InboundState(origin: origin, identity: LabelSet(labels), firing: firing ?? [])
+    }
+
     /// Nodes that replace the same entry from the future give theirs one timestamp. Then the earlier start wins.
     func winsTie(with other: LogEntry) -> Bool {
         guard key.heartbeat != nil, case .awaited(_, let since) = LogRecord(self),

@@ -10,6 +10,8 @@ package struct NotificationLog: Sendable {
     private var index = TextIndex()
     /// The names of the receivers that have entries.
     private(set) var receivers: Set<ByteKey> = []
+    /// The number of the records of inbound webhooks.
+    private(set) var inboundCount = 0
 
     package init() {}
 
@@ -37,6 +39,7 @@ package struct NotificationLog: Sendable {
             return true
         }
         receivers.insert(ByteKey(entry.key.receiver))
+        if entry.key.isInbound { inboundCount += 1 }
         let place = free.popLast() ?? slots.count
         if place == slots.count { slots.append(entry) } else { slots[place] = entry }
         index.insert(UInt32(place), hash: hash)
@@ -60,6 +63,7 @@ package struct NotificationLog: Sendable {
             index.remove(UInt32(place), hash: key.digest)
             slots[place] = nil
             free.append(place)
+            if key.isInbound { inboundCount -= 1 }
         }
         if !gone.isEmpty { receivers = Set(stored.map { ByteKey($0.key.receiver) }) }
         return gone

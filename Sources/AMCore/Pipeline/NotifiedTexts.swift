@@ -105,6 +105,9 @@ extension NotifiedAlert {
                 table[taken: Int(alert.slot)].fingerprint, at: index, of: all, times: alert.times,
                 isResolved: alert.isResolved)
             if !notified.isResolved, let author = author(position) { notified.acknowledgedBy = author }
+            if alert.isResolved, tables.hasTimedOut(alert.slot, alert.times) {
+                notified.annotations = LabelSet(notified.annotations.labels + [EndAnnotation.timedOut])
+            }
             return notified
         }
     }

@@ -63,7 +63,8 @@ extension Alertmanager {
         if let slot = tables.alerts.find(record.fingerprint) {
             if let change = sharing?.merge(record, origins: origins, into: slot) { store(change, slot) }
         } else if let body = record.body,
-            let (entry, times) = sharing?.admit(record, body, origins: origins), isAdmissible(body, times)
+            let (entry, times) = sharing?.admit(record, body, origins: origins),
+            isAdmissible(body, times) || sparesInbound(body, times)
         {
             let slot = insert(record.fingerprint, body.detached, times)
             sharing?.add(entry, at: slot)

@@ -11,6 +11,7 @@ package final class AlertmanagerView: Sendable {
     let queues: DeliveryQueues
     /// Shape: in the order of the configuration.
     package let heartbeats: [HeartbeatWatch]
+    package let inboundWarnings: InboundWarnings
     /// Silences by number; nil: the silence was deleted.
     package let silences: Chunked<Silence?>
     package let inhibition: InhibitionTable
@@ -60,6 +61,7 @@ package final class AlertmanagerView: Sendable {
         self.counters = counters
         heartbeats = engine.heartbeats.watches
         hearing = tables.hearing
+        inboundWarnings = engine.inbound.warnings
         routeSets = tables.routeSets
         generation = engine.generation
         routes = tables.routes

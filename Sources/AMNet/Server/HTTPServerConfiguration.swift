@@ -20,6 +20,10 @@ package struct HTTPServerConfiguration: Sendable {
     package var tls: (@Sendable () -> Result<ServerTLS, HTTPServerError>)?
     /// The response to a request that was not answered within `limits.answerMilliseconds`.
     package var lateAnswer: @Sendable () -> HTTPResponse = { HTTPResponse(status: 503) }
+    /// Decides from the header section of a request with a body; must not block.
+    package var bodyPolicy: @Sendable (HTTPRequest) -> BodyPolicy = { _ in .read }
+    /// Called when the server itself refuses a request whose header section it has; must not block.
+    package var refused: @Sendable (HTTPRequest, HTTPResponse) -> Void = { _, _ in }
     /// Called for events that an operator may want to see; must not block.
     package var notice: @Sendable (HTTPServerNotice) -> Void = { _ in }
 

@@ -41,6 +41,9 @@ struct RequestHead {
         self.keepsAlive = keepsAlive && !endsHTTP
     }
 
+    /// Over HTTP/2 a body need not be declared.
+    var declaresBody: Bool { coding != nil || bodyLength ?? 0 > 0 }
+
     /// Whether the client waits for a `100 Continue` before it sends the body.
     var expectsContinue: Bool { expectation?.equalsIgnoringASCIICase("100-continue") ?? false }
 

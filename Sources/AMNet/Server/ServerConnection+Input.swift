@@ -56,21 +56,29 @@ extension ServerConnection {
     // MARK: One request
 
     private mutating func begin(_ head: RequestHead) {
-        let pending = PendingRequest(
+        var pending = PendingRequest(
             keepsAlive: head.keepsAlive && !isHTTP2, isHead: head.method == "HEAD", isHTTP10: head.isHTTP10)
         let request = HTTPRequest(
             method: head.method, target: head.path, headers: HTTPFields(head.fields), remote: remote)
+        let policy = head.declaresBody || isHTTP2 ? bodyPolicy(request) : .read
+        var bodyLimit = limits.bodyBytes
+        switch policy {
+        case .read: break
+        case .readAtMost(let bytes): bodyLimit = min(bodyLimit, bytes)
+        case .skip: (bodyLimit, pending.keepsAlive) = (.max, false)
+        }
         receiving = .body(
             IncomingRequest(
                 request: request, pending: pending, declaredLength: head.bodyLength,
-                expectsContinue: head.expectsContinue && !head.isHTTP10))
+                expectsContinue: head.expectsContinue && !head.isHTTP10, bodyLimit: bodyLimit))
         guard head.fields.count <= limits.headFields else { return refuse(ServerErrorResponse(status: 431)) }
-        if let error = head.problem(bodyLimit: limits.bodyBytes) { refuse(error) }
+        if let error = head.problem(bodyLimit: bodyLimit) { return refuse(error) }
+        if policy == .skip { finishRequest() }
     }
 
     private mutating func append(_ bytes: [UInt8]) {
         guard case .body(var incoming) = receiving else { return }
-        guard incoming.request.body.count + bytes.count <= limits.bodyBytes else {
+        guard incoming.request.body.count + bytes.count <= incoming.bodyLimit else {
             return refuse(ServerErrorResponse(status: 413))
         }
         receivedBytes += bytes.count
@@ -100,7 +108,10 @@ extension ServerConnection {
     mutating func refuse(_ error: ServerErrorResponse) {
         counters.requestRefused()
         var request = PendingRequest()
-        if case .body(let incoming) = receiving { request = incoming.pending }
+        if case .body(let incoming) = receiving {
+            request = incoming.pending
+            refused(incoming.request, error.response)
+        }
         request.keepsAlive = false
         request.response = error.response
         receiving = .ignored

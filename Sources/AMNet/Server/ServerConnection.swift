@@ -90,6 +90,8 @@ struct ServerConnection {
         var declaredLength: Int?
         /// The client waits for a `100 Continue`. It is sent after the earlier responses.
         var expectsContinue: Bool
+        /// Unit: bytes.
+        var bodyLimit: Int
     }
 
     /// A request whose response is not completely written.
@@ -138,6 +140,8 @@ struct ServerConnection {
     let isHTTP2: Bool
     let limits: HTTPServerLimits
     let lateAnswer: @Sendable () -> HTTPResponse
+    let bodyPolicy: @Sendable (HTTPRequest) -> BodyPolicy
+    let refused: @Sendable (HTTPRequest, HTTPResponse) -> Void
     /// The client's address, `ip:port`.
     let remote: String
     /// Shared by all connections of the server. It limits the bytes of request bodies.
@@ -178,6 +182,8 @@ struct ServerConnection {
         self.now = now
         limits = configuration.limits
         lateAnswer = configuration.lateAnswer
+        bodyPolicy = configuration.bodyPolicy
+        refused = configuration.refused
         receiving = isHTTP2 ? .head : configuration.tls == nil ? .nothing : .handshake
         awaitedSince = now.steady
         updateWindows()

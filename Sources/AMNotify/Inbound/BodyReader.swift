@@ -1,3 +1,4 @@
+internal import AMBytes
 internal import AMModel
 internal import AMTemplate
 internal import AMText
@@ -7,37 +8,61 @@ internal import AMText
 final class BodyReader {
     private var valuesLeft = InboundLimits.values
     /// Each label and annotation reads the same embedded text again.
-    private var embedded: [TemplateText: TemplateValue] = [:]
+    private var embedded: [TemplateText: Result<TemplateValue, InboundFault>] = [:]
 
-    /// JSON if the body begins with a brace or a bracket, else a form. Senders get content types wrong.
-    func value(ofBody sent: [UInt8]) throws(InboundFault) -> TemplateValue {
+    /// Gzip is recognised by its first bytes.
+    static func unpacked(_ body: [UInt8]) throws(InboundFault) -> [UInt8] {
+        guard body.starts(with: [0x1F, 0x8B]) else { return body }
+        guard let content = Gzip.decompress(body, limit: InboundLimits.unpackedBytes) else {
+            throw InboundFault(
+                "the body is damaged gzip, or unpacks to more than \(InboundLimits.unpackedBytes >> 20) MiB")
+        }
+        return content
+    }
+
+    /// JSON if the body begins with a brace or a bracket, else a form. Senders get content types wrong. The query
+    /// adds the fields that the body lacks.
+    func value(ofBody sent: [UInt8], query: String) throws(InboundFault) -> TemplateValue {
         let body = FileText.unmarked(sent)
+        var members = Self.members(try FormFields.read(Array(query.utf8), isBody: false))
         switch body.first(where: { !FormFields.isWhiteSpace($0) }) {
-        case nil: throw InboundFault("the body is empty")
-        case UInt8(ascii: "{"), UInt8(ascii: "["): return try value(ofJSON: body, named: "the body")
-        default: return try value(ofForm: body)
+        case nil: if members.isEmpty { throw InboundFault("the body is empty") }
+        case UInt8(ascii: "{"), UInt8(ascii: "["):
+            let value = try value(ofJSON: body, named: "the body").get()
+            guard case .map(let map) = value, !members.isEmpty else { return value }
+            for entry in map.entries { members[entry.key] = entry.value }
+        default: members.merge(Self.members(try FormFields.read(body))) { _, ofBody in ofBody }
+        }
+        return Self.object(members)
+    }
+
+    /// For `fromJson`.
+    func value(ofEmbedded text: TemplateText) throws(InboundFault) -> TemplateValue {
+        let value = embedded[text] ?? value(ofJSON: text.bytes, named: "the text")
+        embedded[text] = value
+        return try value.get()
+    }
+
+    private func value(ofJSON bytes: [UInt8], named name: String) -> Result<TemplateValue, InboundFault> {
+        let before = valuesLeft
+        do throws(JSONError) {
+            return .success(try read(bytes))
+        } catch {
+            if let mended = PastedTexts.escaped(bytes) {
+                valuesLeft = before
+                if let value = try? read(mended) { return .success(value) }
+            }
+            return .failure(
+                InboundFault("\(name) cannot be read as JSON: \(error.text) (byte \(error.offset))"))
         }
     }
 
-    /// For `fromJson`. The empty text stays as it is, since it may be a missing field.
-    func value(ofEmbedded text: TemplateText) throws(InboundFault) -> TemplateValue {
-        if text.isEmpty { return .text("") }
-        if let known = embedded[text] { return known }
-        let value = try value(ofJSON: text.bytes, named: "the text")
-        embedded[text] = value
-        return value
-    }
-
-    private func value(ofJSON bytes: [UInt8], named name: String) throws(InboundFault) -> TemplateValue {
-        do throws(JSONError) {
-            return try bytes.withUnsafeBufferPointer { (buffer) throws(JSONError) -> TemplateValue in
-                var reader = JSONReader(buffer, maximumDepth: InboundLimits.depth)
-                let value = try read(&reader)
-                try reader.end()
-                return value
-            }
-        } catch {
-            throw InboundFault("\(name) cannot be read as JSON: \(error.text) (byte \(error.offset))")
+    private func read(_ bytes: [UInt8]) throws(JSONError) -> TemplateValue {
+        try bytes.withUnsafeBufferPointer { (buffer) throws(JSONError) -> TemplateValue in
+            var reader = JSONReader(buffer, maximumDepth: InboundLimits.depth)
+            let value = try read(&reader)
+            try reader.end()
+            return value
         }
     }
 
@@ -72,12 +97,12 @@ final class BodyReader {
     }
 
     /// A name that comes several times has a list.
-    private func value(ofForm body: [UInt8]) throws(InboundFault) -> TemplateValue {
+    private static func members(_ fields: [FormFields.Field]) -> [TemplateText: TemplateValue] {
         var members: [TemplateText: [TemplateValue]] = [:]
-        for field in try FormFields.read(body) {
+        for field in fields {
             members[TemplateText(field.name), default: []].append(.text(field.value))
         }
-        return Self.object(members.mapValues { $0.count == 1 ? $0[0] : .list(TemplateList($0, .anyList)) })
+        return members.mapValues { $0.count == 1 ? $0[0] : .list(TemplateList($0, .anyList)) }
     }
 
     private static func object(_ members: [TemplateText: TemplateValue]) -> TemplateValue {

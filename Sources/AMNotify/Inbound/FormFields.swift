@@ -12,11 +12,11 @@ enum FormFields {
 
     static func isWhiteSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (0x09...0x0D).contains(byte) }
 
-    static func read(_ body: [UInt8]) throws(InboundFault) -> [Field] {
+    /// Plain text has no fields.
+    static func read(_ body: [UInt8], isBody: Bool = true) throws(InboundFault) -> [Field] {
         let start = body.firstIndex { !isWhiteSpace($0) } ?? 0
         let text = body[start..<(body.lastIndex { !isWhiteSpace($0) } ?? -1) + 1]
-        let fields = text.starts(with: "--".utf8) ? try parts(text) : encoded(text)
-        if fields.isEmpty { throw InboundFault("the body is neither JSON nor a form with name=value") }
+        let fields = isBody && text.starts(with: "--".utf8) ? try parts(text) : encoded(text)
         if fields.count > most { throw InboundFault("the form has more than \(most) fields") }
         return fields
     }

@@ -2,111 +2,230 @@ internal import AMModel
 internal import AMTemplate
 internal import AMText
 
-/// Makes the alerts of one body. All its templates share one set of limits.
+/// Makes the alerts of one request. All its templates share one set of limits.
+///
+/// The service will not post again, so only a body that cannot be read or is beyond a limit is refused. What the
+/// templates do not understand fires, with a warning.
 struct InboundConversion {
     private let webhook: InboundWebhook
     private let context: RenderContext
+    /// The body, or the query if there is none.
+    private let sent: [UInt8]
     private var bytesLeft = InboundLimits.alertBytes
-    /// What was left out without a refusal. Shape: at most one sentence.
-    private(set) var warnings: [String] = []
+    private var failures = 0
+    private var warnedKeys: Set<String> = []
+    private var post: InboundPost
 
-    init(_ body: [UInt8], for webhook: InboundWebhook, at now: Timestamp) throws(InboundFault) {
-        let reader = BodyReader()
+    init(_ packed: [UInt8], query: String, for webhook: InboundWebhook, at now: Timestamp)
+        throws(InboundFault)
+    {
+        let (reader, body) = (BodyReader(), try BodyReader.unpacked(packed))
         self.webhook = webhook
+        sent = body.isEmpty ? Array(query.utf8) : body
+        post = InboundPost(webhook: webhook.name)
         context = RenderContext(
-            data: try reader.value(ofBody: body), now: now, limits: InboundLimits.rendering,
+            data: try reader.value(ofBody: body, query: query), now: now, limits: InboundLimits.rendering,
             attachment: reader, isMissingEmpty: true)
     }
 
-    mutating func alerts() throws(InboundFault) -> [PlainAlert] {
-        guard let path = webhook.listPath else { return [try alert(of: context.data)] }
-        let elements = try list(at: path)
-        var alerts: [PlainAlert] = []
-        for element in elements {
-            do throws(InboundFault) {
-                alerts.append(try alert(of: element))
-            } catch {
-                throw InboundFault("element \(alerts.count + 1) of \(elements.count): \(error.text)")
-            }
-        }
-        return alerts
+    mutating func run() throws(InboundFault) -> InboundPost {
+        if let path = webhook.listPath { try addList(at: path) } else { try add(context.data) }
+        listFiringAlerts()
+        return post
     }
 
-    private mutating func list(at path: [String]) throws(InboundFault) -> [TemplateValue] {
-        func shown(_ count: Int) -> String {
-            count == 0 ? "the body" : path.prefix(count).joined(separator: ".")
-        }
-        var value = context.data
-        for (depth, name) in path.enumerated() {
-            if case .map(let map) = value {
-                value = map.value(TemplateText(name)) ?? .text("")
-            } else if value.isEmpty {
-                value = .text("")
-            } else {
-                throw InboundFault("for_each: \(shown(depth)) is not an object")
-            }
-        }
-        guard case .list(let list) = value else {
-            guard value.isEmpty else { throw InboundFault("for_each: \(shown(path.count)) is not a list") }
-            warnings = ["for_each: \(shown(path.count)) is missing or empty, so there are no alerts"]
-            return []
+    private mutating func addList(at path: [String]) throws(InboundFault) {
+        let name = path.isEmpty ? "the body" : path.joined(separator: ".")
+        let value = path.reduce(context.data) { $0.member($1) ?? .text("") }
+        guard case .list(let list) = value, !value.isEmpty else {
+            if case .list = value {} else { warn("for_each", "\(name) is missing or is not a list") }
+            let isNamed = path.first.map { context.data.member($0) != nil } ?? true
+            return try addWithoutElements(isEmptyList: value.isEmpty && isNamed, isMissing: value.isEmpty)
         }
         guard list.elements.count <= InboundLimits.alerts else {
-            throw InboundFault(
-                "for_each: \(shown(path.count)) has more than \(InboundLimits.alerts) elements")
+            throw InboundFault("for_each: \(name) has more than \(InboundLimits.alerts) elements")
         }
-        return list.elements
+        for (index, element) in list.elements.enumerated() {
+            do throws(InboundFault) {
+                try add(element)
+            } catch {
+                throw InboundFault("element \(index + 1) of \(list.elements.count): \(error.text)")
+            }
+        }
+    }
+
+    /// Some services list what fails, so their recovery has no elements.
+    private mutating func addWithoutElements(isEmptyList: Bool, isMissing: Bool) throws(InboundFault) {
+        // A template that needs an element may fail now.
+        let warnings = post.warnings
+        let (event, shape) = try event(of: .text(""))
+        post.warnings = warnings
+        if isMissing, shape == .known, event.isRecovery, context.fields.found > 0 {
+            post.events.append(event)
+        } else if !isEmptyList, !isMissing || context.fields.found == 0, !Self.isBlank(sent) {
+            try addUnknown(sent, labels: event.alert.labels)
+        }
+    }
+
+    private static func isBlank(_ body: [UInt8]) -> Bool {
+        body.lazy.filter { !FormFields.isWhiteSpace($0) }.elementsEqual("{}".utf8)
+    }
+
+    private mutating func add(_ dot: TemplateValue) throws(InboundFault) {
+        var (event, shape) = try event(of: dot)
+        if shape == .known { return post.events.append(event) }
+        let bytes = webhook.listPath == nil ? sent : GoFormat.sprint([dot], limit: UnknownBody.longest).bytes
+        if shape == .unknown { return try addUnknown(bytes, labels: event.alert.labels) }
+        let body = UnknownBody(bytes)
+        try charge(body.start.utf8.count, for: "labels")
+        warn("labels", "none has found a field in \(body.quoted)")
+        if !event.isRecovery, event.alert.annotations["description"]?.isEmpty != false {
+            event.alert.annotations = LabelSet(
+                event.alert.annotations.labels + [Label("description", body.start)])
+        }
+        post.events.append(event)
+    }
+
+    private mutating func addUnknown(_ bytes: [UInt8], labels: LabelSet) throws(InboundFault) {
+        let body = UnknownBody(bytes)
+        try charge(body.start.utf8.count, for: "labels")
+        warn("labels", "they do not fit this body, which notifies as it is: \(body.quoted)")
+        var alert = body.alert(labels: labels, webhook: webhook.name)
+        (alert.startsAt, alert.endsAt) = (context.now, context.now + webhook.noticeLasts)
+        post.events.append(InboundEvent(alert))
+    }
+
+    /// How well the templates fit a body.
+    private enum Shape {
+        case known
+        /// The labels have found no field, but other templates have. The labels' fields may be optional.
+        case doubtful
+        case unknown
     }
 
     /// The alert starts now. The engine merges it with one that fires already, which keeps that one's start.
-    private mutating func alert(of dot: TemplateValue) throws(InboundFault) -> PlainAlert {
-        let labels = try pairs(webhook.labels, dot).filter { !$0.value.isEmpty }
-        if labels.isEmpty { throw InboundFault("labels: all are empty, and an alert needs at least one") }
-        let annotations = try pairs(webhook.annotations, dot)
-        let source = try generatorURL(dot)
-        let isResolved = try text(webhook.resolved, dot).trimmingWhiteSpace() == "true"
-        return PlainAlert(
-            labels: LabelSet(labels), annotations: LabelSet(annotations), startsAt: context.now,
-            endsAt: isResolved ? context.now : context.now + webhook.lasts, generatorURL: source)
+    private mutating func event(of dot: TemplateValue) throws(InboundFault) -> (InboundEvent, Shape) {
+        (context.fields, failures) = ((0, 0), 0)
+        let all = try pairs(webhook.labels, dot)
+        let labels = LabelSet(all.filter { !$0.value.isEmpty })
+        let (ofLabels, areSound) = (context.fields, failures == 0 && !labels.isEmpty)
+        let isResolved = try trimmed(webhook.resolved, dot) == "true"
+        let isEndRead = context.fields.found > ofLabels.found
+        let lasts = try trimmed(webhook.notice, dot) == "true" ? webhook.noticeLasts : webhook.lasts
+        var event = InboundEvent(
+            PlainAlert(
+                labels: labels, annotations: LabelSet(try pairs(webhook.annotations, dot)),
+                startsAt: context.now,
+                endsAt: isResolved ? context.now : context.now + lasts, generatorURL: try generatorURL(dot)))
+        (event.identity, event.time) = (webhook.identity(among: all), try eventTime(dot))
+        guard areSound else { return (event, .unknown) }
+        if ofLabels.found > 0 || ofLabels.missing == 0 || all != labelsOfNothing() { return (event, .known) }
+        return (
+            event, (isResolved ? isEndRead : context.fields.found > ofLabels.found) ? .doubtful : .unknown
+        )
     }
 
-    /// People follow this link, so it must be one of the web. A bad one is no reason to lose the alert.
+    /// A label may depend on an object without reading a field of it.
+    private func labelsOfNothing() -> [Label] {
+        webhook.labels.map {
+            Label(
+                $0.name, (try? $0.compiled.render(.text(""), root: .text(""), within: context).string) ?? "")
+        }
+    }
+
+    private mutating func listFiringAlerts() {
+        struct Key: Hashable {
+            var identity: LabelSet?
+            var time: Timestamp?
+        }
+        let firing = post.events.indices.filter {
+            post.events[$0].identity != nil && !post.events[$0].isRecovery
+        }
+        let alike = Dictionary(grouping: firing) {
+            Key(identity: post.events[$0].identity, time: post.events[$0].time)
+        }
+        // any order, each event is in one list
+        for places in alike.values {
+            let alerts = Set(places.map { Fingerprint(of: post.events[$0].alert.labels) }).sorted()
+            for place in places { post.events[place].firing = alerts }
+        }
+    }
+
+    /// A time that lies ahead counts as now, or it would make every later post look old.
+    private mutating func eventTime(_ dot: TemplateValue) throws(InboundFault) -> Timestamp? {
+        let text = try trimmed(webhook.eventTime, dot)
+        if let time = EventTime.parse(text) { return min(time, context.now) }
+        if !text.isEmpty {
+            warn("event_time", "\(Self.quoted(text)) is neither an ISO 8601 time nor a Unix time")
+        }
+        return nil
+    }
+
+    /// People follow this link, so it must be one of the web.
     private mutating func generatorURL(_ dot: TemplateValue) throws(InboundFault) -> String {
-        let text = try text(webhook.generatorURL, dot).trimmingWhiteSpace()
-        if text.isEmpty { return "" }
+        let text = try trimmed(webhook.generatorURL, dot)
         if let url = try? GoURL(parsing: text), ["http", "https"].contains(url.scheme), !url.host.isEmpty {
             return text
         }
-        if warnings.isEmpty {
-            warnings = [
-                "generator_url: \(Quote.quote(Truncate.runes(text, 100).text)) is no http or https URL"
-            ]
-        }
+        if !text.isEmpty { warn("generator_url", "\(Self.quoted(text)) is no http or https URL") }
         return ""
     }
 
+    private static func quoted(_ text: String) -> String { Quote.quote(Truncate.runes(text, 100).text) }
+
+    /// Leaves out those whose template fails.
     private mutating func pairs(_ templates: [InboundWebhook.Template], _ dot: TemplateValue)
         throws(InboundFault) -> [Label]
     {
         var pairs: [Label] = []
-        for template in templates { pairs.append(Label(template.name, try text(template, dot))) }
+        for template in templates {
+            if let text = try text(template, dot) { pairs.append(Label(template.name, text)) }
+        }
         return pairs
     }
 
+    private mutating func trimmed(_ template: InboundWebhook.Template?, _ dot: TemplateValue)
+        throws(InboundFault) -> String
+    {
+        guard let template else { return "" }
+        return try text(template, dot)?.trimmingWhiteSpace() ?? ""
+    }
+
+    /// nil: the template has failed.
     private mutating func text(_ template: InboundWebhook.Template, _ dot: TemplateValue) throws(InboundFault)
-        -> String
+        -> String?
     {
         let text: String
         do throws(TemplateError) {
             text = try template.compiled.render(dot, root: context.data, within: context).string
         } catch {
-            throw InboundFault("\(template.key): \(error.message)")
+            if context.isExhausted { throw InboundFault("\(template.key): \(error.message)") }
+            // What it has made before it failed was work too, and the message may quote the body.
+            try charge(context.takeDiscardedBytes() + error.message.utf8.count, for: template.key)
+            failures += 1
+            warn(template.key, error.message)
+            return nil
         }
-        bytesLeft -= template.name.utf8.count + text.utf8.count + InboundLimits.pairOverhead
+        try charge(template.name.utf8.count + text.utf8.count, for: template.key)
+        return text
+    }
+
+    private mutating func charge(_ bytes: Int, for key: String) throws(InboundFault) {
+        bytesLeft -= bytes + InboundLimits.pairOverhead
         guard bytesLeft >= 0 else {
             throw InboundFault(
-                "\(template.key): the alerts have more than \(InboundLimits.alertBytes >> 20) MiB together")
+                "\(key): the alerts have more than \(InboundLimits.alertBytes >> 20) MiB together")
         }
-        return text
+    }
+
+    /// Once for each setting, however many elements there are.
+    private mutating func warn(_ key: String, _ text: String) {
+        if warnedKeys.insert(key).inserted { post.warnings.append(InboundFault("\(key): \(text)").text) }
+    }
+}
+
+extension TemplateValue {
+    fileprivate func member(_ name: String) -> TemplateValue? {
+        if case .map(let map) = self { map.value(TemplateText(name)) } else { nil }
     }
 }

@@ -14,6 +14,9 @@ enum InboundFunctions {
         guard let reader = context.attachment as? BodyReader else {
             preconditionFailure("The templates of an inbound webhook are rendered with the body's reader.")
         }
+        if arguments[0].isEmpty { return .text("") }
+        // The text is only an envelope: what counts is whether a field is found within it.
+        context.fields.found = max(0, context.fields.found - 1)
         do throws(InboundFault) {
             return try reader.value(ofEmbedded: AlertmanagerFunctions.text(arguments, 0))
         } catch {
@@ -25,11 +28,11 @@ enum InboundFunctions {
         (original, arguments, context) throws(TemplateCallError) in
         var item = arguments[0]
         for place in arguments.dropFirst() {
-            if item.isEmpty { return .text("") }
+            if item.isEmpty { return context.counted(field: nil) }
             if case .list(let list) = item, case .int(let number, _) = place, number >= list.elements.count {
                 return .text("")
             }
-            item = try original([item, place], context)
+            item = context.counted(field: try original([item, place], context))
         }
         return item.isEmpty ? .text("") : item
     }
@@ -46,15 +49,40 @@ enum InboundFunctions {
         return .text(TemplateText(out))
     }
 
-    /// They compare `true` and `false` as texts, so that a missing field equals neither.
-    private static let comparisons = ["eq", "ne"].map { name in
+    /// A text that is compared with a number is read as one. If it is none, only `ne` is true.
+    private static let comparisons = ["eq", "ne", "lt", "le", "gt", "ge"].map { name in
         replacing(name) { (original, arguments, context) throws(TemplateCallError) in
-            let texts = arguments.map { value -> TemplateValue in
-                if case .bool(let flag) = value { return .text(String(flag)) }
-                return value.isEmpty ? .text("") : value
+            guard arguments.count > 1 else { return try original(arguments, context) }
+            for other in arguments.dropFirst() {
+                if let pair = comparable([arguments[0], other]) {
+                    if try original(pair, context).isTrue { return .bool(true) }
+                } else if name == "ne" {
+                    return .bool(true)
+                }
             }
-            return try original(texts, context)
+            return .bool(false)
         }
+    }
+
+    /// Values of one type; nil: only one is a number. `true` and `false` become texts, so that a missing field equals
+    /// neither.
+    private static func comparable(_ pair: [TemplateValue]) -> [TemplateValue]? {
+        var (values, texts, hasNumber) = (pair, [String](), false)
+        for (place, value) in pair.enumerated() {
+            switch value {
+            case .bool(let flag): values[place] = .text(String(flag))
+            case .int(let number, _): (texts, hasNumber) = (texts + [String(number)], true)
+            case .uint(let number, _): (texts, hasNumber) = (texts + [String(number)], true)
+            case .float(let number): (texts, hasNumber) = (texts + [String(number)], true)
+            case .string(let text, _): texts.append(text.string)
+            default: if value.isEmpty { values[place] = .text("") }
+            }
+        }
+        guard hasNumber else { return values }
+        let whole = texts.compactMap { Int($0) }
+        if whole.count == 2 { return whole.map(TemplateValue.integer) }
+        let numbers = texts.compactMap { Double($0) }.filter { !$0.isNaN }
+        return numbers.count == 2 ? numbers.map(TemplateValue.float) : nil
     }
 
     private static func replacing(

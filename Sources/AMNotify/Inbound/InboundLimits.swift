@@ -2,6 +2,8 @@ internal import AMTemplate
 
 /// What one body of an inbound webhook may cost. The HTTP server limits its size.
 enum InboundLimits {
+    /// What a body in gzip unpacks to. Unit: bytes.
+    static let unpackedBytes = 16 << 20
     /// Its fields and elements, with those that `fromJson` reads.
     static let values = 2_000_000
     /// Its nested lists and objects.

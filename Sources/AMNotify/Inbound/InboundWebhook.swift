@@ -21,7 +21,13 @@ package final class InboundWebhook: InboundConverter {
     let annotations: [Template]
     let generatorURL: Template
     let resolved: Template
+    let eventTime: Template?
+    let notice: Template?
     let lasts: GoDuration
+    private let identifiedBy: [String]
+
+    /// How long an alert fires that no recovery follows.
+    var noticeLasts: GoDuration { min(lasts, .hours(1)) }
 
     /// Those of a configuration, by name.
     /// Throws: the first template that cannot be compiled, with its place.
@@ -63,13 +69,23 @@ package final class InboundWebhook: InboundConverter {
         }
         generatorURL = try compile(["generator_url"], settings.generatorURL)
         resolved = try compile(["resolved"], settings.resolved)
+        eventTime = settings.eventTime.isEmpty ? nil : try compile(["event_time"], settings.eventTime)
+        notice = settings.notice.isEmpty ? nil : try compile(["notice"], settings.notice)
+        identifiedBy = settings.identifiedBy
     }
 
-    package func alerts(from body: [UInt8], at now: Timestamp) throws(InboundFault)
-        -> (alerts: [PlainAlert], warnings: [String])
+    /// `InboundEvent.identity`. An alert that has none of the labels of `identified_by` is identified by all.
+    /// - Parameter labels: With the empty ones.
+    func identity(among labels: [Label]) -> LabelSet? {
+        if identifiedBy.isEmpty, eventTime == nil { return nil }
+        let named = labels.filter { identifiedBy.contains($0.name) }
+        return LabelSet(named.allSatisfy(\.value.isEmpty) ? labels : named)
+    }
+
+    package func post(from body: [UInt8], query: String = "", at now: Timestamp) throws(InboundFault)
+        -> InboundPost
     {
-        var conversion = try InboundConversion(body, for: self, at: now)
-        let alerts = try conversion.alerts()
-        return (alerts, conversion.warnings)
+        var conversion = try InboundConversion(body, query: query, for: self, at: now)
+        return try conversion.run()
     }
 }

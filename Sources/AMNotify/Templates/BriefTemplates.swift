@@ -11,6 +11,7 @@ enum BriefTemplates {
         {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_subject" . }}{{ else -}}
         {{ serviceEscape "[" }}
         {{- if eq (print .NotificationReason) "acknowledged" }}{{ template "__acknowledged_status" . }}
+        {{- else if eq .Status "resolved" }}{{ template "__resolved_status" . }}
         {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
         {{- end }}{{ serviceEscape "]" }}
         {{- with .CommonLabels.alertname }} {{ serviceEscape . }}{{ end }}
@@ -36,7 +37,7 @@ enum BriefTemplates {
         {{ range .Alerts.Firing }}{{ if ne .AcknowledgedBy $keeper }}{{ $keeper = "" }}{{ end }}{{ end -}}
         {{ range $alerts := list .Alerts.Firing .Alerts.Resolved }}{{ if $alerts -}}
         {{ if and $isFirst $keeper }}Acknowledged by {{ template "__brief_text" $keeper }}
-        {{- else }}{{ (index $alerts 0).Status | title }}{{ end }}:
+        {{- else }}{{ or $.CommonAnnotations.amserver_ended (index $alerts 0).Status | title | serviceEscape }}{{ end }}:
         {{- if $isFirst }}{{ $isFirst = false -}}
         {{ with or $summary $details $.CommonLabels.alertname }} {{ template "__brief_text" . }}{{ end -}}
         {{ if and $summary $details (ne $summary $details) }}

@@ -22,6 +22,7 @@ enum BuiltInTemplates {
         {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_subject" . }}{{ else -}}
         {{ serviceEscape "[" }}
         {{- if eq (print .NotificationReason) "acknowledged" }}{{ template "__acknowledged_status" . }}
+        {{- else if eq .Status "resolved" }}{{ template "__resolved_status" . }}
         {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
         {{- end }}{{ serviceEscape "]" }} {{ "" -}}
         {{ join " " .GroupLabels.Values | serviceEscape }} {{ "" -}}
@@ -32,6 +33,11 @@ enum BuiltInTemplates {
         {{- end }}
         {{- end }}
         {{ define "__description" }}{{ end }}
+
+        {{ define "__resolved_status" -}}
+        {{ or .CommonAnnotations.amserver_ended "resolved" | toUpper | serviceEscape -}}
+        {{ with .CommonAnnotations.amserver_resolved_by }} by {{ serviceEscape . }}{{ end -}}
+        {{ end }}
 
         {{ define "__handover_subject" -}}
         {{ printf "[ON CALL] %s (%s)" .CommonLabels.member .CommonLabels.on_call | serviceEscape }}

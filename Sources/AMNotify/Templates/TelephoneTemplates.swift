@@ -52,7 +52,7 @@ enum TelephoneTemplates {
         {{ $reason := print .NotificationReason }}{{ $count := len (or .Alerts.Firing .Alerts.Resolved) -}}
         {{ if eq $reason "handover" }}Handover{{ else -}}
         {{ if eq $reason "acknowledged" }}Acknowledged{{ template "__acknowledged_by" . }}
-        {{- else }}{{ .Status | title }}{{ end }}:
+        {{- else }}{{ or .CommonAnnotations.amserver_ended .Status | title }}{{ end }}:
         {{- with .CommonLabels.alertname }} {{ . }},{{ end }}
         {{- range (.GroupLabels.Remove (stringSlice "alertname" "severity")).Values }} {{ . }},{{ end }}
         {{- with .CommonLabels.severity }} {{ . }},{{ end }}

@@ -65,6 +65,18 @@ final class RequestHandler: @unchecked Sendable {
         follow(decision, request, match, responder)
     }
 
+    func bodyPolicy(of request: HTTPRequest) -> BodyPolicy {
+        app.bodyPolicy(of: request) { engine.context(of: engine.views.bareView) }
+    }
+
+    /// Counts and logs the response if it refuses a post to an inbound webhook.
+    func noteRefusal(of request: HTTPRequest, with response: HTTPResponse) {
+        let refusal = app.refusal(of: request, with: response) { engine.context(of: engine.views.bareView) }
+        guard let refusal else { return }
+        let now = SystemClock.now().steady
+        if let line = lock.inside({ metrics.refusedBodies.note(refusal, of: request, at: now) }) { log(line) }
+    }
+
     private func follow(
         _ decision: WebAccessControl.Decision, _ request: HTTPRequest, _ match: RouteMatch,
         _ responder: HTTPResponder
@@ -94,6 +106,7 @@ final class RequestHandler: @unchecked Sendable {
             route: match.route(caller), request: request, handler: self, spans: engine.spans)
         for line in activeRequest.route.log { log(line) }
         let finish: @Sendable (HTTPResponse) -> Void = { [self] response in
+            noteRefusal(of: request, with: response)
             var response = activeRequest.finished(security.marked(response), within: timeout)
             switch response.body {
             case .bytes: break
@@ -145,12 +158,6 @@ final class RequestHandler: @unchecked Sendable {
         case .convert(let next):
             decoders.run { [self] in perform(next(engine.context(of: engine.views.bareView)), request, finish)
             }
-        case .refuse(let refusal, let response):
-            let now = SystemClock.now().steady
-            if let line = lock.inside({ metrics.refusedBodies.note(refusal, of: request, at: now) }) {
-                log(line)
-            }
-            finish(response)
         case .inspect(let next): read { [self] in perform(next($0), request, finish) }
         case .input(let make, let answer):
             if !engine.inbox.submit(make, reply: { finish(answer($0)) }) {

@@ -42,10 +42,7 @@ extension HTTPServerConfiguration {
             }
         }
         limits.connections = min(limits.connections, services.budget.clients)
-        // Without a limit of its own, a body may be as long as all bodies together.
-        let all = max(limits.allBodiesBytes, options.maxBodyBytes)
-        limits.allBodiesBytes = all
-        limits.bodyBytes = options.maxBodyBytes > 0 ? options.maxBodyBytes : all
+        limits.setBodies(flag: options.maxBodyBytes, memory: MemoryLimit.ofProcess())
         if let timeout = RequestTimeout(options.webTimeout) {
             let milliseconds = options.webTimeout.nanoseconds / 1_000_000
             limits.answerMilliseconds = max(1, Int(milliseconds))
@@ -53,6 +50,16 @@ extension HTTPServerConfiguration {
         }
         if accessControl.usesTLS { tls = { accessControl.tls() } }
         notice = { services.log($0.line) }
+    }
+}
+
+extension HTTPServerLimits {
+    /// All bodies together get a quarter of the memory limit, because decoding takes a multiple of a body.
+    /// - Parameter flag: `--web.max-body-bytes`. A body of that size fits in any case, unless it is the default.
+    mutating func setBodies(flag: Int, memory: Int?) {
+        let share = min(allBodiesBytes, (memory ?? .max) / 4)
+        allBodiesBytes = flag == bodyBytes ? share : max(share, flag)
+        bodyBytes = flag > 0 ? min(flag, allBodiesBytes) : allBodiesBytes
     }
 }
 

@@ -8,6 +8,7 @@ extension World {
         switch input {
         case .alerts(let batch, _):
             "alerts \(batch.alerts.map { "\($0.fingerprint) until \($0.times.endsAt)" })"
+        case .resolve(let resolution, _): "resolve \(resolution.alerts.map(\.fingerprint))"
         case .setSilence(let draft, _): "set silence \(draft.id) \(draft.matchers.map(\.value))"
         case .expireSilence(let id, _, _, _): "expire silence \(id)"
         case .beat(let name, _): "beat \(name)"

@@ -114,12 +114,13 @@ private struct RecordEncoder {
     private static let mostFingerprints = 10_000
     /// Limit: the text of a failure, that of who was not reached, the name of a user, and a comment. Unit: bytes.
     private static let longestText = 500
-    /// Whether an annotation says what an alert is about and what to do.
+    /// Whether an annotation says what an alert is about and what to do, or is an `EndAnnotation`.
     private static func isKept(_ name: UnsafeRawBufferPointer) -> Bool {
         @inline(always) func has(_ text: StaticString) -> Bool {
             name.sameBytes(as: UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
         }
         return has("description") || has("message") || has("runbook") || has("runbook_url") || has("summary")
+            || has("amserver_ended") || has("amserver_resolved_by")
     }
     /// Limit: the text of one of them. Unit: bytes.
     private static let longestAnnotation = 1000

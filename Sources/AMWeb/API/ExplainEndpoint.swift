@@ -22,12 +22,14 @@ private struct ExplanationList: ResponseWriter {
     private var next = 0
     private var writer: AlertWriter
     private var statuses: StatusReader
+    private let resolvable: ResolvableAlerts
 
     init(_ context: ResponseContext, _ slots: [UInt32], zone: Zone) {
         view = context.view
         now = context.now.wall
         self.slots = slots
         statuses = StatusReader(view, at: now)
+        resolvable = ResolvableAlerts(in: view, at: now)
         writer = AlertWriter(view, count: slots.count, zone: zone, at: now)
     }
 
@@ -47,6 +49,9 @@ private struct ExplanationList: ResponseWriter {
         }
         if let times = view.alerts[Int(slot)]?.times, view.life(of: times, at: now) == .unconfirmed {
             out.append(contentsOf: ",\"unconfirmed\":true".utf8)
+        }
+        if view.alerts[Int(slot)].map(resolvable.contains) == true {
+            out.append(contentsOf: ",\"resolvable\":true".utf8)
         }
         out.append(contentsOf: ",\"groups\":[".utf8)
         for (i, group) in view.explain(slot, at: now).enumerated() {

@@ -7,13 +7,14 @@ package import AMText
 package struct RefusedBodies: Sendable {
     /// The label `reason` of the metric.
     enum Reason: String, Sendable {
-        case body, name, signature
+        case body, method, name, overload, signature
 
-        var status: Int {
-            switch self {
-            case .body: 400
-            case .signature: 403
-            case .name: 404
+        init(status: Int) {
+            switch status {
+            case 404: self = .name
+            case 405: self = .method
+            case 503: self = .overload
+            default: self = .body
             }
         }
 
@@ -25,6 +26,7 @@ package struct RefusedBodies: Sendable {
         /// As the request has it.
         var name: String
         var reason: Reason
+        var status: Int
         var text: String
         var configured: [String: any InboundConverter]
     }
@@ -39,14 +41,13 @@ package struct RefusedBodies: Sendable {
         var count: UInt64 = 0
         /// The refusals since the status began to warn.
         var recent = 0
-        var last: (at: SteadyTime, sender: String, text: String)
+        var last: (at: SteadyTime, sender: String, status: Int, text: String)
         var minute: (start: SteadyTime, lines: Int)
     }
 
     /// How long the status warns after a refusal.
     private static let shownFor = GoDuration.hours(1)
-    /// Limit: the part of a body that is logged. It holds the link that confirms a subscription to SNS.
-    /// Unit: bytes.
+    /// Limit: the part of a body that is logged. Unit: bytes.
     private static let loggedBytes = 2_048
 
     private var tallies: [Key: Tally] = [:]
@@ -55,16 +56,18 @@ package struct RefusedBodies: Sendable {
 
     /// Returns: a line for the log; nil: there were too many in this minute.
     package mutating func note(_ refusal: Refusal, of request: HTTPRequest, at now: SteadyTime) -> LogLine? {
-        let key = Key(
-            webhook: refusal.configured[refusal.name] == nil ? "" : refusal.name, reason: refusal.reason)
+        let key =
+            refusal.configured[refusal.name] == nil
+            ? Key(webhook: "", reason: refusal.reason == .signature ? .signature : .name)
+            : Key(webhook: refusal.name, reason: refusal.reason)
         if tallies[key] == nil {
             tallies = tallies.filter { $0.key.webhook.isEmpty || refusal.configured[$0.key.webhook] != nil }
         }
         let sender = (try? HostPort(request.remote))?.host ?? request.remote
-        var tally = tallies[key] ?? Tally(last: (now, "", ""), minute: (now, 0))
+        var tally = tallies[key] ?? Tally(last: (now, "", 0, ""), minute: (now, 0))
         tally.count += 1
         tally.recent = now < tally.last.at + Self.shownFor ? tally.recent + 1 : 1
-        tally.last = (now, sender, refusal.text)
+        tally.last = (now, sender, refusal.status, refusal.text)
         if now >= tally.minute.start + .minutes(1) { tally.minute = (now, 0) }
         tally.minute.lines += 1
         tallies[key] = tally
@@ -73,7 +76,7 @@ package struct RefusedBodies: Sendable {
             .warn, "Refused the body of an inbound webhook", component: "api",
             [
                 LogField("webhook", key.webhook), LogField("sender", sender),
-                LogField("code", .int(key.reason.status)), LogField("err", refusal.text),
+                LogField("code", .int(refusal.status)), LogField("err", refusal.text),
                 LogField("count", .int(tally.recent)),
                 LogField("body", GoUTF8.string(Array(request.body.prefix(Self.loggedBytes)))),
             ])
@@ -82,7 +85,9 @@ package struct RefusedBodies: Sendable {
     /// For the metric. Each series is there from the start, so that a rule sees its first refusal.
     /// - Parameter names: Those of the configuration's webhooks.
     func counts(of names: [String]) -> [(key: Key, count: UInt64)] {
-        let named = names.flatMap { [Key(webhook: $0, reason: .body), Key(webhook: $0, reason: .signature)] }
+        let named = names.flatMap { name in
+            [.body, .method, .overload, .signature].map { Key(webhook: name, reason: $0) }
+        }
         let others = [Key(webhook: "", reason: .name), Key(webhook: "", reason: .signature)]
         return (named + others).map { ($0, tallies[$0]?.count ?? 0) }
     }
@@ -94,7 +99,7 @@ package struct RefusedBodies: Sendable {
                 key.webhook.isEmpty
                 ? "an unknown inbound webhook" : "the inbound webhook \(Quote.quote(key.webhook))"
             return "Posts to \(target) were refused, and notified nobody: \(tally.recent) so far. The last "
-                + "came from \(tally.last.sender) and got \(key.reason.status): \(tally.last.text)."
+                + "came from \(tally.last.sender) and got \(tally.last.status): \(tally.last.text)."
         }.sorted()
     }
 }

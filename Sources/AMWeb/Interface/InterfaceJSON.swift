@@ -84,10 +84,7 @@ struct PostedObject {
         _ request: HTTPRequest, name: String,
         _ respond: @escaping @Sendable (PostedObject, ResponseContext) throws(APIError) -> HTTPResponse
     ) -> WebAction {
-        if let refusal = RequestBody.problem(request, name: name) { return .answer(refusal) }
-        guard request.body.count <= maxBytes else {
-            return .answer(Responses.problem(413, "the body is larger than \(maxBytes >> 20) MiB"))
-        }
+        if let refusal = problem(request, name: name) { return .answer(refusal) }
         return .read { context in
             do throws(APIError) {
                 return try respond(try PostedObject(try parse(request.body)), context)
@@ -97,7 +94,14 @@ struct PostedObject {
         }
     }
 
-    private static func parse(_ body: [UInt8]) throws(APIError) -> JSONValue {
+    /// The response to a body that is not worth parsing.
+    static func problem(_ request: HTTPRequest, name: String) -> HTTPResponse? {
+        if let refusal = RequestBody.problem(request, name: name) { return refusal }
+        return request.body.count > maxBytes
+            ? Responses.problem(413, "the body is larger than \(maxBytes >> 20) MiB") : nil
+    }
+
+    static func parse(_ body: [UInt8]) throws(APIError) -> JSONValue {
         do throws(JSONError) {
             return try JSONValue(parsing: body)
         } catch {

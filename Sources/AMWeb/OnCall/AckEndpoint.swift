@@ -40,7 +40,8 @@ struct AckEndpoint {
         }
         return .inspect { context in
             let now = context.now.wall
-            let page = AckPage(linked: LinkedAlerts(link, in: context.view, at: now), now: now)
+            var page = AckPage(linked: LinkedAlerts(link, in: context.view, at: now), now: now)
+            page.resolvable = ResolvableAlerts(in: context.view, at: now).all(of: page.linked)
             if let absence = page.linked.absence {
                 return .answer(page.nothing(absence, isPressed: isPressed))
             }
@@ -51,7 +52,9 @@ struct AckEndpoint {
     private func acknowledge(_ page: AckPage) -> WebAction {
         let draft: SilenceDraft
         do throws(APIError) {
-            draft = try self.draft(for: page)
+            let (form, author) = try form(for: page)
+            if form.last("action") == "resolve" { return page.resolve(by: author) }
+            draft = try self.draft(for: page, form, by: author)
         } catch {
             return .answer(page.question(400, problem: error.text))
         }
@@ -69,7 +72,7 @@ struct AckEndpoint {
         }
     }
 
-    private func draft(for page: AckPage) throws(APIError) -> SilenceDraft {
+    private func form(for page: AckPage) throws(APIError) -> (QueryParameters, author: String) {
         let type = request.headers["Content-Type"]?.lowercased()
         guard request.body.count <= Self.longestForm,
             request.body.isEmpty || type?.hasPrefix("application/x-www-form-urlencoded") != false
@@ -78,15 +81,21 @@ struct AckEndpoint {
         }
         let form = QueryParameters(String(decoding: request.body, as: UTF8.self))
         if let problem = form.problem { throw APIError(text: problem) }
-        guard let duration = try? GoDuration.parsePrometheus(form.last("duration") ?? "1h"), duration > .zero,
-            duration <= AckLink.lifetime
-        else { throw APIError(text: "the duration must be like 30m or 4h, and at most 24h") }
         let name = form.last("createdBy")?.trimmingWhiteSpace() ?? ""
         guard name.unicodeScalars.count <= Self.longestName || name == page.linked.receiver else {
             throw APIError(text: "the name must have at most \(Self.longestName) characters")
         }
         let author = name.isEmpty ? page.linked.receiver : name
         if author.isEmpty { throw APIError(text: "the name is missing") }
+        return (form, author)
+    }
+
+    private func draft(for page: AckPage, _ form: QueryParameters, by author: String) throws(APIError)
+        -> SilenceDraft
+    {
+        guard let duration = try? GoDuration.parsePrometheus(form.last("duration") ?? "1h"), duration > .zero,
+            duration <= AckLink.lifetime
+        else { throw APIError(text: "the duration must be like 30m or 4h, and at most 24h") }
         guard
             let draft = page.linked.draft(
                 by: author, from: page.now, until: page.now + duration,

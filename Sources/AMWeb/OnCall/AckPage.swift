@@ -7,6 +7,8 @@ internal import AMText
 struct AckPage {
     let linked: LinkedAlerts
     let now: Timestamp
+    /// Those of the alerts that a person can end.
+    var resolvable: [Alert] = []
 
     /// The alerts and the form.
     func question(_ status: Int = 200, problem: String? = nil) -> HTTPResponse {
@@ -100,7 +102,7 @@ struct AckPage {
             <fieldset><legend>\(isHeld ? "From now, for" : "For")</legend>\(choices.joined())</fieldset>
             \(isHeld ? "<button>Extend</button>" : "<button class=\"main\">Acknowledge</button>")
             <p>Stops repeats and escalation. New alerts are still notified.</p>
-            </form>
+            \(resolveButton)</form>
             """
     }
 

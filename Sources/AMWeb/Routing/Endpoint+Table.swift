@@ -26,6 +26,7 @@ extension Endpoint {
     /// The API that Alertmanager does not have. `PageRouter` finds these.
     static let ownAPI = [
         Endpoint(.get, ownRoot + "alerts", access: .user(.read), feature: "alerts", AlertChangesEndpoint.get),
+        Endpoint(.post, ownRoot + "alerts/resolve", access: .user(.silence), ResolveEndpoint.post),
         Endpoint(.get, ownRoot + "bootstrap", access: .user(.read), ServerStateEndpoint.bootstrap),
         Endpoint(
             .get, ownRoot + "escalations", access: .user(.read), feature: "escalations",
@@ -43,6 +44,7 @@ extension Endpoint {
         Endpoint(.post, ownRoot + "heartbeats/{name}", access: .user(.send), HeartbeatsEndpoint.beat),
         Endpoint(.get, ownRoot + "history", access: .user(.read), feature: .history, HistoryEndpoint.get),
         Endpoint(.post, InboundEndpoint.postPath, access: .user(.send), InboundEndpoint.post),
+        Endpoint(.put, InboundEndpoint.postPath, access: .user(.send), InboundEndpoint.post),
         Endpoint(.get, InboundEndpoint.urlPath, access: .user(.send), InboundEndpoint.url),
         Endpoint(
             .get, ownRoot + "inhibitions", access: .user(.read), feature: "inhibitions",
@@ -76,6 +78,7 @@ extension Endpoint {
         Endpoint(.head, CalendarEndpoint.path + ":token", access: .signed(.read), CalendarEndpoint.signed),
         Endpoint(
             .post, InboundEndpoint.signedPath + ":token", access: .signed(.send), InboundEndpoint.signed),
+        Endpoint(.put, InboundEndpoint.signedPath + ":token", access: .signed(.send), InboundEndpoint.signed),
     ]
 
     /// `PageRouter` finds these.

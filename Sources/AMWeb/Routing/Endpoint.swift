@@ -8,6 +8,7 @@ struct Endpoint: Sendable {
         case get = "GET"
         case head = "HEAD"
         case post = "POST"
+        case put = "PUT"
         case delete = "DELETE"
     }
 
@@ -84,7 +85,7 @@ struct Endpoint: Sendable {
             return .answer(readOnlyRefusal(isShadow: call.options.interface.isShadow))
         }
         do throws(APIError) {
-            if isOfOwnAPI { try call.reader.checkQuery() }
+            if isOfOwnAPI, path != InboundEndpoint.postPath { try call.reader.checkQuery() }
             return try handler(&call)
         } catch {
             return .answer(Responses.problem(400, error.text))

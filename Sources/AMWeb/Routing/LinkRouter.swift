@@ -21,8 +21,10 @@ enum LinkRouter {
         }
         guard let endpoint = endpoints.first(where: { $0.method == request.method }) else {
             return RouteMatch(first.access) { _ in
+                let methods = endpoints.map(\.method).joined(separator: " or ")
                 let advice =
-                    first.method == "POST" ? "This address takes only POST." : "Open this link in a browser."
+                    first.method == "POST"
+                    ? "This address takes only \(methods)." : "Open this link in a browser."
                 var answer = AckPage.notice(405, "Method not allowed", advice)
                 answer.headers.add("Allow", endpoints.map(\.method).sorted().joined(separator: ", "))
                 return WebRoute(.answer(answer), handler: first.path)

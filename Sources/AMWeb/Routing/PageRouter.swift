@@ -55,7 +55,10 @@ struct PageRouter {
         if !prefix.isEmpty, path == "/" { return RouteMatch(outerRoot(prefix)) }
         let known = Self.patterns.first { matches($0, path) } ?? filePattern(path)
         guard let known, known.methods.contains(request.method) else {
-            return RouteMatch(unmatched(path, known))
+            let route = unmatched(path, known)
+            // A sender may lack the right to read, and must still learn what is wrong.
+            let isInbound = path.hasPrefix(prefix + InboundEndpoint.namedPath)
+            return isInbound ? RouteMatch(.user(.send)) { _ in route } : RouteMatch(route)
         }
         guard let endpoint = known.endpoints.first(where: { $0.method == request.method }) else {
             return RouteMatch(.user(.read)) { _ in serve(known, path) }

@@ -97,6 +97,8 @@ interface AlertFacts {
   groups: ApiGroup[];
   records: HistoryRecord[];
   rules: ApiInhibition[];
+  /** Whether a person can end it. */
+  isResolvable?: boolean;
   historyError?: string;
   /** Whether it has more notifications than were loaded. */
   isCut?: boolean;

@@ -42,10 +42,13 @@ extension OutputFormats {
             return (event, subject.isEmpty ? sent.groupKey : subject, details(of: sent))
         case .alert(let alert, let start, let end):
             let lasted = end.map { "after " + Self.span($0.moment - start.moment) } ?? ""
+            let annotations = end == nil ? nil : record.json["annotations"]
+            let cause = annotations?[EndAnnotation.cause]?.string
+            let author = annotations?[EndAnnotation.author]?.string.map { "by " + $0 } ?? ""
             return (
-                .init(alert.status, end == nil ? .yellow : .green),
+                .init(cause ?? alert.status, end == nil || cause != nil ? .yellow : .green),
                 Self.subject(alert.labels, name: alert.name),
-                [lasted, isExtended ? alert.fingerprint : ""]
+                [lasted, author, isExtended ? alert.fingerprint : ""]
             )
         case .silence(let action, let silence):
             let kind = silence.isAcknowledgement ? "ack" : silence.isOverride ? "override" : "silence"

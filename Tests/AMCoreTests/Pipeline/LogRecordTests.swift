@@ -14,6 +14,11 @@ struct LogRecordTests {
         .handover(HandoverNotice(onCall: "a/b", participant: "c d", previous: "", since: time), to: id),
         .status(LoggedStatus(flushedAt: time, hasFailed: true, since: .zero), groupKey: "{}:{}", id),
         .bundle(Bundle(links: [link, link])), .fetching(hasFailed: true, source: id.name, node: "node/1 a"),
+        .inboundAlert(Fingerprint(rawValue: 7), InboundOrigin(webhook: "a", eventTime: time)),
+        .inboundState(
+            InboundState(
+                origin: InboundOrigin(webhook: "a"), identity: ["a b": "c", "d": ""],
+                firing: [Fingerprint(rawValue: 7)])),
     ])
     func `a record is read as it was written, and is no notification of a group`(record: LogRecord) {
         let entry = NotificationLog().entry(for: record, at: Self.time, life: .hours(1))

@@ -151,8 +151,11 @@ struct SharingNetwork {
 
     /// Posts an alert with any labels to one node.
     mutating func post(_ labels: LabelSet, to number: Int) {
+        post(AlertBatch(alerts: [PlainAlert(labels: labels)], now: moment(number).wall), to: number)
+    }
+
+    mutating func post(_ intake: AlertBatch, to number: Int) {
         nextRequest += 1
-        let intake = AlertBatch(alerts: [PlainAlert(labels: labels)], now: moment(number).wall)
         turn(number, [.alerts(intake, RequestID(number: nextRequest))])
     }
 

@@ -2,6 +2,7 @@ import AMConfig
 import AMCore
 import AMNotify
 import AMText
+import Testing
 
 /// Loads inbound webhooks and gives them bodies.
 enum InboundScene {
@@ -24,14 +25,17 @@ enum InboundScene {
     }
 
     /// - Parameter keys: Those of an entry, beside `name` and `lasts`.
-    static func alerts(_ keys: String, _ body: String) throws -> (alerts: [PlainAlert], warnings: [String]) {
-        let all = try webhooks(file: file("{name: a, lasts: 1h, \(keys)}"))
-        return try all["a"]?.alerts(from: Array(body.utf8), at: now) ?? ([], [])
+    static func webhook(_ keys: String) throws -> InboundWebhook {
+        try #require(try webhooks(file: file("{name: a, lasts: 1h, \(keys)}"))["a"])
+    }
+
+    static func post(_ keys: String, _ body: String) throws -> InboundPost {
+        try webhook(keys).post(from: Array(body.utf8), at: now)
     }
 
     /// What a template makes of a body.
     static func text(_ template: String, _ body: String) throws -> String? {
-        try alerts("labels: {a: b}, annotations: {text: '\(template)'}", body).alerts.first?.annotations[
+        try post("labels: {a: b}, annotations: {text: '\(template)'}", body).alerts.first?.annotations[
             "text"]
     }
 }

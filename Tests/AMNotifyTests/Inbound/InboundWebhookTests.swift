@@ -23,12 +23,12 @@ struct InboundWebhookTests {
         let resolved = PlainAlert(
             labels: ["alertname": "B", "site": "eu"], annotations: ["summary": "n"], startsAt: Self.now,
             endsAt: Self.now)
-        #expect(try InboundScene.alerts(Self.each, body).alerts == [firing, resolved])
+        #expect(try InboundScene.post(Self.each, body).alerts == [firing, resolved])
     }
 
     @Test(arguments: [(".", "[1, 2]"), ("$", "[1, 2]"), (".a", #"{"a": [1, 2]}"#), ("$.a", "a=1&a=2")])
     func `for_each may be written as in a template`(path: String, body: String) throws {
-        let alerts = try InboundScene.alerts("for_each: '\(path)', labels: {n: '{{ . }}'}", body).alerts
+        let alerts = try InboundScene.post("for_each: '\(path)', labels: {n: '{{ . }}'}", body).alerts
         #expect(alerts.map(\.labels) == [["n": "1"], ["n": "2"]])
     }
 
@@ -74,39 +74,39 @@ struct InboundWebhookTests {
     }
 
     @Test(arguments: [
-        (" \n", "the body is empty"), ("server down", "neither JSON nor a form"),
+        (" \n", "the body is empty"),
         (#"{"data": }"#, "the body cannot be read as JSON: invalid character '}'"),
         ("--x\r\n\r\ntext", "lacks its last boundary"),
         (String(repeating: "[", count: 501), "exceeded max depth"),
         (String(repeating: "a=1&", count: 10_001), "more than 10000 fields"),
-        (#"{"data": "x"}"#, "for_each: data is not an object"),
-        (#"{"data": {"checks": {"a": 1}}}"#, "for_each: data.checks is not a list"),
-        (#"{"data": {"checks": [{"name": "A"}, {}]}}"#, "element 2 of 2: labels: all are empty"),
-        (#"{"data": {"checks": ["A"]}}"#, "element 1 of 1: labels.alertname: template: "),
     ])
-    func `a refusal names the key and the cause`(body: String, text: String) {
-        let fault = #expect(throws: InboundFault.self) { try InboundScene.alerts(Self.each, body) }
+    func `a refusal names the cause`(body: String, text: String) {
+        let fault = #expect(throws: InboundFault.self) { try InboundScene.post(Self.each, body) }
         #expect(fault?.text.contains(text) == true, "\(fault?.text ?? "")")
     }
 
     @Test func `a missing list and a link that is not of the web are left out with a warning`() throws {
-        let none = try InboundScene.alerts(Self.each, "{}")
+        let none = try InboundScene.post(Self.each, "{}")
         #expect(
             none.alerts == [] && none.warnings.first?.hasPrefix("for_each: data.checks is missing") == true)
         let body = #"{"data": {"checks": [{"name": "A", "url": "javascript:alert(1)"}]}}"#
-        let (alerts, warnings) = try InboundScene.alerts(Self.each, body)
-        #expect(alerts.map(\.generatorURL) == [""] && warnings.first?.hasPrefix("generator_url: ") == true)
+        let post = try InboundScene.post(Self.each, body)
+        #expect(
+            post.alerts.map(\.generatorURL) == [""]
+                && post.warnings.first?.hasPrefix("generator_url: ") == true)
     }
 
     @Test(arguments: [
         ("{{ $.text }}", 1_000, "MiB together"), ("{{ len $.text }}", 2_000, "maximum number of steps"),
+        ("{{ $.text }}{{ $.text.fails }}", 1_000, "MiB together"),
+        ("{{ fromJson $.text }}", 2_000, "labels.a"),
         ("x", 100_001, "more than 100000 elements"),
     ])
     func `the elements of a body share its limits`(template: String, count: Int, text: String) {
         let list = Array(repeating: "0", count: count).joined(separator: ",")
         let body = #"{"text": "\#(String(repeating: "x", count: 1 << 20))", "list": [\#(list)]}"#
         let fault = #expect(throws: InboundFault.self) {
-            try InboundScene.alerts("for_each: list, labels: {a: '\(template)'}", body)
+            try InboundScene.post("for_each: list, labels: {a: '\(template)'}", body)
         }
         #expect(fault?.text.contains(text) == true, "\(fault?.text ?? "")")
     }
@@ -115,6 +115,7 @@ struct InboundWebhookTests {
         ("null", "missing name in inbound webhook"), ("{name: a/b}", "invalid inbound webhook name"),
         ("{name: a, lasts: 1h}", "missing labels"), ("{name: a, labels: {a: b}}", "missing lasts"),
         ("{name: a, lasts: 1h, labels: {'': b}}", "in the labels of"),
+        ("{name: a, lasts: 1h, labels: {a: b}, identified_by: [c]}", "not among the labels"),
         ("&a {name: a, lasts: 1h, labels: {a: b}}, *a", "is not unique"),
         ("{name: a, lasts: 1h, labels: {a: b}, for_each: a..b}", "for_each must be a path"),
         ("{name: a, lasts: 1h, labels: {a: b}, for_each: '{{ .a }}'}", "for_each must be a path"),
@@ -159,7 +160,7 @@ struct InboundWebhookTests {
                 body.replaceSubrange(start..<min(body.count, start + random.below(8)), with: piece)
             }
             do throws(InboundFault) {
-                let alerts = try webhook.alerts(from: body, at: Self.now).alerts
+                let alerts = try webhook.post(from: body, at: Self.now).alerts
                 let batch = AlertBatch(alerts: alerts, now: Self.now)
                 #expect(batch.errors == [] && batch.alerts.count == 1)
                 taken += 1

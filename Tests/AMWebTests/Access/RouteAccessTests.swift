@@ -59,7 +59,8 @@ struct RouteAccessTests {
             let rows = Endpoint.all.filter { Self.target(of: $0) == path }
             for method in Self.methods {
                 let isLink = rows.contains(where: \.access.isSigned)
-                let access = rows.first { $0.method == method }?.access ?? (isLink ? .open : .user(.read))
+                let other = Access.user(path.hasPrefix(InboundEndpoint.namedPath) ? .send : .read)
+                let access = rows.first { $0.method == method }?.access ?? (isLink ? .open : other)
                 var expected = "passes"
                 if case .user(let right) = access, rights?.contains(right) != true {
                     expected = rights == nil ? "401 Basic" : "403 \(right.rawValue)"

@@ -2,6 +2,7 @@
 
 import { calendar } from "../data/preferences.js";
 import { h } from "../dom/h.js";
+import { endTitle } from "../model/records.js";
 import { formatDuration } from "../text/duration.js";
 import { joinPresent } from "../text/words.js";
 import { wholeLine } from "./line.js";
@@ -12,10 +13,10 @@ export const storySign = ({ severity }) => severitySign(severity, `${severity.na
 
 /**
  * "Resolved at 03:12 after 9 min"
- * @param {Period} period
+ * @param {Period & {annotations?: Labels}} period
  */
-export function endingText({ from, to }) {
-  return to ? `Resolved at ${calendar.moment(to)} after ${formatDuration(to - from)}` : "Resolved";
+export function endingText({ from, to, annotations }) {
+  return to ? `${endTitle(annotations)} at ${calendar.moment(to)} after ${formatDuration(to - from)}` : "Resolved";
 }
 
 /**

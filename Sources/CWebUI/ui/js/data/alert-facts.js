@@ -21,15 +21,15 @@ export const alertFacts = new Query(fetchFacts);
 async function fetchFacts(fingerprint) {
   const alert = store.alertsById.get(fingerprint);
   const filter = labelsFilter(alert?.labels ?? {});
-  const [groups, rules, history] = await Promise.all([
-    alert && store.has("groups") ? fetchOwnGroups(fingerprint, filter) : [],
+  const [explanation, rules, history] = await Promise.all([
+    alert && store.has("groups") ? fetchOwnGroups(fingerprint, filter) : { groups: [] },
     alert?.raw.status.inhibitedBy.length && store.has("inhibitions")
       ? getJson(`${API_OWN}/inhibitions`, { fingerprint })
       : [],
     // Who is notified matters most when the disk fails, and the history with it.
     fetchOwnRecords(fingerprint).catch((error) => ({ records: [], historyError: messageOf(error) })),
   ]);
-  return { groups, rules, ...history };
+  return { ...explanation, rules, ...history };
 }
 
 /**
@@ -65,14 +65,15 @@ async function fetchOwnRecords(fingerprint) {
  * @param {string[]} filter
  */
 async function fetchOwnGroups(fingerprint, filter) {
-  /** @type {[ApiGroup[], {alert: ApiAlert, groups: ApiGroup[]}[]]} */
+  /** @type {[ApiGroup[], {alert: ApiAlert, groups: ApiGroup[], resolvable?: boolean}[]]} */
   const [groups, explained] = await Promise.all([
     getJson(`${API_OWN}/groups`, { fingerprint }),
     getJson(`${API_OWN}/explain`, { filter }),
   ]);
-  const more = explained.find(({ alert }) => alert.fingerprint === fingerprint)?.groups;
-  return groups.map((group) => ({
-    ...more?.find(({ key, receiver }) => key === group.key && receiver === group.receiver),
+  const more = explained.find(({ alert }) => alert.fingerprint === fingerprint);
+  const merged = groups.map((group) => ({
+    ...more?.groups.find(({ key, receiver }) => key === group.key && receiver === group.receiver),
     ...group,
   }));
+  return { groups: merged, isResolvable: more?.resolvable };
 }

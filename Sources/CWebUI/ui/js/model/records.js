@@ -6,6 +6,15 @@ import { indexBy, unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { labelsText } from "./labels.js";
 
+/**
+ * "Resolved", or what has ended an alert in place of a recovery.
+ * @param {Labels} [annotations]
+ */
+export function endTitle({ amserver_ended: cause, amserver_resolved_by: author } = {}) {
+  if (cause) return cause[0].toUpperCase() + cause.slice(1);
+  return author ? `Resolved by ${author}` : "Resolved";
+}
+
 /** @type {Record<string, string>} */
 const CONFIG_TITLES = {
   loaded: "Server started",
@@ -52,7 +61,7 @@ export function describeRecord(record) {
       const start = Date.parse(record.startsAt);
       if (!record.endsAt) return { at: start, title: "Started firing" };
       const end = Date.parse(record.endsAt);
-      return { at: end, title: "Resolved", note: `after ${formatDuration(end - start)}` };
+      return { at: end, title: endTitle(record.annotations), note: `after ${formatDuration(end - start)}` };
     }
     case "silence": {
       const { amserver_ack: isAcknowledgement, amserver_override: standIn } = record.annotations ?? {};

@@ -3,7 +3,7 @@
 import { clamp } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { condenseEvents } from "./explain.js";
-import { describeRecord, muteEvents, muteTitle } from "./records.js";
+import { describeRecord, endTitle, muteEvents, muteTitle } from "./records.js";
 
 /** One period in which an alert fired. */
 export class Story {
@@ -62,7 +62,7 @@ export class Story {
         title: `${verbOf(silence)} by ${silence.raw.createdBy}`,
         note: silence.isAcknowledgement ? undefined : silence.raw.comment,
       })),
-      ...(this.to ? [{ at: this.to, title: "Resolved" }] : []),
+      ...(this.to ? [{ at: this.to, title: endTitle(this.annotations) }] : []),
     ];
   }
 }

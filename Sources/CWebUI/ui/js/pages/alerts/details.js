@@ -13,6 +13,7 @@ import { menuButton } from "../../components/dialog.js";
 import { labelFilterProps } from "../../components/filter-chips.js";
 import { lane, timeScale } from "../../components/lane.js";
 import { labelWords, shortTitle } from "../../components/line.js";
+import { resolveButton } from "../../components/resolve.js";
 import { alertSign } from "../../components/signs.js";
 import { endingText, storySign } from "../../components/story.js";
 import { alertFacts } from "../../data/alert-facts.js";
@@ -62,7 +63,7 @@ export function detailsPanel(id) {
         h("strong.tone", { class: [alert.state === "firing" && alert.severity.level] }, alert.severity.name),
         h("span.soft", timeText(alert.startsAt, `for ${formatDuration(now() - alert.startsAt)}`)),
       ],
-      story && [storySign(story), h("strong", story.severity.name), h("span.soft", "resolved")],
+      story && [storySign(story), h("strong", story.severity.name), h("span.soft", story.annotations.amserver_ended ?? "resolved")],
       h(
         "span.end",
         alert && menuButton("Copy", () => copyAlertMenu(alert), { class: "bare" }),
@@ -94,7 +95,7 @@ function knownAlert(alert, facts) {
   const rest = alert.condition !== "firing" && restOfGroup([alert]);
   return [
     aboutAlert(alert, shortTitle(alert.memberships[0]?.labels ?? {}).subtitle),
-    actionButtons(alert),
+    actionButtons(alert, facts),
     rest && h("p.outcome", rest),
     suppressions(alert, facts),
     section("Labels", labelChips(alert)),
@@ -172,8 +173,9 @@ const cutNote = ({ isCut }) =>
 /**
  * People are paged for the group, so that is what the main button takes.
  * @param {Alert} alert
+ * @param {AlertFacts} facts
  */
-function actionButtons(alert) {
+function actionButtons(alert, facts) {
   const group = leadingGroup(alert, store.routes);
   const isOwn = store.permission.own([alert]).length > 0;
   const members = isOwn && group && alert.state === "firing" ? membersOf(store.alerts, group) : [alert];
@@ -194,6 +196,7 @@ function actionButtons(alert) {
       isOwn &&
         Object.keys(hostLabels(alert.labels)).length > 0 &&
         button("Silence host", () => navigate(silenceLink([alert], "host"))),
+      facts.isResolvable && resolveButton(alert),
       linkButtons(alert.annotations, alert.raw.generatorURL),
     ),
     noteIfForeign(members),

@@ -1,0 +1,44 @@
+internal import AMText
+
+/// Ends that the server posts itself.
+extension Alertmanager {
+    /// It counts even if the journal cannot write, as a sender's end does.
+    mutating func resolve(_ resolution: Resolution, _ request: RequestID) {
+        let slots = resolution.alerts.compactMap { fingerprint, beganAt in
+            tables.alerts.find(fingerprint).flatMap {
+                tables.alerts.times(of: $0).beganAt <= beganAt ? $0 : nil
+            }
+        }
+        guard slots.count == resolution.alerts.count else {
+            return out.effects.append(.reply(request, .notFound))
+        }
+        let firing = slots.filter { !tables.isResolved($0, at: now.wall) }
+        for slot in firing {
+            end(slot, at: now.wall, adding: [Label(EndAnnotation.author, resolution.author)])
+        }
+        // The next post notifies, even if it comes before the group's next flush.
+        let hashes = Set(firing.map(tables.hash))
+        for group in Set(firing.flatMap { tables.alerts[$0].groups }).sorted() {
+            for entry in tables.logEntries(of: tables.key(of: group), tables.route(of: group)) {
+                if let amended = entry.withoutFiring(hashes.contains) { write(amended, isShared: false) }
+            }
+        }
+        pending.add(.effect(.reply(request, .done)))
+    }
+
+    /// Posts the end of a stored alert, with the texts that it has. An earlier end stays.
+    /// - Parameter generatorURL: Empty: the alert keeps its own.
+    mutating func end(_ slot: UInt32, at moment: Timestamp, adding texts: [Label], generatorURL: String = "")
+    {
+        let times = tables.alerts.times(of: slot)
+        let (annotations, url) = tables.alerts[slot].annotationsAndURL
+        let end = times.isEndedBySender ? min(times.endsAt, moment) : moment
+        let alert = PlainAlert(
+            labels: tables.labels.texts.set(tables.alerts[slot].labels),
+            annotations: LabelSet(annotations.labels + texts), startsAt: min(times.beganAt, end), endsAt: end,
+            generatorURL: generatorURL.isEmpty ? url : generatorURL)
+        var batch = AlertBatch(alerts: [alert], now: now.wall)
+        batch.isOwn = true
+        for posted in batch.alerts { take(posted, batch) }
+    }
+}

@@ -1,0 +1,28 @@
+/// The annotations of an alert that has ended without a recovery. As annotations they reach the peers, the
+/// templates and the history.
+package enum EndAnnotation {
+    package static let cause = "amserver_ended"
+    /// The person who has resolved it.
+    package static let author = "amserver_resolved_by"
+
+    static let timedOut = Label(cause, "timed out")
+    static let replaced = Label(cause, "replaced")
+}
+
+extension Tables {
+    /// Whether a resolved alert is an inbound one that has run out of `lasts`. It is not stored: every node sees it
+    /// by itself, and a late post may continue the alert.
+    func hasTimedOut(_ slot: UInt32, _ times: AlertTimes) -> Bool {
+        !times.isEndedBySender && origin(of: slot) != nil
+    }
+
+    /// A resolved alert for the history.
+    func endedAlert(_ slot: UInt32, _ times: AlertTimes) -> EventAlert {
+        guard hasTimedOut(slot, times) else { return eventAlert(slot, times) }
+        let (annotations, url) = alerts[slot].annotationsAndURL
+        let body = AlertBody(
+            labels: labels.texts.set(alerts[slot].labels),
+            annotations: LabelSet(annotations.labels + [EndAnnotation.timedOut]), generatorURL: url)
+        return EventAlert(alerts[slot].fingerprint, body, times)
+    }
+}

@@ -1,0 +1,49 @@
+package import AMText
+
+/// A person ends alerts.
+package struct Resolution: Sendable {
+    /// Limit: the alerts of one request.
+    package static let mostAlerts = 500
+
+    package var author: String
+    /// Each with the start that the person has seen, so that a newer incident goes on.
+    package var alerts: [(fingerprint: Fingerprint, beganAt: Timestamp)]
+
+    package init(of alerts: [Alert], by author: String) {
+        self.author = author
+        self.alerts = alerts.map { ($0.fingerprint, $0.times.beganAt) }
+    }
+}
+
+/// Tells which alerts a person can end: those that no sender is about to post again.
+package struct ResolvableAlerts: Sendable {
+    /// Prometheus lets an alert end after four of its intervals.
+    private static let farAway = GoDuration.minutes(15)
+
+    private var inbound: Set<Fingerprint> = []
+    private let now: Timestamp
+
+    package init(in view: AlertmanagerView, at now: Timestamp) {
+        self.now = now
+        // any order, it is a set
+        view.logEntries.forEach { _, entry in
+            if let alert = entry?.key.inboundAlert { inbound.insert(alert) }
+        }
+    }
+
+    package func contains(_ alert: Alert) -> Bool {
+        alert.times.endsAt > now + Self.farAway || inbound.contains(alert.fingerprint)
+    }
+
+    /// Those that a link could acknowledge.
+    package func all(of linked: LinkedAlerts) -> [Alert] {
+        (linked.alerts + linked.parts.flatMap(\.alerts)).filter(contains)
+    }
+}
+
+extension SilencePermission {
+    /// Whether the client may silence just the alert with these labels.
+    package func covers(_ labels: LabelSet) -> Bool {
+        scopes.contains { $0.allSatisfy { limit in labels[limit.name].map { limit.matches($0) } == true } }
+    }
+}

@@ -1,0 +1,130 @@
+package import AMText
+
+/// What the engine keeps for inbound webhooks, beside their records in the notification log.
+struct Inbound: Sendable {
+    var reserve: InboundReserve
+    var warnings = InboundWarnings()
+    /// The alerts without room in the pieces of a request so far.
+    var refused: [RequestID: Int] = [:]
+}
+
+extension AlertBatch {
+    package init(_ post: InboundPost, now: Timestamp) {
+        self.init(alerts: post.alerts, now: now)
+        precondition(errors.isEmpty, "an inbound webhook has made an invalid alert")
+        (inbound, isOwn) = (post, true)
+    }
+}
+
+/// Performs the plans of inbound webhooks.
+extension Alertmanager {
+    /// Receives the events of one request, or of a piece of it, in order.
+    mutating func take(_ post: InboundPost, _ batch: AlertBatch, _ request: RequestID) {
+        var refused = inbound.refused.removeValue(forKey: request) ?? 0
+        for (event, var posted) in zip(post.events, batch.alerts) {
+            if let correction = sharing?.time.correction { posted.times.move(by: correction) }
+            let plan = InboundPlan(event, posted.fingerprint, of: post.webhook, tables, at: now.wall)
+            if case .firing = plan.posted,
+                !hasRoom(for: posted, named: event.alert.labels["alertname"] ?? "", batch)
+            {
+                refused += 1
+            } else {
+                perform(plan, event, posted, of: post.webhook, batch)
+            }
+        }
+        if heartbeats.hasMatchers { takeBeats(in: batch) }
+        guard !batch.isContinued else { return inbound.refused[request] = refused }
+        counters.receivedFiring += UInt64(batch.firing)
+        counters.receivedResolved += UInt64(batch.resolved)
+        for text in post.warnings { warn(text, of: post.webhook) }
+        let refusal =
+            "a limit on alerts is reached: \(refused) of \(batch.firing) firing alerts were not taken"
+        pending.add(.effect(.reply(request, refused == 0 ? .done : .unavailable(refusal))))
+    }
+
+    /// Whether an alert from the journal or from a peer is an inbound one, and finds room in their reserve.
+    mutating func sparesInbound(_ body: AlertBody, _ times: AlertTimes) -> Bool {
+        tables.notificationLog.inboundCount > 0 && !times.isEndedBySender
+            && tables.notificationLog.origin(of: body.fingerprint) != nil && inbound.reserve.admits(body)
+    }
+
+    /// Ends what an event at another node has ended or replaced. That node may have lacked the alerts.
+    mutating func followInbound(_ entry: LogEntry) {
+        guard entry.key.isInbound, case .inboundState(let state) = LogRecord(entry) else { return }
+        let moment = min(entry.timestamp, now.wall)
+        for slot in InboundPlan.ended(by: state, postedAt: entry.timestamp, tables, at: now.wall) {
+            let stamp = sharing?.stamp(of: slot, forPostAt: moment)
+            end(slot, at: moment, adding: state.firing.isEmpty ? [] : [EndAnnotation.replaced])
+            if let stamp { sharing?.backdatePost(of: slot, to: stamp) }
+        }
+    }
+
+    private mutating func perform(
+        _ plan: InboundPlan, _ event: InboundEvent, _ posted: PostedAlert, of webhook: String,
+        _ batch: AlertBatch
+    ) {
+        let (labels, moment) = (event.alert.labels, min(posted.times.updatedAt, now.wall))
+        switch plan.posted {
+        case .late:
+            warn(
+                "event_time: a post about \(labels) was ignored, because a newer one came first", of: webhook)
+        case .firing:
+            let known = tables.alerts.find(posted.fingerprint)
+            take(posted, batch, sharesBytes: false)
+            // A later end is otherwise written with a delay, and nobody will post it again.
+            if let known {
+                out.changes.append(
+                    .refresh([Change.Refresh(slot: known, times: tables.alerts.times(of: known))]))
+            }
+        case .end(let slot):
+            let texts = event.alert.annotations.labels.filter { !$0.value.isEmpty }
+            end(slot, at: moment, adding: texts, generatorURL: event.alert.generatorURL)
+        case .unknownEnd:
+            if !alertLimit.isReached { receive(unknownEnd: posted, batch.body(of: posted).detached) }
+        case .nothing: break
+        }
+        for slot in plan.ended {
+            end(slot, at: moment, adding: event.isRecovery ? [] : [EndAnnotation.replaced])
+        }
+        for record in plan.records { keep(record, beyond: posted.times.endsAt, of: webhook) }
+        if let missed = plan.missed {
+            warn(
+                "the recovery \(labels) has ended nothing, and \(missed) still fires; check identified_by",
+                of: webhook)
+        }
+    }
+
+    private mutating func hasRoom(for posted: PostedAlert, named name: String, _ batch: AlertBatch) -> Bool {
+        let body = batch.body(of: posted)
+        let isNameFree = nameLimit.admits(
+            posted.fingerprint, name: name, endsAt: posted.times.endsAt, now: now.wall)
+        if isNameFree && !alertLimit.isReached || tables.alerts.find(posted.fingerprint) != nil {
+            return true
+        }
+        if inbound.reserve.admits(body) { return true }
+        if !isNameFree { counters.limited[name, default: 0] += 1 }
+        return isNameFree && alertLimit.admits(body, at: now.steady)
+    }
+
+    private mutating func keep(_ record: LogRecord, beyond end: Timestamp, of webhook: String) {
+        let (limits, known) = (options.limits.inbound, tables.notificationLog[record.key])
+        guard known != nil || tables.notificationLog.inboundCount < limits.records else {
+            let text =
+                "the limit of \(limits.records) records is reached, so only equal labels end further alerts"
+            return warn(text, of: webhook)
+        }
+        // A service that repeats its alerts need not renew their origin each time.
+        if case .inboundAlert = record, let known, LogRecord(known) == record,
+            (known.expiresAt - end) * 2 > limits.recordLife
+        {
+            return
+        }
+        // A peer that is away must still find the recovery while its copy of the alert fires.
+        let expiry = max(end + limits.recordLife, known?.expiresAt ?? end)
+        write(tables.notificationLog.entry(for: record, at: now.wall, life: expiry - now.wall))
+    }
+
+    private mutating func warn(_ text: String, of webhook: String) {
+        if let line = inbound.warnings.note(text, of: webhook, at: now.steady) { log(line) }
+    }
+}

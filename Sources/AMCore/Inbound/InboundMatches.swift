@@ -1,0 +1,50 @@
+internal import AMText
+
+/// Finds the firing alerts of an inbound webhook that an event is about.
+struct InboundMatches {
+    /// Labels whose value a recovery often changes. Any other label may tell two monitors apart.
+    private static let changing: Set = [
+        "description", "level", "message", "priority", "reason", "severity", "state", "status", "summary",
+        "urgency", "value",
+    ]
+    /// Limit: the alerts that are compared with a recovery that has ended nothing.
+    private static let mostCompared = 50
+
+    let tables: Tables
+    let webhook: String
+    let now: Timestamp
+
+    /// Those that have exactly these values, and lack the labels whose value is empty.
+    func all(with identity: LabelSet) -> [UInt32] {
+        let lists = identity.labels.filter { !$0.value.isEmpty }.map(slots)
+        return (lists.min { $0.count < $1.count } ?? []).filter { slot in
+            identity.labels.allSatisfy { value(of: $0.name, slot).sameBytes(as: $0.value) } && fires(slot)
+        }
+    }
+
+    /// One that differs only in labels that either lacks, or that describe a state.
+    func nearest(to labels: LabelSet) -> LabelSet? {
+        let telling = labels.labels.filter { !$0.value.isEmpty && !Self.changing.contains($0.name) }
+        let candidates = telling.map(slots).filter { !$0.isEmpty }.min { $0.count < $1.count } ?? []
+        let near = candidates.suffix(Self.mostCompared).first { slot in
+            telling.allSatisfy { ["", $0.value].contains(value(of: $0.name, slot)) } && fires(slot)
+        }
+        return near.map { tables.labels.texts.set(tables.alerts[$0].labels) }
+    }
+
+    private func fires(_ slot: UInt32) -> Bool {
+        !tables.isResolved(slot, at: now)
+            && tables.notificationLog.origin(of: tables.alerts[slot].fingerprint)?.webhook == webhook
+    }
+
+    private func value(of name: String, _ slot: UInt32) -> String {
+        tables.labels.texts.value(of: name, in: tables.alerts[slot].labels)
+    }
+
+    private func slots(with label: Label) -> SlotList {
+        let element = tables.labels.nameID(label.name).flatMap {
+            tables.labels.find(name: $0, value: label.value)
+        }
+        return element.map { tables.labels.texts.entries[Int(LabelID(truncatingIfNeeded: $0))].slots } ?? []
+    }
+}

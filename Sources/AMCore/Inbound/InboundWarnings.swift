@@ -1,0 +1,44 @@
+package import AMText
+
+/// What was doubtful in the posts that inbound webhooks have accepted, for the log and the status.
+package struct InboundWarnings: Sendable {
+    private struct Tally {
+        var count = 0
+        var last: (at: SteadyTime, text: String)
+        var minute: (start: SteadyTime, lines: Int)
+    }
+
+    private static let shownFor = GoDuration.hours(1)
+    /// Limit: the log lines about one webhook in a minute.
+    private static let linesPerMinute = 100
+
+    private var tallies: [String: Tally] = [:]
+
+    /// Returns: a line for the log; nil: there were too many in this minute.
+    mutating func note(_ warning: String, of webhook: String, at now: SteadyTime) -> LogLine? {
+        let text = InboundFault(warning).text
+        tallies = recent(at: now)
+        var tally = tallies[webhook] ?? Tally(last: (now, text), minute: (now, 0))
+        if now >= tally.minute.start + .minutes(1) { tally.minute = (now, 0) }
+        tally.count += 1
+        tally.minute.lines += 1
+        tally.last = (now, text)
+        tallies[webhook] = tally
+        guard tally.minute.lines <= Self.linesPerMinute else { return nil }
+        return LogLine(
+            .warn, "Accepted a doubtful post to an inbound webhook", component: "api",
+            [LogField("webhook", webhook), LogField("err", text)])
+    }
+
+    /// Shape: sorted.
+    package func sentences(at now: SteadyTime) -> [String] {
+        recent(at: now).map { webhook, tally in
+            "Posts to the inbound webhook \(Quote.quote(webhook)) were accepted with warnings: \(tally.count) so far. "
+                + "The last: \(tally.last.text)."
+        }.sorted()
+    }
+
+    private func recent(at now: SteadyTime) -> [String: Tally] {
+        tallies.filter { now < $0.value.last.at + Self.shownFor }
+    }
+}

@@ -1,0 +1,86 @@
+package import AMBytes
+internal import AMCore
+internal import AMText
+
+/// The inbound webhook that a request is meant for, by its path alone.
+enum InboundTarget {
+    case named(String)
+    case signed(InboundToken)
+
+    /// - Parameter path: Without the route prefix.
+    init?(path: Substring) {
+        func rest(after stem: String) -> String? {
+            path.hasPrefix(stem)
+                ? String(path.dropFirst(stem.count).dropLast(path.hasSuffix("/") ? 1 : 0)) : nil
+        }
+        if let token = rest(after: InboundEndpoint.signedPath) {
+            self = .signed(InboundToken(token))
+        } else if let name = rest(after: InboundEndpoint.namedPath) {
+            self = .named(name)
+        } else {
+            return nil
+        }
+    }
+
+    var name: String {
+        switch self {
+        case .named(let name): name
+        case .signed(let token): token.claimedName ?? ""
+        }
+    }
+
+    func hasWrongSignature(_ context: ResponseContext) -> Bool {
+        guard case .signed(let token) = self else { return false }
+        return token.claimedName == nil || context.view.settings.ackKeys.map(token.isSigned) != true
+    }
+}
+
+extension WebApp {
+    /// Limit: the body of a request to a link or a calendar. Unit: bytes.
+    private static let longestLinkBody = 64 << 10
+
+    /// What to do with the body of a request whose header section has arrived. Signed paths are published without
+    /// a login, so they must be cheap to refuse.
+    package func bodyPolicy(of request: HTTPRequest, _ context: () -> ResponseContext) -> BodyPolicy {
+        guard let path = path(of: request) else { return .read }
+        if let target = InboundTarget(path: path) {
+            return target.hasWrongSignature(context()) ? .skip : .read
+        }
+        return Endpoint.links.contains { path.hasPrefix($0.stem) } ? .readAtMost(Self.longestLinkBody) : .read
+    }
+
+    /// What to count if a request to an inbound webhook gets this response, whoever has made it; nil: nothing.
+    package func refusal(
+        of request: HTTPRequest, with response: HTTPResponse, _ context: () -> ResponseContext
+    )
+        -> RefusedBodies.Refusal?
+    {
+        guard response.status >= 400, let target = path(of: request).flatMap(InboundTarget.init) else {
+            return nil
+        }
+        let context = context()
+        let reason =
+            target.hasWrongSignature(context) ? .signature : RefusedBodies.Reason(status: response.status)
+        return RefusedBodies.Refusal(
+            name: target.name, reason: reason, status: response.status,
+            text: response.status == 405
+                ? "the method is \(request.method), not POST or PUT" : response.cause,
+            configured: context.configuration.inboundWebhooks)
+    }
+
+    private func path(of request: HTTPRequest) -> Substring? {
+        guard let path = RequestTarget(request.target)?.cleaned.path, path.hasPrefix(options.routePrefix)
+        else {
+            return nil
+        }
+        return path.dropFirst(options.routePrefix.count)
+    }
+}
+
+extension HTTPResponse {
+    fileprivate var cause: String {
+        guard case .bytes(let sent) = body else { return "" }
+        let bytes = Gzip.decompress(sent, limit: 1 << 20) ?? sent
+        return ((try? JSONValue(parsing: bytes))?.string ?? GoUTF8.string(bytes)).trimmingWhiteSpace()
+    }
+}

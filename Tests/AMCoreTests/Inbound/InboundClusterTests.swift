@@ -1,0 +1,51 @@
+import AMCore
+import AMTesting
+import AMText
+import Testing
+
+struct InboundClusterTests {
+    private static let critical = [#"A {summary="critical"}"#]
+
+    private static func network(seed: UInt64 = 1, shares: Bool = true) -> SharingNetwork {
+        var network = SharingNetwork(seed: seed)
+        for name in ["first", "second", "third"] { network.add(name, change: { $0.sharesAlerts = shares }) }
+        network.run(to: 20)
+        return network
+    }
+
+    @Test(arguments: [true, false], [nil, 990, 1_010] as [Int64?])
+    func `a recovery at a node that lacks the alert ends it, unless it is late`(shares: Bool, time: Int64?) {
+        var network = Self.network(shares: shares)
+        network.nodes[1].group = 1
+        network.report("critical", time: 1_000, to: 0)
+        network.run(to: 80)
+        #expect(network.names(1) == [])
+        network.report(nil, time: time, to: 1)
+        network.nodes[1].group = 0
+        network.run(to: 300)
+        #expect(network.names(0) == (time == 990 ? Self.critical : []))
+        #expect(network.summaries == (time == 990 ? ["+1 -0"] : ["+1 -0", "+0 -1"]))
+        if shares { #expect(network.names(1) == network.names(0)) }
+    }
+
+    @Test(arguments: 1...12 as ClosedRange<UInt64>)
+    func `a monitor that flaps between nodes fires in the end`(seed: UInt64) {
+        var network = Self.network(seed: seed)
+        // Alerts then lag behind the records, which also travel in packets.
+        network.brokenStreams = seed.isMultiple(of: 2) ? 500 : 0
+        for severity in ["critical", nil, "warning", "critical", nil, "critical"] {
+            network.report(severity, to: network.random.below(3))
+            network.run(to: network.seconds + network.random.pick([0.001, 0.02, 0.5, 3]))
+        }
+        network.brokenStreams = 0
+        network.run(to: 180)
+        #expect((0..<3).map(network.names) == Array(repeating: Self.critical, count: 3))
+    }
+}
+
+extension SharingNetwork {
+    fileprivate mutating func report(_ severity: String?, time: Int64? = nil, to node: Int) {
+        let now = wall(seconds)
+        post(AlertBatch(InboundPost("A", severity, time: time, at: now), now: now), to: node)
+    }
+}
