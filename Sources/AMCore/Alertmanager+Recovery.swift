@@ -106,10 +106,8 @@ extension Alertmanager {
             let (old, details) = (tables.alerts[known].times, row.body.details)
             guard times.updatedAt > old.updatedAt else { return }
             let joins = setTimes(known, times)
-            guard let patch = tables.alerts.patch(known, to: details) else {
-                return writeTimes(known, old: old, joins: joins)
-            }
-            return setDetails(known, details, patch, joins: joins)
+            if let patch = tables.alerts.patch(known, to: details) { setDetails(known, details, patch) }
+            return writeTimes(known, old: old, joins: joins)
         }
         let matched = store(fingerprint, row.body, times, at: slot).routes
         let isUnconfirmed = tables.life(of: slot, at: now.wall) == .unconfirmed

@@ -57,8 +57,7 @@ extension Alertmanager {
         journalFailure = failure
         guard let failure else {
             regroup(isWhole: true)
-            out.changes = [.startOver] + wholeState()
-            return
+            return writeWholeState()
         }
         for effect in pending.releaseAll() {
             switch effect {
@@ -89,6 +88,13 @@ extension Alertmanager {
         if options.exportsFiles { pending.add(.effect(.export(snapshot()))) }
         share(.leave)
         leaveCluster()
+    }
+
+    /// Replaces all that the journal has, or was still to get.
+    mutating func writeWholeState() {
+        out.changes = [.startOver] + wholeState()
+        lateWrites = LateWrites()
+        pending.noteNewsOfAlerts()
     }
 
     /// The changes that build this state from an empty journal.

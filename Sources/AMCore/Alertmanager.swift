@@ -44,10 +44,7 @@ package struct Alertmanager: Sendable {
     var nameLimit: AlertnameLimit
     var alertLimit: AlertLimit
     var probe = LabelProbe()
-    /// Slots of alerts whose new times are not in the journal yet.
-    var unwritten: ContiguousArray<UInt32> = []
-    /// By slot: whether it is in `unwritten`.
-    var unwrittenMarks: ContiguousArray<Bool> = []
+    var lateWrites = LateWrites()
     /// The state of the cluster; nil: the node runs alone.
     var cluster: Cluster?
     /// Alerts shared with other AMServer nodes; nil: none are shared.
@@ -191,6 +188,7 @@ package struct Alertmanager: Sendable {
             out.waiters += pending.urgentCount
             pending.endTurn(out.number, hasChanges: !out.changes.isEmpty)
         } while release(durableUpTo: durableUpTo)
+        out.holdsSender = pending.holdsSender
         // The time tells a start which alerts ended while the node ran. Silences do not need it.
         guard !out.changes.allSatisfy(\.isSilence) else { return }
         out.changes.append(.alive(now.wall))
@@ -207,7 +205,7 @@ package struct Alertmanager: Sendable {
     /// Performs an effect that no longer waits for the disk.
     mutating func perform(_ effect: PendingEffect) {
         switch effect {
-        case .effect(let effect): out.effects.append(effect)
+        case .effect(let effect), .replyToRepeatingSender(let effect): out.effects.append(effect)
         case .events(let batch): out.events.append(batch)
         case .publish(let update): pass(.publish(update))
         case .share(let messages, let name): sendBatch(messages, to: name)
@@ -231,6 +229,7 @@ package struct Alertmanager: Sendable {
         case .fetching(let source, let hasFailed): noteFetching(source, hasFailed: hasFailed)
         case .reload(let settings, let generation): reload(settings, generation: generation)
         case .journal(let failure): journalChanged(failure)
+        case .diskLag(let lag): pending.lag = lag
         case .gossip(let event): pass(.gossip(event))
         case .lookedUp(let found): pass(.lookedUp(found))
         case .mesh(let state, _): take(state)

@@ -34,6 +34,8 @@ package enum Input: Sendable {
     /// The journal cannot write, and `failure` says why; nil: it works again, and gets the whole state anew.
     /// While it cannot write, silences other than acknowledgements are refused.
     case journal(failure: String?)
+    /// The journal writes, but so slowly that some effects no longer wait for it.
+    case diskLag(DiskLag)
     /// A packet arrived, a stream delivered its message or ended, or the requested encoded state is ready.
     /// Only `datagram`, `received`, `ended` and `localState` come from outside the engine.
     case gossip(GossipEvent)
@@ -104,7 +106,9 @@ package struct Turn: Sendable {
     /// The number of its answers and notifications, which wait for all changes so far. Without any, these
     /// are in no hurry.
     package var waiters = 0
-    /// What to do now, in order. What these effects confirm is on disk.
+    /// Whether the answer to a sender that repeats its alerts still waits. Its next post waits behind it.
+    package var holdsSender = false
+    /// What to do now, in order. What these effects confirm is on disk, but for repeats and a `DiskLag`.
     package var effects: [Effect] = []
     /// What happened, in order, as far as it is on disk now. `EngineOptions.events` selects them.
     package var events: [EventBatch] = []

@@ -2,9 +2,11 @@ package import AMText
 
 /// Every limit of the engine.
 package struct Limits: Sendable {
-    /// Refreshes of known alerts are written to the journal with at most this delay. If a crash loses some,
+    /// Repeats of known alerts are written to the journal with at most this delay. If a crash loses some,
     /// alerts that expired while the node was down get extra time.
     package var refreshLag: GoDuration = .seconds(2)
+    /// Their new details are written sooner when they take more memory than this. Unit: bytes.
+    package var lateDetails = 128 << 10
     /// The longest time without a turn, so that a standstill is noticed.
     package var aliveInterval: GoDuration = .seconds(10)
     /// How old the journal's sign of life may get, from which a start knows how long the node was down.

@@ -1,8 +1,18 @@
 internal import AMGossip
 
+/// What no longer waits for a slow disk. An answer to anything that is said only once always waits.
+package enum DiskLag: Sendable, Comparable {
+    case nothing
+    /// Notifications, and the messages to peers that keep them from being sent twice.
+    case notifications
+    /// These, and the answers to senders that repeat their alerts.
+    case posts
+}
+
 /// Something that may only happen when the changes before it are on disk.
 enum PendingEffect: Sendable {
     case effect(Effect)
+    case replyToRepeatingSender(Effect)
     case events(EventBatch)
     /// Send a change of this node to the cluster.
     case publish(ClusterUpdate)
@@ -14,46 +24,82 @@ enum PendingEffect: Sendable {
     /// Whether somebody would notice a few milliseconds. Gossip has longer pauses of its own.
     var isUrgent: Bool {
         switch self {
-        case .effect, .confirmBeat: true
+        case .effect, .replyToRepeatingSender, .confirmBeat: true
         case .events, .publish, .share: false
+        }
+    }
+
+    func waits(despite lag: DiskLag) -> Bool {
+        switch self {
+        case .effect(.deliver), .effect(.cancel), .effect(.encodeState), .publish, .share: lag < .notifications
+        case .replyToRepeatingSender: lag < .posts
+        case .effect, .events, .confirmBeat: true
         }
     }
 }
 
-/// Effects that wait for the disk. They leave in the order in which they were added.
+/// Effects that wait for the disk. Those of one kind leave in the order in which they were added.
 struct PendingEffects: Sendable {
+    var lag = DiskLag.nothing {
+        didSet { sifted = 0 }
+    }
     /// Effects of earlier turns, with the last turn that had changes when they were added.
     /// Shape: ascending.
     private var waiting: [(turn: UInt64, effects: [PendingEffect])] = []
+    /// How many of these hold only effects that wait despite the lag.
+    private var sifted = 0
     /// Effects of the current turn.
     private var latest: [PendingEffect] = []
     private var lastWithChanges: UInt64 = 0
+    /// The last turn that changed alerts by more than a repeat; nil: it is on disk.
+    private var lastWithNews: UInt64?
+    private var latestHasNews = false
+    private var heldSenders = 0
 
     /// The number of urgent effects in the current turn.
     var urgentCount: Int { latest.count { $0.isUrgent } }
+    var hasUnwrittenNews: Bool { latestHasNews || lastWithNews != nil }
+    var holdsSender: Bool { heldSenders > 0 }
 
-    mutating func add(_ effect: PendingEffect) { latest.append(effect) }
+    mutating func add(_ effect: PendingEffect) {
+        if case .replyToRepeatingSender = effect { heldSenders += 1 }
+        latest.append(effect)
+    }
+
+    /// Call when the current turn writes more of an alert than a repeat.
+    mutating func noteNewsOfAlerts() { latestHasNews = true }
 
     /// Call this at the end of a turn. If the turn has changes, its effects wait for them, otherwise for
     /// those of earlier turns.
     mutating func endTurn(_ number: UInt64, hasChanges: Bool) {
         if hasChanges { lastWithChanges = number }
+        if exchange(&latestHasNews, with: false) { lastWithNews = lastWithChanges }
         guard !latest.isEmpty else { return }
         waiting.append((lastWithChanges, latest))
         latest = []
     }
 
-    /// Removes and returns the effects that wait for no turn after this one.
+    /// Removes and returns the effects that wait for no turn after this one, or no longer wait at all.
     mutating func release(durableUpTo turn: UInt64) -> [PendingEffect] {
+        if let last = lastWithNews, last <= turn { lastWithNews = nil }
+        guard !waiting.isEmpty else { return [] }
         let count = waiting.firstIndex { $0.turn > turn } ?? waiting.count
-        guard count > 0 else { return [] }
-        defer { waiting.removeFirst(count) }
-        return count == 1 ? waiting[0].effects : waiting.prefix(count).flatMap { $0.effects }
+        var ready = count == 1 ? waiting[0].effects : waiting.prefix(count).flatMap { $0.effects }
+        waiting.removeFirst(count)
+        if lag != .nothing {
+            for i in max(0, sifted - count)..<waiting.count {
+                ready += waiting[i].effects.filter { !$0.waits(despite: lag) }
+                waiting[i].effects.removeAll { [lag] in !$0.waits(despite: lag) }
+            }
+            sifted = waiting.count
+        }
+        for case .replyToRepeatingSender in ready { heldSenders -= 1 }
+        return ready
     }
 
     /// Removes and returns all effects, those of the current turn included.
     mutating func releaseAll() -> [PendingEffect] {
-        defer { (waiting, latest) = ([], []) }
+        defer { (waiting, latest, sifted, heldSenders) = ([], [], 0, 0) }
         return waiting.flatMap(\.effects) + latest
     }
 }

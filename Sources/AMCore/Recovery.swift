@@ -52,7 +52,7 @@ package struct Recovery: Sendable {
         restoreSilences()
         if let safe = safeStart.take() { end(safe) }
         engine.endRestoring()
-        if needsWholeState { engine.out.changes = [.startOver] + engine.wholeState() }
+        if needsWholeState { engine.writeWholeState() }
         return engine
     }
 

@@ -1,3 +1,5 @@
+internal import AMText
+
 /// One valid alert of a request.
 package struct PostedAlert: Sendable {
     package var fingerprint: Fingerprint
@@ -16,6 +18,9 @@ package struct PostedAlert: Sendable {
         self.bodyEnd = bodyEnd
         self.detailsOffset = detailsOffset
     }
+
+    /// Whether its sender has given it an end so near that it has to post the alert again, as Prometheus does.
+    var willBeRepeated: Bool { !times.isTimeout && times.endsAt <= times.updatedAt + .hours(1) }
 }
 
 /// The alerts of one request, ready for the engine: parsed, defaulted, validated, sorted and fingerprinted on
@@ -35,6 +40,8 @@ package struct AlertBatch: Sendable {
     package var resolved: Int
     /// Whether more alerts of the same request follow: only the last piece is counted and gets a reply.
     package private(set) var isContinued = false
+    /// In the last piece of a request: whether the alerts of the earlier ones will be repeated.
+    private var repeatsEarlierPieces = true
     /// Log lines about accepted alerts of which a part was dropped.
     package var log: [LogLine] = []
     /// Whether the server has made the alerts itself. No limit drops them.
@@ -62,11 +69,17 @@ package struct AlertBatch: Sendable {
             piece.alerts = Array(alerts[range])
             if let inbound { piece.inbound?.events = Array(inbound.events[range]) }
         }
-        guard range.upperBound < alerts.count else { return piece }
+        guard range.upperBound < alerts.count else {
+            piece.repeatsEarlierPieces = willBeRepeated
+            return piece
+        }
         piece.errors = []
         piece.isContinued = true
         return piece
     }
+
+    /// Whether the sender will say all of it again.
+    var willBeRepeated: Bool { !isOwn && repeatsEarlierPieces && alerts.allSatisfy { $0.willBeRepeated } }
 
     mutating func addError(_ text: String, at place: Int) {
         errors.append(text)

@@ -8,7 +8,6 @@ extension Alertmanager {
         let known = tables.alerts.prefetch(batch.alerts.lazy.map { $0.fingerprint })
         sharing?.prefetch(known)
         tables.alerts.prefetchContents(of: known)
-        if out.changes.isEmpty { out.changes.reserveCapacity(batch.alerts.count + 1) }
         // The event of a new alert waits for the history, and must not keep many other alerts in memory.
         let sharesBytes = batch.isMostlyNew(knowing: known.count) && options.perAlertnameLimit == 0
         let correction = sharing?.time.correction ?? .zero
@@ -25,7 +24,10 @@ extension Alertmanager {
         counters.receivedResolved += UInt64(batch.resolved)
         counters.invalid += UInt64(batch.errors.count)
         for line in batch.log { log(line) }
-        pending.add(.effect(.reply(request, .alerts(refusals: batch.errors))))
+        let reply = Effect.reply(request, .alerts(refusals: batch.errors))
+        // A mere repeat waits only while the disk may lack the beginning or the end that it repeats.
+        guard pending.hasUnwrittenNews else { return out.effects.append(reply) }
+        pending.add(batch.willBeRepeated ? .replyToRepeatingSender(reply) : .effect(reply))
     }
 
     /// - Parameter sharesBytes: Whether what is kept of a new alert may refer to the bytes of the batch.
@@ -85,6 +87,7 @@ extension Alertmanager {
         for route in matched { join(slot, route) }
         out.changes.append(
             .alert(slot: slot, AlertRow(body: body, times: times, groups: groupNumbers(slot))))
+        pending.noteNewsOfAlerts()
         events?.add(.alertCreated(EventAlert(fingerprint, body, times)))
         if options.events == .all { events?.alertGrouped(slot, tables) }
         return slot
@@ -133,11 +136,8 @@ extension Alertmanager {
             times = held
         }
         let joins = setTimes(slot, times)
-        if let patch {
-            setDetails(slot, details, patch, joins: joins)
-        } else {
-            writeTimes(slot, old: old, joins: joins)
-        }
+        if let patch { setDetails(slot, details, patch) }
+        writeTimes(slot, old: old, joins: joins, mayLag: posted.willBeRepeated && !batch.isOwn)
         if sharing != nil {
             let hasChangedState = times.isOtherState(than: old, at: now.wall)
             // By the start, the others decide whether an acknowledgement holds the alert.
@@ -167,23 +167,9 @@ extension Alertmanager {
             && rejoin(slot, isRepeatedEnd: wasResolved && isResolved)
     }
 
-    /// Writes the new times of an alert whose details did not change: in this turn, or later if it neither
-    /// began to fire nor ended.
-    mutating func writeTimes(_ slot: UInt32, old: AlertTimes, joins: Bool) {
-        let times = tables.alerts[slot].times
-        if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
-        if joins || times.isOtherState(than: old, at: now.wall) {
-            out.changes.append(.refresh([Change.Refresh(slot: slot, times: times)]))
-        } else {
-            writeLater(slot)
-        }
-    }
-
-    /// Replaces the annotations and the generator URL of an alert, and writes the difference with its times.
-    mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>, _ patch: DetailsPatch, joins: Bool)
-    {
-        if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
-        out.changes.append(.details(slot: slot, patch, tables.alerts.times(of: slot)))
+    /// Replaces the annotations and the generator URL of an alert. `writeTimes` must follow.
+    mutating func setDetails(_ slot: UInt32, _ details: ArraySlice<UInt8>, _ patch: DetailsPatch) {
+        lateWrites.add(patch, of: slot)
         let content = content(tables.alerts.labels(of: slot), details)
         tables.alerts.setContent(content, of: slot)
         events?.detailsChanged(slot, tables)
@@ -218,31 +204,6 @@ extension Alertmanager {
         return held.map { tables.groups[$0].number }.sorted()
     }
 
-    /// Schedules an alert's times to be written, together with others.
-    mutating func writeLater(_ slot: UInt32) {
-        if Int(slot) >= unwrittenMarks.count {
-            unwrittenMarks.append(
-                contentsOf: repeatElement(false, count: tables.alerts.slots.count - unwrittenMarks.count))
-        }
-        guard !unwrittenMarks[Int(slot)] else { return }
-        unwrittenMarks[Int(slot)] = true
-        if unwritten.isEmpty { timers.add(.writeRefreshes, at: now.steady + options.limits.refreshLag) }
-        unwritten.append(slot)
-    }
-
-    /// Writes the times that `writeLater` scheduled.
-    mutating func writeRefreshes() {
-        var all: [Change.Refresh] = []
-        all.reserveCapacity(unwritten.count)
-        for slot in unwritten {
-            unwrittenMarks[Int(slot)] = false
-            guard let alert = tables.alerts.slots[Int(slot)] else { continue }
-            all.append(Change.Refresh(slot: slot, times: alert.times))
-        }
-        unwritten.removeAll(keepingCapacity: true)
-        if !all.isEmpty { out.changes.append(.refresh(all)) }
-    }
-
     /// Removes resolved alerts that no group or flush holds, a limited number in each turn.
     mutating func collectAlerts() {
         let pause = collectSlice() ? options.alertGCInterval : options.limits.slicePause
@@ -268,6 +229,7 @@ extension Alertmanager {
         if isComplete { collectFrom = 0 }
         owedEnds.forget(gone.lazy.map(\.slot))
         guard !gone.isEmpty else { return isComplete }
+        lateWrites.writeDetails(tables.alerts, to: &out.changes)
         // It would otherwise keep the details of rules that no longer fire.
         detailsEncoder = DetailsEncoder()
         tables.labels.removeSlots(gone.map(\.alert.labels), dropped: Set(gone.map(\.slot)))

@@ -92,7 +92,8 @@ extension Alertmanager {
         let old = tables.alerts[slot].times
         let joins = setTimes(slot, times)
         if let details = change.details, let patch = tables.alerts.patch(slot, to: details) {
-            setDetails(slot, details, patch, joins: joins)
+            setDetails(slot, details, patch)
+            writeTimes(slot, old: old, joins: joins)
         } else if joins || times.startsAt != old.startsAt || times.endsAt != old.endsAt {
             // That another node got the same post a moment later is not worth a write.
             writeTimes(slot, old: old, joins: joins)

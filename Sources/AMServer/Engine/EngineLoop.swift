@@ -15,6 +15,7 @@ final class EngineLoop {
     /// Turns that took a part of a large request, and whose changes are not on disk yet.
     private var unwrittenParts: [UInt64] = []
     private var deadline: CommitDeadline
+    private var patience = DiskPatience()
     private var hasLeft = false
 
     /// The longest time for leaving the cluster, a little longer than the cluster's own limit. After that the
@@ -38,10 +39,10 @@ final class EngineLoop {
         while !hasLeft, !SystemClock.isDue(end) {
             let inputs = engine.inbox.next(
                 until: [end, wakeAt, deadline.dueAt].lazy.compactMap { $0 }.min(),
-                withPart: unwrittenParts.count < Self.mostUnwrittenParts)
-            let hasProgress = engine.inbox.durableUpTo > durableUpTo
-            if !inputs.isEmpty || hasProgress || SystemClock.isDue(wakeAt) { wakeAt = turn(inputs) }
-            if engine.inbox.durableUpTo == durableUpTo, deadline.hasPassed(at: SystemClock.steady()) {
+                withPart: unwrittenParts.count < Self.mostUnwrittenParts || patience.lag != .nothing)
+            let hasWork = !inputs.isEmpty || engine.inbox.written.turn > durableUpTo
+            if hasWork || SystemClock.isDue(wakeAt) { wakeAt = turn(inputs) }
+            if engine.inbox.written.turn == durableUpTo, deadline.hasPassed(at: SystemClock.steady()) {
                 wakeAt = stopWaiting()
             }
             if engine.views.hasReaders { engine.views.publish(value.view()) }
@@ -52,13 +53,21 @@ final class EngineLoop {
 
     @discardableResult
     private func turn(_ inputs: [Input]) -> SteadyTime? {
-        durableUpTo = engine.inbox.durableUpTo
-        let turn = value.turn(inputs, at: SystemClock.now(), durableUpTo: durableUpTo)
+        let (start, written) = (SystemClock.now(), engine.inbox.written)
+        durableUpTo = written.turn
+        patience.advance(to: written.turn, at: written.at)
+        let all = patience.review(at: start.steady).map { [.diskLag($0)] + inputs } ?? inputs
+        let turn = value.turn(all, at: start, durableUpTo: durableUpTo)
         engine.views.turnEnded(generation: value.generation) { value.bareView() }
         let tookPart = inputs.contains { $0.isUnfinishedPost }
         let now = SystemClock.steady()
         deadline.advance(to: durableUpTo, at: now)
-        if value.journalFailure != nil { deadline.cancel() }
+        patience.submit(turn, at: now)
+        if value.journalFailure != nil {
+            deadline.cancel()
+            patience.advance(to: .max, at: now)
+        }
+        if patience.takeFinding() { engine.journal.reportSlowness() }
         var isTaken = true
         if !turn.changes.isEmpty {
             deadline.submit(turn.changes, turn: turn.number, at: now)
@@ -78,7 +87,8 @@ final class EngineLoop {
         engine.inbox.finishTurn()
         let packets = inputs.count { $0.isPacket }
         if packets > 0 { engine.cluster?.tookPackets(packets) }
-        return isTaken ? turn.wakeAt : stopWaiting()
+        guard isTaken else { return stopWaiting() }
+        return patience.dueAt.map { min($0, turn.wakeAt ?? $0) } ?? turn.wakeAt
     }
 
     /// Takes a disk that does not answer for one that has failed.

@@ -12,7 +12,7 @@ final class Inbox: Sendable {
         var queue = InputQueue()
         var lastRequest: UInt64 = 0
         var replies: [RequestID: @Sendable (Reply) -> Void] = [:]
-        var durableUpTo: UInt64 = 0
+        var written: (turn: UInt64, at: SteadyTime) = (0, SteadyTime(nanoseconds: 0))
         /// Whether the engine loop is wanted for something that is not an input.
         var isWoken = false
         /// The number of inputs that all turns so far have taken, without those of the cluster.
@@ -83,7 +83,7 @@ final class Inbox: Sendable {
     /// Reports that the changes of a turn, and those of all turns before it, are on disk.
     func journalAdvanced(to turn: UInt64) {
         state.change { state in
-            state.durableUpTo = turn
+            state.written = (turn, SystemClock.steady())
             state.isWoken = true
         }
     }
@@ -118,6 +118,6 @@ extension Inbox {
     /// Refuses everything from now on.
     func close() { state.change { $0.phase = .closed } }
 
-    /// The last turn whose changes, and those of all turns before it, are on disk.
-    var durableUpTo: UInt64 { state.withLock { $0.durableUpTo } }
+    /// The last turn whose changes, and those of all turns before it, are on disk, and since when.
+    var written: (turn: UInt64, at: SteadyTime) { state.withLock { $0.written } }
 }

@@ -16,6 +16,8 @@ final class JournalMonitor: Sendable {
         var logged: String?
         /// The last write that failed, and until when the status mentions it.
         var failedWrite: (text: String, until: SteadyTime)?
+        /// Until when the status says that the disk is slow.
+        var slowUntil = SteadyTime(nanoseconds: 0)
         /// Whether the engine has stopped waiting for the disk, and `run` has not handled that yet.
         var isOverdue = false
         /// How often it has stopped waiting.
@@ -66,8 +68,25 @@ final class JournalMonitor: Sendable {
     /// Whether the stop has found that the disk does not answer.
     var isAbandoned: Bool { state.withLock { $0.isAbandoned } }
 
-    /// For the status: a write that failed within the last hour, once it has been made good.
+    /// For the status.
     var warnings: [String] {
+        let isSlow = !SystemClock.isDue(state.withLock { $0.slowUntil })
+        return (isSlow ? ["the disk is slow: " + Self.slowness] : []) + recentFailures
+    }
+
+    private static let slowness =
+        "notifications and Prometheus wait for it only briefly, so a crash may repeat pages; check the volume"
+
+    /// Logs that the disk is slow, unless the status still says so.
+    func reportSlowness() {
+        let end = SystemClock.steady() + .minutes(5)
+        guard SystemClock.isDue(state.withLock { exchange(&$0.slowUntil, with: end) }) else { return }
+        let fields = [LogField("folder", directory)]
+        log(LogLine(.warn, "The disk is slow: " + Self.slowness, component: "journal", fields))
+    }
+
+    /// A write that failed within the last hour, once it has been made good.
+    private var recentFailures: [String] {
         state.withLock { state in
             guard !state.isRefusing, state.logged == nil, let (text, end) = state.failedWrite,
                 !SystemClock.isDue(end)

@@ -18,6 +18,7 @@ extension World {
         case .finalStatus(let status): "final status \(status.failure ?? "without a failure")"
         case .reload(_, let generation): "reload \(generation)"
         case .journal(let failure): "journal \(failure ?? "writes")"
+        case .diskLag(let lag): "disk lag \(lag)"
         case .gossip(let event): "gossip \(summary(event))"
         case .lookedUp(let found): "looked up \(found.endpoints) \(found.failures.count) failures"
         case .mesh(let state, let isJoin):

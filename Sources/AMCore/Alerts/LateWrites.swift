@@ -1,0 +1,72 @@
+internal import AMText
+
+/// What repeats have changed in alerts, and the journal does not have yet.
+struct LateWrites: Sendable {
+    /// Whether the timer that writes them is set.
+    var isScheduled = false
+    private var withTimes = SlotSet()
+    private(set) var withDetails = SlotSet()
+    /// Shape: in their order, because each builds on the one before it for its alert.
+    private var patches: [(slot: UInt32, patch: DetailsPatch)] = []
+    /// The memory that the patches take. Unit: bytes.
+    private(set) var size = 0
+
+    mutating func addTimes(of slot: UInt32) { withTimes.insert(slot) }
+
+    mutating func add(_ patch: DetailsPatch, of slot: UInt32) {
+        patches.append((slot, patch))
+        withDetails.insert(slot)
+        size += MemoryLayout<DetailsPatch>.stride + patch.read { $0.count }
+    }
+
+    /// Writes the new details, with the times of their alerts. Call it before an alert is dropped.
+    mutating func writeDetails(_ alerts: borrowing AlertTable, to changes: inout [Change]) {
+        for (slot, patch) in patches {
+            changes.append(.details(slot: slot, patch, alerts.times(of: slot)))
+            withTimes.remove(slot)
+            withDetails.remove(slot)
+        }
+        patches.removeAll(keepingCapacity: true)
+        size = 0
+    }
+
+    mutating func writeAll(_ alerts: borrowing AlertTable, to changes: inout [Change]) {
+        writeDetails(alerts, to: &changes)
+        var refreshes: [Change.Refresh] = []
+        for slot in withTimes.slots where alerts.slots[Int(slot)] != nil {
+            refreshes.append(Change.Refresh(slot: slot, times: alerts.times(of: slot)))
+        }
+        if !refreshes.isEmpty { changes.append(.refresh(refreshes)) }
+        self = LateWrites()
+    }
+}
+
+extension Alertmanager {
+    /// Writes the new times of an alert, and its details if they have changed: in this turn, or later if it
+    /// neither began to fire nor ended.
+    /// - Parameter mayLag: Whether a sender or a peer will say it again.
+    mutating func writeTimes(_ slot: UInt32, old: AlertTimes, joins: Bool, mayLag: Bool = true) {
+        let times = tables.alerts[slot].times
+        if mayLag, !joins, !times.isOtherState(than: old, at: now.wall) { return writeLater(slot) }
+        pending.noteNewsOfAlerts()
+        if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
+        if lateWrites.withDetails.contains(slot) {
+            lateWrites.writeDetails(tables.alerts, to: &out.changes)
+        } else {
+            out.changes.append(.refresh([Change.Refresh(slot: slot, times: times)]))
+        }
+    }
+
+    /// Schedules an alert to be written, together with others.
+    mutating func writeLater(_ slot: UInt32) {
+        lateWrites.addTimes(of: slot)
+        if lateWrites.size > options.limits.lateDetails {
+            lateWrites.writeDetails(tables.alerts, to: &out.changes)
+        }
+        guard !exchange(&lateWrites.isScheduled, with: true) else { return }
+        timers.add(.writeRefreshes, at: now.steady + options.limits.refreshLag)
+    }
+
+    /// Writes what `writeLater` has scheduled.
+    mutating func writeRefreshes() { lateWrites.writeAll(tables.alerts, to: &out.changes) }
+}
