@@ -81,7 +81,7 @@ extension Alertmanager {
         // A flush that was under way begins again at once. The wall clock may have jumped while the node was
         // down, so no group waits longer than its route allows.
         let longest = max(options.groupWait, options.groupInterval)
-        let left = row.flush != nil ? .zero : min(max(row.dueAt - now.wall, .zero), longest)
+        let left = row.isFlushing ? .zero : min(max(row.dueAt - now.wall, .zero), longest)
         tables.groups[at].missed = row.missed.map { missed in
             guard missed.receiver.isEmpty else { return missed }
             let own = tables.ownRecipient(of: tables.routes.entries[route], at: now.wall)

@@ -93,6 +93,9 @@ extension Alertmanager {
     /// Replaces all that the journal has, or was still to get.
     mutating func writeWholeState() {
         out.changes = [.startOver] + wholeState()
+        for at in 0..<tables.groups.slots.count where tables.groups.slots[at] != nil {
+            tables.groups[UInt32(at)].writtenHash = 0
+        }
         lateWrites = LateWrites()
         pending.noteNewsOfAlerts()
     }

@@ -14,19 +14,6 @@ package struct AlertRow: Sendable, Hashable {
     }
 }
 
-/// A flush that was under way.
-package struct FlushRow: Sendable, Hashable {
-    /// When its timer fired.
-    package var startedAt: Timestamp
-    /// The integrations that are done, by position in the receiver.
-    package var done: [Int]
-
-    package init(startedAt: Timestamp, done: [Int]) {
-        self.startedAt = startedAt
-        self.done = done
-    }
-}
-
 /// A group as the journal keeps it, so that it is due at the same time after a restart.
 package struct GroupRow: Sendable, Hashable {
     /// The group's number. Numbers ascend and are never reused.
@@ -36,7 +23,8 @@ package struct GroupRow: Sendable, Hashable {
     package var labels: LabelSet
     package var dueAt: Timestamp
     package var wasFlushed: Bool
-    package var flush: FlushRow?
+    /// Whether a start must flush it at once.
+    package var isFlushing: Bool
     /// Integrations that failed to report firing alerts and must report them as resolved. A row from before
     /// format 4 has empty names of receivers, which stand for that of the route.
     package var missed: [IntegrationID]
@@ -44,7 +32,7 @@ package struct GroupRow: Sendable, Hashable {
 
     package init(
         number: UInt64, route: String, labels: LabelSet, dueAt: Timestamp, wasFlushed: Bool,
-        flush: FlushRow? = nil, missed: [IntegrationID] = [], watch: GroupWatch? = nil
+        isFlushing: Bool = false, missed: [IntegrationID] = [], watch: GroupWatch? = nil
     ) {
         self.missed = missed
         self.watch = watch
@@ -53,7 +41,7 @@ package struct GroupRow: Sendable, Hashable {
         self.labels = labels
         self.dueAt = dueAt
         self.wasFlushed = wasFlushed
-        self.flush = flush
+        self.isFlushing = isFlushing
     }
 }
 

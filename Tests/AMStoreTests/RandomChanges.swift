@@ -131,11 +131,9 @@ struct RandomChanges {
     }
 
     mutating func group() -> GroupRow {
-        let done = (0..<number(0...3)).map { $0 * 2 }
-        let flush = FlushRow(startedAt: moment(), done: done)
-        return GroupRow(
+        GroupRow(
             number: UInt64(number(0...9)), route: text(), labels: labels(), dueAt: moment(),
-            wasFlushed: number(0...1) == 1, flush: number(0...1) == 1 ? flush : nil,
+            wasFlushed: number(0...1) == 1, isFlushing: number(0...1) == 1,
             missed: (0..<number(0...2)).map { IntegrationID(receiver: text(), kind: text(), index: $0) },
             watch: number(0...1) == 1 ? watch() : nil)
     }

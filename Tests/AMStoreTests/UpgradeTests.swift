@@ -24,7 +24,7 @@ struct UpgradeTests {
             contents.alerts.values.allSatisfy {
                 "\($0.times.endsAt) \($0.groups)" == "2099-01-01T00:00:00Z [1]"
             })
-        #expect(group.flush?.done == [0])
+        #expect(group.isFlushing)
         #expect(
             group.missed == [IntegrationID(receiver: version < 4 ? "" : "team", kind: "webhook", index: 1)])
         #expect((group.watch != nil) == (version >= 3))

@@ -73,25 +73,24 @@ extension Alertmanager {
         }
     }
 
-    /// Writes a group's row.
+    /// Writes a group's row, if it has changed.
     /// - Parameter texts: Its labels, if the caller has them.
     mutating func writeGroup(_ at: UInt32, labels texts: LabelSet? = nil) {
-        out.changes.append(.group(row(of: at, labels: texts)))
+        let row = row(of: at, labels: texts)
+        let hash = row.progressHash
+        if exchange(&tables.groups[at].writtenHash, with: hash) != hash { out.changes.append(.group(row)) }
     }
 
     func row(of at: UInt32, labels texts: LabelSet? = nil) -> GroupRow {
         let group = tables.groups[at]
-        var flush = group.flush.flatMap { tables.flushes[$0]?.row }
         // Queues are not stored. A flush that was under way begins again after a start, and enters them anew.
         // So does one that failed, because the start may have mended its receiver.
-        if flush == nil, !group.queued.isEmpty || group.hasFailed {
-            flush = FlushRow(startedAt: now.wall, done: [])
-        }
+        let isFlushing = group.flush != nil || !group.queued.isEmpty || group.hasFailed
         let row = GroupRow(
             number: group.number, route: tables.routes.entries[group.route].identity,
             labels: texts ?? tables.labels.texts.set(group.labels), dueAt: group.dueWall,
-            wasFlushed: group.wasFlushed, flush: flush, missed: group.missed, watch: onCall.watches[at])
-        return shadow == nil ? row : row.withoutPretence(at: now.wall)
+            wasFlushed: group.wasFlushed, isFlushing: isFlushing, missed: group.missed, watch: onCall.watches[at])
+        return shadow == nil ? row : row.withoutPretence
     }
 
     /// Removes alerts from a group that has sent their resolved notification.
@@ -114,6 +113,15 @@ extension Alertmanager {
         tellOnCall(.groupDropped(at))
         tables.labels.release(group.labels)
         out.changes.append(.dropGroup(number: group.number))
+    }
+}
+
+extension GroupRow {
+    /// A hash of all that can change while the group exists.
+    fileprivate var progressHash: Int {
+        var progress = self
+        (progress.route, progress.labels) = ("", LabelSet())
+        return progress.hashValue
     }
 }
 

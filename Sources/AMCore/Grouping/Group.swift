@@ -40,6 +40,8 @@ package struct Group: Sendable {
     /// The hash of its key, set at its first flush. The notification log keeps the entries of existing
     /// groups.
     package var keyHash: UInt64 = 0
+    /// The hash of the row that the journal has; 0: not known.
+    var writtenHash = 0
     /// Integrations that failed to notify about firing alerts, have sent nothing since, and want to report
     /// these alerts later (`notifyMissed`), and those that wait for their pause to report them. Shape: each
     /// once.

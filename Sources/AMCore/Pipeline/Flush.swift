@@ -120,10 +120,6 @@ struct Flush: Sendable {
         return gone
     }
 
-    var row: FlushRow {
-        FlushRow(startedAt: startedAt.wall, done: deliveries.indices.filter { deliveries[$0].state == .done })
-    }
-
     /// The timer that runs the stages of a delivery again.
     func retryTimer(of i: Int) -> TimerQueue.Item {
         .retry(flush: number, delivery: i, attempt: deliveries[i].attempts)

@@ -55,9 +55,9 @@ extension Alertmanager {
 extension GroupRow {
     /// The row as a shadow stores it. It has no escalation that a pretended page began, and a start flushes it at
     /// once, because the notification may be owed.
-    func withoutPretence(at now: Timestamp) -> GroupRow {
+    var withoutPretence: GroupRow {
         GroupRow(
             number: number, route: route, labels: labels, dueAt: dueAt, wasFlushed: wasFlushed,
-            flush: wasFlushed ? FlushRow(startedAt: now, done: []) : nil)
+            isFlushing: wasFlushed)
     }
 }

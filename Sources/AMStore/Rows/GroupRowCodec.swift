@@ -2,8 +2,8 @@ import AMCore
 import AMText
 
 /// Encodes a group as a row; its number is the key.
-/// Shape: flags, route, labels, time of the next flush; of a running flush its start and the positions that
-/// are done; the integrations that missed notifications; of a watched group its watch; checksum.
+/// Shape: flags, route, labels, time of the next flush; with a running flush a time and a list, which are
+/// unused; the integrations that missed notifications; of a watched group its watch; checksum.
 enum GroupRowCodec {
     private static let flushed: UInt8 = 1
     private static let flushing: UInt8 = 2
@@ -14,15 +14,14 @@ enum GroupRowCodec {
 
     static func write(_ group: GroupRow, to row: inout RowWriter) {
         row.byte(
-            (group.wasFlushed ? flushed : 0) | (group.flush != nil ? flushing : 0)
+            (group.wasFlushed ? flushed : 0) | (group.isFlushing ? flushing : 0)
                 | (group.missed.isEmpty ? 0 : hasMissed) | (group.watch == nil ? 0 : watched))
         row.text(group.route)
         row.labels(group.labels)
         row.moment(group.dueAt)
-        if let flush = group.flush {
-            row.moment(flush.startedAt)
-            row.number(UInt64(flush.done.count))
-            for position in flush.done { row.signed(Int64(position)) }
+        if group.isFlushing {
+            row.moment(group.dueAt)
+            row.number(0)
         }
         if !group.missed.isEmpty {
             row.number(UInt64(group.missed.count))
@@ -43,9 +42,9 @@ enum GroupRowCodec {
             number: number, route: route, labels: labels, dueAt: row.moment(),
             wasFlushed: flags & flushed != 0)
         if flags & flushing != 0 {
-            var flush = FlushRow(startedAt: row.moment(), done: [])
-            for _ in 0..<row.count(ofSize: 1) { flush.done.append(Int(row.signed())) }
-            group.flush = flush
+            group.isFlushing = true
+            _ = row.moment()
+            for _ in 0..<row.count(ofSize: 1) { _ = row.signed() }
         }
         if flags & hasMissed != 0 {
             for _ in 0..<row.count(ofSize: 3) { group.missed.append(integration(&row)) }

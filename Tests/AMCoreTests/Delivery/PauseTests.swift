@@ -60,7 +60,7 @@ struct PauseTests {
         var scene = EngineScene(.paced(), firing: "A", "B", "C")
         scene.set(SilenceDraft("B", 20...900, annotations), at: 20)
         #expect(scene.attempts(until: 300) == ["10 +A", "30 +C"])
-        #expect(scene.disk.groups.values.allSatisfy { $0.missed.isEmpty && $0.flush == nil })
+        #expect(scene.disk.groups.values.allSatisfy { $0.missed.isEmpty && !$0.isFlushing })
     }
 
     @Test(arguments: [true, false]) func `an alert that ends while it waits`(sendResolved: Bool) {

@@ -66,7 +66,7 @@ import Testing
         let journal = turn.changes.reduce(into: JournalContents()) { $0.apply($1) }
         #expect(kinds == ["reply", "deliver"])
         #expect(turn.effects.isEmpty)
-        #expect(journal.alerts.count == 1 && journal.groups.values.allSatisfy { $0.flush != nil })
+        #expect(journal.alerts.count == 1 && journal.groups.values.allSatisfy { $0.isFlushing })
         #expect(journal.aliveAt == scene.now.wall)
     }
 

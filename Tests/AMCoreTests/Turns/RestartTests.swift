@@ -94,7 +94,7 @@ import Testing
         let whole = scene.value.wholeState().reduce(into: JournalContents()) { $0.apply($1) }
         #expect(scene.disk.alerts == whole.alerts && scene.disk.groups == whole.groups)
         #expect(scene.disk.alerts.values.map(\.times.endsAt).max() == scene.wall(600))
-        #expect(scene.disk.groups.values.contains { $0.flush != nil })
+        #expect(scene.disk.groups.values.contains { $0.isFlushing })
         #expect(scene.disk.aliveAt == scene.now.wall)
     }
 }
