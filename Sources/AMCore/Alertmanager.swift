@@ -38,8 +38,6 @@ package struct Alertmanager: Sendable {
     var timers = TimerQueue()
     var workList = WorkList()
     var attempts = AttemptTable()
-    /// Set while a queue sends.
-    var outgoing: OutgoingMessage?
     var nextFlush: UInt64 = 1
     var nameLimit: AlertnameLimit
     var alertLimit: AlertLimit

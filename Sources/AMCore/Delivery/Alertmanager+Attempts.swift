@@ -2,36 +2,33 @@ internal import AMText
 
 /// Attempts begin, end and are repeated in one way, for the groups and for the notices of handovers.
 extension Alertmanager {
-    /// Sends a notification, or adds it to the message that its queue is sending.
+    /// Returns: the notification, which the caller sends alone or together with others.
     mutating func beginAttempt(
-        of delivery: inout Delivery, sending notification: Notification, as item: QueueItem.ID,
-        for owner: AttemptTable.Owner
-    ) {
+        of delivery: inout Delivery, sending notification: Notification, for owner: AttemptTable.Owner
+    ) -> Notification {
         delivery.begin(notification.id, at: now.steady)
         attempts.begin(notification, for: owner)
-        backlog.attemptBegan(of: item.integration, weight: notification.weight)
+        backlog.attemptBegan(of: delivery.id, weight: notification.weight)
         var notification = notification
         if !delivery.wasLate {
             notification.latestDeparture = cluster?.latestDeparture(after: now.steady, options.limits)
         }
-        if outgoing?.unmade.remove(item) != nil {
-            outgoing?.notifications.append(notification)
-        } else {
-            pending.add(.effect(.deliver(notification)))
-        }
+        return notification
     }
+
+    mutating func send(_ notification: Notification) { pending.add(.effect(.deliver(notification))) }
 
     /// Sends notifications as one message. The record that its token names is on disk before it leaves.
     mutating func sendTogether(_ parts: [Notification]) {
         guard parts.count > 1, var message = Notification(bundling: parts) else {
-            for one in parts { pending.add(.effect(.deliver(one))) }
+            for one in parts { send(one) }
             return
         }
         message.id = attempts.bundle(parts.map(\.id))
         if tables.settings.ackKeys != nil, let bundle = Bundle(message) {
             write(tables.notificationLog.entry(for: .bundle(bundle), at: now.wall, life: Bundle.life))
         }
-        pending.add(.effect(.deliver(message)))
+        send(message)
     }
 
     /// Passes the outcome of a message to all that it stood for.

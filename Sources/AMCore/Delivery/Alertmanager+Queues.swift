@@ -70,13 +70,12 @@ extension Alertmanager {
 
     /// Whether a notification may leave now. If so, its attempt counts for the queue.
     /// Those for a telephone always wait for the timer, so that all that are due at once leave together.
-    mutating func admit(_ id: QueueItem.ID, _ integration: IntegrationRef) -> Bool {
+    /// - Parameter isCalled: Whether its queue has asked for it.
+    mutating func admit(_ id: QueueItem.ID, _ integration: IntegrationRef, isCalled: Bool) -> Bool {
         guard let index = queues.index(of: id.integration) else { return true }
         let mayLead = id.group == nil || integration.sender == nil
         let isFirst = queues.all[index].items.first.map { $0 == id } ?? true
-        guard
-            outgoing?.unmade.contains(id) == true
-                || mayLead && isFirst && queues.all[index].isReady(at: now.steady, peerWait: peerWait)
+        guard isCalled || mayLead && isFirst && queues.all[index].isReady(at: now.steady, peerWait: peerWait)
         else { return false }
         tellQueue(index, .attemptBegan(id))
         return true
@@ -94,18 +93,17 @@ extension Alertmanager {
         tellQueue(index, .wake)
         guard queues.all[index].isReady(at: now.steady, peerWait: peerWait) else { return }
         let items = queues.all[index].next
-        outgoing = OutgoingMessage(unmade: Set(items.map(\.id)))
-        for item in items {
-            if let at = item.id.group {
-                if tables.groups[at].isOverdue { schedule(at, in: .zero) }
-                runFlush(at, for: item.id.integration)
-            } else {
-                sendNotice(item.id)
-            }
-            // If no attempt began, it costs no interval.
-            if queues[item.id]?.rank == item.rank { tellQueue(index, .withdrawn(item.id)) }
-        }
-        sendTogether(outgoing.take()?.notifications ?? [])
+        sendTogether(items.compactMap { call($0.id) })
+    }
+
+    /// The notification of an item whose time has come; nil: there is nothing to send, which costs no interval.
+    private mutating func call(_ id: QueueItem.ID) -> Notification? {
+        if let at = id.group, tables.groups[at].isOverdue { schedule(at, in: .zero) }
+        var flush = id.group.flatMap { makeFlush($0, for: id.integration) }
+        let notification = id.group == nil ? beginNotice(id, isCalled: true) : flush?.queueCall.close()
+        if notification == nil { tellQueue(of: id.integration, .withdrawn(id)) }
+        if let flush { settle(flush) }
+        return notification
     }
 
     /// How much longer than its interval a queue waits after another node has delivered.
@@ -115,9 +113,18 @@ extension Alertmanager {
     }
 }
 
-/// The message that a queue is sending, while the notifications that it stands for are made.
-struct OutgoingMessage: Sendable {
-    /// Those whose notifications have yet to be made.
-    var unmade: Set<QueueItem.ID>
-    var notifications: [Notification] = []
+/// What a flush owes to the queue that has begun it.
+enum QueueCall: Sendable {
+    case closed
+    case open
+    indirect case answered(Notification)
+
+    mutating func close() -> Notification? {
+        if case .answered(let notification) = exchange(&self, with: .closed) { notification } else { nil }
+    }
+}
+
+extension Flush {
+    /// Whether a queue waits for the notification of a delivery.
+    func isCalled(_ i: Int) -> Bool { if case .open = queueCall { deliveries[i].id == called } else { false } }
 }

@@ -10,7 +10,7 @@ extension Alertmanager {
 
     mutating func perform(_ action: HandoverAction) {
         switch action {
-        case .send(let id): sendNotice(id)
+        case .send(let id): if let notice = beginNotice(id, isCalled: false) { send(notice) }
         case .withdraw(let id): tellQueue(of: id.integration, .withdrawn(id))
         case .cancel(let outcome):
             cancelAttempt(outcome.id)
@@ -21,13 +21,14 @@ extension Alertmanager {
         }
     }
 
-    /// Makes an attempt, or lets the notice wait in its queue.
-    mutating func sendNotice(_ id: QueueItem.ID) {
+    /// Begins an attempt, or lets the notice wait in its queue. Returns: what to send.
+    mutating func beginNotice(_ id: QueueItem.ID, isCalled: Bool) -> Notification? {
         guard var owed = handovers[id], let schedule = tables.settings.schedule(named: owed.notice.onCall)
-        else { return }
-        guard admit(id, owed.delivery.integration) else {
+        else { return nil }
+        guard admit(id, owed.delivery.integration, isCalled: isCalled) else {
             let item = QueueItem(id, owed.delivery, firing: [owed.notice.alertHash])
-            return tellQueue(of: id.integration, .wanted(item))
+            tellQueue(of: id.integration, .wanted(item))
+            return nil
         }
         let (notice, delivery) = (owed.notice, owed.delivery)
         counters.count(delivery)
@@ -40,8 +41,9 @@ extension Alertmanager {
             reason: .handover, flushedAt: now.wall, deadline: now.steady + options.limits.handoverAttempt,
             attempt: delivery.attempts + 1, repeatInterval: options.limits.handoverNotice, receiverValues: [])
         notification.firstFlushedAt = notice.since
-        beginAttempt(of: &owed.delivery, sending: notification, as: id, for: .handover)
+        let begun = beginAttempt(of: &owed.delivery, sending: notification, for: .handover)
         handovers.update(owed, reviewBy: notification.deadline)
+        return begun
     }
 
     mutating func takeOutcomeOfNotice(_ outcome: DeliveryOutcome) {

@@ -11,15 +11,16 @@ extension Alertmanager {
         tables.groups[at].isOverdue = false
         tables.groups[at].wasFlushed = true
         schedule(at, in: max(.zero, tables.route(of: at).route.groupInterval - late))
-        runFlush(at)
+        if let flush = makeFlush(at) { settle(flush) }
     }
 
+    /// A flush that has gone as far as it can, and is yet to be settled; nil: the group is empty.
     /// - Parameter called: The one integration that it is for, because its queue is sending.
-    mutating func runFlush(_ at: UInt32, for called: IntegrationID? = nil) {
-        guard !tables.groups[at].alerts.isEmpty else { return }
+    mutating func makeFlush(_ at: UInt32, for called: IntegrationID? = nil) -> Flush? {
+        guard !tables.groups[at].alerts.isEmpty else { return nil }
         var flush = Flush(nextFlush, of: at, tables, at: now, positionWait: positionWait, options.limits)
         nextFlush += 1
-        flush.called = called
+        if called != nil { (flush.called, flush.queueCall) = (called, .open) }
         if let running = tables.groups[at].flush.flatMap({ tables.flushes.removeValue(forKey: $0) }) {
             noteEnds(seenBy: running)
             flush.takeOver(running)
@@ -31,7 +32,7 @@ extension Alertmanager {
         events?.flushBegan(flush, tables, at: now.wall)
         passGroupStages(&flush)
         if !flush.isOver { timers.add(.deadline(flush: flush.number), at: flush.deadline) }
-        settle(flush)
+        return flush
     }
 
     /// Runs the group stages, starting at the one that held the flush. The last one begins the deliveries.

@@ -38,6 +38,7 @@ struct Flush: Sendable {
     var plan = FlushPlan.ordinary
     /// The integration whose queue is sending; nil: the flush is for all of them.
     var called: IntegrationID?
+    var queueCall = QueueCall.closed
     /// Shape: one for each integration of its receivers; empty until the flush reaches them.
     var deliveries: [Delivery] = []
     /// How many of the stages for the whole group it has passed.

@@ -48,7 +48,7 @@ extension Alertmanager {
         else { return .pass }
         let id = flush.itemID(of: i, tables)
         flush.deliveries[i].resume(queues[id]?.delivery, at: flush.startedAt.wall)
-        if admit(id, flush.deliveries[i].integration) { return .pass }
+        if admit(id, flush.deliveries[i].integration, isCalled: flush.isCalled(i)) { return .pass }
         let firing = flush.hashes(i, resolved: false)
         if flush.deliveries[i].beginsEscalation {
             tellOnCall(.pageBegins(group: flush.group, hashes: firing))
