@@ -18,6 +18,8 @@ package struct Limits: Sendable {
     /// Source: notify.go RetryStage.
     package var firstRetry: GoDuration = .milliseconds(500)
     package var longestRetry: GoDuration = .seconds(60)
+    /// The longest `Retry-After` that is obeyed, unless the service has said "too fast".
+    package var longestAskedWait: GoDuration = .seconds(3)
     /// Label ids are reused only after so many are free, because reuse discards all match results cached by
     /// id.
     package var labelsBeforeReuse = 4096

@@ -25,9 +25,12 @@ package enum Backoff {
         -> GoDuration
     {
         guard outcome.retryAfter > .zero || outcome.fault != .tooFast else { return limits.rateLimitWait }
-        // The maintenance page of a proxy may ask for an hour, and be gone after seconds.
-        let asked =
-            outcome.fault == .tooFast ? outcome.retryAfter : min(outcome.retryAfter, limits.longestRetry)
-        return max(min(queue.interval * Int64(nodes), limits.longestQueueRetry), asked)
+        return max(min(queue.interval * Int64(nodes), limits.longestQueueRetry), asked(in: outcome, limits))
+    }
+
+    /// The wait that a service has asked for. Only "too fast" is obeyed for long: the maintenance page of a proxy
+    /// may ask for an hour, and be gone after seconds.
+    static func asked(in outcome: DeliveryOutcome, _ limits: Limits) -> GoDuration {
+        outcome.fault == .tooFast ? outcome.retryAfter : min(outcome.retryAfter, limits.longestAskedWait)
     }
 }

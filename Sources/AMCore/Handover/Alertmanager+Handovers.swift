@@ -65,7 +65,8 @@ extension Alertmanager {
         }
         owed.delivery.awaitRetry(after: text, reason)
         // After a refusal a group would wait for its next flush.
-        let wait = max(mayRetry ? .zero : options.limits.refusedHandoverRetry, outcome.retryAfter)
+        let asked = Backoff.asked(in: outcome, options.limits)
+        let wait = max(mayRetry ? .zero : options.limits.refusedHandoverRetry, asked)
         let (id, firing) = (owed.id, [owed.notice.alertHash])
         if !mayRetry, queues.index(of: id.integration) != nil { return owed.dueAt = now.steady + wait }
         owed.dueAt = arrangeRetry(of: &owed.delivery, as: id, firing: firing, from: now.steady, atLeast: wait)

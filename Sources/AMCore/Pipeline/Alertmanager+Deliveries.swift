@@ -60,7 +60,7 @@ extension Alertmanager {
             tables.groups[flush.group].noteMissed(of: flush, i)
             noteFailure(flush, i, text)
             if mayRetry {
-                scheduleRetry(&flush, i, text, reason, atLeast: outcome.retryAfter)
+                scheduleRetry(&flush, i, text, reason, atLeast: Backoff.asked(in: outcome, options.limits))
             } else {
                 let attempts = flush.deliveries[i].attempts
                 let cause = "notify retry canceled due to unrecoverable error after \(attempts) attempts"

@@ -54,15 +54,16 @@ struct FaultTests {
         #expect(Self.steps(&scene) == ["130 +N0"])
     }
 
-    @Test func `a service that is down holds its queue for a minute, whatever it asks for`() throws {
-        var scene = Self.scene(pause: 1, groups: 1)
+    @Test(arguments: [0, 1] as [Int64])
+    func `a service that is down is tried again within seconds, whatever it asks for`(pause: Int64) throws {
+        var scene = Self.scene(pause: pause, groups: 1)
         scene.answer = { _ in nil }
         scene.advance(to: 10)
         let id = try #require(scene.notifications.first?.notification.id)
         scene.answer = { _ in .delivered(keep: nil) }
         let down = DeliveryOutcome.Result.failed(text: "503", retry: true, reason: .serverError)
         scene.turn([.delivered(DeliveryOutcome(id: id, result: down, seconds: 0, retryAfter: .hours(1)))])
-        #expect(scene.attempts(until: 900, of: "team/webhook[0]") == ["10 +N0", "70 +N0"])
+        #expect(scene.attempts(until: 900, of: "team/webhook[0]") == ["10 +N0", "13 +N0"])
     }
 
     @Test func `a refusal fails its own notification alone`() {

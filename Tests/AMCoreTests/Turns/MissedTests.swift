@@ -106,7 +106,7 @@ import Testing
         #expect(scene.sent == [])
     }
 
-    @Test func `the time that a receiver asks for is respected`() {
+    @Test func `the time that a receiver asks for after too many messages is respected`() {
         var scene = EngineScene(.simple(interval: 60))
         scene.answer = { _ in nil }
         scene.post(["alertname": "A"], until: 1000)
@@ -114,7 +114,7 @@ import Testing
         let id = scene.notifications[0].notification.id
         scene.turn([
             .delivered(
-                DeliveryOutcome(id: id, result: Self.failure, seconds: 0.01, retryAfter: .seconds(20)))
+                DeliveryOutcome(id: id, result: .tooFast, seconds: 0.01, retryAfter: .seconds(20)))
         ])
         scene.answer = { _ in .delivered(keep: nil) }
         scene.advance(to: 50)
