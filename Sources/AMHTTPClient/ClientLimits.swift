@@ -1,8 +1,12 @@
+package import AMText
+
 /// The limits of the HTTP client.
 package struct ClientLimits: Sendable {
     /// Requests in progress to one host, which their owners divide; see `FairQueue`.
     package var perHost = 64
-    /// Requests in progress to all hosts. Half of them are kept for owners with nothing under way.
+    /// How long a request waits for that share before it starts beyond it.
+    package var patience = GoDuration.milliseconds(250)
+    /// Requests in progress to all hosts. A quarter of them are kept for owners with nothing under way.
     package var total = 2_048
     /// Waiting requests in all. One more fails at once, unless its owner has fewer than `perHost` of them.
     package var waiting = 100_000

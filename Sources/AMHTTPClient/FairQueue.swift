@@ -1,4 +1,5 @@
 import AMSystem
+package import AMText
 
 /// Decides which requests or connections start, so that they are bounded and one owner's trouble stays its
 /// own. An owner is usually one integration of one receiver.
@@ -7,7 +8,11 @@ import AMSystem
 ///   served round-robin.
 /// - The lanes of a host divide `perHost` evenly. What a lane has under way does not count against the
 ///   others, and each may have one request.
-/// - Half of `total` is kept for lanes with nothing under way; see `ceiling`.
+/// - That share only saves connections to a quick host. A request that has waited for `patience` starts beyond
+///   it, while less than half of `total` is under way.
+/// - Above that, a lane still starts its newest request as a probe, one at a time or each second. So requests
+///   that are never answered do not hide that their host works again.
+/// - The rest of `total` is kept for lanes with little under way; see `hasRoom`.
 ///
 /// Not safe for concurrent use.
 package final class FairQueue<Item> {
@@ -16,9 +21,13 @@ package final class FairQueue<Item> {
         fileprivate let lane: Lane
         /// Nil after it has started.
         fileprivate var item: Item?
+        fileprivate let overdueAt: SteadyTime
+        fileprivate var isBeyondShare = false
         fileprivate var isRemoved = false
 
-        fileprivate init(_ item: Item, in lane: Lane) { (self.item, self.lane) = (item, lane) }
+        fileprivate init(_ item: Item, in lane: Lane, overdueAt: SteadyTime) {
+            (self.item, self.lane, self.overdueAt) = (item, lane, overdueAt)
+        }
     }
 
     /// The counts of one host or one owner.
@@ -39,8 +48,10 @@ package final class FairQueue<Item> {
         let host: Load
         var running = 0
         var waiting = 0
-        /// Shape: may still hold tickets that were removed.
-        var tickets = FIFOQueue<Ticket>()
+        /// Shape: may still hold tickets that were removed, but not at its ends.
+        var tickets: ArraySlice<Ticket> = []
+        /// The last probe, while it is under way, and when the next one follows all the same.
+        var probe: (ticket: ObjectIdentifier, until: SteadyTime)?
         var isAmongIdle = false
         var isAmongBusy = false
 
@@ -52,27 +63,34 @@ package final class FairQueue<Item> {
     private let total: Int
     private let perHost: Int
     private let mostWaiting: Int
+    package let patience: GoDuration
+    package let probeInterval = GoDuration.seconds(1)
     private var lanes: [Key: Lane] = [:]
     private var owners: [String: Load] = [:]
     private var hosts: [String: Load] = [:]
     /// Lanes that wait: those with nothing under way, and the others.
     private var idleLanes: [Lane] = []
     private var busyLanes = FIFOQueue<Lane>()
+    /// All lanes with a request that waits.
+    private var waitingLanes: [Lane] = []
     package private(set) var running = 0
+    private var beyondShare = 0
     private(set) var waiting = 0
 
     /// Beyond `mostWaiting` requests that wait, each owner may still have `perHost` of them.
-    package init(total: Int, perHost: Int, mostWaiting: Int = .max) {
+    package init(total: Int, perHost: Int, mostWaiting: Int = .max, patience: GoDuration = ClientLimits().patience) {
+        self.patience = patience
         self.total = max(total, 1)
         self.perHost = max(perHost, 1)
         self.mostWaiting = mostWaiting
     }
 
-    /// Adds a request; `next` returns it when it may start. Returns: nil if too many wait.
-    package func add(_ item: Item, owner: String, host: String) -> Ticket? {
+    /// Adds a request; `next` or `overdue` returns it when it may start. Returns: nil if too many wait.
+    package func add(_ item: Item, owner: String, host: String, at now: SteadyTime = SystemClock.steady()) -> Ticket? {
         guard waiting < mostWaiting || (owners[owner]?.waiting ?? 0) < perHost else { return nil }
         let lane = lane(Key(owner: owner, host: host))
-        let ticket = Ticket(item, in: lane)
+        let ticket = Ticket(item, in: lane, overdueAt: now + patience)
+        if !lane.hasNext { waitingLanes.append(lane) }
         lane.tickets.append(ticket)
         count(lane, waiting: 1)
         lineUp(lane)
@@ -82,11 +100,26 @@ package final class FairQueue<Item> {
     /// A request that may start. It counts as under way until its ticket is removed.
     package func next() -> Item? {
         guard let lane = nextIdleLane() ?? nextBusyLane() else { return nil }
-        dropRemoved(of: lane)
-        let item = lane.tickets.popFirst()?.item.take()
-        count(lane, waiting: -1, running: 1)
-        lineUp(lane)
-        return item
+        return start(lane.tickets.removeFirst())
+    }
+
+    /// When `overdue` will have a request, unless others end before; nil: never.
+    package var dueAt: SteadyTime? { waitingLanes.lazy.compactMap { self.overdueAt($0) }.min() }
+
+    /// The requests that start beyond their share. Call it when `next` has none.
+    package func overdue(at now: SteadyTime) -> [Item] {
+        var items: [Item] = []
+        var round = waitingLanes[...]
+        while let lane = round.popFirst() {
+            guard let due = overdueAt(lane), due <= now else { continue }
+            let ticket = isCrowded ? lane.tickets.removeLast() : lane.tickets.removeFirst()
+            if isCrowded { lane.probe = (ObjectIdentifier(ticket), now + probeInterval) }
+            ticket.isBeyondShare = true
+            beyondShare += 1
+            if let item = start(ticket) { items.append(item) }
+            round.append(lane)
+        }
+        return items
     }
 
     /// Removes a request that waits or is under way. Does nothing the second time.
@@ -95,18 +128,34 @@ package final class FairQueue<Item> {
         ticket.isRemoved = true
         let lane = ticket.lane
         if ticket.item.take() == nil { count(lane, running: -1) } else { count(lane, waiting: -1) }
+        if ticket.isBeyondShare { beyondShare -= 1 }
+        if lane.probe?.ticket == ObjectIdentifier(ticket) { lane.probe = nil }
         dropRemoved(of: lane)
         if lane.running == 0, !lane.hasNext { close(lane) } else { lineUp(lane) }
     }
 
     // MARK: The next request
 
-    /// Up to how many requests of all lanes this lane may start one. The fewer its owner and its host have,
-    /// the more: neither the many owners of one host nor the many hosts of one owner can take the last ones.
-    private func ceiling(_ lane: Lane) -> Int {
-        if lane.running > 0 { return total - total / 2 }
-        if lane.owner.running > 0 { return total - total / 4 }
-        return lane.host.running > 0 ? total - total / 8 : total
+    private func start(_ ticket: Ticket) -> Item? {
+        dropRemoved(of: ticket.lane)
+        count(ticket.lane, waiting: -1, running: 1)
+        lineUp(ticket.lane)
+        return ticket.item.take()
+    }
+
+    /// Whether a lane may start a request within its share. The fewer its owner and its host have, the longer it
+    /// may: neither the many owners of one host nor the many hosts of one owner can take the last ones.
+    private func hasRoom(_ lane: Lane) -> Bool {
+        if lane.running > 0, running - beyondShare >= total - total / 2 { return false }
+        if lane.owner.running > 0 { return running < total - total / 4 }
+        return running < (lane.host.running > 0 ? total - total / 8 : total)
+    }
+
+    private var isCrowded: Bool { running >= total / 2 }
+
+    private func overdueAt(_ lane: Lane) -> SteadyTime? {
+        guard lane.running > 0, running < total * 2 / 3, let due = lane.tickets.first?.overdueAt else { return nil }
+        return isCrowded ? max(due, lane.probe?.until ?? due) : due
     }
 
     private func isWithinShare(_ lane: Lane) -> Bool { lane.running < max(perHost / lane.host.lanes, 1) }
@@ -121,7 +170,7 @@ package final class FairQueue<Item> {
     }
 
     private func nextIdleLane() -> Lane? {
-        guard running < total, let index = idleLanes.firstIndex(where: { running < ceiling($0) }) else {
+        guard running < total, let index = idleLanes.firstIndex(where: { hasRoom($0) }) else {
             return nil
         }
         idleLanes[index].isAmongIdle = false
@@ -132,7 +181,7 @@ package final class FairQueue<Item> {
         while let lane = busyLanes.first {
             // The lane may have changed since it lined up.
             let isReady = lane.hasNext && lane.running > 0 && isWithinShare(lane)
-            if isReady, running >= ceiling(lane) { return nil }
+            if isReady, !hasRoom(lane) { return nil }
             _ = busyLanes.popFirst()
             lane.isAmongBusy = false
             if isReady { return lane }
@@ -161,12 +210,16 @@ package final class FairQueue<Item> {
     }
 
     private func dropRemoved(of lane: Lane) {
-        while lane.tickets.first?.isRemoved == true { _ = lane.tickets.popFirst() }
+        while lane.tickets.first?.isRemoved == true { lane.tickets.removeFirst() }
+        while lane.tickets.last?.isRemoved == true { lane.tickets.removeLast() }
+        // A slice keeps what was removed from it, and each ticket keeps its lane.
+        if lane.tickets.isEmpty { lane.tickets = [] }
     }
 
     private func count(_ lane: Lane, waiting: Int = 0, running: Int = 0) {
         self.waiting += waiting
         lane.waiting += waiting
+        if waiting < 0, !lane.hasNext { waitingLanes.removeAll { $0 === lane } }
         lane.owner.waiting += waiting
         self.running += running
         lane.running += running

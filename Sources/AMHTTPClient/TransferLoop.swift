@@ -1,5 +1,6 @@
 import AMBytes
 import AMSystem
+import AMText
 import CCurl
 import Glibc
 
@@ -49,7 +50,7 @@ final class TransferLoop {
         roots = AuthorityBundle(environment: environment)
         self.dials = dials
         self.files = files
-        queue = FairQueue(total: limits.total, perHost: limits.perHost, mostWaiting: limits.waiting)
+        queue = FairQueue(total: limits.total, perHost: limits.perHost, mostWaiting: limits.waiting, patience: limits.patience)
         am_curlm_set_long(multi, CURLMOPT_PIPELINING, Int(CURLPIPE_MULTIPLEX))
         am_curlm_set_long(multi, CURLMOPT_MAXCONNECTS, limits.idleConnections)
         // libcurl closes an unused connection if a new one would exceed this limit.
@@ -87,6 +88,7 @@ final class TransferLoop {
             collectDone()
             expire()
             pump()
+            for job in queue.overdue(at: SystemClock.steady()) { launch(job) }
             if let end, jobs.isEmpty || SystemClock.uptime() >= end { break }
             sleep()
         }
@@ -132,7 +134,8 @@ final class TransferLoop {
     /// How long the loop may sleep. Unit: milliseconds; -1: without limit.
     private func sleepLimit() -> Int32 {
         var nearest: UInt64?
-        for moment in [curlDue, deadlines.nearest, end].lazy.compactMap({ $0 }) {
+        let overdue = queue.dueAt.map { UInt64($0.nanoseconds) }
+        for moment in [curlDue, deadlines.nearest, overdue, end].lazy.compactMap({ $0 }) {
             nearest = min(nearest ?? moment, moment)
         }
         guard let nearest else { return -1 }

@@ -43,8 +43,14 @@ import Testing
         #expect(reported == [1, 60_000, 60_000])
     }
 
+    @Test func `a mail does not wait for connections that hang`() async {
+        let slots = ConnectionSlots(total: 12, perHost: 1)
+        for _ in 0..<8 { _ = await slots.enter(owner: "a", host: "h", until: SystemClock.steady() + .minutes(1)) }
+        #expect(slots.open == 8)
+    }
+
     @Test func `a task gets no connection slot after its time or its cancellation`() async throws {
-        let slots = ConnectionSlots(total: 8, perHost: 1)
+        let slots = ConnectionSlots(total: 1, perHost: 1)
         let never = SystemClock.steady() + .hours(1)
         let first = try #require(await slots.enter(owner: "a", host: "h", until: never))
         let cancelled = Task { await slots.enter(owner: "a", host: "h", until: never) }

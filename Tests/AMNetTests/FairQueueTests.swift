@@ -1,4 +1,5 @@
 import AMTesting
+import AMText
 import Testing
 
 @testable import AMHTTPClient
@@ -8,10 +9,32 @@ import Testing
     /// Adds requests that never end. Returns: how many requests started.
     @discardableResult
     private func hang(_ count: Int, _ owner: String, at host: String, in queue: FairQueue<String>) -> Int {
-        for _ in 0..<count { _ = queue.add(owner, owner: owner, host: host) }
+        for _ in 0..<count { _ = queue.add(owner, owner: owner, host: host, at: at(0)) }
         var started = 0
         while queue.next() != nil { started += 1 }
         return started
+    }
+
+    private func at(_ milliseconds: Int) -> SteadyTime { SteadyTime(nanoseconds: Int64(milliseconds) * 1_000_000) }
+
+    @Test func `requests wait for their share only briefly, and other owners keep theirs`() {
+        let queue = FairQueue<String>(total: 2_048, perHost: 64)
+        #expect(hang(1_000, "tickets", at: "gateway", in: queue) == 64)
+        #expect(queue.dueAt == at(250) && queue.overdue(at: at(249)).isEmpty)
+        #expect(queue.overdue(at: at(250)).count == 936 && queue.dueAt == nil)
+        hang(5_000, "tickets", at: "gateway", in: queue)
+        while let due = queue.dueAt { _ = queue.overdue(at: due) }
+        #expect(queue.running == 1_365 && hang(100, "pager", at: "other", in: queue) == 64)
+    }
+
+    @Test func `behind thousands that hang the newest starts within a second, and the next with its answer`() throws {
+        let queue = FairQueue<String>(total: 2_048, perHost: 64)
+        hang(3_000, "pager", at: "gateway", in: queue)
+        #expect(queue.overdue(at: at(250)).count == 961)
+        let tickets = ["a", "b"].map { queue.add($0, owner: "pager", host: "gateway", at: at(900)) }
+        #expect(queue.dueAt == at(1_250) && queue.overdue(at: at(1_250)) == ["b"])
+        queue.remove(try #require(tickets[1]))
+        #expect(queue.overdue(at: at(1_260)) == ["a"])
     }
 
     @Test func `an owner gets its share of a host at which another one hangs`() {
@@ -66,8 +89,10 @@ import Testing
         var tickets: [Int: FairQueue<Int>.Ticket] = [:]
         var running: [Int] = []
         var faults: [String] = []
+        var now = at(0)
         func start() {
-            while let number = queue.next() {
+            now = now + .milliseconds(20)
+            for number in Array(AnyIterator { queue.next() }) + queue.overdue(at: now) {
                 if tickets[number] == nil || running.contains(number) { faults.append("\(number) started") }
                 running.append(number)
             }
@@ -79,7 +104,7 @@ import Testing
         }
         for number in 0..<3_000 {
             let (owner, host) = (Int.random(in: 0..<6, using: &random), Int.random(in: 0..<4, using: &random))
-            tickets[number] = queue.add(number, owner: "\(owner)", host: "\(host)")
+            tickets[number] = queue.add(number, owner: "\(owner)", host: "\(host)", at: now)
             if Bool.random(using: &random), let ended = running.randomElement(using: &random) { end(ended) }
             end(number - Int.random(in: 0..<50, using: &random))
             start()

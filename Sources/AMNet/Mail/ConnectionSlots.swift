@@ -14,7 +14,7 @@ final class ConnectionSlots: Sendable {
         func granted() -> [Promise<Void>] {
             var granted: [Promise<Void>] = []
             while let grant = queue.next() { granted.append(grant) }
-            return granted
+            return granted + queue.overdue(at: SystemClock.steady())
         }
     }
 
@@ -34,6 +34,11 @@ final class ConnectionSlots: Sendable {
             return (state.lastSlot, state.granted())
         }
         for grant in granted { grant.fulfil(()) }
+        // The queue has no timer. Each task looks again when it is overdue, and when it may go as a probe.
+        for pause in state.withLock({ [$0.queue.patience, $0.queue.probeInterval] }) {
+            if await grant.value(until: min(end, SystemClock.steady() + pause)) != nil { return slot }
+            for grant in state.withLock({ $0.granted() }) { grant.fulfil(()) }
+        }
         if await grant.value(until: end) != nil { return slot }
         leave(slot)
         return nil

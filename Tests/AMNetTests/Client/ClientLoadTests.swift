@@ -1,5 +1,6 @@
 import AMBytes
 import AMHTTPClient
+import AMText
 import Glibc
 import Synchronization
 import Testing
@@ -36,6 +37,7 @@ import Testing
         let server = LoopbackServer { _ in .answer(200) }
         var limits = ClientLimits()
         limits.perHost = 8
+        limits.patience = .hours(1)
         let client = HTTPClient(limits: limits)
         var good = 0
         await withTaskGroup(of: Bool.self) { group in
@@ -55,6 +57,7 @@ import Testing
         let fast = LoopbackServer { _ in .answer(200) }
         var limits = ClientLimits()
         limits.perHost = 4
+        limits.patience = .hours(1)
         limits.total = 8
         let client = HTTPClient(limits: limits)
         let hung = Task {
@@ -84,10 +87,23 @@ import Testing
         fast.stop()
     }
 
+    @Test(.timeLimit(.minutes(1))) func `requests that hang do not keep later ones from their host`() async {
+        let server = LoopbackServer { _ in .silence }
+        var limits = ClientLimits()
+        (limits.perHost, limits.total) = (2, 12)
+        let client = HTTPClient(limits: limits)
+        for _ in 0..<20 { _ = client.send(Self.post(server.url())) { _ in } }
+        while server.received.count < 8, !Task.isCancelled { await Task.yield() }
+        client.stop(graceMilliseconds: 0)
+        #expect(server.received.count == 8)
+        server.stop()
+    }
+
     @Test func `the time limit includes the time in the queue`() async throws {
         let server = LoopbackServer { _ in .silence }
         var limits = ClientLimits()
         limits.perHost = 1
+        limits.patience = .hours(1)
         let client = HTTPClient(limits: limits)
         let first = Task { try? await client.send(Self.post(server.url())) }
         while server.received.isEmpty { await Task.yield() }
@@ -124,6 +140,7 @@ import Testing
         let server = LoopbackServer { _ in .silence }
         var limits = ClientLimits()
         limits.perHost = 1
+        limits.patience = .hours(1)
         limits.waiting = 2
         let client = HTTPClient(limits: limits)
         let tally = Tally()
