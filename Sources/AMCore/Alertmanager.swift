@@ -226,6 +226,7 @@ package struct Alertmanager: Sendable {
         case .finalStatus(let status): take(status)
         case .fetching(let source, let hasFailed): noteFetching(source, hasFailed: hasFailed)
         case .reload(let settings, let generation): reload(settings, generation: generation)
+        case .alertLimit(let limit): alertLimit.change(to: limit, tables)
         case .journal(let failure): journalChanged(failure)
         case .diskLag(let lag): pending.lag = lag
         case .gossip(let event): pass(.gossip(event))

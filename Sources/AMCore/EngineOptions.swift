@@ -10,8 +10,10 @@ package struct EngineOptions: Sendable {
     package var alertGCInterval: GoDuration = .minutes(30)
     /// The largest number of alerts with one `alertname`; 0: no limit.
     package var perAlertnameLimit = 0
-    /// The limit on all alerts (`AlertLimit`); 0: none.
+    /// The limit on all alerts (`AlertLimit`) at the start; 0: none.
     package var totalAlertLimit = 0
+    /// How many alerts fit into the memory of the process, or else of the machine; 0: not known.
+    package var alertsWithinMemory = 0
     /// No group is flushed before this time. Groups that are due by then are flushed at once.
     package var dispatchAt: SteadyTime
     /// The largest number of silences, expired ones included; 0: no limit.

@@ -31,6 +31,8 @@ package enum Input: Sendable {
     case fetching(String, hasFailed: Bool)
     /// Use this configuration from now on. Notifications carry its generation.
     indirect case reload(Settings, generation: Int)
+    /// The limit on all alerts from now on; 0: none.
+    case alertLimit(Int)
     /// The journal cannot write, and `failure` says why; nil: it works again, and gets the whole state anew.
     /// While it cannot write, silences other than acknowledgements are refused.
     case journal(failure: String?)

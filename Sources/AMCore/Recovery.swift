@@ -19,7 +19,7 @@ package struct Recovery: Sendable {
     package init(
         options: EngineOptions, settings: Settings, randomSource: SeededRandom, now: Now, shortStarts: Int = 0
     ) {
-        safeStart = SafeStart(after: shortStarts, options.limits.overload)
+        safeStart = SafeStart(after: shortStarts, options)
         engine = Alertmanager(blank: options, settings: settings, randomSource: randomSource, now: now)
         routePositions = engine.routes.positions
     }
@@ -74,7 +74,7 @@ package struct Recovery: Sendable {
             for row in rows { take(row) }
             return
         }
-        engine.alertLimit.lower(to: safe.limit, at: engine.now.steady)
+        engine.alertLimit.noteSafeStart(limit: safe.limit, at: engine.now.steady)
         engine.log(safe.line)
         needsWholeState = true
         engine.tables.hearing = Hearing(at: engine.now.wall, engine.settings, engine.options.limits)

@@ -73,6 +73,7 @@ import Testing
                     "/sys/fs/cgroup/memory/pod/memory.limit_in_bytes": "700\n",
                 ], 700
             ),
+            (["/proc/self/cgroup": "0::/a.service\n", "/sys/fs/cgroup/a.service/memory.high": "600\n"], 600),
             (["/sys/fs/cgroup/memory/memory.limit_in_bytes": "800\n"], 800), ([:], nil),
         ] as [([String: String], Int?)])
     func `the memory limit is the lowest of the control groups`(files: [String: String], bytes: Int?) {
@@ -82,5 +83,6 @@ import Testing
     @Test func `the limit on alerts follows from it`() {
         let limits = [nil, 1 << 20, 100 << 20, 1 << 30].map { MemoryLimit.alerts(within: $0) }
         #expect(limits == [0, 2000, 34_406, 412_876])
+        #expect(MemoryLimit.ofMachine { _ in "MemTotal:  2048 kB\nMemFree:  1 kB\n" } == 2 << 20)
     }
 }

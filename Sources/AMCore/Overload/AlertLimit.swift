@@ -11,11 +11,13 @@ struct AlertLimit: Sendable {
     /// The most names that the log and the status list.
     private static let listedNames = 5
 
-    /// The value of the flag; 0: no limit.
-    private let configured: Int
+    /// The value of the flag, or what follows from the memory limit; 0: no limit.
+    private var configured: Int
     private let limits: OverloadLimits
     /// The lower limit that follows a safe start; nil: there is none now.
-    private var lowered: (limit: Int, until: SteadyTime)?
+    private var lowered: Int?
+    /// When that ends, and the status no longer mentions the safe start.
+    private var safeUntil: SteadyTime?
 
     private var total = 0
     /// By the hash of the name.
@@ -36,7 +38,7 @@ struct AlertLimit: Sendable {
     }
 
     /// The limit in force; 0: none.
-    private var limit: Int { lowered?.limit ?? configured }
+    private var limit: Int { lowered.map { configured > 0 ? min(configured, $0) : $0 } ?? configured }
 
     /// Whether new alerts may be refused now.
     var isReached: Bool { limit > 0 && total >= limit }
@@ -83,10 +85,22 @@ struct AlertLimit: Sendable {
         weights[hash] = left > 0 ? left : nil
     }
 
-    /// Lowers the limit for a while. The table must be empty.
-    mutating func lower(to limit: Int, at now: SteadyTime) {
-        lowered = (configured > 0 ? min(configured, limit) : limit, now + limits.safeTime)
-        wakeAt = lowered?.until
+    /// The table must be empty.
+    /// - Parameter limit: A lower limit for a while; nil: the usual one.
+    mutating func noteSafeStart(limit: Int?, at now: SteadyTime) {
+        (lowered, safeUntil) = (limit, now + limits.safeTime)
+        wakeAt = safeUntil
+    }
+
+    /// Takes the limit for another amount of memory. More of it ends a lower limit. Stored alerts stay.
+    mutating func change(to new: Int, _ tables: borrowing Tables) {
+        guard new != configured else { return }
+        if new == 0 || (1..<new).contains(configured) { lowered = nil }
+        (configured, total, weights, large) = (new, 0, [:], [:])
+        for slot in 0..<UInt32(tables.alerts.slots.count) where tables.alerts.slots[Int(slot)] != nil {
+            add(tables.body(of: slot), at: slot)
+        }
+        if !isReached { refusedNames = [] }
     }
 
     /// Call at `wakeAt`. Returns: what to log.
@@ -106,20 +120,20 @@ struct AlertLimit: Sendable {
             (self.refusedAt, refusedNames) = (nil, [])
             lines.append(LogLine(.info, "No alerts are refused any more", component: "provider"))
         }
-        if let lowered, now >= lowered.until {
-            self.lowered = nil
+        if let safeUntil, now >= safeUntil {
+            (self.safeUntil, lowered) = (nil, nil)
             if configured == 0 { (total, weights, large) = (0, [:], [:]) }
-            let words = "The safe start is over: the usual limit on all alerts applies again"
+            let words = "The safe start is over: the usual limit on all alerts applies"
             lines.append(LogLine(.info, words, component: "provider"))
         }
-        wakeAt = refusedAt == nil ? lowered?.until : now + limits.reviewInterval
+        wakeAt = refusedAt == nil ? safeUntil : now + limits.reviewInterval
         return lines
     }
 
     var status: AlertLimitStatus {
         AlertLimitStatus(
             limit: limit, used: total, refused: refused, refusedNames: refusedNames.map(\.text),
-            isAfterSafeStart: lowered != nil)
+            isAfterSafeStart: safeUntil != nil, isLowered: lowered != nil)
     }
 
     private static func hash(_ name: UnsafeRawBufferPointer) -> UInt64 {

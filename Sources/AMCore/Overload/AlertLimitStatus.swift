@@ -10,15 +10,18 @@ package struct AlertLimitStatus: Sendable, Equatable {
     package var refused: UInt64 = 0
     /// The first names of which alerts were refused, until the refusals have ended.
     package var refusedNames: [String] = []
-    /// Whether the limit is the lower one that follows a safe start.
+    /// Whether a safe start is recent, and whether it has lowered the limit.
     package var isAfterSafeStart = false
+    package var isLowered = false
 
     package var warnings: [String] {
         var all: [String] = []
         if isAfterSafeStart {
-            all.append(
-                "safe start: several starts did not last, so this one left out the stored alerts and has a "
-                    + "lower limit on all alerts for a while; check the memory limit")
+            let rest =
+                isLowered
+                ? " and has a lower limit on all alerts for a while; check the memory limit"
+                : "; find out what has ended them"
+            all.append("safe start: several starts did not last, so this one left out the stored alerts" + rest)
         }
         if !refusedNames.isEmpty {
             let names = refusedNames.map { Quote.quote($0) }.joined(separator: ", ")

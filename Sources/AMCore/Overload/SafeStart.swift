@@ -5,6 +5,7 @@ internal import AMText
 struct SafeStart: Sendable {
     private let shortStarts: Int
     private let limits: OverloadLimits
+    private let room: Int
     private var alerts = 0
     private var weight = 0
     private var groups = 0
@@ -12,10 +13,10 @@ struct SafeStart: Sendable {
     private(set) var rows: [Change]? = []
 
     /// nil: the start is a usual one.
-    init?(after shortStarts: Int, _ limits: OverloadLimits) {
-        guard shortStarts >= limits.shortStarts else { return nil }
+    init?(after shortStarts: Int, _ options: EngineOptions) {
+        guard shortStarts >= options.limits.overload.shortStarts else { return nil }
         self.shortStarts = shortStarts
-        self.limits = limits
+        (limits, room) = (options.limits.overload, options.alertsWithinMemory)
     }
 
     /// Returns: whether the record is a group or an alert, which it holds back.
@@ -30,15 +31,18 @@ struct SafeStart: Sendable {
         return true
     }
 
-    /// The limit on all alerts after it: well below what was too much.
-    var limit: Int { max(weight, limits.harmlessState, 4) / 4 }
+    /// The limit on all alerts after it: well below what was too much. nil: they took less than half of the
+    /// memory, so the starts have ended for another reason.
+    var limit: Int? {
+        room > 0 && 2 * max(weight, groups) >= room ? max(weight, limits.harmlessState, 4) / 4 : nil
+    }
 
     var line: LogLine {
-        let fields = [
+        var fields = [
             LogField("starts", .int(shortStarts)), LogField("dropped_alerts", .int(alerts)),
-            LogField("dropped_groups", .int(groups)), LogField("limit", .int(limit)),
-            LogField("limit_for", .duration(limits.safeTime)),
+            LogField("dropped_groups", .int(groups)),
         ]
+        if let limit { fields += [LogField("limit", .int(limit)), LogField("limit_for", .duration(limits.safeTime))] }
         let words = "Safe start: the last starts did not last, so only silences and notification log are kept"
         return LogLine(.error, words, component: "journal", fields)
     }

@@ -16,7 +16,8 @@ extension EngineOptions {
         maintenanceInterval = options.maintenanceInterval
         alertGCInterval = options.alertGCInterval
         perAlertnameLimit = max(0, options.perAlertnameLimit)
-        totalAlertLimit = options.totalAlertLimit ?? MemoryLimit.alerts(within: MemoryLimit.ofProcess())
+        totalAlertLimit = options.alertLimitNow
+        alertsWithinMemory = MemoryLimit.alerts(within: MemoryLimit.ofProcess() ?? MemoryLimit.ofMachine())
         limits.overload = options.overload
         maxSilences = max(0, options.maxSilences)
         maxSilenceSize = max(0, options.maxSilenceBytes)
@@ -24,6 +25,11 @@ extension EngineOptions {
         dialect = services.features.dialect
         logLevel = options.logLevel
     }
+}
+
+extension ServerOptions {
+    /// The limit on all alerts. The memory of a running container or service can be resized.
+    var alertLimitNow: Int { totalAlertLimit ?? MemoryLimit.alerts(within: MemoryLimit.ofProcess()) }
 }
 
 extension SQLiteJournal {

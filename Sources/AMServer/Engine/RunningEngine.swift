@@ -111,6 +111,7 @@ final class RunningEngine: Sendable {
             let configuration = try file.load(isReload: true)
             spans.use(configuration.collector)
             let generation = configurations.add(configuration)
+            inbox.submit(.alertLimit(services.options.alertLimitNow))
             inbox.submitAndWait(.reload(configuration.settings, generation: generation))
             // Tokens that were issued for an earlier configuration may not be valid for this one.
             services.clients?.http.forgetTokens()

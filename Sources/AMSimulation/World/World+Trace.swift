@@ -17,6 +17,7 @@ extension World {
         case .rehearsed: "rehearsed"
         case .finalStatus(let status): "final status \(status.failure ?? "without a failure")"
         case .reload(_, let generation): "reload \(generation)"
+        case .alertLimit(let limit): "limit of \(limit) alerts"
         case .journal(let failure): "journal \(failure ?? "writes")"
         case .diskLag(let lag): "disk lag \(lag)"
         case .gossip(let event): "gossip \(summary(event))"

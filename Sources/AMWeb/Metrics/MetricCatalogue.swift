@@ -179,7 +179,7 @@ enum MetricCatalogue {
     static let unreadFiles = gauge(
         "amserver_snapshot_files_unreadable", "Files of Alertmanager's state that cannot be read.")
     static let safeStart = gauge(
-        "amserver_safe_start", "Whether the lower limit on all alerts of a safe start is in force.")
+        "amserver_safe_start", "Whether there was a safe start within the last 30 minutes.")
     /// See [too many alerts](failures.md#too-many-alerts).
     static let totalLimit = gauge("amserver_alerts_limit", "The limit on all alerts; 0: none.")
     static let totalLimitUsed = gauge(

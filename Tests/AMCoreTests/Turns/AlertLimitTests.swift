@@ -6,7 +6,7 @@ import Testing
 @Suite struct AlertLimitTests {
     private static func options(limit: Int = 0) -> EngineOptions {
         var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
-        options.totalAlertLimit = limit
+        (options.totalAlertLimit, options.alertsWithinMemory) = (limit, 500)
         options.limits.overload.harmlessState = 100
         return options
     }
@@ -135,6 +135,34 @@ import Testing
         #expect(scene.value.tableSizes.alerts == 402 && scene.limit.warnings == [])
     }
 
+    @Test(arguments: [0, 1000]) func `a safe start refuses nothing if memory is plenty`(room: Int) {
+        var (scene, options) = (Self.stormy(), Self.options(limit: room))
+        options.alertsWithinMemory = room
+        scene.start(options, shortStarts: 3)
+        #expect(scene.disk.alerts.isEmpty && scene.limit.warnings.count == 1)
+        for i in 0..<500 { scene.post(["alertname": "Storm", "i": "\(i)"], until: 9000) }
+        scene.advance(to: 1803)
+        #expect(scene.value.tableSizes.alerts == 500 && scene.limit.warnings == [])
+    }
+
+    @Test func `a limit that comes, grows or goes counts the alerts that are there`() {
+        var scene = Self.stormy()
+        for (limit, stored) in [(200, 401), (450, 450), (0, 601)] {
+            scene.turn([.alertLimit(limit)])
+            for i in 0..<600 { scene.post(["alertname": "Storm", "i": "\(i)"], until: 9000) }
+            #expect(scene.value.tableSizes.alerts == stored && scene.limit.used == (limit > 0 ? stored : 0))
+        }
+    }
+
+    @Test func `more memory ends the lower limit of a safe start, and a mere reload does not`() {
+        var scene = Self.stormy()
+        scene.start(Self.options(limit: 500), shortStarts: 3)
+        scene.turn([.alertLimit(500)])
+        #expect(scene.limit.limit == 100)
+        scene.turn([.alertLimit(5000)])
+        #expect(scene.limit.limit == 5000)
+    }
+
     @Test(arguments: [true, false])
     func `a node does not take a storm from its peers, but the different alert`(isSafeStart: Bool) {
         var network = SharingNetwork()
@@ -143,6 +171,7 @@ import Testing
             "second",
             options: { options in
                 options.limits.overload.harmlessState = 100
+                options.alertsWithinMemory = 500
                 options.totalAlertLimit = isSafeStart ? 0 : 100
             })
         network.run(to: 20)
