@@ -103,7 +103,7 @@ package struct Alertmanager: Sendable {
         nameLimit = AlertnameLimit(limit: options.perAlertnameLimit)
         alertLimit = AlertLimit(options.totalAlertLimit, options.limits.overload)
         cluster = options.cluster.map {
-            Cluster($0, options.limits, isShadow: options.shadow != nil, at: now)
+            Cluster($0, options.limits, isShadow: options.shadow != nil, configuration: settings.contentHash, at: now)
         }
         shadow = options.shadow.map {
             Shadow($0, peerTimeout: options.cluster?.peerTimeout ?? .zero, at: now)
@@ -112,6 +112,7 @@ package struct Alertmanager: Sendable {
             sharing = AlertSharing(
                 own: settings.gossip.name, limits: options.limits.sharing,
                 configuration: tables.settings.contentHash, at: now)
+            sharing?.installation = Installation(options, configuration: tables.settings.contentHash, at: now.wall)
         }
         timers.add(.alive, at: now.steady + options.limits.aliveInterval)
         timers.add(.collectAlerts, at: now.steady + options.alertGCInterval)
@@ -230,7 +231,7 @@ package struct Alertmanager: Sendable {
         case .journal(let failure): journalChanged(failure)
         case .diskLag(let lag): pending.lag = lag
         case .gossip(let event): pass(.gossip(event))
-        case .lookedUp(let found): pass(.lookedUp(found))
+        case .lookedUp(let found): take(found)
         case .mesh(let state, _): take(state)
         case .stateFiles(let files): note(files)
         case .wake: break

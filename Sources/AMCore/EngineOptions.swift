@@ -32,6 +32,8 @@ package struct EngineOptions: Sendable {
     package var zones = ZoneDatabase { _ in nil }
     /// Settings of the cluster; nil: the node runs alone.
     package var cluster: ClusterSettings?
+    /// The last `Turn.installation` before the start.
+    package var installation: UInt64?
     /// Whether the two snapshot files of Alertmanager are written at each maintenance and at the stop.
     package var exportsFiles = false
     /// nil: the node is no shadow.

@@ -118,6 +118,8 @@ package struct Turn: Sendable {
     package var spans: [TraceSpan] = []
     /// The result of a shadow, if it has changed.
     package var shadowResult: ShadowResult?
+    /// The ID of the installation, if it has changed. The next start needs it.
+    package var installation: UInt64?
     /// When to call the next turn at the latest; replaces the time that an earlier turn returned. nil: when
     /// there is input.
     package var wakeAt: SteadyTime?

@@ -1,3 +1,4 @@
+import AMBytes
 internal import AMGossip
 internal import AMText
 
@@ -20,8 +21,10 @@ extension Alertmanager {
         case .membersChanged:
             if let cluster { events?.nodesChanged(cluster.peers, own: cluster.settings.gossip.name) }
             if let peers = cluster?.peers { shadow?.peersChanged(peers) }
-            let peers = cluster?.metadata.filter(\.card.sharesAlerts).map(\.name) ?? []
-            share(.peers(peers, makesOffers: cluster?.knowOffers(peers) == true))
+            let nodes = (cluster?.metadata ?? []).filter(\.card.sharesAlerts).map {
+                Installation.Node(name: $0.name, endpoint: $0.endpoint, configuration: $0.card.configuration)
+            }
+            share(.peers(nodes, makesOffers: cluster?.knowOffers(nodes.map(\.name)) == true))
             for index in queues.all.indices { tellQueue(index, .changed) }
         case .missedAlerts:
             share(.compare)
@@ -32,6 +35,12 @@ extension Alertmanager {
         case .log(let line): log(line)
         case .left: pending.add(.effect(.hasLeft))
         }
+    }
+
+    mutating func take(_ found: PeerAddresses) {
+        let own = cluster?.settings.gossip.advertised
+        share(.listed(found.endpoints.filter { $0 != own }))
+        pass(.lookedUp(found))
     }
 
     /// Leaves the cluster, if there is one.

@@ -17,7 +17,7 @@ struct Cluster: Sendable {
     private(set) var peers: [ClusterView.Peer] = []
     /// The metadata of the other live AMServer nodes.
     /// Shape: sorted by name.
-    private(set) var metadata: [(name: NodeName, card: PeerMetadata)] = []
+    private(set) var metadata: [(name: NodeName, endpoint: Endpoint, card: PeerMetadata)] = []
     /// How many live nodes come before this one.
     private(set) var position = 0
     private(set) var isLeaving = false
@@ -93,13 +93,14 @@ struct Cluster: Sendable {
         var failures: [String] = []
     }
 
-    init(_ settings: ClusterSettings, _ limits: Limits, isShadow: Bool = false, at now: Now) {
+    init(_ settings: ClusterSettings, _ limits: Limits, isShadow: Bool = false, configuration: UInt64 = 0, at now: Now) {
         self.settings = settings
         self.isShadow = isShadow
         self.limits = limits
         self.now = now
         var gossip = settings.gossip
-        let card = PeerMetadata(sharesAlerts: settings.sharesAlerts, knowsOffers: settings.knowsOffers)
+        var card = PeerMetadata(sharesAlerts: settings.sharesAlerts, knowsOffers: settings.knowsOffers)
+        card.configuration = configuration
         gossip.metadata = isShadow ? [] : card.bytes
         membership = Membership(gossip)
     }
@@ -180,7 +181,7 @@ struct Cluster: Sendable {
         }
         metadata = live.compactMap { member in
             guard member.name != own, let card = PeerMetadata(member.metadata) else { return nil }
-            return (member.name, card)
+            return (member.name, member.endpoint, card)
         }
         position = isShadow ? 0 : membership.position
         keepOutboxes(for: live.map(\.name).filter { $0 != own })

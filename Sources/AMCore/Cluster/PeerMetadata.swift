@@ -6,6 +6,8 @@ package struct PeerMetadata: Sendable, Hashable {
     package var sharesAlerts: Bool
     /// Whether it reads offers of details, and bodies that are written as differences.
     package var knowsOffers: Bool
+    /// `Settings.contentHash` at its start; 0: it shares with every node.
+    var configuration: UInt64 = 0
 
     package init(sharesAlerts: Bool, knowsOffers: Bool = true) {
         self.sharesAlerts = sharesAlerts
@@ -18,7 +20,9 @@ package struct PeerMetadata: Sendable, Hashable {
 
     /// The encoded metadata.
     package var bytes: [UInt8] {
-        Self.mark + (sharesAlerts ? Self.sharing : []) + (knowsOffers ? Self.offers : [])
+        let words = (sharesAlerts ? Self.sharing : []) + (knowsOffers ? Self.offers : [])
+        let hash = configuration == 0 ? "" : " #\(configuration)"
+        return Self.mark + words + Array(hash.utf8)
     }
 
     /// Decodes metadata; nil: the node is not an AMServer node. Later versions may add words.
@@ -29,5 +33,7 @@ package struct PeerMetadata: Sendable, Hashable {
         let words = rest.split(separator: UInt8(ascii: " "))
         sharesAlerts = words.contains { $0.elementsEqual("alerts".utf8) }
         knowsOffers = words.contains { $0.elementsEqual("offers".utf8) }
+        let digits = words.first { $0.first == UInt8(ascii: "#") }?.dropFirst() ?? []
+        configuration = UInt64(String(decoding: digits, as: UTF8.self)) ?? 0
     }
 }

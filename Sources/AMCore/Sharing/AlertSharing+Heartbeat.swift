@@ -1,3 +1,4 @@
+import AMBytes
 import AMGossip
 import AMText
 
@@ -44,7 +45,7 @@ extension AlertSharing {
     }
 
     private mutating func findProblems() {
-        let problems = configurationProblems() + clockProblems() + missingSenderProblems()
+        let problems = strangerProblems() + configurationProblems() + clockProblems() + missingSenderProblems()
         let changes = health.examine(problems, at: now.steady)
         for sentence in changes.begun {
             actions.append(.log(LogLine(.warn, sentence, component: "cluster")))
@@ -66,6 +67,15 @@ extension AlertSharing {
     /// Shape: sorted by name.
     private var live: [(name: NodeName, peer: PeerKnowledge)] {
         peers.compactMap { name in known[name].map { (name, $0) } }
+    }
+
+    private func strangerProblems() -> [ClusterHealth.ClusterProblem] {
+        (installation?.strangers ?? []).map {
+            ClusterHealth.ClusterProblem(
+                key: "stranger \($0.name)",
+                sentence: "\($0.name) at \($0.endpoint) belongs to another installation: it shares silences, "
+                    + "but no alerts; give each cluster its own --cluster.label", patience: .zero)
+        }
     }
 
     private func configurationProblems() -> [ClusterHealth.ClusterProblem] {

@@ -121,6 +121,7 @@ extension AlertSharing {
     private var plainHeader: PeerMessage {
         var message = PeerMessage(from: own)
         message.configuration = configuration
+        message.installation = installation?.id ?? 0
         message.wall = time.ownWall
         return message
     }

@@ -1,3 +1,4 @@
+import AMBytes
 import AMGossip
 import AMText
 
@@ -23,7 +24,9 @@ struct AlertSharing: Sendable {
     /// Whether some alerts have no entry yet, and which of those were not posted since the start.
     var lacksEntries = false
     var restored = SlotSet()
-    /// Other live AMServer nodes that share alerts.
+    /// nil: every node belongs to it.
+    var installation: Installation?
+    /// The other live AMServer nodes of this installation that share alerts.
     /// Shape: sorted.
     private(set) var peers: [NodeName] = []
     /// How many of them come before this node.
@@ -98,11 +101,17 @@ struct AlertSharing: Sendable {
         _ input: SharingInput, _ reader: AlertReader, using random: inout SeededRandom
     ) -> [SharingAction] {
         switch input {
-        case .peers(let names, let makesOffers):
-            if !names.isEmpty { completeEntries(reader) }
-            peersChanged(names, using: &random)
+        case .peers(let nodes, let makesOffers):
+            installation?.nodes = nodes
+            if installation == nil { setPeers(nodes.map(\.name), reader, using: &random) }
+            reviewInstallation(reader, using: &random)
             setMakesOffers(makesOffers)
+        case .listed(let endpoints):
+            installation?.listed = Set(endpoints)
+            reviewInstallation(reader, using: &random)
         case .message(let message, let isLate):
+            if installation?.hear(message) == true { reviewInstallation(reader, using: &random) }
+            guard installation?.isOwn(message.installation) != false else { break }
             completeEntries(reader)
             take(message, reader, isLate: isLate)
         case .compare: compareWithAnyPeer(using: &random)
@@ -113,6 +122,8 @@ struct AlertSharing: Sendable {
             if let compareAt, compareAt <= now.steady { sendDigests() }
             if heartbeatAt <= now.steady {
                 heartbeatAt = now.steady + limits.heartbeat
+                installation?.beginRound()
+                reviewInstallation(reader, using: &random)
                 sendHeartbeat(using: &random)
             }
         case .leave: sendAllAndLeave(reader)
@@ -177,7 +188,18 @@ struct AlertSharing: Sendable {
         }
     }
 
-    private mutating func peersChanged(_ live: [NodeName], using random: inout SeededRandom) {
+    private mutating func reviewInstallation(_ reader: AlertReader, using random: inout SeededRandom) {
+        guard let (names, greetings) = installation?.review(configuration: configuration) else { return }
+        for (name, greeting) in greetings {
+            var message = header()
+            message.greeting = greeting
+            send(message, to: [name])
+        }
+        setPeers(names, reader, using: &random)
+    }
+
+    private mutating func setPeers(_ live: [NodeName], _ reader: AlertReader, using random: inout SeededRandom) {
+        if !live.isEmpty { completeEntries(reader) }
         let before = peers
         guard live != before else { return }
         peers = live

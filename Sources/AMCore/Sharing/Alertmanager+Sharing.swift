@@ -10,6 +10,7 @@ extension Alertmanager {
                 input, AlertReader(alerts: tables.alerts, labels: tables.labels.texts), using: &randomSource)
         else { return }
         now = sharing?.now ?? now
+        if let id = sharing?.installation?.takeUnstoredID() { out.installation = id }
         if let rule = sharing?.endRule { tables.endRule = rule }
         perform(actions.map(FeatureAction.sharing))
     }

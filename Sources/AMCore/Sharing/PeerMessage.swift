@@ -84,6 +84,16 @@ package struct PeerMessage: Sendable, Hashable {
         }
     }
 
+    /// What a node tells one of which it does not know that it belongs to its `Installation`, and the answer.
+    package enum Greeting: Sendable, Hashable {
+        /// Whether the sender's `--cluster.peer` names the recipient.
+        case listsYou, listsOthers
+        /// It has no such list, and has run since this time.
+        case listsNobody(since: Timestamp)
+        /// It takes the installation with this ID for its own.
+        case accepts(UInt64)
+    }
+
     /// The number of buckets of a digest. The mixed fingerprint of an alert determines its bucket.
     package static let buckets = 1024
 
@@ -91,6 +101,9 @@ package struct PeerMessage: Sendable, Hashable {
     package var from: NodeName
     /// `Settings.contentHash`.
     package var configuration: UInt64 = 0
+    /// The ID of the sender's `Installation`; 0: it shares with every node.
+    package var installation: UInt64 = 0
+    package var greeting: Greeting?
     /// The sender's clock when the message was written.
     package var wall = Timestamp.epoch
     /// Whether this is the sender's last message because it leaves in order.

@@ -1,11 +1,14 @@
+import AMBytes
 import AMGossip
 
 /// What `AlertSharing` handles, besides posted alerts.
 enum SharingInput: Sendable {
     /// The other live AMServer nodes that share alerts.
-    /// - names: sorted.
+    /// - nodes: sorted by name.
     /// - makesOffers: this node and all of them know offers.
-    case peers([NodeName], makesOffers: Bool)
+    case peers([Installation.Node], makesOffers: Bool)
+    /// The addresses that the configured peers have now, without that of this node.
+    case listed([Endpoint])
     /// A message of another AMServer node.
     /// - isLate: it may have waited for long, because this node stood still.
     case message(PeerMessage, isLate: Bool)

@@ -80,6 +80,7 @@ final class EngineLoop {
         }
         if !turn.spans.isEmpty { engine.spans.export(turn.spans) }
         if let result = turn.shadowResult { engine.shadowStorage.save(result) }
+        if let id = turn.installation { engine.installation.save(id) }
         for batch in turn.events { engine.events.submit(batch) }
         for effect in turn.effects { perform(effect) }
         unwrittenParts.removeAll { $0 <= durableUpTo || value.journalFailure != nil }

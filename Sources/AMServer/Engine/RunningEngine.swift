@@ -22,6 +22,7 @@ final class RunningEngine: Sendable {
     let journal: JournalMonitor
     let exporter: SnapshotExporter
     let shadowStorage: ShadowStorage
+    let installation: InstallationStorage
 
     let sender: NotificationSender
     private let inquiries: StatusInquiries
@@ -63,6 +64,8 @@ final class RunningEngine: Sendable {
         events = EventConsumers(services, cluster?.settings, configuration)
 
         var options = EngineOptions(services, cluster: cluster?.settings, events: events.scope)
+        installation = InstallationStorage(folder: database.directory, log: log)
+        if cluster != nil, !database.hangs { options.installation = installation.load() }
         shadowStorage = ShadowStorage(folder: database.directory, log: log)
         shadowStorage.prepare(&options, services.options, hangs: database.hangs)
         let value = Self.restore(options, configuration.settings, from: database, log: log)
@@ -131,6 +134,7 @@ final class RunningEngine: Sendable {
         receipts.stop()
         inbox.stop()
         shadowStorage.close()
+        installation.close()
         events.close(isDiskHanging: journal.isAbandoned)
         spans.stop()
     }

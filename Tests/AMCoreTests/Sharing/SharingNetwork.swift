@@ -62,6 +62,8 @@ struct SharingNetwork {
     /// Empty unless `keepsMessages`.
     private(set) var messages: [SentMessage] = []
     var keepsMessages = false
+    /// The nodes that the configured peers of a node stand for; by default all.
+    var peerLists: [Int: [Int]] = [:]
     /// How many of 1000 streams with user messages fail.
     var brokenStreams = 0
     /// The time since the beginning.
@@ -128,13 +130,13 @@ struct SharingNetwork {
     /// Ends the process without a goodbye.
     mutating func kill(_ number: Int) { nodes[number].isUp = false }
 
-    mutating func start(_ number: Int) {
+    mutating func start(_ number: Int, settings new: Settings? = nil) {
         nodes[number].isUp = true
         nodes[number].process += 1
         nodes[number].durableUpTo = 0
         nodes[number].options.dispatchAt = moment(number).steady
         nodes[number].value = Alertmanager(
-            options: nodes[number].options, settings: nodes[number].value.settings,
+            options: nodes[number].options, settings: new ?? nodes[number].value.settings,
             recovered: nodes[number].disk, randomSource: SeededRandom(seed: UInt64(now)), now: moment(number))
         turn(number, [.wake])
     }
@@ -240,6 +242,7 @@ struct SharingNetwork {
         let turn = nodes[node].value.turn(
             inputs, at: moment(node), durableUpTo: nodes[node].durableUpTo)
         for change in turn.changes { nodes[node].disk.apply(change) }
+        if let id = turn.installation { nodes[node].options.installation = id }
         nodes[node].wakes += 1
         if let wake = turn.wakeAt {
             let at = max(wake.nanoseconds - 1_000_000_000, now)
@@ -265,7 +268,8 @@ struct SharingNetwork {
         case .decodeState(let bytes, let isJoin):
             later(node, 1, .inputs([.mesh(PeerState(decoding: bytes), isJoin: isJoin)]))
         case .lookUp(let lookup):
-            let found = PeerAddresses(purpose: lookup.purpose, endpoints: nodes.map(\.endpoint))
+            let listed = nodes.indices.filter { peerLists[node]?.contains($0) != false }
+            let found = PeerAddresses(purpose: lookup.purpose, endpoints: listed.map { nodes[$0].endpoint })
             later(node, 1, .inputs([.lookedUp(found)]))
         case .deliver(let notification):
             sent.append(SentNotification(seconds: seconds, node: node, notification: notification))

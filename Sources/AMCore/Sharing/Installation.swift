@@ -1,0 +1,117 @@
+import AMBytes
+import AMGossip
+import AMText
+
+/// Tells the nodes of this installation from strangers, in a cluster without a label.
+///
+/// Two clusters merge when a node of one gets a former address of the other. With shared alerts, each would then
+/// send the other's pages to its own receivers. So an installation has an ID, which its nodes keep on disk. A node
+/// with another ID is accepted if it has the same configuration, or if the lists of peers show that it was meant
+/// to join. Both then take the older ID.
+struct Installation: Sendable {
+    /// A live node that shares alerts.
+    struct Node: Sendable {
+        var name: NodeName
+        var endpoint: Endpoint
+        /// The configuration that it started with; 0: its version knows no installations.
+        var configuration: UInt64
+    }
+
+    /// What the last messages of a node have said.
+    private struct Claim: Sendable {
+        var id: UInt64
+        var configuration: UInt64 = 0
+        /// Its greeting, until that is answered.
+        var greeting: PeerMessage.Greeting?
+    }
+
+    /// When its first node first started. Unit: nanoseconds since 1970.
+    private(set) var id: UInt64
+    /// Shape: sorted by name.
+    var nodes: [Node] = []
+    /// The addresses that `--cluster.peer` stands for, without that of this node.
+    var listed: Set<Endpoint> = [] {
+        didSet { if listed != oldValue { greeted = [] } }
+    }
+    /// Other IDs that its nodes have had. Shape: the latest last.
+    private var formerIDs: [UInt64] = []
+    private var storedID: UInt64?
+    private var claims: [NodeName: Claim] = [:]
+    private var greeted: Set<NodeName> = []
+    private let startedAt: Timestamp
+    private let mostNodes: Int
+
+    /// nil: all nodes belong together, because a label keeps others out or there is no configuration to compare.
+    init?(_ options: EngineOptions, configuration: UInt64, at now: Timestamp) {
+        guard options.cluster?.gossip.form.label.isEmpty == true, configuration != 0 else { return nil }
+        id = options.installation ?? UInt64(max(1, (now - Timestamp.epoch).nanoseconds))
+        (storedID, startedAt, mostNodes) = (options.installation, now, options.limits.sharing.peers)
+    }
+
+    /// The nodes that have been heard, and do not belong to it.
+    var strangers: [Node] { nodes.filter { claims[$0.name].map { !isOwn($0.id) } ?? false } }
+
+    /// 0 is the ID of versions that share with every node.
+    func isOwn(_ other: UInt64) -> Bool { other == id || other == 0 || formerIDs.contains(other) }
+
+    /// The ID, if the disk lacks it. A node that has always been alone needs none.
+    mutating func takeUnstoredID() -> UInt64? {
+        claims.isEmpty || exchange(&storedID, with: id) == id ? nil : id
+    }
+
+    /// Returns: whether the message may have changed who belongs to it.
+    mutating func hear(_ message: PeerMessage) -> Bool {
+        let isNew = claims[message.from]?.id != message.installation
+        if isNew, claims.count < mostNodes {
+            claims[message.from] = Claim(id: message.installation)
+            greeted.remove(message.from)
+        }
+        claims[message.from]?.configuration = message.configuration
+        if let greeting = message.greeting { claims[message.from]?.greeting = greeting }
+        return isNew || message.greeting != nil || !isOwn(message.installation)
+    }
+
+    /// Forgets the nodes that are gone, and has the strangers greeted again, as a greeting may be lost.
+    mutating func beginRound() {
+        claims = claims.filter { claim in nodes.contains { $0.name == claim.key } }
+        greeted = []
+    }
+
+    /// Returns: the nodes that belong to it, and the greetings to send.
+    mutating func review(configuration: UInt64) -> (peers: [NodeName], greetings: [(NodeName, PeerMessage.Greeting)]) {
+        for (name, claim) in claims.sorted(by: { $0.key < $1.key }) where !isOwn(claim.id) {
+            guard claim.configuration == configuration || isInvited(name, claim.greeting) else { continue }
+            formerIDs = formerIDs.suffix(mostNodes) + [max(id, claim.id)]
+            id = min(id, claim.id)
+        }
+        var peers: [NodeName] = []
+        var greetings: [(NodeName, PeerMessage.Greeting)] = []
+        for node in nodes {
+            let claim = claims[node.name]
+            guard claim.map({ isOwn($0.id) }) ?? [0, configuration].contains(node.configuration) else {
+                if greeted.insert(node.name).inserted { greetings.append((node.name, greeting(to: node))) }
+                continue
+            }
+            peers.append(node.name)
+            guard let claim, let greeting = claims[node.name]?.greeting.take() else { continue }
+            if case .accepts = greeting { continue }
+            greetings.append((node.name, .accepts(claim.id)))
+        }
+        return (peers, greetings)
+    }
+
+    private func greeting(to node: Node) -> PeerMessage.Greeting {
+        listed.isEmpty ? .listsNobody(since: startedAt) : listed.contains(node.endpoint) ? .listsYou : .listsOthers
+    }
+
+    /// That this node lists an address is not enough, because the address may have changed hands since its start.
+    private func isInvited(_ name: NodeName, _ greeting: PeerMessage.Greeting?) -> Bool {
+        let isListed = nodes.contains { $0.name == name && listed.contains($0.endpoint) }
+        return switch greeting {
+        case .accepts(let accepted): accepted != 0 && isOwn(accepted)
+        case .listsYou: isListed
+        case .listsNobody(let since): isListed && since <= startedAt
+        case .listsOthers, nil: false
+        }
+    }
+}

@@ -1,0 +1,50 @@
+import AMCore
+import AMStore
+import AMSystem
+import AMText
+
+/// Keeps the ID of the installation over restarts. Without it, a node is still known by its configuration or its
+/// list of peers, so a failure is only logged.
+final class InstallationStorage: Sendable {
+    private let file: InstallationFile
+    private let log: @Sendable (LogLine) -> Void
+    /// The newest ID, until it is written.
+    private let unwritten = ConditionLock<UInt64?>(nil)
+
+    init(folder: String, log: @escaping @Sendable (LogLine) -> Void) {
+        file = InstallationFile(directory: folder)
+        self.log = log
+    }
+
+    func load() -> UInt64? {
+        do throws(FileFailure) {
+            return try file.read()
+        } catch {
+            warn("read", error)
+            return nil
+        }
+    }
+
+    /// Returns at once.
+    func save(_ id: UInt64) {
+        guard unwritten.withLock({ exchange(&$0, with: id) }) == nil else { return }
+        SystemThread.detached(name: "Installation", isBrief: true) { [self] in
+            var next: UInt64? = id
+            while let id = next {
+                do throws(FileFailure) { try file.write(id) } catch { warn("written", error) }
+                next = unwritten.change { newest in
+                    if newest == id { newest = nil }
+                    return newest
+                }
+            }
+        }
+    }
+
+    /// Waits a moment for a write that is under way.
+    func close() { _ = unwritten.wait(until: SystemClock.steady() + .seconds(1)) { $0 == nil ? true : nil } }
+
+    private func warn(_ verb: String, _ failure: FileFailure) {
+        let fields = [LogField("file", InstallationFile.name), LogField("err", failure.text)]
+        log(LogLine(.warn, "The ID of the installation cannot be \(verb)", component: "cluster", fields))
+    }
+}

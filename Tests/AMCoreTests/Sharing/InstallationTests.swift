@@ -1,0 +1,93 @@
+import AMCore
+import AMGossip
+import AMText
+import Testing
+
+/// Which nodes of a cluster without a label share their alerts.
+@Suite struct InstallationTests {
+    /// With the hash 0 a node behaves as one of version 0.3.0.
+    private static func file(_ hash: UInt64) -> Settings {
+        var settings = Settings.simple(wait: 5, interval: 60)
+        settings.contentHash = hash
+        return settings
+    }
+
+    /// Nodes with these files, which start one after the other.
+    private static func network(_ files: [UInt64], lists: [Int: [Int]] = [:]) -> SharingNetwork {
+        var network = SharingNetwork()
+        network.peerLists = lists
+        for (number, hash) in files.enumerated() {
+            network.add("node-\(number)", settings: file(hash))
+            network.run(to: network.seconds + 20)
+        }
+        return network
+    }
+
+    /// Posts a new alert to each node. Returns: how many of them each node has a little later.
+    private static func spread(_ network: inout SharingNetwork, within seconds: Double = 1) -> [Int] {
+        let prefix = "at-\(network.seconds)-"
+        for node in network.nodes.indices { network.post("\(prefix)\(node)", to: node) }
+        network.run(to: network.seconds + seconds)
+        return network.nodes.indices.map { network.names($0).count { $0.hasPrefix(prefix) } }
+    }
+
+    @Test(arguments: [[], [1]], [(true, "other"), (false, "other"), (true, "node-1"), (false, "node-1")])
+    func `a node of another installation at a former address gets and gives no alerts`(
+        list: [Int], successor: (followsStop: Bool, name: String)
+    ) {
+        var network = Self.network([1, 1], lists: [0: list])
+        if successor.followsStop { network.stop(1) } else { network.kill(1) }
+        network.peerLists[1] = []
+        network.nodes[1].options.installation = nil
+        network.nodes[1].options.cluster?.gossip.name = NodeName(successor.name)
+        network.start(1, settings: Self.file(2))
+        #expect(Self.spread(&network, within: 200) == [1, 1])
+        #expect(network.sent.map(\.node).sorted() == [0, 1])
+        #expect(network.warnings(0).contains { $0.hasPrefix("\(successor.name) at 10.0.0.2:9094 belongs to") })
+        #expect(network.warnings(1).contains { $0.hasPrefix("node-0 at 10.0.0.1:9094 belongs to another") })
+    }
+
+    @Test func `two clusters that one list joins each share among themselves`() {
+        var network = Self.network([1, 1, 2, 2], lists: [0: [1], 1: [0], 2: [3], 3: [2, 0]])
+        #expect(Self.spread(&network, within: 40) == [2, 2, 2, 2] && network.warnings(1).count == 2)
+    }
+
+    @Test func `a rolling reload keeps sharing`() {
+        var network = Self.network([1, 1, 1], lists: [0: [], 1: [0], 2: [1]])
+        for node in 0..<3 {
+            network.reload(node, Self.file(2))
+            network.run(to: network.seconds + 30)
+            #expect(Self.spread(&network) == [3, 3, 3])
+        }
+    }
+
+    @Test(arguments: [0, 1, 2]) func `a node that returns with a newer file keeps sharing`(node: Int) {
+        var network = Self.network([1, 1, 1], lists: [0: [], 1: [0], 2: [1]])
+        network.stop(node)
+        for other in 0..<3 where other != node { network.reload(other, Self.file(2)) }
+        network.run(to: 300)
+        network.start(node, settings: Self.file(3))
+        network.run(to: 315)
+        #expect(Self.spread(&network) == [3, 3, 3])
+    }
+
+    @Test(arguments: [[:], [0: [], 1: [0], 2: [0]]] as [[Int: [Int]]])
+    func `an empty node with another file is known by the lists of peers`(lists: [Int: [Int]]) {
+        var network = Self.network([1, 2, 3], lists: lists)
+        #expect(Self.spread(&network) == [3, 3, 3])
+        #expect(Set(network.nodes.compactMap(\.options.installation)).count == 1)
+    }
+
+    @Test func `a node of an earlier version shares with all`() {
+        var network = Self.network([1, 1, 0], lists: [0: [1], 1: [0], 2: [0]])
+        #expect(Self.spread(&network) == [3, 3, 3])
+    }
+
+    @Test func `a stranger belongs to the installation once it has the same file`() {
+        var network = Self.network([1, 1, 2], lists: [0: [1], 1: [0], 2: [0]])
+        #expect(Self.spread(&network) == [2, 2, 1])
+        network.reload(2, Self.file(1))
+        network.run(to: 100)
+        #expect(network.disagreement([0, 1, 2]) == nil && network.warnings(0) == [])
+    }
+}
