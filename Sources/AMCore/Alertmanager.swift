@@ -103,7 +103,9 @@ package struct Alertmanager: Sendable {
         nameLimit = AlertnameLimit(limit: options.perAlertnameLimit)
         alertLimit = AlertLimit(options.totalAlertLimit, options.limits.overload)
         cluster = options.cluster.map {
-            Cluster($0, options.limits, isShadow: options.shadow != nil, configuration: settings.contentHash, at: now)
+            Cluster(
+                $0, options.limits, isShadow: options.shadow != nil, configuration: settings.contentHash,
+                at: now)
         }
         shadow = options.shadow.map {
             Shadow($0, peerTimeout: options.cluster?.peerTimeout ?? .zero, at: now)
@@ -112,7 +114,8 @@ package struct Alertmanager: Sendable {
             sharing = AlertSharing(
                 own: settings.gossip.name, limits: options.limits.sharing,
                 configuration: tables.settings.contentHash, at: now)
-            sharing?.installation = Installation(options, configuration: tables.settings.contentHash, at: now.wall)
+            sharing?.installation = Installation(
+                options, configuration: tables.settings.contentHash, at: now.wall)
         }
         timers.add(.alive, at: now.steady + options.limits.aliveInterval)
         timers.add(.collectAlerts, at: now.steady + options.alertGCInterval)

@@ -31,7 +31,8 @@ enum PendingEffect: Sendable {
 
     func waits(despite lag: DiskLag) -> Bool {
         switch self {
-        case .effect(.deliver), .effect(.cancel), .effect(.encodeState), .publish, .share: lag < .notifications
+        case .effect(.deliver), .effect(.cancel), .effect(.encodeState), .publish, .share:
+            lag < .notifications
         case .replyToRepeatingSender: lag < .posts
         case .effect, .events, .confirmBeat: true
         }

@@ -78,7 +78,9 @@ package final class FairQueue<Item> {
     private(set) var waiting = 0
 
     /// Beyond `mostWaiting` requests that wait, each owner may still have `perHost` of them.
-    package init(total: Int, perHost: Int, mostWaiting: Int = .max, patience: GoDuration = ClientLimits().patience) {
+    package init(
+        total: Int, perHost: Int, mostWaiting: Int = .max, patience: GoDuration = ClientLimits().patience
+    ) {
         self.patience = patience
         self.total = max(total, 1)
         self.perHost = max(perHost, 1)
@@ -86,7 +88,9 @@ package final class FairQueue<Item> {
     }
 
     /// Adds a request; `next` or `overdue` returns it when it may start. Returns: nil if too many wait.
-    package func add(_ item: Item, owner: String, host: String, at now: SteadyTime = SystemClock.steady()) -> Ticket? {
+    package func add(_ item: Item, owner: String, host: String, at now: SteadyTime = SystemClock.steady())
+        -> Ticket?
+    {
         guard waiting < mostWaiting || (owners[owner]?.waiting ?? 0) < perHost else { return nil }
         let lane = lane(Key(owner: owner, host: host))
         let ticket = Ticket(item, in: lane, overdueAt: now + patience)
@@ -154,7 +158,9 @@ package final class FairQueue<Item> {
     private var isCrowded: Bool { running >= total / 2 }
 
     private func overdueAt(_ lane: Lane) -> SteadyTime? {
-        guard lane.running > 0, running < total * 2 / 3, let due = lane.tickets.first?.overdueAt else { return nil }
+        guard lane.running > 0, running < total * 2 / 3, let due = lane.tickets.first?.overdueAt else {
+            return nil
+        }
         return isCrowded ? max(due, lane.probe?.until ?? due) : due
     }
 

@@ -50,7 +50,9 @@ final class TransferLoop {
         roots = AuthorityBundle(environment: environment)
         self.dials = dials
         self.files = files
-        queue = FairQueue(total: limits.total, perHost: limits.perHost, mostWaiting: limits.waiting, patience: limits.patience)
+        queue = FairQueue(
+            total: limits.total, perHost: limits.perHost, mostWaiting: limits.waiting,
+            patience: limits.patience)
         am_curlm_set_long(multi, CURLMOPT_PIPELINING, Int(CURLPIPE_MULTIPLEX))
         am_curlm_set_long(multi, CURLMOPT_MAXCONNECTS, limits.idleConnections)
         // libcurl closes an unused connection if a new one would exceed this limit.

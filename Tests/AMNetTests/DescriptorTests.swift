@@ -45,7 +45,9 @@ import Testing
 
     @Test func `a mail does not wait for connections that hang`() async {
         let slots = ConnectionSlots(total: 12, perHost: 1)
-        for _ in 0..<8 { _ = await slots.enter(owner: "a", host: "h", until: SystemClock.steady() + .minutes(1)) }
+        for _ in 0..<8 {
+            _ = await slots.enter(owner: "a", host: "h", until: SystemClock.steady() + .minutes(1))
+        }
         #expect(slots.open == 8)
     }
 

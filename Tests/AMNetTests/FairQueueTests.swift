@@ -15,7 +15,9 @@ import Testing
         return started
     }
 
-    private func at(_ milliseconds: Int) -> SteadyTime { SteadyTime(nanoseconds: Int64(milliseconds) * 1_000_000) }
+    private func at(_ milliseconds: Int) -> SteadyTime {
+        SteadyTime(nanoseconds: Int64(milliseconds) * 1_000_000)
+    }
 
     @Test func `requests wait for their share only briefly, and other owners keep theirs`() {
         let queue = FairQueue<String>(total: 2_048, perHost: 64)
@@ -27,7 +29,9 @@ import Testing
         #expect(queue.running == 1_365 && hang(100, "pager", at: "other", in: queue) == 64)
     }
 
-    @Test func `behind thousands that hang the newest starts within a second, and the next with its answer`() throws {
+    @Test func `behind thousands that hang the newest starts within a second, and the next with its answer`()
+        throws
+    {
         let queue = FairQueue<String>(total: 2_048, perHost: 64)
         hang(3_000, "pager", at: "gateway", in: queue)
         #expect(queue.overdue(at: at(250)).count == 961)

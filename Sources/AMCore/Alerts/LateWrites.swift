@@ -47,8 +47,11 @@ extension Alertmanager {
     /// - Parameter mayLag: Whether a sender or a peer will say it again.
     mutating func writeTimes(_ slot: UInt32, old: AlertTimes, joins: Bool, mayLag: Bool = true) {
         let times = tables.alerts[slot].times
-        if mayLag, !joins, !times.isOtherState(than: old, at: now.wall) { return writeLater(slot) }
-        pending.noteNewsOfAlerts()
+        let isRepeat = mayLag && !joins && !times.isOtherState(than: old, at: now.wall)
+        // After a crash it would seem to have run out. Nobody waits for this write.
+        let wasAboutToEnd = now.wall < old.endsAt && old.endsAt <= now.wall + options.limits.refreshLag
+        if isRepeat, !wasAboutToEnd { return writeLater(slot) }
+        if !isRepeat { pending.noteNewsOfAlerts() }
         if joins { out.changes.append(.membership(slot: slot, groups: groupNumbers(slot))) }
         if lateWrites.withDetails.contains(slot) {
             lateWrites.writeDetails(tables.alerts, to: &out.changes)

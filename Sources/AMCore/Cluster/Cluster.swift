@@ -93,7 +93,10 @@ struct Cluster: Sendable {
         var failures: [String] = []
     }
 
-    init(_ settings: ClusterSettings, _ limits: Limits, isShadow: Bool = false, configuration: UInt64 = 0, at now: Now) {
+    init(
+        _ settings: ClusterSettings, _ limits: Limits, isShadow: Bool = false, configuration: UInt64 = 0,
+        at now: Now
+    ) {
         self.settings = settings
         self.isShadow = isShadow
         self.limits = limits

@@ -126,5 +126,7 @@ enum QueueCall: Sendable {
 
 extension Flush {
     /// Whether a queue waits for the notification of a delivery.
-    func isCalled(_ i: Int) -> Bool { if case .open = queueCall { deliveries[i].id == called } else { false } }
+    func isCalled(_ i: Int) -> Bool {
+        if case .open = queueCall { deliveries[i].id == called } else { false }
+    }
 }

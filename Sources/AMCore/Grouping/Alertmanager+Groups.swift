@@ -89,7 +89,8 @@ extension Alertmanager {
         let row = GroupRow(
             number: group.number, route: tables.routes.entries[group.route].identity,
             labels: texts ?? tables.labels.texts.set(group.labels), dueAt: group.dueWall,
-            wasFlushed: group.wasFlushed, isFlushing: isFlushing, missed: group.missed, watch: onCall.watches[at])
+            wasFlushed: group.wasFlushed, isFlushing: isFlushing, missed: group.missed,
+            watch: onCall.watches[at])
         return shadow == nil ? row : row.withoutPretence
     }
 

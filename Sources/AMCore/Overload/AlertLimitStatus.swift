@@ -21,7 +21,8 @@ package struct AlertLimitStatus: Sendable, Equatable {
                 isLowered
                 ? " and has a lower limit on all alerts for a while; check the memory limit"
                 : "; find out what has ended them"
-            all.append("safe start: several starts did not last, so this one left out the stored alerts" + rest)
+            all.append(
+                "safe start: several starts did not last, so this one left out the stored alerts" + rest)
         }
         if !refusedNames.isEmpty {
             let names = refusedNames.map { Quote.quote($0) }.joined(separator: ", ")

@@ -42,7 +42,9 @@ struct SafeStart: Sendable {
             LogField("starts", .int(shortStarts)), LogField("dropped_alerts", .int(alerts)),
             LogField("dropped_groups", .int(groups)),
         ]
-        if let limit { fields += [LogField("limit", .int(limit)), LogField("limit_for", .duration(limits.safeTime))] }
+        if let limit {
+            fields += [LogField("limit", .int(limit)), LogField("limit_for", .duration(limits.safeTime))]
+        }
         let words = "Safe start: the last starts did not last, so only silences and notification log are kept"
         return LogLine(.error, words, component: "journal", fields)
     }

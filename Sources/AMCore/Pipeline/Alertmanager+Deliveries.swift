@@ -14,7 +14,8 @@ extension Alertmanager {
                 if let until { timers.add(flush.retryTimer(of: i), at: until) }
             case .send(var notification):
                 notification.trace = tracer.attemptBegan(notification, flush, i, at: now.wall)
-                let begun = beginAttempt(of: &flush.deliveries[i], sending: notification, for: .flush(flush.number, i))
+                let begun = beginAttempt(
+                    of: &flush.deliveries[i], sending: notification, for: .flush(flush.number, i))
                 if flush.isCalled(i) { flush.queueCall = .answered(begun) } else { send(begun) }
             }
             return

@@ -45,7 +45,8 @@ extension AlertSharing {
     }
 
     private mutating func findProblems() {
-        let problems = strangerProblems() + configurationProblems() + clockProblems() + missingSenderProblems()
+        let problems =
+            strangerProblems() + configurationProblems() + clockProblems() + missingSenderProblems()
         let changes = health.examine(problems, at: now.steady)
         for sentence in changes.begun {
             actions.append(.log(LogLine(.warn, sentence, component: "cluster")))

@@ -198,7 +198,9 @@ struct AlertSharing: Sendable {
         setPeers(names, reader, using: &random)
     }
 
-    private mutating func setPeers(_ live: [NodeName], _ reader: AlertReader, using random: inout SeededRandom) {
+    private mutating func setPeers(
+        _ live: [NodeName], _ reader: AlertReader, using random: inout SeededRandom
+    ) {
         if !live.isEmpty { completeEntries(reader) }
         let before = peers
         guard live != before else { return }

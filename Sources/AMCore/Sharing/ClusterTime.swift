@@ -73,7 +73,7 @@ package struct ClusterTime: Sendable {
 
 extension GoDuration {
     /// The difference, limited to the range of the type.
-    static func - (a: GoDuration, b: GoDuration) -> GoDuration {
+    package static func - (a: GoDuration, b: GoDuration) -> GoDuration {
         let (difference, overflow) = a.nanoseconds.subtractingReportingOverflow(b.nanoseconds)
         return GoDuration(nanoseconds: overflow ? (a < b ? .min : .max) : difference)
     }

@@ -78,7 +78,9 @@ struct Installation: Sendable {
     }
 
     /// Returns: the nodes that belong to it, and the greetings to send.
-    mutating func review(configuration: UInt64) -> (peers: [NodeName], greetings: [(NodeName, PeerMessage.Greeting)]) {
+    mutating func review(configuration: UInt64) -> (
+        peers: [NodeName], greetings: [(NodeName, PeerMessage.Greeting)]
+    ) {
         for (name, claim) in claims.sorted(by: { $0.key < $1.key }) where !isOwn(claim.id) {
             guard claim.configuration == configuration || isInvited(name, claim.greeting) else { continue }
             formerIDs = formerIDs.suffix(mostNodes) + [max(id, claim.id)]
@@ -101,7 +103,8 @@ struct Installation: Sendable {
     }
 
     private func greeting(to node: Node) -> PeerMessage.Greeting {
-        listed.isEmpty ? .listsNobody(since: startedAt) : listed.contains(node.endpoint) ? .listsYou : .listsOthers
+        listed.isEmpty
+            ? .listsNobody(since: startedAt) : listed.contains(node.endpoint) ? .listsYou : .listsOthers
     }
 
     /// That this node lists an address is not enough, because the address may have changed hands since its start.

@@ -71,6 +71,7 @@ struct DiskPatience {
     private mutating func count(until time: SteadyTime) {
         guard time > countedAt else { return }
         let span = time - exchange(&countedAt, with: time)
-        arrears = holdsSender ? arrears + span : max(.zero, arrears - GoDuration(nanoseconds: span.nanoseconds / 2))
+        arrears =
+            holdsSender ? arrears + span : max(.zero, arrears - GoDuration(nanoseconds: span.nanoseconds / 2))
     }
 }

@@ -39,11 +39,13 @@ import Testing
         if successor.followsStop { network.stop(1) } else { network.kill(1) }
         network.peerLists[1] = []
         network.nodes[1].options.installation = nil
-        network.nodes[1].options.cluster?.gossip.name = NodeName(successor.name)
+        let gossip = GossipSettings(name: NodeName(successor.name), advertised: network.nodes[1].endpoint)
+        network.nodes[1].options.cluster?.gossip = gossip
         network.start(1, settings: Self.file(2))
         #expect(Self.spread(&network, within: 200) == [1, 1])
         #expect(network.sent.map(\.node).sorted() == [0, 1])
-        #expect(network.warnings(0).contains { $0.hasPrefix("\(successor.name) at 10.0.0.2:9094 belongs to") })
+        #expect(
+            network.warnings(0).contains { $0.hasPrefix("\(successor.name) at 10.0.0.2:9094 belongs to") })
         #expect(network.warnings(1).contains { $0.hasPrefix("node-0 at 10.0.0.1:9094 belongs to another") })
     }
 

@@ -18,6 +18,10 @@ import Testing
         .effect(.cancel(DeliveryID(number: number)))
     }
 
+    private static func newAlert(_ scene: EngineScene) -> AlertBatch {
+        AlertBatch(alerts: [PlainAlert(labels: ["alertname": "New"])], now: scene.wall(1))
+    }
+
     @Test func `effects leave in the order of their turns, none before the changes that it confirms`() {
         var pending = PendingEffects()
         for (turn, hasChanges) in [(1, true), (2, false), (3, true), (4, false)] as [(UInt64, Bool)] {
@@ -37,7 +41,7 @@ import Testing
         var scene = EngineScene(.simple())
         scene.post(["alertname": "A"], until: 100)
         let later = Now(wall: scene.wall(1), steady: scene.now.steady + .seconds(1))
-        let flush = scene.value.turn([.alerts(AlertBatch(), scene.request())], at: later)
+        let flush = scene.value.turn([.alerts(Self.newAlert(scene), scene.request())], at: later)
         let ids = flush.effects.compactMap { if case .deliver(let sent) = $0 { sent.id } else { nil } }
         let outcome = DeliveryOutcome(id: try #require(ids.first), result: .delivered(keep: nil), seconds: 0)
         let end = scene.value.turn([.delivered(outcome)], at: later)
@@ -70,13 +74,13 @@ import Testing
         let second = value.turn(
             [
                 .setSilence(Self.draft(scene, "B"), RequestID(number: 2)),
-                .alerts(AlertBatch(), RequestID(number: 3)),
+                .alerts(Self.newAlert(scene), RequestID(number: 3)),
             ], at: scene.now, durableUpTo: 0)
         let third = value.turn([.journal(failure: "full")], at: scene.now, durableUpTo: first.number)
         let fourth = value.turn(
             [
                 .setSilence(Self.draft(scene, "C"), RequestID(number: 4)),
-                .alerts(AlertBatch(), RequestID(number: 5)),
+                .alerts(Self.newAlert(scene), RequestID(number: 5)),
             ], at: scene.now, durableUpTo: first.number)
         #expect(Self.replies(first) == [] && Self.replies(second) == [])
         #expect(Self.replies(third) == ["1 kept", "2 unavailable", "3 accepted"])
