@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Compares AMServer with Alertmanager, then runs the tests that only AMServer can pass.
-#   run.sh [api] [notify] [amtool] [import] [kill9] [disk] [openapi] [tracing] [signatures] [calls] [buttons] [calendar] [stories] [mesh] [shadow]     default: all except import
+#   run.sh [api] [notify] [amtool] [import] [kill9] [disk] [openapi] [tracing] [signatures] [calls] [buttons] [calendar] [stories] [mesh] [shadow] [delays]     default: all except import
 #   run.sh [recipes] [tenants] [tenants-cost] [matrix] [kubernetes]     the examples against real programs; default: the first two
-#   run.sh stories|mesh|shadow [--OPTION…]     the options are those of stories.py, mesh.py or shadow.py
+#   run.sh stories|mesh|shadow|delays [--OPTION…]     the options are those of its script
 # AMSERVER, AMTOOL, ORIGINAL and ORIGINAL_AMTOOL are paths of alertmanager programs; the last two are for Alertmanager. Exit code 1:
 # a test failed, or there is a difference that differences.tsv does not list.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/setup.sh"
 here=$root/Tests/Conformance
-[ $# -gt 0 ] || set -- api notify amtool kill9 disk openapi tracing signatures calls buttons calendar stories mesh shadow recipes tenants
+[ $# -gt 0 ] || set -- api notify amtool kill9 disk openapi tracing signatures calls buttons calendar stories mesh shadow delays recipes tenants
 options=()
 if [[ ${2:-} == --* ]]; then
     options=("${@:2}")
@@ -72,6 +72,12 @@ for name in "$@"; do
     import) part "import of 10,000 silences" "$here/import_silences.py" "$amserver" "$client" "$alertmanager" "$alertmanager_client" ;;
     kill9) part "kill -9 at random moments" "$here/kill9.py" "$amserver" ;;
     disk) part "a full disk" "$here/disk_full.py" "$amserver" ;;
+    delays)
+        use_python_packages "$root/.build-conform" "$here/requirements.txt"
+        fetch_original
+        PATH=$original/usr/bin:$PATH
+        part "late pages" "$here/delays.py" "$amserver" "${alertmanager:-$original/usr/bin/prometheus-alertmanager}" "${options[@]}"
+        ;;
     openapi)
         use_python_packages "$root/.build-conform" "$here/requirements.txt"
         part "api/openapi.yaml" "$here/openapi.py" "$amserver"
@@ -133,7 +139,7 @@ for name in "$@"; do
         part "a shadow" "$here/shadow.py" "$amserver" "$client" "$alertmanager" "${options[@]}"
         ;;
     *)
-        echo "there is no part $name; there are api, notify, amtool, import, kill9, disk, openapi, tracing, signatures, calls, buttons, calendar, stories, mesh, shadow, recipes, tenants, tenants-cost, matrix and kubernetes" >&2
+        echo "there is no part $name; there are api, notify, amtool, import, kill9, disk, openapi, tracing, signatures, calls, buttons, calendar, stories, mesh, shadow, delays, recipes, tenants, tenants-cost, matrix and kubernetes" >&2
         exit 2
         ;;
     esac

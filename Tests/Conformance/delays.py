@@ -1,0 +1,267 @@
+"""How late a bad receiver or a slow disk makes a page, beside Alertmanager.
+
+A real Prometheus feeds each program in turn. The times mean little on a machine that is busy otherwise.
+"""
+
+import argparse
+import json
+import re
+import resource
+import sys
+import threading
+import time
+from collections import Counter
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime
+from functools import partial
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+from real_programs import Machine, eventually
+
+# The pages come last, so Prometheus sends them behind all other alerts.
+RULES = """
+groups:
+  - name: all
+    interval: 5s
+    rules:
+      - {alert: Crowd, expr: crowd * time(), annotations: {description: 'The value is {{ $value }}.'}}
+      - {alert: Storm, expr: storm}
+      - {alert: Page, expr: page}
+"""
+CONFIGURATION = """
+route:
+  receiver: pager
+  group_by: [alertname, number]
+  group_wait: 0s
+  routes: [{matchers: [alertname=Crowd], receiver: nobody, group_by: [alertname]}]
+receivers: [{name: nobody}, {name: pager, webhook_configs: [{url: 'http://%s/', send_resolved: false}]}]
+"""
+# The time that a node waits for the one before it, and a little more. Unit: seconds.
+PEER_WAIT = 18
+
+
+class Handler(BaseHTTPRequestHandler):
+    server: "Outside"
+    protocol_version = "HTTP/1.1"
+
+    def do_GET(self) -> None:
+        series = dict(self.server.series)
+        lines = (f'{name}{{number="{n}"}} 1\n' for name, count in series.items() for n in range(count))
+        self.answer(200, ("Content-Type", "text/plain; version=0.0.4"), "".join(lines).encode())
+
+    def do_POST(self) -> None:
+        alert = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["alerts"][0]
+        self.server.was_called = True
+        if self.server.is_down:
+            return self.answer(503, ("Retry-After", "3600"))
+        delay = time.time() - datetime.fromisoformat(alert["startsAt"]).timestamp()
+        self.server.messages.append((alert["labels"]["alertname"], alert["labels"]["number"], delay))
+        self.server.closing.wait(self.server.answer_time)
+        self.answer(200, ("Content-Type", "text/plain"))
+
+    def answer(self, status: int, header: tuple[str, str], body: bytes = b"") -> None:
+        self.send_response(status)
+        self.send_header(*header)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def handle(self) -> None:
+        with suppress(ConnectionError):
+            super().handle()
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+
+class Outside(ThreadingHTTPServer):
+    """The target of Prometheus, and the receiver."""
+
+    request_queue_size = 4096
+
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.address = f"127.0.0.1:{self.server_port}"
+        self.series: dict[str, int] = {}
+        self.answer_time = 0.0
+        self.is_down = self.was_called = False
+        self.closing = threading.Event()
+        # The name and the number of each alert, and its age in seconds.
+        self.messages: list[tuple[str, str, float]] = []
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def server_close(self) -> None:
+        self.closing.set()
+        self.shutdown()
+        super().server_close()
+
+    def pages(self) -> dict[str, float]:
+        return {number: delay for name, number, delay in self.messages[::-1] if name == "Page"}
+
+    def page(self, count: int, **others: int) -> None:
+        """Lets so many pages fire in all, and waits for them."""
+        self.series = self.series | others | {"page": count}
+        eventually("the pages arrive", lambda: len(self.pages()) == count)
+
+
+@dataclass
+class Result:
+    delay: float
+    duplicates: int
+    dropped: int
+    names_slow_disk: bool
+
+    def __str__(self) -> str:
+        return f"{self.delay:4.1f} s, {self.duplicates} twice, {self.dropped} dropped"
+
+
+@dataclass
+class Case:
+    play: Callable[[Outside], None]
+    # How much later than Alertmanager's a page may be. Unit: seconds.
+    allowance: float = 3
+    nodes: int = 1
+    # The time of a synchronization on the first node. Unit: seconds.
+    disk: float = 0
+
+
+def hung_requests(outside: Outside, groups: int) -> None:
+    outside.answer_time, outside.series = 600, {"storm": groups}
+    eventually("the storm arrives", lambda: outside.was_called)
+    time.sleep(5)
+    outside.answer_time = 0
+    outside.page(1)
+
+
+def slow_receiver(outside: Outside, groups: int, seconds: float) -> None:
+    outside.answer_time = seconds
+    outside.page(1, storm=groups)
+
+
+def maintenance_page(outside: Outside) -> None:
+    outside.is_down, outside.series = True, {"page": 1}
+    eventually("the first attempt arrives", lambda: outside.was_called)
+    time.sleep(2)
+    outside.is_down = False
+    outside.page(1)
+
+
+def crowded_prometheus(outside: Outside, alerts: int) -> None:
+    """The first pages come behind new alerts, and the others behind their repeats."""
+    for count in range(5, 31, 5):
+        outside.page(count, crowd=alerts)
+
+
+def start_nodes(machine: Machine, program: Path, count: int, outside: Outside) -> list[str]:
+    """Returns their addresses once they have settled."""
+    configuration = machine.write("alertmanager.yml", CONFIGURATION % outside.address)
+    machine.run(
+        "clang", "-shared", "-fPIC", "-o", "slow.so", Path(__file__).resolve().with_name("slow_sync.c")
+    )
+    ports = [(machine.port(), machine.port()) for _ in range(count)]
+    for number, (web, gossip) in enumerate(ports):
+        machine.start(
+            *(f"node-{number}", web, "env", "LD_PRELOAD=./slow.so", f"SLOW_SYNC=disk-{number}", program),
+            *(f"--config.file={configuration}", f"--storage.path=data-{number}"),
+            *(f"--web.listen-address=127.0.0.1:{web}", f"--cluster.listen-address=127.0.0.1:{gossip}"),
+            *(f"--cluster.peer-name=node-{number}", f"--cluster.peer=127.0.0.1:{ports[0][1]}"),
+            "--cluster.settle-timeout=3s",
+        )
+    addresses, client = [f"127.0.0.1:{web}" for web, _ in ports], machine.client()
+
+    def is_ready(address: str) -> bool:
+        cluster = client.get(f"http://{address}/api/v2/status").json()["cluster"]
+        return cluster["status"] == "ready" and len(cluster["peers"]) == count
+
+    eventually("the cluster is ready", lambda: all(map(is_ready, addresses)))
+    return addresses
+
+
+def start_prometheus(machine: Machine, nodes: list[str], outside: Outside) -> str:
+    """Returns its URL. Its batches are those of version 2, which make the most posts."""
+    settings = {
+        "global": {"scrape_interval": "2s"},
+        "rule_files": [str(machine.write("rules.yml", RULES))],
+        "scrape_configs": [{"job_name": "outside", "static_configs": [{"targets": [outside.address]}]}],
+        "alerting": {"alertmanagers": [{"static_configs": [{"targets": nodes}]}]},
+    }
+    port, file = machine.port(), machine.write("prometheus.yml", json.dumps(settings))
+    machine.start(
+        *("prometheus", port, "prometheus", f"--config.file={file}", "--storage.tsdb.path=tsdb"),
+        *(f"--web.listen-address=127.0.0.1:{port}", "--rules.alert.resend-delay=9s"),
+        "--alertmanager.notification-batch-size=64",
+    )
+    url, client = f"http://127.0.0.1:{port}", machine.client()
+    eventually(
+        "Prometheus knows the nodes", lambda: nodes[0] in client.get(url + "/api/v1/alertmanagers").text
+    )
+    return url
+
+
+def measure(case: Case, program: Path) -> Result:
+    with Outside() as outside, Machine() as machine:
+        nodes = start_nodes(machine, program, case.nodes, outside)
+        prometheus = start_prometheus(machine, nodes, outside)
+        machine.write("disk-0", str(case.disk))
+        case.play(outside)
+        time.sleep(PEER_WAIT * (case.nodes - 1))
+        metrics = machine.client().get(prometheus + "/metrics").text
+        lost = re.findall(r"^prometheus_notifications_(?:dropped|errors)_total\S* (\S+)", metrics, re.M)
+        assert lost, "Prometheus does not say what it has dropped"
+        counts = Counter(message[:2] for message in list(outside.messages))
+        return Result(
+            delay=max(outside.pages().values()),
+            duplicates=counts.total() - len(counts),
+            dropped=int(sum(map(float, lost))),
+            names_slow_disk="the disk is slow"
+            in machine.client().get(f"http://{nodes[0]}/api/v2/status").text,
+        )
+
+
+def cases(alerts: int) -> dict[str, Case]:
+    crowd = partial(crowded_prometheus, alerts=alerts)
+    return {
+        "70 requests hang": Case(partial(hung_requests, groups=70)),
+        "1,500 requests hang": Case(partial(hung_requests, groups=1500)),
+        "1,000 answers of 3 s": Case(partial(slow_receiver, groups=1000, seconds=3), nodes=3),
+        "3,000 answers of 0.5 s": Case(partial(slow_receiver, groups=3000, seconds=0.5)),
+        "503 asks for an hour": Case(maintenance_page),
+    } | {f"disk of {disk} s": Case(crowd, allowance=5, nodes=2, disk=disk) for disk in (0.1, 1, 4, 7)}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("amserver", type=Path)
+    parser.add_argument("alertmanager", type=Path)
+    parser.add_argument("--only", default="", help="a pattern for the names of the cases")
+    parser.add_argument("--alerts", type=int, default=8000, help="how many are posted to a slow disk")
+    options = parser.parse_args()
+    chosen = {name: case for name, case in cases(options.alerts).items() if re.search(options.only, name)}
+    if not chosen:
+        parser.error("no case has such a name")
+    _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    # Alertmanager does not wait for its disk, so one run stands for all speeds.
+    originals: dict[Callable[[Outside], None], Result] = {}
+    failures = 0
+    for name, case in chosen.items():
+        if case.play not in originals:
+            originals[case.play] = measure(case, options.alertmanager.resolve())
+        ours, theirs = measure(case, options.amserver.resolve()), originals[case.play]
+        checks = {
+            "too late": ours.delay > theirs.delay + case.allowance,
+            "duplicates": ours.duplicates > (0 if case.disk else theirs.duplicates),
+            "alerts are dropped": ours.dropped > 0,
+            "the status does not name the disk": case.disk > 0 and not ours.names_slow_disk,
+        }
+        faults = ", ".join(fault for fault, is_found in checks.items() if is_found)
+        failures += bool(faults)
+        print(f"{name:23} AMServer {ours}; Alertmanager {theirs}: {faults or 'ok'}", flush=True)
+    return 1 if failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
