@@ -3,6 +3,9 @@ image:
   repository: registry.example.org/amserver
   tag: VERSION
 replicaCount: 3
+# Give each installation its own label. While it is rolled out to a running cluster, notifications may come twice.
+extraArgs:
+  cluster.label: CLUSTER-NAME
 podAntiAffinity: soft
 podDisruptionBudget: {maxUnavailable: 1}
 resources:
