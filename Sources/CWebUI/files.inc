@@ -315,6 +315,9 @@ static const unsigned char ui_js_model_story_js[] = {
 static const unsigned char ui_js_other_pages_js[] = {
 #embed "ui/js/other-pages.js"
 };
+static const unsigned char ui_js_pages_alerts_details_link_js[] = {
+#embed "ui/js/pages/alerts/details-link.js"
+};
 static const unsigned char ui_js_pages_alerts_details_js[] = {
 #embed "ui/js/pages/alerts/details.js"
 };
@@ -560,6 +563,7 @@ static const am_webui_file files[] = {
     {"js/model/silence.js", "text/javascript; charset=utf-8", ui_js_model_silence_js, sizeof ui_js_model_silence_js},
     {"js/model/story.js", "text/javascript; charset=utf-8", ui_js_model_story_js, sizeof ui_js_model_story_js},
     {"js/other-pages.js", "text/javascript; charset=utf-8", ui_js_other_pages_js, sizeof ui_js_other_pages_js},
+    {"js/pages/alerts/details-link.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_link_js, sizeof ui_js_pages_alerts_details_link_js},
     {"js/pages/alerts/details.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_js, sizeof ui_js_pages_alerts_details_js},
     {"js/pages/alerts/headline.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_headline_js, sizeof ui_js_pages_alerts_headline_js},
     {"js/pages/alerts/list-view.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_list_view_js, sizeof ui_js_pages_alerts_list_view_js},

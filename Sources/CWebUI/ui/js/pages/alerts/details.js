@@ -19,13 +19,12 @@ import { endingText, storySign } from "../../components/story.js";
 import { alertFacts } from "../../data/alert-facts.js";
 import { now } from "../../data/clock.js";
 import { lastDay, recentHistory } from "../../data/history.js";
-import { address, linkWith, navigate } from "../../data/navigation.js";
+import { linkWith, navigate } from "../../data/navigation.js";
 import { calendar, settings, severityScale } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { equalMatchers, matcherFromApi, writeMatcher } from "../../filter/matcher.js";
 import { withQuery } from "../../model/address.js";
-import { memoize } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
 import { comingEvents, explainGroup, pastEvents } from "../../model/explain.js";
 import { leadingGroup, membersOf, unacknowledged } from "../../model/groups.js";
@@ -39,11 +38,6 @@ import { joinPresent } from "../../text/words.js";
 import { suppressions } from "./suppressions.js";
 
 const MOST_EARLIER = 5;
-
-const querySuffix = memoize((/** @type {URLSearchParams} */ query) => withQuery("", {}, query));
-
-/** @param {string} id */
-export const detailsLink = (id) => `#/alert/${id}${querySuffix(address.query)}`;
 
 export const closeDetails = () => navigate(linkWith({}, "/alerts"));
 

@@ -12,7 +12,7 @@ import { clamp, Memo, memoize } from "../../model/collections.js";
 import { describeChanges, Group, groupAlerts, sortAlerts } from "../../model/groups.js";
 import { SETTING_CHOICES } from "../../model/settings.js";
 import { SECOND } from "../../text/duration.js";
-import { detailsLink } from "./details.js";
+import { detailsLink } from "./details-link.js";
 import { notifiedLineCount } from "./notified.js";
 
 export const ORDERS = {

@@ -17,7 +17,7 @@ import { toggleAll } from "../../model/collections.js";
 import { labelsText, pickLabels } from "../../model/labels.js";
 import { labelsBeside } from "../../model/lines.js";
 import { roughDuration, SECOND } from "../../text/duration.js";
-import { detailsLink } from "./details.js";
+import { detailsLink } from "./details-link.js";
 
 const MOST_LABELS = 2;
 const HIGHLIGHT_TIME = 2 * SECOND;

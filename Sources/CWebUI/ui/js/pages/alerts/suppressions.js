@@ -11,7 +11,7 @@ import { h } from "../../dom/h.js";
 import { labelsTest, matcherFromApi } from "../../filter/matcher.js";
 import { formatDuration } from "../../text/duration.js";
 import { capitalize, listWords } from "../../text/words.js";
-import { detailsLink } from "./details.js";
+import { detailsLink } from "./details-link.js";
 
 /**
  * @param {Alert} alert

@@ -21,7 +21,7 @@ import { unacknowledged } from "../../model/groups.js";
 import { textsOf } from "../../model/lines.js";
 import { isUnsent, recipientIn } from "../../model/sent.js";
 import { capitalize, formatNumber, joinPresent } from "../../text/words.js";
-import { detailsLink } from "../alerts/details.js";
+import { detailsLink } from "../alerts/details-link.js";
 import { conditionText } from "../alerts/row.js";
 
 const MOST_ENTRIES = 4;
