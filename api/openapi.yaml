@@ -273,6 +273,55 @@ paths:
         "400": {$ref: "#/components/responses/BadQuery"}
         default: {$ref: "#/components/responses/NotServed"}
 
+  /api/amserver/v1/alerts/escalate:
+    post:
+      operationId: escalateAlerts
+      summary: Make the next escalation step due now
+      description: >-
+        For the groups of the selected alerts that are neither acknowledged nor muted. `filter` or `fingerprint` is
+        required. Requests within 10 seconds advance a group by one step, and get the same answer.
+      tags: [On-call]
+      x-right: silence
+      x-feature: escalate
+      parameters:
+        - $ref: "#/components/parameters/filter"
+        - $ref: "#/components/parameters/fingerprint"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                createdBy: {type: string, maxLength: 100, description: Required unless a user is signed in.}
+      responses:
+        "200":
+          description: The groups that are escalated, and to whom.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [groups]
+                properties:
+                  groups:
+                    type: array
+                    items:
+                      type: object
+                      required: [labels, receivers, escalatedBy]
+                      properties:
+                        labels: {$ref: "#/components/schemas/Labels"}
+                        receivers: {type: array, items: {type: string}}
+                        escalatedBy: {type: string}
+        "400": {$ref: "#/components/responses/BadBody"}
+        "403": {$ref: "#/components/responses/SilenceForbidden"}
+        "409":
+          description: No alert matches, no group has a next step, or more than 1,000 have one.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        default: {$ref: "#/components/responses/NotServed"}
+
   /api/amserver/v1/alerts/resolve:
     post:
       operationId: resolveAlerts
@@ -981,6 +1030,8 @@ paths:
               properties:
                 createdBy: {type: string, maxLength: 100, description: By default the receiver's name.}
                 duration: {type: string, default: 1h, description: At most `24h`.}
+                action: {enum: [escalate], description: What to do instead of acknowledging.}
+                shownAt: {type: string, format: date-time, description: An escalation since then counts as this one.}
       responses:
         "200":
           description: The alerts are acknowledged, or they have ended.
@@ -989,7 +1040,7 @@ paths:
           content: {text/html: {}}
         "400": {description: The form is wrong., content: {text/html: {}}}
         "403": {$ref: "#/components/responses/LinkRefused"}
-        "409": {description: The link is out of date or its alerts are unknown., content: {text/html: {}}}
+        "409": {description: "The link is out of date, its alerts are unknown, or there is no next step.", content: {text/html: {}}}
         "410": {$ref: "#/components/responses/LinkExpired"}
         "503": {description: The server cannot do this now., content: {text/html: {}, text/plain: {}}}
         default: {$ref: "#/components/responses/NotServed"}
@@ -1013,7 +1064,7 @@ paths:
             schema:
               type: object
               properties:
-                Digits: {type: string, description: "`1` acknowledges; after anything else the call asks again."}
+                Digits: {type: string, description: "`1` acknowledges, `2` escalates, and anything else asks again."}
       responses:
         "200":
           description: TwiML that says the result, also if nothing was acknowledged.

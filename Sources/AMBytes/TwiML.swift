@@ -2,10 +2,6 @@
 /// Source: Twilio, "TwiML for Programmable Voice", Say and Gather.
 package struct TwiML: Sendable {
     package static let contentType = "application/xml; charset=utf-8"
-    /// What is said while a key is awaited.
-    package static let prompt = "Press 1 to acknowledge."
-    /// The value of the field `Digits` that acknowledges.
-    package static let acknowledgingKey = "1"
 
     package var text: String
     /// How often the text is said.

@@ -125,6 +125,7 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
                 kind: Entry.kind, index: index, sendResolved: section.sendResolved,
                 notifyMissed: written.notifyMissed)
             reference.notifyAcknowledged = written.notifyAcknowledged
+            reference.notifySilenced = written.notifySilenced
             reference.notifyResolvedWhenMuted = written.notifyResolvedWhenMuted
             reference.notifyHandover = written.notifyHandover
             reference.medium = section.medium

@@ -19,6 +19,8 @@ package enum Input: Sendable {
     /// Expire a silence. The user of the request is for the history.
     indirect case expireSilence(
         id: String, RequestID, user: String? = nil, permission: SilencePermission = .standard)
+    /// Bring escalation steps forward. Answered with `done`.
+    case escalate([EscalationRequest.Step], RequestID)
     /// A beat for the heartbeat of this name.
     case beat(String, RequestID)
     /// An attempt to send a notification ended.

@@ -122,6 +122,10 @@ package struct Limits: Sendable {
     package var unansweredAttempt: GoDuration = .seconds(20)
     /// The shortest time between two notices of acknowledgements to one integration about one group.
     package var noticePause: GoDuration = .seconds(10)
+    /// For how long after the start of a silence its notice is sent.
+    package var silenceNotice: GoDuration = .hours(1)
+    /// A reminder is owed for days. After this many attempts, it is tried once in `handoverNotice`.
+    package var quickReminderAttempts = 10
     /// For how long after a handover its notice is sent, and the time of one attempt.
     package var handoverNotice: GoDuration = .hours(1)
     package var handoverAttempt: GoDuration = .minutes(1)

@@ -53,10 +53,15 @@ struct CallEndpointTests {
             silences.map { "\($0.createdBy) \($0.annotations["amserver_ack_via"] ?? "")" } == ["phone call"])
     }
 
-    @Test(arguments: ["", "Digits=2", "Digits=11", "Digits=%23", "digits=1"])
+    @Test(arguments: ["", "Digits=3", "Digits=11", "Digits=%23", "digits=1"])
     mutating func `anything else asks again`(form: String) {
         let gather = #"<Gather action="\#(path)" numDigits="1"><Say>Press 1 to acknowledge.</Say></Gather>"#
         #expect(press(form) == "200 <Response>\(gather)</Response>")
+        #expect(silences.isEmpty)
+    }
+
+    @Test mutating func `the key 2 without a next step says so and asks again`() {
+        #expect(press("Digits=2").contains("there is no next step. Press 1 to acknowledge.</Say></Gather>"))
         #expect(silences.isEmpty)
     }
 

@@ -86,7 +86,8 @@ struct EndpointTableTests {
 
     @Test func `history and on-call are features only where the server has them`() throws {
         let always = [
-            "ack", "alerts", "escalations", "explain", "failures", "groups", "inhibitions", "intervals",
+            "ack", "alerts", "escalate", "escalations", "explain", "failures", "groups", "inhibitions",
+            "intervals",
             "preview", "routes",
             "status", "stream",
         ]

@@ -109,7 +109,7 @@ def requests_equal_those_of_the_package_and_a_key_acknowledges(program: str) -> 
 
         again = VoiceResponse()
         again.gather(action=action, num_digits=1).say(PROMPT)
-        assert press(server, action, "2") == str(again)
+        assert press(server, action, "3") == str(again)
         assert acknowledgements(server) == []
         done = VoiceResponse()
         done.say("Acknowledged by phone. If it still fires in 1 hour, whoever is on call is notified again.")
@@ -123,6 +123,7 @@ def an_unanswered_call_escalates_across_a_crash(program: str) -> None:
         fire(server)
         history = "/api/amserver/v1/history"
         until("the failure in the history", lambda: '"no-answer"' in server.request("GET", history)[2])
+        assert get(server, "/api/amserver/v1/failures") == []
         server.kill()
         server.start()
         backup.awaited("POST")
@@ -131,13 +132,30 @@ def an_unanswered_call_escalates_across_a_crash(program: str) -> None:
         assert [one.method for one in twilio.requests] == ["POST", "GET"], twilio.requests
 
 
+def the_key_2_escalates_across_a_crash(program: str) -> None:
+    twilio, backup = Twilio("ringing"), Mock()
+    settings = configuration(twilio, [{"call": True, "ack_button": True}], backup)
+    settings["route"]["escalate"] = [{"after": "1h", "receiver": "backup"}]
+    with running(program, settings) as server:
+        fire(server)
+        said = twilio.awaited("POST").fields["Twiml"]
+        assert f"{PROMPT} Press 2 to escalate." in said, said
+        assert "Escalated to backup" in press(server, said.split('action="')[1].split('"')[0], "2")
+        server.kill()
+        server.start()
+        backup.awaited("POST")
+        groups = "/api/amserver/v1/groups"
+        until("the author", lambda: "escalated by phone" in server.request("GET", groups)[2])
+        assert acknowledgements(server) == []
+
+
 def one_key_acknowledges_a_storm_after_a_crash(program: str) -> None:
     twilio = Twilio("ringing")
     with running(program, configuration(twilio, [{"call": True, "ack_button": True}])) as server:
         alerts = [{"labels": {"alertname": f"Fault{number}"}} for number in range(20)]
         assert server.json("POST", "/api/v2/alerts", json.dumps(alerts))[0] == 200
         said = twilio.awaited("POST").fields["Twiml"]
-        assert ">20 groups are firing. The newest: " in said, said
+        assert ">20 groups are firing: Fault" in said and "and 12 alerts of 12 other kinds" in said, said
         fire(server, "Later")
         server.kill()
         server.start()
@@ -255,6 +273,7 @@ def a_broken_way_back_shows_and_delays_nothing(program: str) -> None:
 SCENES = [
     requests_equal_those_of_the_package_and_a_key_acknowledges,
     an_unanswered_call_escalates_across_a_crash,
+    the_key_2_escalates_across_a_crash,
     one_key_acknowledges_a_storm_after_a_crash,
     a_refusal_that_passes_is_retried,
     the_test_of_a_receiver_shows_the_message_and_its_status,

@@ -27,6 +27,7 @@ from server_process import Server, TestError, free_port
 ROOT = Path(__file__).resolve().parents[2]
 V2 = "/api/v2/"
 OWN = "/api/amserver/v1/"
+ESCALATE = OWN + "alerts/escalate?filter="
 UNKNOWN_ID = "0fe17737-81ec-487d-92c0-77a077b71815"
 
 UNSEEN = {
@@ -308,6 +309,15 @@ def make_mistakes(node: Client) -> None:
     node.send("GET", V2 + "silence/" + UNKNOWN_ID, 406, Accept="text/html")
 
 
+def escalate(node: Client) -> None:
+    target = ESCALATE + "team%3Ddb"
+    node.post(target, {"createdBy": "on-call"})
+    node.send("POST", ESCALATE + "team%3Dweb", 409, {"createdBy": "on-call"})
+    for status, body in ((400, "{}"), (413, " " * (1 << 20) + "{}"), (422, "")):
+        node.send("POST", target, status, body)
+    node.send("POST", target, 415, "{}", Content_Type="text/plain")
+
+
 def acknowledge(node: Client, link: str) -> None:
     form = {"Content_Type": "application/x-www-form-urlencoded"}
     for method in ("GET", "HEAD", "POST"):
@@ -397,6 +407,7 @@ def use_rights(member: Client) -> None:
     member.send("POST", V2 + "silences", 400, silence("Slow"))
     member.send("POST", V2 + "silences", 403, silence("NodeDown"))
     member.send("POST", V2 + "silences", 403, silence("DiskFull"), Sec_Fetch_Site="cross-site")
+    member.send("POST", ESCALATE + "alertname%3DBlip", 403, "{}")
     member.get(OWN + "bootstrap")
     member.get(OWN + "oncall")
     member.send("GET", "/sign-in", 302)
@@ -453,6 +464,7 @@ def play(program: str, contract: Contract, stack: ExitStack) -> None:
     link = Hook.links.get(timeout=30)
     read(node)
     make_mistakes(node)
+    escalate(node)
     acknowledge(node, link)
     hand_over(node)
     send_inbound(node)

@@ -87,6 +87,7 @@ struct ObjectReferences {
         guard kept.last != written.last else { return }
         guard let last = kept.last else {
             clear("on_call", in: receiver)
+            clear("remind_before", in: receiver)
             return clear("announce", in: receiver)
         }
         // Somebody must be on call at all times.

@@ -131,6 +131,9 @@ extension DocumentSettings {
             try Self.within(ConfigPath().key("receivers").index(place).key("announce")) {
                 () throws(ConfigError) in try receiver.checkAnnounce(isOnCall)
             }
+            try Self.within(ConfigPath().key("receivers").index(place).key("remind_before")) {
+                () throws(ConfigError) in try receiver.checkReminder()
+            }
             guard let rotations = receiver.rotations else { continue }
             let path = ConfigPath().key("receivers").index(place).key("on_call")
             if receiver.entries.contains(where: { !$0.isEmpty }) {
@@ -155,12 +158,21 @@ extension DocumentSettings {
             guard let rotations = receiver.rotations else { return nil }
             var schedule = Schedule(name: receiver.name, rotations: rotations.map { $0.rotation(intervals) })
             schedule.announce = receiver.announce
+            schedule.remindBefore = receiver.remindBefore
             return schedule
         }
     }
 }
 
 extension ReceiverSettings {
+    fileprivate func checkReminder() throws(ConfigError) {
+        guard let remindBefore else { return }
+        if rotations == nil { throw ConfigError("remind_before needs a receiver with on_call") }
+        guard remindBefore >= .hours(1), remindBefore <= .hours(14 * 24) else {
+            throw ConfigError("remind_before must be between 1h and 14d")
+        }
+    }
+
     fileprivate func checkAnnounce(_ isOnCall: [[UInt8]: Bool]) throws(ConfigError) {
         if rotations == nil, !announce.isEmpty { throw ConfigError("announce needs a receiver with on_call") }
         for (index, name) in announce.enumerated() where isOnCall[Array(name.utf8)] != false {

@@ -11,6 +11,8 @@ struct ReceiverSettings: Sendable {
     var rotations: [RotationSettings]?
     /// `announce`: the receivers that are told of its handovers.
     var announce: [String] = []
+    /// `remind_before`: how long before a shift its participant is reminded of it.
+    var remindBefore: GoDuration?
     /// `escalate`: the steps of the routes that have this receiver and none of their own.
     var escalation: [EscalationStep] = []
 
@@ -36,6 +38,7 @@ struct ReceiverSettings: Sendable {
                 Field("name", \.name, .string, print: .always), Field("labels", \.labels, .map(.string)),
                 Field("on_call", \.rotations, .deferred(.nullableList(RotationSettings.section.type))).own(),
                 Field("announce", \.announce, .list(.string)).own(),
+                Field("remind_before", \.remindBefore, .optional(.duration)).own(),
                 Field("escalate", \.escalation, .deferred(.list(EscalationStep.section.type))).own(),
             ]
                 + fields

@@ -9,6 +9,8 @@ struct SharedKeys<Base: IntegrationSection>: Sendable {
     var notifyMissed = false
     /// Whether to report that somebody acknowledged alerts.
     var notifyAcknowledged = false
+    /// Whether to report that somebody silenced alerts.
+    var notifySilenced = false
     /// Whether to send a resolved notification for notified alerts even if they are muted by then.
     var notifyResolvedWhenMuted = false
     /// Whether to report that a shift begins.
@@ -42,6 +44,7 @@ extension SharedKeys: IntegrationSection {
             by: (hasTimeout ? [] : [timeout]) + [
                 Field("notify_missed", \SharedKeys.notifyMissed, .bool).own(),
                 Field("notify_acknowledged", \SharedKeys.notifyAcknowledged, .bool).own(),
+                Field("notify_silenced", \SharedKeys.notifySilenced, .bool).own(),
                 Field("notify_resolved_when_muted", \SharedKeys.notifyResolvedWhenMuted, .bool).own(),
                 Field("notify_handover", \SharedKeys.notifyHandover, .bool).own(),
                 Field("after", \SharedKeys.after, .duration).own(),

@@ -77,11 +77,13 @@ extension Group {
 
 extension NotifyReason {
     /// Whether the notification has firing alerts that are news to its receiver.
-    fileprivate var announcesFiring: Bool {
+    var announcesFiring: Bool {
         switch self {
-        case .firstNotification, .newAlertsAdded, .noLongerMuted, .notAcknowledged, .notificationFailed: true
+        case .firstNotification, .newAlertsAdded, .noLongerMuted, .notAcknowledged, .notificationFailed,
+            .escalated:
+            true
         case .allAlertsResolved, .someAlertsResolved, .repeatIntervalElapsed, .acknowledged, .handover,
-            .unknown:
+            .silenced, .unknown:
             false
         }
     }

@@ -14,7 +14,9 @@ struct GroupKeyIndex: Sendable {
 extension EventReporter {
     /// Reports the notification that a new log entry of a peer stands for.
     mutating func entryMerged(_ entry: LogEntry, _ tables: Tables) {
-        let key = entry.key
+        var key = entry.key
+        let record = LogRecord(entry)
+        if case .silenced(_, let groupKey, _) = record { key.groupKey = groupKey }
         let integration = tables.settings.receivers.first { $0.name.sameBytes(as: key.receiver) }?
             .integration(key.integrationID)
         // Without `send_resolved` the log lists resolved alerts that were not sent.
@@ -26,7 +28,7 @@ extension EventReporter {
             origin: .peer(
                 at: entry.timestamp, firing: entry.firing.count, resolved: resolved.count,
                 reason: entry.reason))
-        if case .handover(let notice, _) = LogRecord(entry) {
+        if case .handover(let notice, _) = record {
             (event.group.labels, event.alerts) = (notice.groupLabels, [notice.alert()])
         } else if let at = findGroup(key: key.groupKey, tables) {
             event.group.labels = tables.groupLabels(of: at)

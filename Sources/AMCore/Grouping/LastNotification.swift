@@ -20,6 +20,8 @@ package struct LastNotification: Sendable, Hashable {
         package var text: String
         /// The first of the attempts that have failed in a row.
         package var since: Timestamp
+        /// Whether it is a call that nobody took. Then nothing is broken.
+        package var isUnanswered = false
     }
 
     /// Its receiver is a participant or a step's if the route has such.
@@ -36,6 +38,10 @@ extension Group {
     private static var failureLength: Int { 500 }
 
     mutating func noteSuccess(of flush: borrowing Flush, _ i: Int, at now: Timestamp) {
+        // The next repeat is not counted from such a notice.
+        guard flush.deliveries[i].reason != .silenced else {
+            return change(flush.deliveries[i].id) { $0.failure = nil }
+        }
         let sendsResolved = flush.deliveries[i].integration.sendResolved
         var success = LastNotification.Success(
             at: now, reason: flush.deliveries[i].reason, firing: 0, resolved: 0)
@@ -59,10 +65,14 @@ extension Group {
         }
     }
 
-    mutating func noteFailure(of integration: IntegrationID, _ text: String, at now: Timestamp) {
+    mutating func noteFailure(
+        of integration: IntegrationID, _ text: String, at now: Timestamp, isUnanswered: Bool = false
+    ) {
         let text = String(text.prefix(Self.failureLength))
         change(integration) {
-            $0.failure = LastNotification.Failure(at: now, text: text, since: $0.failure?.since ?? now)
+            let since = $0.failure?.isUnanswered == isUnanswered ? $0.failure?.since : nil
+            $0.failure = LastNotification.Failure(
+                at: now, text: text, since: since ?? now, isUnanswered: isUnanswered)
         }
     }
 

@@ -55,15 +55,17 @@ extension Alertmanager {
         events?.attemptEnded(attempt, of: owed.notice)
         guard case .failed(let text, let mayRetry, let reason) = outcome.result else {
             let record = LogRecord.handover(owed.notice, to: attempt.integration)
-            write(
-                tables.notificationLog.entry(
-                    for: record, at: now.wall, life: options.limits.handoverNotice * 2))
+            let life = max(.zero, owed.notice.since - now.wall) + options.limits.handoverNotice * 2
+            write(tables.notificationLog.entry(for: record, at: now.wall, life: life))
             return
         }
         if owed.delivery.lastFailure != text {
             log(owed.logLine(.warn, "Notify attempt failed, will retry later", failure: text))
         }
         owed.delivery.awaitRetry(after: text, reason)
+        if owed.notice.isReminder, owed.delivery.attempts >= options.limits.quickReminderAttempts {
+            return owed.dueAt = now.steady + options.limits.handoverNotice
+        }
         // After a refusal a group would wait for its next flush.
         let asked = Backoff.asked(in: outcome, options.limits)
         let wait = max(mayRetry ? .zero : options.limits.refusedHandoverRetry, asked)

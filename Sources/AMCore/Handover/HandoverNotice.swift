@@ -1,15 +1,21 @@
 internal import AMText
 
-/// The news that a participant has taken over an on-call receiver.
+/// The news that a participant has taken over an on-call receiver, or the reminder that they will.
 struct HandoverNotice: Sendable, Equatable {
     var onCall: String
     var participant: String
     var previous: String
-    /// When the shift began.
+    /// When the shift begins.
     var since: Timestamp
+    var isReminder = false
 
-    var groupKey: String { LogKey.groupKey(ofHandover: onCall) }
-    var groupLabels: LabelSet { ["alertname": "OnCallHandover", "on_call": onCall] }
+    /// Several coming shifts may be owed a reminder at once, so each has a key of its own.
+    var groupKey: String {
+        LogKey.groupKey(ofHandover: onCall) + (isReminder ? "/" + since.rfc3339Nano() : "")
+    }
+    var groupLabels: LabelSet {
+        ["alertname": isReminder ? "OnCallReminder" : "OnCallHandover", "on_call": onCall]
+    }
     private var labels: LabelSet {
         LabelSet(groupLabels.labels + [Label("member", participant), Label("previous", previous)])
     }

@@ -13,13 +13,17 @@ struct HandoverSummary {
         self.notice = notice
         end = schedule.handover(after: notice.since, until: notice.since + Schedule.horizon)
         zone = schedule.rotations[schedule.rotation(at: notice.since)].zone
-        counts = Self.countAlerts(for: notice.onCall, tables, at: now)
+        counts = notice.isReminder ? (0, 0) : Self.countAlerts(for: notice.onCall, tables, at: now)
     }
 
     /// Shape: `two takes over rota from one until Mon 19 Jan 09:00 CET. 2 alerts fire, 1 is acknowledged.`
     var text: String {
-        let until = end.map { " until " + GoTimeLayout("Mon 2 Jan 15:04 MST").format($0, in: zone) } ?? ""
-        return "\(notice.participant) takes over \(notice.onCall) from \(notice.previous)\(until). \(alerts)."
+        let layout = GoTimeLayout("Mon 2 Jan 15:04 MST")
+        let until = end.map { " until " + layout.format($0, in: zone) } ?? ""
+        let shift = "\(notice.onCall) from \(notice.previous)"
+        return notice.isReminder
+            ? "On \(layout.format(notice.since, in: zone)), \(notice.participant) will take over \(shift)\(until)."
+            : "\(notice.participant) takes over \(shift)\(until). \(alerts)."
     }
 
     private var alerts: String {

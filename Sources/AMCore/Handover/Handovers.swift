@@ -28,7 +28,7 @@ enum HandoverAction {
     case giveUp(OwedNotice)
 }
 
-/// Says which notices of handovers are owed. That follows from the schedules and the notification log, so it
+/// Says which notices of handovers and reminders are owed. That follows from the schedules and the notification log, so it
 /// keeps only their deliveries, and nothing on disk. Without `notify_handover` it never wakes.
 struct Handovers: Sendable {
     private let limits: Limits
@@ -56,7 +56,9 @@ struct Handovers: Sendable {
         let schedules = told.isEmpty ? [] : tables.settings.schedules
         var actions = replaceOwed(by: schedules.flatMap { notices(of: $0, to: told, tables, now) }, tables)
         var times = schedules.map { schedule in
-            now.steady + min(schedule.boundary(after: now.wall) - now.wall, limits.longestReviewPause)
+            let moments = [now.wall, now.wall + (schedule.remindBefore ?? .zero)]
+            return now.steady
+                + moments.map { schedule.boundary(after: $0) - $0 }.reduce(limits.longestReviewPause, min)
         }
         for i in owed.indices where owed[i].delivery.state != .queued {
             if case .delivering(let id) = owed[i].delivery.state {
@@ -86,19 +88,25 @@ struct Handovers: Sendable {
         update(one, reviewBy: now.steady)
     }
 
-    /// The notices of the present shift that have not arrived, if it began within `Limits.handoverNotice`.
+    /// The notices that have not arrived: those of the present shift, if it began within `Limits.handoverNotice`,
+    /// and the reminders of the shifts that begin within `remind_before`.
     private func notices(of schedule: Schedule, to told: [Receiver], _ tables: Tables, _ now: Now)
         -> [OwedNotice]
     {
-        guard let since = schedule.lastHandover(after: now.wall - limits.handoverNotice, until: now.wall)
-        else { return [] }
-        let notice = HandoverNotice(
-            onCall: schedule.name, participant: schedule.participant(at: since),
-            previous: schedule.participant(at: since - GoDuration(nanoseconds: 1)), since: since)
-        let names = Set(([notice.participant] + schedule.announce).map(ByteKey.init))
-        return told.filter { names.contains(ByteKey($0.name)) }.flatMap { receiver in
-            receiver.handoverIntegrations.map { OwedNotice(notice, to: $0, of: receiver, at: now) }
-        }.filter { !notice.hasReached($0.id.integration, tables.notificationLog) }
+        let present = schedule.lastHandover(after: now.wall - limits.handoverNotice, until: now.wall)
+        let limit = now.wall + (schedule.remindBefore ?? .zero)
+        let coming = sequence(first: now.wall) { schedule.handover(after: $0, until: limit) }.dropFirst()
+        return ([present].compactMap(\.self) + Array(coming)).flatMap { since -> [OwedNotice] in
+            let notice = HandoverNotice(
+                onCall: schedule.name, participant: schedule.participant(at: since),
+                previous: schedule.participant(at: since - GoDuration(nanoseconds: 1)), since: since,
+                isReminder: since > now.wall)
+            let names = Set(
+                ([notice.participant] + (notice.isReminder ? [] : schedule.announce)).map(ByteKey.init))
+            return told.filter { names.contains(ByteKey($0.name)) }.flatMap { receiver in
+                receiver.handoverIntegrations.map { OwedNotice(notice, to: $0, of: receiver, at: now) }
+            }.filter { !notice.hasReached($0.id.integration, tables.notificationLog) }
+        }
     }
 
     /// Keeps the progress of the notices that are still owed. An attempt under way ends before the notice of

@@ -13,6 +13,10 @@ enum LogRecord: Sendable, Equatable {
     case handover(HandoverNotice, to: IntegrationID)
     case status(LoggedStatus, groupKey: String, IntegrationID)
     case bundle(Bundle)
+    /// The steps of a group that people have brought forward. `route` is `RouteTable.Entry.escalationNumber`.
+    case advances([Escalation.Advance], groupKey: String, route: Int)
+    /// Hashes of the silenced alerts in the last notice of a silence.
+    case silenced([UInt64], groupKey: String, IntegrationID)
     /// Whether a node has given up fetching the presses of an integration's buttons.
     case fetching(hasFailed: Bool, source: String, node: String)
     case inboundAlert(Fingerprint, InboundOrigin)
@@ -27,12 +31,17 @@ private enum Name {
     static let bundle = Bundle.keyPrefix
     static let fetching = "presses/"
     static let inbound = "inbound/"
+    static let silenced = "silenced/"
     static let statusSuffix = "_status"
+    /// By the suffix, version 0.3.0 knows that it is no notification.
+    static let advances = "steps" + statusSuffix
 }
 
 private enum Value {
     static let since = "amserver_since"
     static let handover = ["amserver_member", "amserver_previous", "amserver_turn"]
+    static let reminder = "amserver_reminder"
+    static let advance = "amserver_advance_"
     static let status = "amserver_status"
     static let groups = "amserver_groups"
     static let fetching = "amserver_fetching"
@@ -73,13 +82,21 @@ extension LogKey {
     /// The alert whose origin its entry has.
     var inboundAlert: Fingerprint? { rest(after: Name.inbound).flatMap(Fingerprint.init(hex:)) }
 
+    static func advances(_ groupKey: String, route: Int) -> LogKey {
+        LogKey(groupKey: groupKey, receiver: "escalation", integration: Name.advances, index: route)
+    }
+
+    static func silenced(_ groupKey: String, _ id: IntegrationID) -> LogKey {
+        LogKey(Name.silenced + groupKey, id)
+    }
+
     /// The name of the heartbeat that its entry belongs to.
     var heartbeat: String? { rest(after: Name.heartbeat) }
 
     /// Whether its entry is the last notification about a group, and no `LogRecord`.
     var isOfGroup: Bool {
         !integration.hasSuffix(Name.statusSuffix)
-            && ![Name.heartbeat, Name.handover, Name.bundle, Name.fetching, Name.inbound].contains {
+            && ![Name.heartbeat, Name.handover, Name.bundle, Name.fetching, Name.inbound, Name.silenced].contains {
                 groupKey.utf8.starts(with: $0.utf8)
             }
     }
@@ -97,6 +114,8 @@ extension LogRecord {
         case .awaited(let name, _): .awaited(name)
         case .handover(let notice, let id): LogKey(notice.groupKey, id)
         case .status(_, let groupKey, let id): .status(groupKey, id)
+        case .advances(_, let groupKey, let route): .advances(groupKey, route: route)
+        case .silenced(_, let groupKey, let id): .silenced(groupKey, id)
         case .bundle(let bundle):
             LogKey(groupKey: bundle.groupKey, receiver: "bundle", integration: "groups", index: 0)
         case .fetching(_, let source, let node):
@@ -120,6 +139,13 @@ extension LogRecord {
             } else {
                 self = .beat(heartbeat: name)
             }
+        } else if key.integration == Name.advances {
+            let advances = entry.receiverValues.compactMap(Escalation.Advance.init).sorted {
+                $0.steps < $1.steps
+            }
+            self = .advances(advances, groupKey: key.groupKey, route: key.index)
+        } else if let groupKey = key.rest(after: Name.silenced) {
+            self = .silenced(entry.firing, groupKey: groupKey, key.integrationID)
         } else if key.integration.hasSuffix(Name.statusSuffix) {
             let words = entry[text: Value.status]?.split(separator: " ", maxSplits: 3).map(String.init) ?? []
             guard words.count >= 3, let flushedAt = Timestamp(rfc3339: words[1]),
@@ -132,7 +158,10 @@ extension LogRecord {
         } else if let name = key.rest(after: Name.handover) {
             let texts = Value.handover.compactMap { entry[text: $0] }
             guard texts.count == 3, let since = Timestamp(rfc3339: texts[2]) else { return nil }
-            let notice = HandoverNotice(onCall: name, participant: texts[0], previous: texts[1], since: since)
+            let reminded = entry[text: Value.reminder]
+            let notice = HandoverNotice(
+                onCall: reminded ?? name, participant: texts[0], previous: texts[1], since: since,
+                isReminder: reminded != nil)
             self = .handover(notice, to: key.integrationID)
         } else if key.rest(after: Name.bundle) != nil, let text = entry[text: Value.groups] {
             self = .bundle(Bundle(text: text))
@@ -151,7 +180,7 @@ extension LogRecord {
         }
     }
 
-    /// Only a handover lists an alert, so no node takes another record for a notification.
+    /// Only notices list alerts, so no node takes another record for a notification.
     fileprivate func write(into entry: inout LogEntry) {
         switch self {
         case .beat: break
@@ -165,6 +194,12 @@ extension LogRecord {
             {
                 entry[text: key] = text
             }
+            entry[text: Value.reminder] = notice.isReminder ? notice.onCall : nil
+        case .advances(let advances, _, _):
+            for one in advances {
+                entry[text: "\(Value.advance)\(one.steps)"] = "\(one.at.rfc3339Nano()) \(one.author)"
+            }
+        case .silenced(let hashes, _, _): (entry.firing, entry.reason) = (hashes, .silenced)
         case .status(let status, _, _):
             let times = "\(status.flushedAt.rfc3339Nano()) \(status.since.rfc3339Nano())"
             entry[text: Value.status] = (status.hasFailed ? "failed " : "ended ") + times
@@ -177,6 +212,17 @@ extension LogRecord {
             entry[text: Value.firing] = state.firing.map(\.description).joined(separator: " ")
             for label in state.identity.labels { entry[text: Value.labelPrefix + label.name] = label.value }
         }
+    }
+}
+
+extension Escalation.Advance {
+    fileprivate init?(_ pair: LogEntry.ReceiverPair) {
+        guard pair.key.hasPrefix(Value.advance), let steps = Int(pair.key.dropFirst(Value.advance.count)),
+            case .text(let text) = pair.value,
+            case let words = text.unicodeScalars.split(separator: " ", maxSplits: 1).map({ String($0) }),
+            words.count == 2, let at = Timestamp(rfc3339: words[0])
+        else { return nil }
+        self.init(steps: steps, at: at, author: words[1])
     }
 }
 

@@ -15,6 +15,10 @@ struct AlertMarks: Sendable {
     private(set) var mutedAt = Timestamp.zero
     /// When one of its silences next begins or ends.
     private(set) var changesAt: Timestamp?
+    /// In a flush with `notify_silenced`: the running silence that began last, and whether it is recent enough for a
+    /// notice.
+    var silence: NotifiedSilence?
+    var hasRecentSilence = false
 
     init(of slot: UInt32, notifiesUnmuted: Bool, _ tables: borrowing Tables, at now: Timestamp) {
         let times = tables.alerts[slot].times

@@ -4,7 +4,9 @@ internal import AMText
 /// it is not sent again before `repeat_interval`.
 extension Alertmanager {
     mutating func take(_ whole: FinalStatus) {
-        for status in whole.ofEachGroup(tables, at: now.wall) {
+        for status in whole.ofEachGroup(
+            tables, at: now.wall, wasEscalated: onCall.wasEscalated(after: whole.sent))
+        {
             if let failure = status.failure { report(failure, of: status) }
             guard let entry = onCall.entry(for: status, tables, at: now.wall), write(entry) else { continue }
             tellOnCall(.entryMerged(entry.key))
@@ -15,13 +17,14 @@ extension Alertmanager {
         let sent = status.sent
         let (id, keyHash) = (IntegrationID(sent), TextHash.of(sent.groupKey))
         // A person who does not answer is no fault that an alert about this server should report.
-        if case .unanswered = status.result {
+        let isUnanswered = status.result == .unanswered(failure)
+        if isUnanswered {
             counters[id].unanswered += 1
         } else {
             counters[id].failed[.other, default: 0] += 1
         }
         for at in 0..<tables.groups.slots.count where tables.groups.slots[at]?.keyHash == keyHash {
-            tables.groups[UInt32(at)].noteFailure(of: id, failure, at: now.wall)
+            tables.groups[UInt32(at)].noteFailure(of: id, failure, at: now.wall, isUnanswered: isUnanswered)
         }
         let attempt = NotificationAttempt(
             number: sent.attempt, reason: sent.reason.rawValue, seconds: status.wait.inSeconds,

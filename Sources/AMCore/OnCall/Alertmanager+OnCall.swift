@@ -32,6 +32,15 @@ extension Alertmanager {
         publish(silence, .updated)
     }
 
+    /// Like an acknowledgement, it is also taken while the journal cannot write.
+    mutating func escalate(_ steps: [EscalationRequest.Step], _ request: RequestID) {
+        for step in steps {
+            guard let entry = onCall.entry(for: step, tables, at: now.wall), write(entry) else { continue }
+            tellOnCall(.entryMerged(entry.key))
+        }
+        pending.add(.effect(.reply(request, .done)))
+    }
+
     var nodeCondition: NodeCondition {
         NodeCondition(
             mayChangeSilences: journalFailure == nil && cluster?.isHoldingNotifications != true
@@ -57,11 +66,14 @@ extension Alertmanager {
         return flush.isLeftToOtherGroup(i, tables, at: now.wall) ? .drop : .pass
     }
 
-    /// Holds the notice of an acknowledgement if the last notification was one too and is recent, so that
-    /// many acknowledgements in a row make few notices.
+    /// Holds the notice of an acknowledgement or a silence if the last one of its kind is recent, so that
+    /// many of them in a row make few notices.
     func pauseBetweenNotices(_ flush: inout Flush, _ i: Int) -> StageResult {
-        guard flush.deliveries[i].reason == .acknowledged, flush.deliveries[i].attempts == 0,
-            let previous = tables.notificationLog[flush.logKey(of: i)], previous.reason == .acknowledged,
+        let reason = flush.deliveries[i].reason
+        guard reason.isNotice, flush.deliveries[i].attempts == 0 else { return .pass }
+        let key =
+            reason == .silenced ? .silenced(flush.groupKey, flush.deliveries[i].id) : flush.logKey(of: i)
+        guard let previous = tables.notificationLog[key], previous.reason == reason,
             let sendAt = ownTime(after: previous.timestamp + options.limits.noticePause, in: flush)
         else { return .pass }
         flush.deliveries[i].isBetweenNotices = true
@@ -99,7 +111,11 @@ extension Flush {
         if case .step(_, _, let dueAt, _) = deliveries[i].role, deliveries[i].reason.escalation != nil {
             return dueAt
         }
-        guard deliveries[i].reason == .noLongerMuted, case .onCall(_, let marks) = plan else { return nil }
-        return marks.map(\.freedAt).max()
+        guard case .onCall(_, let marks) = plan else { return nil }
+        return switch deliveries[i].reason {
+        case .noLongerMuted: marks.map(\.freedAt).max()
+        case .silenced: marks.compactMap(\.silence?.startsAt).max()
+        default: nil
+        }
     }
 }

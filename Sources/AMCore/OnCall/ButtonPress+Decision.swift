@@ -11,15 +11,23 @@ extension ButtonPress {
 
     /// - Parameter sizeLimit: That of silences. Unit: bytes; 0: none.
     package func decide(in view: AlertmanagerView, at now: Timestamp, sizeLimit: Int = 0) -> Decision {
-        if token == Self.testToken { return .answer(PressResult(.tested, .tested)) }
+        do throws(PressResult) {
+            return decide(about: try alerts(in: view, at: now), view.settings, at: now, sizeLimit: sizeLimit)
+        } catch {
+            return .answer(error)
+        }
+    }
+
+    /// The alerts of its token. Throws: the answer, if the token is not usable.
+    package func alerts(in view: AlertmanagerView, at now: Timestamp) throws(PressResult) -> LinkedAlerts {
+        if token == Self.testToken { throw PressResult(.tested, .tested) }
         guard let link = view.settings.ackKeys?.link(from: token) else {
-            return .answer(PressResult(.invalid, .invalid(carrier)))
+            throw PressResult(.invalid, .invalid(carrier))
         }
         guard now <= link.sentAt + AckLink.lifetime else {
-            return .answer(PressResult(.nothingToDo, .expired(carrier)))
+            throw PressResult(.nothingToDo, .expired(carrier))
         }
-        return decide(
-            about: LinkedAlerts(link, in: view, at: now), view.settings, at: now, sizeLimit: sizeLimit)
+        return LinkedAlerts(link, in: view, at: now)
     }
 
     private var carrier: AckNotice.Carrier { channel == .call ? .call : .button }

@@ -22,7 +22,17 @@ package struct Escalation: Sendable, Hashable {
         package var dueAt: Timestamp { since + step.after }
     }
 
+    /// A person has brought steps with `if: unacknowledged` forward.
+    package struct Advance: Sendable, Hashable {
+        /// How many of them are due from then on. Two people who ask at once ask for the same number.
+        var steps: Int
+        var at: Timestamp
+        var author: String
+    }
+
     package var unacknowledgedSince: Timestamp?
+    /// Each review copies them from the notification log, which stores them. Shape: the fewest steps first.
+    var advances: [Advance] = []
     /// Shape: the oldest first, each integration once.
     package var failures: [Failure] = []
     /// Whether the group has paged with steps before, so that its log entries begin a count even if they are older
@@ -40,6 +50,7 @@ package struct Escalation: Sendable, Hashable {
         unacknowledgedSince = nil
         interruptedAt = .zero
         failures = []
+        advances = []
     }
 
     /// Adds a failure, or keeps the earlier of two of one integration.
@@ -54,7 +65,7 @@ package struct Escalation: Sendable, Hashable {
 
     /// Shape: in the order in which they are due.
     func running(_ steps: [EscalationStep]) -> [RunningStep] {
-        steps.compactMap { step -> RunningStep? in
+        var all = steps.compactMap { step -> RunningStep? in
             switch step.condition {
             case .unacknowledged:
                 return unacknowledgedSince.map {
@@ -66,6 +77,15 @@ package struct Escalation: Sendable, Hashable {
                     step: step, since: first.since, reason: .notificationFailed(first.integration.name))
             }
         }.sorted { $0.dueAt < $1.dueAt }
+        guard !advances.isEmpty else { return all }
+        for (number, i) in all.indices.filter({ all[$0].step.condition == .unacknowledged }).enumerated() {
+            guard let advance = advances.first(where: { number < $0.steps }), advance.at < all[i].dueAt else {
+                continue
+            }
+            all[i].step.after = advance.at - all[i].since
+            all[i].reason = .escalated(by: advance.author)
+        }
+        return all.sorted { $0.dueAt < $1.dueAt }
     }
 }
 

@@ -13,13 +13,14 @@ package struct FinalStatus: Sendable {
 
     /// The status for each group that the message stood for. A mailbox takes a call too, so a call that asks
     /// for a key has reached nobody while its alerts are as free as they were.
-    func ofEachGroup(_ tables: Tables, at now: Timestamp) -> [FinalStatus] {
+    /// - Parameter wasEscalated: Whether the receiver has answered by escalating.
+    func ofEachGroup(_ tables: Tables, at now: Timestamp, wasEscalated: Bool) -> [FinalStatus] {
         sent.parts.map { part in
             let isIgnored =
-                result == .arrived && sent.integration.ackDuration != nil
+                result == .arrived && sent.integration.ackDuration != nil && !wasEscalated
                 && part.alerts.contains { $0.isStillFree(since: part.flushedAt, tables, at: now) }
             return FinalStatus(
-                of: part, isIgnored ? .unanswered("no digit was pressed") : result, after: wait)
+                of: part, isIgnored ? .unanswered(FinalResult.noKey) : result, after: wait)
         }
     }
 

@@ -10,6 +10,8 @@ struct GroupSurvey {
     private(set) var acknowledgedAt = Timestamp.zero
     /// When the latest running silence or acknowledgement of an alert began.
     private(set) var mutedAt = Timestamp.zero
+    /// The same for the silenced alerts alone.
+    private(set) var silencedAt = Timestamp.zero
     /// Times at which silences and time intervals begin or end.
     private(set) var changeTimes: [Timestamp]
 
@@ -32,7 +34,10 @@ struct GroupSurvey {
                 }
             }
             mutedAt = max(mutedAt, marks.mutedAt)
-            if marks.muting.isSilenced { continue }
+            if marks.muting.isSilenced {
+                silencedAt = max(silencedAt, marks.mutedAt)
+                continue
+            }
             if tables.inhibitor(of: slot, at: now) != nil {
                 inhibitedAlerts.append(tables.alerts[slot].fingerprint.rawValue)
             } else if marks.muting.acknowledgedBy != nil {

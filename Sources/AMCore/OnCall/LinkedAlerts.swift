@@ -21,7 +21,9 @@ package struct LinkedAlerts: Sendable {
     package var groupLabels = LabelSet()
     package var labelSets: [LabelSet] = []
     /// Those of them that the notification log confirms as sent to the receiver.
-    package var sent: [SentAlert] = []
+    package var sent: [NotifiedAlert] = []
+    /// Indices of their groups that have the link's key.
+    package var groups: [UInt32] = []
     /// When the first of them began.
     package var since: Timestamp?
     /// Unmuted alerts of the group that came after the notification. The link does not hold them.
@@ -67,6 +69,7 @@ package struct LinkedAlerts: Sendable {
             if let absence = part.absence { absences.insert(absence) } else { parts.append(part) }
         }
         (labelSets, sent) = (parts.flatMap(\.labelSets), parts.flatMap(\.sent))
+        groups = parts.flatMap(\.groups)
         groupLabels = LabelSet(commonTo: parts.map(\.groupLabels))
         since = parts.compactMap(\.since).min()
         if parts.allSatisfy({ !$0.acknowledgements.isEmpty }) {
@@ -83,7 +86,8 @@ package struct LinkedAlerts: Sendable {
         freeSince: Timestamp? = nil, without claimed: Set<Fingerprint> = []
     ) {
         self.link = link
-        let group = view.group(of: link)
+        let index = view.group(of: link)
+        let group = index.flatMap { view.groups[$0] }
         receiver = logged.receiver ?? view.settings.receiver(of: link) ?? ""
         var reader = StatusReader(view, at: now)
         let known = logged.alerts(of: group, in: view).map { slot, hash in
@@ -108,10 +112,13 @@ package struct LinkedAlerts: Sendable {
         alerts = chosen.map(\.alert)
         labelSets = alerts.map { view.labels.set($0.labels) }
         groupLabels = group.map { view.labels.set($0.labels) } ?? LabelSet(commonTo: labelSets)
-        sent = zip(chosen, labelSets).filter(\.0.isOpen).map { SentAlert(labels: $1, alert: $0.alert) }
+        sent = zip(chosen, labelSets).filter(\.0.isOpen).map {
+            $0.notified(labels: $1, newSince: logged.newSince)
+        }
         since = alerts.map(\.times.beganAt).min()
         newerCount = firing.count { $0.status.isActive } - chosen.count { $0.status.isActive }
         if !chosen.isEmpty {
+            groups = index.map { [UInt32($0)] } ?? []
             findAcknowledgements(in: view, at: now)
         } else if !firing.isEmpty {
             absence = .othersFire
@@ -173,6 +180,15 @@ private struct Candidate {
     /// Whether the link's receiver was told that it fires, and not yet that it is resolved.
     var isOpen: Bool
 
+    func notified(labels: LabelSet, newSince: Timestamp?) -> NotifiedAlert {
+        var notified = NotifiedAlert(
+            fingerprint: alert.fingerprint, labels: labels, annotations: alert.annotationsAndURL.annotations,
+            generatorURL: "", times: alert.times, isResolved: false)
+        notified.acknowledgedBy = status.acknowledgedBy ?? ""
+        notified.isNew = newSince.map { $0 <= alert.times.startsAt } ?? false
+        return notified
+    }
+
     func isNewer(than link: AckLink) -> Bool {
         alert.times.beganAt > link.latestStart && !(isOpen && alert.times.hasMovingStart)
     }
@@ -188,6 +204,8 @@ private struct LoggedAlerts {
     private var resolved = Set<UInt64>()
     /// Whether it has the link's notification or a later one.
     private(set) var isCurrent = false
+    /// That of the first entry since the link was sent.
+    private(set) var newSince: Timestamp?
 
     /// - Parameter ofGroup: The entries of the link's group.
     init(_ link: AckLink, _ ofGroup: [LogEntry]) {
@@ -196,6 +214,8 @@ private struct LoggedAlerts {
         }
         receiver = entries.first?.key.receiver
         isCurrent = entries.contains { $0.timestamp >= link.sentAt }
+        newSince =
+            entries.filter { $0.timestamp >= link.sentAt }.min { $0.timestamp < $1.timestamp }?.newSince
         for entry in entries where !isCurrent || entry.timestamp >= link.sentAt {
             // What this node alone takes for open may have been reported as resolved while it was away.
             open.formUnion(entry.firing + entry.publishedOpen)
@@ -252,9 +272,9 @@ extension AlertmanagerView {
         }
     }
 
-    /// Of several groups with the link's key, the one that notifies its receiver.
-    fileprivate func group(of link: AckLink) -> Group? {
-        var found: Group?
+    /// Of several groups with the link's key, the index of the one that notifies its receiver.
+    fileprivate func group(of link: AckLink) -> Int? {
+        var found: Int?
         for at in 0..<groups.count {
             guard let group = groups[at], group.keyHash == link.groupHash || group.keyHash == 0 else {
                 continue
@@ -262,7 +282,7 @@ extension AlertmanagerView {
             let route = routes.entries[group.route]
             let key = GroupKey.text(routeKey: route.key, labels: labels.set(group.labels))
             guard TextHash.of(key) == link.groupHash else { continue }
-            found = group
+            found = at
             if route.recipients.contains(where: { AckLink.hash(receiver: $0.name) == link.receiverHash }) {
                 break
             }

@@ -42,6 +42,7 @@ extension LogEntry {
     private static let reasonKey = "amserver_reason"
     private static let escalationKey = "amserver_escalation"
     private static let stepKey = "amserver_step"
+    private static let newKey = "amserver_new"
 
     /// Why the notification was sent, so that every node can show it; nil: it is not known.
     package var reason: NotifyReason? {
@@ -62,6 +63,12 @@ extension LogEntry {
             reason?.escalation != nil ? timestamp : self[text: Self.stepKey].flatMap(Timestamp.init(rfc3339:))
         }
         set { self[text: Self.stepKey] = newValue?.rfc3339Nano() }
+    }
+
+    /// The earliest start of the alerts that were new in the notification, for the page of its link; nil: none was.
+    var newSince: Timestamp? {
+        get { self[bound: Self.newKey].flatMap(Timestamp.init(rfc3339:)) }
+        set { self[bound: Self.newKey] = newValue?.rfc3339Nano() }
     }
 
     /// A value that holds for this entry alone. Shape: it follows the entry's timestamp, because an

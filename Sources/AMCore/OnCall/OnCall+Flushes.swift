@@ -17,7 +17,8 @@ extension OnCall {
             actions.append(.flush(at))
         }
         if hasFreeAlerts, own.integrations.isEmpty { beginEscalation(at, tables) }
-        let marks = marks(of: flush, tables)
+        var marks = marks(of: flush, tables)
+        addSilences(to: &marks, of: flush, tables)
         inheritOwedEnds(own, flush, marks, tables)
         return .onCall(recipients: recipients(of: flush, own: own, tables), marks: marks)
     }

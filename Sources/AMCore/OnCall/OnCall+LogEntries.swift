@@ -8,6 +8,9 @@ extension OnCall {
         at moment: Timestamp
     ) {
         let route = tables.route(of: flush.group)
+        if tables.settings.ackKeys != nil {
+            entry.newSince = flush.deliveries[i].sent?.alerts.lazy.filter(\.isNew).map(\.startsAt).min()
+        }
         if case .onCall = flush.plan {
             entry.reason = flush.deliveries[i].reason
             entry.escalation = watches[flush.group].flatMap { watch in

@@ -67,13 +67,17 @@ extension OnCall {
             let review = escalationReview(at, watch, survey, flush, tables)
             update(&watch.escalation, of: at, by: review, tables)
             followFinalStatuses(&watch.escalation, of: at, tables)
+            followAdvances(&watch, of: at, tables)
             if entry.followsFailures, let next = review.nextFailure { nextFailure = [next] }
         }
         let steps =
             watch.escalation.running(of: entry.route, tables.settings).map(\.dueAt)
             + overrideHandovers(watch, entry.route, tables.settings)
             + pagedTimes(of: watch.escalation, entry, tables.settings)
-        let latest = (steps.filter { $0 <= now.wall } + survey.freeAlerts.map(\.marks.freedAt)).max() ?? .zero
+        let silenced = entry.notifiesSilenced ? [survey.silencedAt] : []
+        let latest =
+            (steps.filter { $0 <= now.wall } + silenced + survey.freeAlerts.map(\.marks.freedAt)).max()
+            ?? .zero
         // An acknowledgement also stops the attempts of a running flush.
         let heedsAcknowledgements =
             tables.groups[at].flush != nil

@@ -150,6 +150,8 @@ struct OnCall: Sendable {
                     if silence.isAcknowledgement {
                         watch(at, tables)
                         watches[at]?.expectEvent(at: silence.updatedAt)
+                    } else if watches[at] != nil, tables.route(of: at).notifiesSilenced {
+                        watches[at]?.expectEvent(at: silence.updatedAt)
                     }
                     scheduleReview(at, in: .zero)
                 }

@@ -6,8 +6,8 @@ internal import AMText
 /// | --- | --- | --- |
 /// | fires, free | yes | as in `Dedup`, and after an event that is later than the last notification |
 /// | fires, held | yes | once with `notify_acknowledged`, if it is open |
-/// | fires, muted | no | no |
 /// | unconfirmed | if the receiver has it as firing | no |
+/// | fires, muted | only in the notice of a silence | once with `notify_silenced`, if it is open and silenced |
 /// | resolved | yes; if it ends quietly, only if it is open | as in `Dedup` |
 /// | resolved, muted | with `notify_resolved_when_muted`, if it is open | when no open alert fires |
 ///
@@ -26,6 +26,7 @@ struct OnCallDedup {
     private let getsOnlyOpen: Bool
     /// Positions in the flush of the alerts of the message.
     private var selected: [Int] = []
+    private var silenced: SilencedAlerts?
     private var freeHashes: [UInt64] = []
     /// Without those of muted alerts.
     private var resolvedHashes: [UInt64] = []
@@ -56,6 +57,10 @@ struct OnCallDedup {
         let reported = Set(previous?.openAlerts ?? [])
         let unreported = flush.unreported(among: alerts, after: previous, dedup, tables.hearing)
         let unmuted = Set(flush.remaining).subtracting(unreported)
+        if delivery.integration.notifySilenced {
+            let last = tables.notificationLog[.silenced(flush.groupKey, delivery.id)]
+            silenced = SilencedAlerts(alerts, marks, open: reported, last: last)
+        }
         for (i, one) in alerts.enumerated() {
             let (marks, isOpen) = (marks[i], reported.contains(one.hash))
             let mayFire = !one.isResolved || unreported.contains(i)
@@ -90,10 +95,12 @@ struct OnCallDedup {
 
     /// nil: there is no reason to notify.
     var message: FlushPlan.Message? {
-        reason.map {
-            FlushPlan.Message(
-                reason: $0, selected: selected, beginsEscalation: hasFreeAlerts && delivery.role == .own)
+        if let reason {
+            return FlushPlan.Message(
+                reason: reason, selected: selected, beginsEscalation: hasFreeAlerts && delivery.role == .own)
         }
+        guard let silenced, silenced.areNews else { return nil }
+        return FlushPlan.Message(reason: .silenced, selected: Set(selected + silenced.positions).sorted())
     }
 
     private var reason: NotifyReason? {

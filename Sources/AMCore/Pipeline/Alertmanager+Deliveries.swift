@@ -155,6 +155,14 @@ extension Alertmanager {
 
     /// Writes the log entry of a notification that was sent.
     mutating func record(_ flush: inout Flush, _ i: Int, keep: [LogEntry.ReceiverPair]?) {
+        defer {
+            tables.groups[flush.group].setMissed(false, by: flush.deliveries[i].id)
+            flush.deliveries[i].state = .done
+        }
+        guard flush.deliveries[i].reason != .silenced else {
+            write(onCall.entry(forNotice: flush.deliveries[i], about: flush.groupKey, tables, at: now))
+            return
+        }
         let key = flush.logKey(of: i)
         let replaced = tables.notificationLog[key]
         let expiresAt = LogMerge.expiry(
@@ -166,8 +174,6 @@ extension Alertmanager {
         onCall.complete(&entry, of: flush, i, replacing: replaced, tables, at: now.wall)
         tracer.entryWritten(entry, flush, i, at: now.wall)
         if write(entry) { noteSent(entry, flush, replaced: replaced) }
-        tables.groups[flush.group].setMissed(false, by: flush.deliveries[i].id)
-        flush.deliveries[i].state = .done
     }
 
     /// The timestamp of the log entry.

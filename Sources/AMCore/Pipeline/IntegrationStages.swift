@@ -82,6 +82,7 @@ extension Alertmanager {
             receiverValues: delivery.receiverValues)
         notification.firstFlushedAt = delivery.firstFlushedAt
         notification.flushAlerts = lists.flushAlerts
+        notification.hasNextStep = onCall.hasNextStep(flush.group, tables, at: now.wall)
         return .send(notification)
     }
 }
@@ -104,9 +105,10 @@ extension Flush {
     fileprivate func currentAlerts(of i: Int, at positions: [Int], _ tables: Tables) -> Delivery.SentAlerts {
         let all = alerts(of: i)
         let hasTemplates = routeLabels.labels.contains { $0.value.utf8.contains(UInt8(ascii: "{")) }
+        var list = NotifiedAlert.list(positions, of: all, tables) { [plan] in plan.acknowledgedBy($0) }
+        markNews(in: &list, at: positions, of: i, tables)
         return Delivery.SentAlerts(
-            positions: positions,
-            alerts: NotifiedAlert.list(positions, of: all, tables) { [plan] in plan.acknowledgedBy($0) },
+            positions: positions, alerts: list,
             flushAlerts: hasTemplates ? NotifiedAlert.list(Array(all.indices), of: all, tables) : [])
     }
 }

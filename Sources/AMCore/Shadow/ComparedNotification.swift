@@ -46,7 +46,9 @@ struct ComparedNotification: Sendable {
         )
         guard !firing.isEmpty || !resolved.isEmpty else { return nil }
         switch reason {
-        case .acknowledged, .noLongerMuted, .notAcknowledged, .notificationFailed, .handover: began = firing
+        case .acknowledged, .noLongerMuted, .notAcknowledged, .notificationFailed, .handover, .silenced,
+            .escalated:
+            began = firing
         default: began = firing.subtracting(previous?.firing ?? [])
         }
         ended = resolved.intersection(previous?.openAlerts ?? [])

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// An integration whose last attempt for at least one group has failed.
+/// An integration whose last attempt for at least one group has failed. A missed call does not count.
 package struct FailingIntegration: Sendable {
     package var id: IntegrationID
     /// The latest failure among the groups, with the earliest `since`.
@@ -25,7 +25,7 @@ extension AlertmanagerView {
             else { continue }
             for last in group.lastNotifications {
                 let id = last.integration
-                guard let failure = last.failure,
+                guard let failure = last.failure, !failure.isUnanswered,
                     routes.entries[group.route].recipient(named: id.receiver).integration(id) != nil
                 else { continue }
                 failing[id, default: FailingIntegration(id: id, failure: failure)].add(failure)

@@ -45,11 +45,15 @@ extension Bundle {
 }
 
 extension Notification {
-    /// One message for several notifications. It has the content of the newest one that needs an answer.
+    /// One message for several notifications. It has the content of the one with the most urgent alert.
     /// nil: there are none.
     package init?(bundling parts: [Notification]) {
-        guard let newest = parts.max(by: { $0.urgency < $1.urgency }) else { return nil }
-        self = newest
+        let lead = PageSummary(parts.flatMap(\.alerts)).lead
+        guard let first = parts.first(where: { $0.alerts.contains { $0 == lead } }) ?? parts.first else {
+            return nil
+        }
+        self = first
+        hasNextStep = parts.contains(where: \.hasNextStep)
         bundled = parts
         for part in parts {
             integration.ackDuration = integration.ackDuration ?? part.integration.ackDuration
@@ -60,14 +64,6 @@ extension Notification {
     /// The notifications of the groups that it stands for.
     package var parts: [Notification] { bundled.isEmpty ? [self] : bundled }
 
-    /// Whether an alert fires that is not acknowledged.
-    package var needsAnswer: Bool { alerts.contains { !$0.isResolved && $0.acknowledgedBy.isEmpty } }
-
-    private var urgency: (Int, Timestamp) {
-        let firing = alerts.filter { !$0.isResolved }
-        guard let start = firing.map(\.startsAt).max() else {
-            return (0, alerts.map(\.endsAt).max() ?? .zero)
-        }
-        return (needsAnswer ? 2 : 1, start)
-    }
+    /// Whether an alert fires that is neither acknowledged nor silenced.
+    package var needsAnswer: Bool { alerts.contains { $0.state == .firing } }
 }

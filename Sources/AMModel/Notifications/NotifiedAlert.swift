@@ -15,12 +15,16 @@ package struct NotifiedAlert: Sendable {
     package var fingerprint: Fingerprint
     private var texts: Texts
     package var isResolved: Bool
+    /// Whether it fires, and that is news to the integration.
+    package var isNew = false
     package var startsAt: Timestamp
     package var startOffset: Int16
     package var endsAt: Timestamp
     package var endOffset: Int16
     /// Who holds it while it fires; empty: nobody.
     package var acknowledgedBy = ""
+    /// Only the notice of a silence has silenced alerts.
+    package var silence: NotifiedSilence?
 
     package init(
         fingerprint: Fingerprint, labels: LabelSet, annotations: LabelSet, generatorURL: String,

@@ -1,23 +1,28 @@
 /// Why a notification is sent.
 package enum NotifyReason: Sendable, Hashable {
     case firstNotification, newAlertsAdded, allAlertsResolved, someAlertsResolved, repeatIntervalElapsed
-    case acknowledged, noLongerMuted, notAcknowledged, handover
+    case acknowledged, silenced, noLongerMuted, notAcknowledged, handover
     /// With the integration that failed: `eu-1/sns[0]`.
     indirect case notificationFailed(String)
+    /// With the person who has brought the step forward.
+    indirect case escalated(by: String)
     case unknown
 
     /// One of each kind.
     package static let examples: [NotifyReason] = [
         .firstNotification, .newAlertsAdded, .allAlertsResolved, .someAlertsResolved, .repeatIntervalElapsed,
         .acknowledged, .noLongerMuted, .notAcknowledged, .notificationFailed("RECEIVER/KIND[0]"), .handover,
-        .unknown,
+        .silenced, .escalated(by: "NAME"), .unknown,
     ]
 
     private static let failurePrefix = "notification failed: "
+    private static let escalatedPrefix = "escalated by "
 
     package init?(rawValue: String) {
         if rawValue.hasPrefix(Self.failurePrefix) {
             self = .notificationFailed(String(rawValue.dropFirst(Self.failurePrefix.count)))
+        } else if rawValue.utf8.starts(with: Self.escalatedPrefix.utf8) {
+            self = .escalated(by: String(rawValue.unicodeScalars.dropFirst(Self.escalatedPrefix.count)))
         } else if let known = Self.examples.first(where: { $0.rawValue == rawValue }) {
             self = known
         } else {
@@ -37,15 +42,20 @@ package enum NotifyReason: Sendable, Hashable {
         case .noLongerMuted: "no longer muted"
         case .notAcknowledged: "not acknowledged"
         case .notificationFailed(let integration): Self.failurePrefix + integration
+        case .escalated(let author): Self.escalatedPrefix + author
+        case .silenced: "silenced"
         case .handover: "handover"
         case .unknown: "unknown"
         }
     }
 
+    /// Whether it tells of an acknowledgement, a silence or a shift. That must not look or sound like a page.
+    package var isNotice: Bool { self == .acknowledged || self == .silenced || self == .handover }
+
     /// The kind of escalation step that has this reason, if any.
     package var escalation: EscalationStep.Condition? {
         switch self {
-        case .notAcknowledged: .unacknowledged
+        case .notAcknowledged, .escalated: .unacknowledged
         case .notificationFailed: .failed
         default: nil
         }

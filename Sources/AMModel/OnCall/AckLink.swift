@@ -31,10 +31,10 @@ package struct AckLink: Sendable, Equatable {
 }
 
 extension AckLink {
-    /// nil: no alert of the notification fires, or it is the notice of a handover.
+    /// nil: no alert of the notification fires unsilenced, or it is the notice of a handover.
     package init?(_ notification: Notification, sentAt: Timestamp) {
         guard notification.reason != .handover,
-            let latest = notification.alerts.filter({ !$0.isResolved }).map(\.startsAt).max()
+            let latest = notification.alerts.filter({ $0.state <= .acknowledged }).map(\.startsAt).max()
         else {
             return nil
         }

@@ -30,7 +30,7 @@ package struct ButtonPress: Sendable, Equatable {
 }
 
 /// What became of a press.
-package struct PressResult: Sendable, Equatable {
+package struct PressResult: Error, Equatable {
     package enum Kind: Sendable {
         case acknowledged
         /// The message came from `test-receiver`.

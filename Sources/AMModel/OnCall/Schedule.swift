@@ -23,6 +23,8 @@ package struct Schedule: Sendable {
     package internal(set) var overrides: [Override] = []
     /// The receivers that are told of each of its handovers.
     package var announce: [String] = []
+    /// How long before a shift its participant is reminded of it; nil: never.
+    package var remindBefore: GoDuration?
 
     package init(name: String, rotations: [Rotation]) {
         self.name = name

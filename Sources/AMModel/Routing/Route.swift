@@ -61,6 +61,8 @@ package struct IntegrationRef: Sendable, Hashable {
     package var notifyMissed: Bool
     /// Whether it reports that somebody acknowledged alerts that are open here.
     package var notifyAcknowledged = false
+    /// Whether it reports that somebody silenced alerts that are open here.
+    package var notifySilenced = false
     /// Whether it sends a resolved notification for open alerts even if they are muted.
     package var notifyResolvedWhenMuted = false
     /// Whether it gets the notice of a handover.

@@ -102,7 +102,7 @@ package struct RouteTable: Sendable {
             entries[i].usesOnCall =
                 entries[i].recipients.count > 1 || entries[i].hasDelays || entry.route.notifyWhenUnmuted
                 || entry.receiver.integrations.contains {
-                    $0.notifyAcknowledged || $0.notifyResolvedWhenMuted
+                    $0.notifyAcknowledged || $0.notifySilenced || $0.notifyResolvedWhenMuted
                 }
         }
     }

@@ -6,12 +6,9 @@ extension Notification {
     /// Shape: 64 lower-case hexadecimal digits. Source: notify/notify.go Key.Hash.
     var groupHash: String { Hex.encode(Digest.sha256(groupKey)) }
 
-    /// Whether it tells of an acknowledgement or a handover. It must not look or sound like a page.
-    var isNotice: Bool { reason == .acknowledged || reason == .handover }
-
     /// The one of four colours that suits it.
     func color<Color>(firing: Color, acknowledged: Color, handover: Color, resolved: Color) -> Color {
-        if isNotice { return reason == .handover ? handover : acknowledged }
+        if reason.isNotice { return reason == .handover ? handover : acknowledged }
         return isFiring ? firing : resolved
     }
 }

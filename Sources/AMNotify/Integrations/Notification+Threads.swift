@@ -17,9 +17,9 @@ extension NotifyReason {
     /// Whether a notification asks for nobody's attention anew, so that the channel need not show it.
     var staysInThread: Bool {
         switch self {
-        case .repeatIntervalElapsed, .someAlertsResolved, .allAlertsResolved, .acknowledged: true
+        case .repeatIntervalElapsed, .someAlertsResolved, .allAlertsResolved, .acknowledged, .silenced: true
         case .firstNotification, .newAlertsAdded, .noLongerMuted, .notAcknowledged, .notificationFailed,
-            .handover, .unknown:
+            .escalated, .handover, .unknown:
             false
         }
     }

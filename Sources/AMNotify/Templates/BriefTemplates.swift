@@ -10,7 +10,7 @@ enum BriefTemplates {
         {{ define "__subject_brief" -}}
         {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_subject" . }}{{ else -}}
         {{ serviceEscape "[" }}
-        {{- if eq (print .NotificationReason) "acknowledged" }}{{ template "__acknowledged_status" . }}
+        {{- if eq (print .NotificationReason) "acknowledged" "silenced" }}{{ template "__notice_status" . }}
         {{- else if eq .Status "resolved" }}{{ template "__resolved_status" . }}
         {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
         {{- end }}{{ serviceEscape "]" }}
@@ -56,6 +56,7 @@ enum BriefTemplates {
         {{ end }}{{ end -}}
         {{ $holder := "" }}{{ if and .AcknowledgedBy (not $keeper) -}}
         {{ $holder = print "Acknowledged by " .AcknowledgedBy }}{{ end -}}
+        {{ with .SilencedBy }}{{ $holder = print "Silenced by " . }}{{ end -}}
         {{ $before := print $gap (serviceEscape "- ") -}}
         {{ range list $text $labels $holder }}{{ if . -}}
         {{ $before }}{{ template "__brief_text" . }}{{ $before = " · " }}{{ $gap = "\n" -}}

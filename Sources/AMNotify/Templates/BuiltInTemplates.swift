@@ -21,7 +21,7 @@ enum BuiltInTemplates {
         {{ define "__subject" -}}
         {{ if eq (print .NotificationReason) "handover" }}{{ template "__handover_subject" . }}{{ else -}}
         {{ serviceEscape "[" }}
-        {{- if eq (print .NotificationReason) "acknowledged" }}{{ template "__acknowledged_status" . }}
+        {{- if eq (print .NotificationReason) "acknowledged" "silenced" }}{{ template "__notice_status" . }}
         {{- else if eq .Status "resolved" }}{{ template "__resolved_status" . }}
         {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
         {{- end }}{{ serviceEscape "]" }} {{ "" -}}
@@ -40,7 +40,8 @@ enum BuiltInTemplates {
         {{ end }}
 
         {{ define "__handover_subject" -}}
-        {{ printf "[ON CALL] %s (%s)" .CommonLabels.member .CommonLabels.on_call | serviceEscape }}
+        {{ $when := "" }}{{ if eq (print .CommonLabels.alertname) "OnCallReminder" }}{{ $when = " SOON" }}{{ end -}}
+        {{ printf "[ON CALL%s] %s (%s)" $when .CommonLabels.member .CommonLabels.on_call | serviceEscape }}
         {{- end }}
         {{ define "__handover_text" -}}
         {{ if eq (print .NotificationReason) "handover" }}{{ .CommonAnnotations.summary | serviceEscape }}{{ end }}
@@ -59,8 +60,24 @@ enum BuiltInTemplates {
         {{ range .Alerts.Firing }}{{ if not .AcknowledgedBy }}{{ $free = true }}{{ end }}{{ end -}}
         {{ if $free }}PARTLY {{ end }}ACKNOWLEDGED{{ template "__acknowledged_by" . -}}
         {{ end }}
+        {{ define "__silenced_by" -}}
+        {{ $texts := list -}}
+        {{ range .Alerts }}{{ if .SilencedUntil -}}
+        {{ $text := printf "by %.100s until %s" .SilencedBy (.SilencedUntil.Local.Format "Mon 2 Jan 15:04 MST") -}}
+        {{ with .SilenceComment }}{{ $text = printf "%s: %.200s" $text . }}{{ end -}}
+        {{ $isNew := true }}{{ range $texts }}{{ if eq . $text }}{{ $isNew = false }}{{ end }}{{ end -}}
+        {{ if and $isNew (ge (len $texts) 3) }}; and more{{ break }}{{ else if $isNew -}}
+        {{ if $texts }};{{ end }} {{ reReplaceAll `\s+` " " $text | serviceEscape }}{{ $texts = append $texts $text -}}
+        {{ end }}{{ end }}{{ end -}}
+        {{ end }}
+        {{ define "__notice_status" -}}
+        {{ if eq (print .NotificationReason) "silenced" }}{{ $others := false -}}
+        {{ range .Alerts.Firing }}{{ if not .SilencedUntil }}{{ $others = true }}{{ end }}{{ end -}}
+        {{ if $others }}PARTLY {{ end }}SILENCED{{ template "__silenced_by" . -}}
+        {{ else }}{{ template "__acknowledged_status" . }}{{ end -}}
+        {{ end }}
         {{ define "__firing_heading" -}}
-        {{ if eq (print .NotificationReason) "acknowledged" }}{{ template "__acknowledged_status" . }}
+        {{ if eq (print .NotificationReason) "acknowledged" "silenced" }}{{ template "__notice_status" . }}
         {{- else }}Alerts Firing{{ end }}:
         {{- end }}
 
@@ -78,6 +95,8 @@ enum BuiltInTemplates {
         {{ end }}Source: {{ .GeneratorURL | serviceEscape }}
         {{- with .AcknowledgedBy }}
         Acknowledged by {{ serviceEscape . }}{{ end }}
+        {{- with .SilencedBy }}
+        Silenced by {{ serviceEscape . }}{{ end }}
         {{ end }}
         {{- end }}
 
@@ -93,6 +112,9 @@ enum BuiltInTemplates {
         {{- with .AcknowledgedBy }}
 
         Acknowledged by {{ serviceEscape . }}{{ end }}
+        {{- with .SilencedBy }}
+
+        Silenced by {{ serviceEscape . }}{{ end }}
         {{ end }}
         {{ end }}
 
@@ -130,7 +152,7 @@ enum BuiltInTemplates {
         {{ end }}{{ end }}
 
         {{ define "__color" -}}
-        {{ if eq (print .NotificationReason) "acknowledged" }}warning
+        {{ if eq (print .NotificationReason) "acknowledged" "silenced" }}warning
         {{- else if eq (print .NotificationReason) "handover" }}#2f6fde
         {{- else if eq .Status "firing" }}danger{{ else }}good{{ end }}
         {{- end }}

@@ -34,6 +34,7 @@ enum DefaultEmailTemplate {
         {{ template "__email_heading" "Labels" }}
         {{- template "__email_pairs" .Labels -}}
         {{ with .AcknowledgedBy }}<div style="margin:8px 0 0;font-weight:600;">Acknowledged by {{ . }}</div>{{ end -}}
+        {{ with .SilencedBy }}<div style="margin:8px 0 0;font-weight:600;">Silenced by {{ . }}</div>{{ end -}}
         <div style="margin:8px 0 0;">
         {{- with .Annotations.runbook_url }}{{ if match "^https?://" . -}}
         <a class="am-link" href="{{ . }}" style="color:#0b57d0;">Runbook</a> &nbsp; {{ end }}{{ end -}}
@@ -84,11 +85,11 @@ enum DefaultEmailTemplate {
         {{- end }}
 
         {{ define "__email_banner" -}}
-        {{ $isNotice := eq (print .NotificationReason) "acknowledged" -}}
+        {{ $isNotice := eq (print .NotificationReason) "acknowledged" "silenced" -}}
         <tr>
         <td class="am-pad" align="center" bgcolor="{{ if $isNotice }}#8a6100{{ else if eq .Status "firing" }}#c8371c{{ else }}#2f7d32{{ end }}" style="padding:18px 24px;background-color:{{ if $isNotice }}#8a6100{{ else if eq .Status "firing" }}#c8371c{{ else }}#2f7d32{{ end }};border-radius:8px 8px 0 0;font-family:-apple-system,'Segoe UI',Roboto,Helvetica,Arial,sans-serif;color:#ffffff;">
         <div style="font-size:18px;line-height:26px;font-weight:700;color:#ffffff;">
-        {{- if $isNotice }}{{ template "__acknowledged_status" . }}: {{ end }}
+        {{- if $isNotice }}{{ template "__notice_status" . }}: {{ end }}
         {{- len .Alerts }} alert{{ if gt (len .Alerts) 1 }}s{{ end }} for</div>
         {{- range .GroupLabels.SortedPairs }}
         <div style="font-size:14px;line-height:20px;color:#ffffff;word-break:break-word;">

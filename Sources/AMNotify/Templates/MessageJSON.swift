@@ -80,6 +80,11 @@ struct MessageJSON {
         out.append(json: cursor.text() ?? UnsafeRawBufferPointer(start: nil, count: 0))
         field(",\"fingerprint\":", alert.fingerprint.description, &out)
         if !alert.acknowledgedBy.isEmpty { field(",\"acknowledgedBy\":", alert.acknowledgedBy, &out) }
+        if let silence = alert.silence {
+            field(",\"silencedBy\":", silence.author, &out)
+            field(",\"silenceComment\":", silence.comment, &out)
+            field(",\"silencedUntil\":", silence.endsAt.rfc3339Nano(), &out)
+        }
         out.append("}")
     }
 

@@ -19,7 +19,9 @@ struct PlainMessage {
     var title: String {
         let firing = notification.alerts.count { !$0.isResolved }
         let usual = firing == 0 ? "RESOLVED" : "FIRING:\(firing)"
-        let notices: [NotifyReason: String] = [.acknowledged: "ACKNOWLEDGED", .handover: "ON CALL"]
+        let notices: [NotifyReason: String] = [
+            .acknowledged: "ACKNOWLEDGED", .silenced: "SILENCED", .handover: "ON CALL",
+        ]
         let status = notices[notification.reason] ?? usual
         let labels =
             notification.groupLabels.isEmpty
@@ -68,6 +70,10 @@ struct PlainMessage {
             }
             if !alert.generatorURL.isEmpty { lines.append("Source: " + alert.generatorURL) }
             if !alert.acknowledgedBy.isEmpty { lines.append("Acknowledged by " + alert.acknowledgedBy) }
+            if let silence = alert.silence {
+                lines.append(
+                    "Silenced by \(silence.author) until \(silence.endsAt.apiText()): \(silence.comment)")
+            }
             lines.append("")
         }
     }

@@ -15,6 +15,9 @@ package final class TemplateAlert: TemplateObject {
             TemplateField("EndsAt", json: "endsAt"), TemplateField("GeneratorURL", json: "generatorURL"),
             TemplateField("Fingerprint", json: "fingerprint"),
             TemplateField("AcknowledgedBy", json: "acknowledgedBy", omitsEmpty: true),
+            TemplateField("SilencedBy", json: "silencedBy", omitsEmpty: true),
+            TemplateField("SilenceComment", json: "silenceComment", omitsEmpty: true),
+            TemplateField("SilencedUntil", json: "silencedUntil", omitsEmpty: true),
         ])
 
     /// `template.Alerts`.
@@ -73,7 +76,11 @@ package final class TemplateAlert: TemplateObject {
                 local: local)
         case 5: .text(texts(of: alert).generatorURL)
         case 6: .text(alert.fingerprint.description)
-        default: .text(alert.acknowledgedBy)
+        case 7: .text(alert.acknowledgedBy)
+        case 8: .text(alert.silence?.author ?? "")
+        case 9: .text(alert.silence?.comment ?? "")
+        default:
+            alert.silence.map { TimeFunctions.value($0.endsAt, offsetSeconds: 0, local: local) } ?? .text("")
         }
     }
 

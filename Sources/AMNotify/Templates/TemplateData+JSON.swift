@@ -10,6 +10,10 @@ extension TemplateData {
         var alerts: [TemplateValue] = []
         let listed = try members.list("alerts", of: "Alerts")
         for alert in listed ?? [] { alerts.append(.object(try TemplateAlert(json: alert))) }
+        let subject = Subject(
+            alerts: (listed ?? []).map(NotifiedAlert.init(json:)),
+            groupLabels: LabelSet(json: json["groupLabels"]),
+            externalURL: json["externalURL"]?.string ?? "")
         self.init(
             [
                 try members.text("receiver"), try members.text("status"),
@@ -18,7 +22,7 @@ extension TemplateData {
                 try members.labels("commonLabels"), try members.labels("commonAnnotations"),
                 try members.labels("routeLabels"), try members.text("externalURL"),
                 try members.text("ackURL"),
-            ], routeLabelsAreRendered: false)
+            ], about: subject, routeLabelsAreRendered: false)
     }
 }
 
@@ -35,7 +39,32 @@ extension TemplateAlert {
                 try members.moment("startsAt"),
                 try members.moment("endsAt"), try members.text("generatorURL"),
                 try members.text("fingerprint"), try members.text("acknowledgedBy"),
+                try members.text("silencedBy"), try members.text("silenceComment"),
+                json["silencedUntil"] == nil ? .text("") : try members.moment("silencedUntil"),
             ])
+    }
+}
+
+extension NotifiedAlert {
+    /// What a summary needs of an alert that `TemplateAlert` has checked.
+    fileprivate init(json: JSONValue) {
+        func time(_ key: String) -> Timestamp? { json[key]?.string.flatMap { Timestamp(rfc3339: $0) } }
+        let (labels, start) = (LabelSet(json: json["labels"]), time("startsAt") ?? .zero)
+        self.init(
+            fingerprint: Fingerprint(of: labels), labels: labels,
+            annotations: LabelSet(json: json["annotations"]),
+            generatorURL: "", times: AlertTimes(startsAt: start, endsAt: .zero, updatedAt: start),
+            isResolved: json["status"]?.string == "resolved")
+        acknowledgedBy = json["acknowledgedBy"]?.string ?? ""
+        silence = time("silencedUntil").map {
+            NotifiedSilence(author: "", comment: "", startsAt: start, endsAt: $0)
+        }
+    }
+}
+
+extension LabelSet {
+    fileprivate init(json: JSONValue?) {
+        self.init((json?.object ?? []).map { Label($0.0, $0.1.string ?? "") })
     }
 }
 

@@ -21,7 +21,7 @@ package final class TemplateData: TemplateObject {
             TemplateField("AckURL", json: "ackURL", omitsEmpty: true),
             // Whether the labels of the route are rendered, or still templates.
             TemplateField("routeLabelsRendered", json: nil),
-        ])
+        ], methods: methods)
 
     private static let alertsPlace = 2
     private static let commonLabelsPlace = 5
@@ -32,13 +32,16 @@ package final class TemplateData: TemplateObject {
     private let fields: [TemplateValue]
     /// By place: fields that are computed from all alerts, and only if a template uses them.
     private let common: [Int: LazyValue<TemplateValue>]
+    let subject: Subject
 
     /// - Parameter fields: All but the last, in the order of the type's fields.
     init(
-        _ fields: [TemplateValue], routeLabelsAreRendered: Bool, common: [Int: LazyValue<TemplateValue>] = [:]
+        _ fields: [TemplateValue], about subject: Subject, routeLabelsAreRendered: Bool,
+        common: [Int: LazyValue<TemplateValue>] = [:]
     ) {
         self.fields = fields + [.bool(routeLabelsAreRendered)]
         self.common = common
+        self.subject = subject
     }
 
     package var type: TemplateType { Self.type }
@@ -49,7 +52,7 @@ package final class TemplateData: TemplateObject {
     func listing(_ alerts: [NotifiedAlert], localZone: Zone) -> TemplateData {
         var fields = Array(fields.dropLast())
         fields[Self.alertsPlace] = Self.list(alerts, GoLocation.local(localZone))
-        return TemplateData(fields, routeLabelsAreRendered: true, common: common)
+        return TemplateData(fields, about: subject, routeLabelsAreRendered: true, common: common)
     }
 
     private static func list(_ alerts: [NotifiedAlert], _ local: GoLocation) -> TemplateValue {
@@ -95,6 +98,9 @@ extension TemplateData {
                 unset, unset,
                 KeyValues.value(sources.routeLabels),
                 .text(sources.externalURL), .text(sources.ackURL),
-            ], routeLabelsAreRendered: routeLabelsAreRendered, common: common)
+            ],
+            about: Subject(
+                alerts: alerts, groupLabels: sources.groupLabels, externalURL: sources.externalURL),
+            routeLabelsAreRendered: routeLabelsAreRendered, common: common)
     }
 }

@@ -84,12 +84,21 @@ struct PostedObject {
         _ request: HTTPRequest, name: String,
         _ respond: @escaping @Sendable (PostedObject, ResponseContext) throws(APIError) -> HTTPResponse
     ) -> WebAction {
+        act(on: request, name: name) { (body, context) throws(APIError) in .answer(try respond(body, context))
+        }
+    }
+
+    /// The same for a request that may change something.
+    static func act(
+        on request: HTTPRequest, name: String,
+        _ respond: @escaping @Sendable (PostedObject, ResponseContext) throws(APIError) -> WebAction
+    ) -> WebAction {
         if let refusal = problem(request, name: name) { return .answer(refusal) }
-        return .read { context in
+        return .inspect { context in
             do throws(APIError) {
                 return try respond(try PostedObject(try parse(request.body)), context)
             } catch {
-                return Responses.problem(400, error.text)
+                return .answer(Responses.problem(400, error.text))
             }
         }
     }

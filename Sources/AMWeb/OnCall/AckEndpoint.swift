@@ -40,25 +40,44 @@ struct AckEndpoint {
         }
         return .inspect { context in
             let now = context.now.wall
-            var page = AckPage(linked: LinkedAlerts(link, in: context.view, at: now), now: now)
-            page.resolvable = ResolvableAlerts(in: context.view, at: now).all(of: page.linked)
+            let page = AckPage(LinkedAlerts(link, in: context.view, at: now), in: context.view, at: now)
             if let absence = page.linked.absence {
                 return .answer(page.nothing(absence, isPressed: isPressed))
             }
-            return isPressed ? acknowledge(page) : .answer(page.question())
+            guard isPressed else { return .answer(page.question()) }
+            do throws(APIError) {
+                let form = try form()
+                let author = try author(in: form, page)
+                switch form.last("action") {
+                case nil: return acknowledge(try draft(by: author, form, page), page)
+                case "escalate":
+                    return escalate(by: author, seenAt: try form.time("shownAt"), page, context.view)
+                case "resolve": return page.resolve(by: author)
+                default: throw APIError(text: "the action is not known")
+                }
+            } catch {
+                return .answer(page.question(400, problem: error.text))
+            }
         }
     }
 
-    private func acknowledge(_ page: AckPage) -> WebAction {
-        let draft: SilenceDraft
-        do throws(APIError) {
-            let (form, author) = try form(for: page)
-            if form.last("action") == "resolve" { return page.resolve(by: author) }
-            draft = try self.draft(for: page, form, by: author)
-        } catch {
-            return .answer(page.question(400, problem: error.text))
+    /// - Parameter seenAt: When the page was made, so that sending its form again advances no further step.
+    private func escalate(by author: String, seenAt: Timestamp?, _ page: AckPage, _ view: AlertmanagerView)
+        -> WebAction
+    {
+        let request = EscalationRequest(
+            groups: page.linked.groups, by: author, seenAt: seenAt, in: view, at: page.now)
+        if let obstacle = request.obstacle {
+            return .answer(page.question(409, problem: obstacle.rawValue, outcome: "Not escalated"))
         }
-        return .input({ .setSilence(draft, $0) }) { reply in
+        return request.submit { failure in
+            failure.map { page.question(503, problem: $0, outcome: "Not escalated") }
+                ?? page.escalated(request.notice, by: author)
+        }
+    }
+
+    private func acknowledge(_ draft: SilenceDraft, _ page: AckPage) -> WebAction {
+        .input({ .setSilence(draft, $0) }) { reply in
             switch reply {
             case .silence: page.confirmation(draft)
             case .inMemory:
@@ -72,7 +91,7 @@ struct AckEndpoint {
         }
     }
 
-    private func form(for page: AckPage) throws(APIError) -> (QueryParameters, author: String) {
+    private func form() throws(APIError) -> QueryParameters {
         let type = request.headers["Content-Type"]?.lowercased()
         guard request.body.count <= Self.longestForm,
             request.body.isEmpty || type?.hasPrefix("application/x-www-form-urlencoded") != false
@@ -81,16 +100,20 @@ struct AckEndpoint {
         }
         let form = QueryParameters(String(decoding: request.body, as: UTF8.self))
         if let problem = form.problem { throw APIError(text: problem) }
+        return form
+    }
+
+    private func author(in form: QueryParameters, _ page: AckPage) throws(APIError) -> String {
         let name = form.last("createdBy")?.trimmingWhiteSpace() ?? ""
         guard name.unicodeScalars.count <= Self.longestName || name == page.linked.receiver else {
             throw APIError(text: "the name must have at most \(Self.longestName) characters")
         }
         let author = name.isEmpty ? page.linked.receiver : name
         if author.isEmpty { throw APIError(text: "the name is missing") }
-        return (form, author)
+        return author
     }
 
-    private func draft(for page: AckPage, _ form: QueryParameters, by author: String) throws(APIError)
+    private func draft(by author: String, _ form: QueryParameters, _ page: AckPage) throws(APIError)
         -> SilenceDraft
     {
         guard let duration = try? GoDuration.parsePrometheus(form.last("duration") ?? "1h"), duration > .zero,

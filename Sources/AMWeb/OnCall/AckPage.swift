@@ -8,29 +8,44 @@ struct AckPage {
     let linked: LinkedAlerts
     let now: Timestamp
     /// Those of the alerts that a person can end.
-    var resolvable: [Alert] = []
+    let resolvable: [Alert]
+    private let alerts: AckPageAlerts
+    /// Whom "Escalate now" would notify; nil: it is not offered.
+    private var next: String?
+
+    init(_ linked: LinkedAlerts, in view: AlertmanagerView, at now: Timestamp) {
+        (self.linked, self.now) = (linked, now)
+        alerts = AckPageAlerts(linked.sent, groupLabels: linked.groupLabels)
+        resolvable = ResolvableAlerts(in: view, at: now).all(of: linked)
+        let possible = EscalationRequest(groups: linked.groups, by: "", in: view, at: now)
+        next = possible.steps.isEmpty ? nil : possible.receivers
+    }
 
     /// The alerts and the form.
-    func question(_ status: Int = 200, problem: String? = nil) -> HTTPResponse {
+    func question(_ status: Int = 200, problem: String? = nil, outcome: String = "Not acknowledged")
+        -> HTTPResponse
+    {
         let holder = linked.acknowledgements.last
-        let alerts = alerts
-        var body = heading(alerts, isHeld: holder != nil)
-        if let holder { body += held(by: holder.createdBy, until: holder.endsAt) }
+        var news = holder.map { box(.held(by: $0.createdBy, for: $0.endsAt - now)) } ?? ""
         if let problem {
-            body += "<p class=\"box bad\" role=\"alert\"><b>Not acknowledged:</b> \(Self.text(problem)).</p>"
+            news += "<p class=\"box bad\" role=\"alert\"><b>\(outcome):</b> \(Self.text(problem)).</p>"
         }
-        body += alerts.overview + newer + form(linked.receiver, isHeld: holder != nil) + alerts.otherLabels
-        return Self.response(status, title(alerts), body)
+        return Self.response(status, title, body(news, author: linked.receiver, isHeld: holder != nil))
     }
 
     /// - Parameter isKept: Whether the acknowledgement is on disk.
     func confirmation(_ draft: SilenceDraft, isKept: Bool = true) -> HTTPResponse {
         let end = draft.furtherParts.map(\.endsAt).reduce(draft.endsAt, min)
-        let alerts = alerts
-        var body = heading(alerts, isHeld: true) + held(by: draft.createdBy, until: end)
-        if !isKept { body += "<p class=\"box bad\" role=\"alert\">\(AckNotice.notKept)</p>" }
-        body += alerts.overview + newer + form(draft.createdBy, isHeld: true) + alerts.otherLabels
-        return Self.response(200, "Acknowledged: " + title(alerts), body)
+        var news = box(.held(by: draft.createdBy, for: end - now))
+        if !isKept { news += "<p class=\"box bad\" role=\"alert\">\(AckNotice.notKept)</p>" }
+        return Self.response(200, "Acknowledged: " + title, body(news, author: draft.createdBy, isHeld: true))
+    }
+
+    func escalated(_ notice: AckNotice, by author: String) -> HTTPResponse {
+        var page = self
+        page.next = nil
+        return Self.response(
+            200, "Escalated: " + title, page.body(box(notice), author: author, isHeld: false))
     }
 
     /// Why the link has nothing to acknowledge. Unless its alerts are resolved, pressing it has failed.
@@ -53,25 +68,22 @@ struct AckPage {
         response(status, title, "<h1>\(text(title))</h1><p>\(text(advice))</p>")
     }
 
-    private var alerts: AckPageAlerts { AckPageAlerts(linked.sent, groupLabels: linked.groupLabels) }
+    private var title: String { alerts.name ?? linked.groupLabels["alertname"] ?? "Alerts" }
 
-    private func title(_ alerts: AckPageAlerts) -> String {
-        linked.groupLabels["alertname"] ?? alerts.name ?? "Alerts"
-    }
-
-    private func heading(_ alerts: AckPageAlerts, isHeld: Bool) -> String {
+    /// What stands above the form has a bounded height, so that a phone shows the buttons without scrolling.
+    private func body(_ news: String, author: String, isHeld: Bool) -> String {
         let count = linked.labelSets.count
         let chips = AckPageAlerts.chips(linked.groupLabels.labels.filter { $0.name != "alertname" })
         return """
-            <p class="state"><i\(isHeld ? " class=\"held\"" : "") aria-hidden="true">!</i>
+            <header><p class="state"><i\(isHeld ? " class=\"held\"" : "") aria-hidden="true">!</i>
             <b class="bad">\(count) \(count == 1 ? "alert" : "alerts") firing</b>
             for \(AckNotice.words(now - (linked.since ?? now))) \(alerts.severity)</p>
-            <h1>\(Self.text(title(alerts)))</h1>\(chips)
+            <h1>\(Self.text(title))</h1>\(alerts.summary)</header>
+            \(news)\(form(author, isHeld: isHeld))\(newer)\(chips)\(alerts.details)
             """
     }
 
-    private func held(by author: String, until end: Timestamp) -> String {
-        let notice = AckNotice.held(by: author, for: end - now)
+    private func box(_ notice: AckNotice) -> String {
         return """
             <p class="box" role="status"><b class="good">\(Responses.escapeHTML(notice.title))</b><br>
             \(notice.advice)</p>
@@ -93,16 +105,23 @@ struct AckPage {
             """
         }
         let nameField = """
-            <label>Your name<input name="createdBy" value="\(Self.text(author))" \
+            <label class="name">Your name<input name="createdBy" value="\(Self.text(author))" \
             maxlength="\(AckEndpoint.longestName)" autocomplete="name"></label>
+            """
+        let offered = isHeld ? nil : next
+        let escalate = """
+            <input type="hidden" name="shownAt" value="\(now.rfc3339Nano())">\
+            <button name="action" value="escalate">Escalate now</button>
             """
         return """
             <form method="post">
             \(nameField)
             <fieldset><legend>\(isHeld ? "From now, for" : "For")</legend>\(choices.joined())</fieldset>
-            \(isHeld ? "<button>Extend</button>" : "<button class=\"main\">Acknowledge</button>")
-            <p>Stops repeats and escalation. New alerts are still notified.</p>
-            \(resolveButton)</form>
+            <div class="answers">\(isHeld ? "<button>Extend</button>" : "<button class=\"main\">Acknowledge</button>")
+            \(offered == nil ? "" : escalate)\(resolveButton)</div>
+            <p>Acknowledging stops repeats and escalation. New alerts are still notified.
+            \(offered.map { "Escalating notifies \(Self.text($0))." } ?? "")</p>
+            </form>
             """
     }
 
@@ -141,10 +160,18 @@ struct AckPage {
         * { box-sizing: border-box; margin: 0; padding: 0; min-width: 0; }
         html { font: 100%/1.5 system-ui, "Segoe UI", "Noto Sans", sans-serif; background: var(--sheet);
           color: var(--ink); overflow-wrap: anywhere; }
-        main, form { display: grid; gap: 1rem; }
-        main { max-width: 28rem; margin: auto; padding: 1.25rem 1rem 2rem; }
-        form { margin-top: .5rem; }
-        h1 { font-size: 1.75rem; line-height: 2.125rem; letter-spacing: -.018em; }
+        main { display: grid; gap: 1rem; }
+        main { max-width: 28rem; margin: auto; padding: 1rem 1rem 2rem; }
+        header, form { display: grid; gap: .5rem; }
+        header h1, .summary { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 2;
+          overflow: hidden; }
+        .counts { font-size: .875rem; }
+        .counts p { overflow: hidden; white-space: nowrap; text-overflow: ellipsis; }
+        .name { grid-template-columns: auto 1fr; align-items: center; gap: .75rem; }
+        .answers { display: flex; gap: .5rem; }
+        .answers button { flex: auto; padding: 0 .5rem; overflow-wrap: normal; min-width: min-content; }
+        h2 { font-size: 1rem; font-weight: 600; }
+        h1 { font-size: 1.5rem; line-height: 1.875rem; letter-spacing: -.018em; }
         h1, b { font-weight: 600; }
         p { color: var(--ink-2); }
         form p { font-size: .8125rem; }
@@ -155,7 +182,7 @@ struct AckPage {
         .bad { color: var(--critical); }
         .good { color: var(--good); }
         .box { padding: .75rem 1rem; border-radius: 10px; background: var(--tint); }
-        .summary { color: var(--ink); font-weight: 600; }
+        .summary { color: var(--ink); -webkit-line-clamp: 3; }
         .alert { display: grid; gap: .375rem; padding-left: .75rem; border-left: 2px solid var(--edge); }
         .alert p { color: var(--ink); }
         details > :not(summary) { margin-top: 1rem; }

@@ -3,50 +3,80 @@ internal import AMText
 
 /// What the page of a link says about its alerts: what is wrong, where, and what to do about it.
 struct AckPageAlerts {
-    /// Limit: the alerts above the button, and those on the whole page.
-    private static let most = (open: 3, listed: 50)
+    /// Limit: the kinds above the form and below it, the unfolded alerts of a kind, and the alerts that the kinds
+    /// share out among them.
+    private static let most = (counted: 5, kinds: 200, open: 3, listed: 50)
     /// Limit: a summary, a description or the value of a label. Unit: Unicode scalars.
     private static let longestText = 500
 
-    private let count: Int
-    private let listed: [(labels: LabelSet, annotations: LabelSet)]
-    private let common: LabelSet
+    private let kinds: [PageSummary.Kind]
     private let groupLabels: LabelSet
-    /// That of all listed alerts; nil: they differ, or have none.
-    private let summary: String?
 
-    /// - Parameter groupLabels: The page has shown them already.
-    init(_ sent: [SentAlert], groupLabels: LabelSet) {
-        self.groupLabels = groupLabels
-        count = sent.count
-        listed = sent.prefix(Self.most.listed).map { ($0.labels, $0.annotations) }
-        common = LabelSet(commonTo: sent.map(\.labels))
-        summary = LabelSet(commonTo: listed.map(\.annotations))["summary"]
+    /// - Parameter groupLabels: The page shows them already.
+    init(_ sent: [NotifiedAlert], groupLabels: LabelSet) {
+        (kinds, self.groupLabels) = (PageSummary(sent).kinds, groupLabels)
     }
 
-    var name: String? { common["alertname"] }
+    /// That of the most urgent alert.
+    var name: String? { kinds.first?.alerts[0].labels["alertname"] }
 
-    /// Shape: HTML; empty: the alerts have none, or different ones.
-    var severity: String { common["severity"].map { "<span>· \(Self.text($0))</span>" } ?? "" }
+    /// That of the most urgent alert. Shape: HTML.
+    var severity: String {
+        kinds.first?.alerts[0].labels["severity"].map { "<span>· \(Self.text(PageSummary.line($0)))</span>" }
+            ?? ""
+    }
 
-    /// Stands above the form. Shape: HTML.
-    var overview: String {
-        let entries = listed.map(entry).filter { !$0.isEmpty }.map { "<div class=\"alert\">\($0)</div>" }
-        var html = summary.map { "<p class=\"summary\">\(Self.text($0))</p>" } ?? ""
-        html += entries.prefix(Self.most.open).joined()
-        if entries.count > Self.most.open {
-            let rest = count > listed.count ? "<p>\(count - listed.count) more are not listed.</p>" : ""
-            html += "<details><summary>\(count - Self.most.open) more</summary>"
-            html += entries.dropFirst(Self.most.open).joined() + rest + "</details>"
+    /// Stands above the form: the text of the most urgent alert, and the counts. Shape: HTML.
+    var summary: String {
+        guard let lead = kinds.first?.alerts[0] else { return "" }
+        let headline = lead.headline.isEmpty ? "" : "<p class=\"summary\">\(Self.text(lead.headline))</p>"
+        guard kinds.count > 1 else { return headline }
+        let named = kinds.prefix(Self.most.counted - (kinds.count > Self.most.counted ? 1 : 0))
+        let lines = named.map { "<p>\(title($0))</p>" }.joined()
+        return headline + "<div class=\"counts\">\(lines)\(rest(after: named.count))</div>"
+    }
+
+    /// Stands below the form: each kind with its alerts. Shape: HTML.
+    var details: String {
+        kinds.prefix(Self.most.kinds).map { kind in
+            (kinds.count > 1 ? "<h2>\(title(kind))</h2>" : "") + section(kind.alerts)
+        }.joined() + rest(after: Self.most.kinds)
+    }
+
+    private func title(_ kind: PageSummary.Kind) -> String {
+        "<b>\(kind.alerts.count)</b> \(Self.text(kind.title))"
+            + (kind.state == kinds[0].state ? "" : ", acknowledged")
+    }
+
+    private func rest(after count: Int) -> String {
+        let alerts = kinds.dropFirst(count).reduce(0) { $0 + $1.alerts.count }
+        return alerts == 0 ? "" : "<p>and <b>\(alerts)</b> of other kinds</p>"
+    }
+
+    private func section(_ alerts: [NotifiedAlert]) -> String {
+        let listed = alerts.prefix(max(1, Self.most.listed / kinds.count))
+        let common = LabelSet(commonTo: alerts.map(\.labels))
+        let summary = LabelSet(commonTo: listed.map(\.annotations))["summary"]
+        let entries = listed.map { entry($0, common: common, hasSummary: summary == nil) }.filter {
+            !$0.isEmpty
         }
-        return html + runbooks
-    }
-
-    /// Stands below the form. Shape: HTML.
-    var otherLabels: String {
-        let others = common.labels.filter { groupLabels[$0.name] == nil && $0.name != "alertname" }
-        guard !others.isEmpty, count > 1 || Self.description(listed[0].annotations) != nil else { return "" }
-        return Self.chips(others)
+        .map { "<div class=\"alert\">\($0)</div>" }
+        // The top of the page has room for this much.
+        let isShown = kinds.count == 1 && summary?.count ?? 0 <= 90
+        var html = summary.map { isShown ? "" : "<p>\(Self.text($0))</p>" } ?? ""
+        html += entries.prefix(Self.most.open).joined()
+        let rest =
+            alerts.count > listed.count ? "<p>\(alerts.count - listed.count) more are not listed.</p>" : ""
+        if entries.count > Self.most.open {
+            html += "<details><summary>\(alerts.count - Self.most.open) more</summary>"
+            html += entries.dropFirst(Self.most.open).joined() + rest + "</details>"
+        } else {
+            html += rest
+        }
+        let shared = common.labels.filter {
+            groupLabels[$0.name] == nil && !["alertname", "severity", "uid"].contains($0.name)
+        }
+        return html + Self.runbooks(listed) + Self.chips(shared)
     }
 
     static func chips(_ labels: [Label]) -> String {
@@ -54,32 +84,23 @@ struct AckPageAlerts {
     }
 
     /// Its own texts, and the labels that tell it from the others unless the texts have their values.
-    private func entry(_ alert: (labels: LabelSet, annotations: LabelSet)) -> String {
-        let texts = [
-            summary == nil ? alert.annotations["summary"] : nil, Self.description(alert.annotations),
-        ]
-        .compactMap { $0.map { Truncate.runes($0, Self.longestText).text } }
-        let isAlone = count == 1 && Self.description(alert.annotations) == nil
+    private func entry(_ alert: NotifiedAlert, common: LabelSet, hasSummary: Bool) -> String {
+        let texts = [hasSummary ? alert.annotations["summary"] : nil, Self.description(alert.annotations)]
+            .compactMap { $0.map { Truncate.runes($0, Self.longestText).text } }
         let words = Set(texts.flatMap { $0.split { $0.isWhitespace || ",;()\"'".contains($0) } })
-        let telling = alert.labels.labels.filter { label in
-            let isOwn = isAlone ? groupLabels[label.name] == nil : common[label.name] == nil
-            return isOwn && label.name != "uid" && !words.contains(label.value[...])
+        let telling = alert.labels.labels.filter {
+            common[$0.name] == nil && $0.name != "uid" && !words.contains($0.value[...])
         }
         return texts.map { "<p>\(Self.text($0))</p>" }.joined() + (telling.isEmpty ? "" : Self.chips(telling))
     }
 
-    private var runbooks: String {
+    private static func runbooks(_ alerts: ArraySlice<NotifiedAlert>) -> String {
         var seen = Set<String>()
-        let links = listed.compactMap { labels, annotations -> (name: String, url: String)? in
-            guard let url = annotations["runbook_url"] ?? annotations["runbook"],
-                url.hasPrefix("https://") || url.hasPrefix("http://"), seen.insert(url).inserted
-            else { return nil }
-            return (labels["alertname"] ?? "", url)
-        }
-        return links.prefix(Self.most.open).map { name, url in
-            let title = links.count > 1 && !name.isEmpty ? "Runbook for " + Self.text(name) : "Runbook"
-            return "<a href=\"\(Responses.escapeHTML(url))\" rel=\"noreferrer\">\(title)</a>"
-        }.joined()
+        return alerts.compactMap { $0.annotations["runbook_url"] ?? $0.annotations["runbook"] }
+            .filter { ($0.hasPrefix("https://") || $0.hasPrefix("http://")) && seen.insert($0).inserted }
+            .prefix(most.open).map {
+                "<a href=\"\(Responses.escapeHTML($0))\" rel=\"noreferrer\">Runbook</a>"
+            }.joined()
     }
 
     private static func description(_ annotations: LabelSet) -> String? {

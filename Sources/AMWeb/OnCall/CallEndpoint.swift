@@ -14,7 +14,7 @@ enum CallEndpoint {
     static func post(_ call: inout EndpointCall) -> WebAction {
         let (options, press) = (call.options, ButtonPress(token: call.parameter, via: .call))
         let form = QueryParameters(String(decoding: call.request.body.prefix(longestForm), as: UTF8.self))
-        let isAcknowledging = form.last("Digits") == TwiML.acknowledgingKey
+        let key = form.last("Digits").flatMap(CallKey.init)
         return .decode { context in
             guard
                 press.token == ButtonPress.testToken
@@ -22,8 +22,9 @@ enum CallEndpoint {
             else { return .answer(say(AckNotice.invalid(.call).text, status: 403)) }
             if options.interface.isReadOnly { return .answer(say(readOnly)) }
             let again = AckLink.callURL(base: options.ackBaseURL, token: press.token)
-            guard isAcknowledging else { return .answer(say(TwiML.prompt, thenAsk: again)) }
+            guard let key else { return .answer(say(CallKey.prompt(), thenAsk: again)) }
             return .inspect { context in
+                guard key == .acknowledge else { return escalate(press, context, again) }
                 let sizeLimit = options.interface.maxSilenceBytes
                 switch press.decide(in: context.view, at: context.now.wall, sizeLimit: sizeLimit) {
                 case .answer(let result): return .answer(say(result.notice.text))
@@ -34,9 +35,31 @@ enum CallEndpoint {
         }
     }
 
+    private static func escalate(_ press: ButtonPress, _ context: ResponseContext, _ again: String)
+        -> WebAction
+    {
+        let (view, now) = (context.view, context.now.wall)
+        let linked: LinkedAlerts
+        do throws(PressResult) {
+            linked = try press.alerts(in: view, at: now)
+        } catch {
+            return .answer(say(error.notice.text))
+        }
+        let request = EscalationRequest(groups: linked.groups, by: linked.receiver, in: view, at: now)
+        guard request.obstacle == nil else {
+            return .answer(say("\(request.notice.text) \(CallKey.prompt())", thenAsk: again))
+        }
+        return request.submit { failure in
+            failure.map {
+                say("Not escalated. The reason: \($0). \(CallKey.prompt(hasNextStep: true))", thenAsk: again)
+            }
+                ?? say(request.notice.text)
+        }
+    }
+
     private static func tell(_ result: PressResult, _ again: String) -> HTTPResponse {
         result.kind == .unavailable
-            ? say("\(result.notice.text) \(TwiML.prompt)", thenAsk: again) : say(result.notice.text)
+            ? say("\(result.notice.text) \(CallKey.prompt())", thenAsk: again) : say(result.notice.text)
     }
 
     /// - Parameter action: Where the next key goes; nil: the call ends.

@@ -26,6 +26,9 @@ extension Endpoint {
     /// The API that Alertmanager does not have. `PageRouter` finds these.
     static let ownAPI = [
         Endpoint(.get, ownRoot + "alerts", access: .user(.read), feature: "alerts", AlertChangesEndpoint.get),
+        Endpoint(
+            .post, ownRoot + "alerts/escalate", access: .user(.silence), feature: "escalate",
+            EscalateEndpoint.post),
         Endpoint(.post, ownRoot + "alerts/resolve", access: .user(.silence), ResolveEndpoint.post),
         Endpoint(.get, ownRoot + "bootstrap", access: .user(.read), ServerStateEndpoint.bootstrap),
         Endpoint(

@@ -66,7 +66,7 @@ import Testing
     @Test(arguments: NotifyReason.examples)
     func `only what pages nobody anew stays in the thread`(reason: NotifyReason) async throws {
         let quiet: [NotifyReason] = [
-            .repeatIntervalElapsed, .someAlertsResolved, .allAlertsResolved, .acknowledged,
+            .repeatIntervalElapsed, .someAlertsResolved, .allAlertsResolved, .acknowledged, .silenced,
         ]
         let slack = try Self.slack()
         #expect(await slack.attempt(kept: Self.first, reason: reason) == "delivered")

@@ -99,20 +99,42 @@ struct TwilioTests {
                 == "[FIRING:\(all.count)] DiskFull (critical) \(text) Runbook: https://r/1 Acknowledge: http://am/ack/TOKEN"
         )
         let said = try await Sent("call: true") { $0.alerts = alerts }["Twiml"]
-        #expect(said.contains("DiskFull, critical, ") && said.contains(text + "</Say>"), "\(said)")
+        #expect(
+            said.contains("DiskFull, critical, ")
+                && said.contains(text.replacing(":9100", with: "") + "</Say>"), "\(said)")
     }
 
-    @Test func `a message for several groups counts them first`() async throws {
+    @Test func `a message for several groups counts their alerts, and describes the most severe`()
+        async throws
+    {
         let sent = try await Sent { newest in
             var (other, resolved) = (newest, newest)
             (other.groupKey, resolved.groupKey) = ("other", "resolved")
+            other.alerts[0].labels = ["alertname": "DatabaseDown", "severity": "critical"]
+            other.alerts[0].startsAt = .epoch
+            resolved.alerts[0].labels = ["alertname": "Slow"]
             resolved.alerts[0].isResolved = true
-            newest.bundled = [newest, newest, other, resolved]
+            newest = Notification(bundling: [newest, newest, other, resolved]) ?? newest
         }
         #expect(
-            sent["Body"].hasPrefix(
-                "2 groups are firing, 1 group is resolved. The newest: [FIRING:1] DiskFull"))
-        #expect(sent["Body"].hasSuffix(" http://am/ack/TOKEN"))
+            sent["Body"]
+                == "2 groups are firing: DatabaseDown (critical), DiskFull. 1 group is resolved: Slow. "
+                + "First: [FIRING:1] DatabaseDown (critical) Disk is full. http://am/ack/TOKEN")
+    }
+
+    @Test func `the notice of a silence says who, until when and why`() async throws {
+        let end = Timestamp(seconds: 1_800_000_000)
+        let sent = try await Sent {
+            $0.reason = .silenced
+            $0.alerts[0].silence = NotifiedSilence(
+                author: "db", comment: "new\ndisk", startsAt: end, endsAt: end)
+        }
+        #expect(sent["Body"].hasPrefix("[SILENCED by db until Fri 15 Jan 08:00 UTC: new disk] DiskFull"))
+    }
+
+    @Test func `templates have a link to the form of a silence`() async throws {
+        let sent = try await Sent("message: '{{ .SilenceURL }}'") { $0.alerts[0].labels = ["a": "b &c"] }
+        #expect(sent["Body"] == "http://am/#/silences/new?filter=%7Ba%3D%22b%20%26c%22%7D")
     }
 
     @Test func `a call says the message three times, as text and without what XML forbids`() async throws {
@@ -129,6 +151,7 @@ struct TwilioTests {
             try await Sent(keys)["Twiml"] == Self.start
                 + #"<Gather action="https://ack/ack/TOKEN/call" numDigits="1"><Say loop="3">"#
                 + "Wake up. Press 1 to acknowledge.</Say></Gather></Response>")
+        #expect(try await Sent(keys) { $0.hasNextStep = true }["Twiml"].contains("Press 2 to escalate."))
         let held = try await Sent(keys) { $0.alerts[0].acknowledgedBy = "db" }
         #expect(!held["Twiml"].contains("Gather"))
     }

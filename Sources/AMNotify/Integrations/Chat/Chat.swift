@@ -84,7 +84,7 @@ struct ChatMessage {
 extension Notification {
     /// Whether it is about alerts that fire and that nobody has acknowledged, and no notice.
     var asksForAttention: Bool {
-        !isNotice && alerts.contains { !$0.isResolved && $0.acknowledgedBy.isEmpty }
+        !reason.isNotice && needsAnswer
     }
 }
 

@@ -94,7 +94,7 @@ struct Ntfy: Integration {
     private func button(_ rendering: Rendering) -> JSONObject? {
         let notification = rendering.notification
         guard let ackDuration, notification.reason != .handover,
-            notification.alerts.contains(where: { !$0.isResolved && $0.acknowledgedBy.isEmpty })
+            notification.needsAnswer
         else { return nil }
         let testURL = rendering.context.ackBaseURL + AckLink.path + ButtonPress.testToken
         let link = notification.ackToken == ButtonPress.testToken ? testURL : notification.ackURL

@@ -143,7 +143,9 @@ package struct Telegram: ButtonIntegration {
     private func body(_ message: Draft, for notification: Notification) -> [UInt8] {
         var body = JSONObject()
         body.text("chat_id", String(message.chat))
-        if isSilent || notification.reason == .acknowledged { body.text("disable_notification", "true") }
+        if isSilent || [.acknowledged, .silenced].contains(notification.reason) {
+            body.text("disable_notification", "true")
+        }
         body.text("disable_web_page_preview", "true")
         if threadID != 0 { body.text("message_thread_id", String(threadID)) }
         body.textIfAny("parse_mode", message.text.parseMode)

@@ -58,31 +58,18 @@ struct Twilio: Integration {
         return receipt
     }
 
-    /// What a message for several groups says before the text of the newest; empty: it is for one.
-    private static func introduction(of parts: [Notification]) -> String {
-        // Several receivers may have the number.
-        var listed = Set<String>()
-        let groups = parts.filter { listed.insert($0.groupKey).inserted }
-        guard groups.count > 1 else { return "" }
-        let firing = groups.count(where: \.needsAnswer)
-        let resolved = groups.count { $0.alerts.allSatisfy(\.isResolved) }
-        let counts = [
-            (firing, "firing"), (groups.count - firing - resolved, "acknowledged"), (resolved, "resolved"),
-        ]
-        let words = counts.filter { $0.0 > 0 }.map { "\($0) \($0 == 1 ? "group is" : "groups are") \($1)" }
-        return words.joined(separator: ", ") + ". The newest: "
-    }
-
     private func content(_ rendering: Rendering) -> [(String, String)] {
         let whole =
-            Self.introduction(of: rendering.notification.bundled)
+            TelephoneText.introduction(of: rendering.notification.bundled, isSpoken: call != nil)
             + rendering.mainText(message, "message").trimmingWhiteSpace()
         let fitted: TwilioText
         if var call {
             call.action = rendering.notification.buttonToken.map {
                 AckLink.callURL(base: rendering.context.ackBaseURL, token: $0)
             }
-            fitted = TwilioText(saying: whole, in: call)
+            fitted = TwilioText(
+                saying: whole, in: call,
+                prompt: CallKey.prompt(hasNextStep: rendering.notification.hasNextStep))
         } else {
             fitted = TwilioText(message: whole)
         }

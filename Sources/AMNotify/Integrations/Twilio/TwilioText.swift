@@ -32,16 +32,16 @@ struct TwilioText {
     }
 
     /// - Parameter call: With an action, the prompt follows the text.
-    init(saying whole: String, in call: TwiML) {
+    init(saying whole: String, in call: TwiML, prompt: String) {
         func xml(_ text: String) -> String {
             var call = call
             // Without a full stop, the voice would run into the prompt.
             let stop = text.last?.isPunctuation == true ? "" : "."
-            call.text = call.action == nil ? text : "\(text)\(stop) \(TwiML.prompt)"
+            call.text = call.action == nil ? text : "\(text)\(stop) \(prompt)"
             return call.xml
         }
         func fits(_ text: String) -> Bool {
-            text.utf16.count + ". \(TwiML.prompt)".utf16.count <= Self.longestSaid
+            text.utf16.count + ". \(prompt)".utf16.count <= Self.longestSaid
                 && xml(text).utf16.count <= Self.longest.call
         }
         isCut = !fits(whole)

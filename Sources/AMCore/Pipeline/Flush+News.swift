@@ -1,0 +1,20 @@
+internal import AMText
+
+extension Flush {
+    /// Marks what a delivery has to tell: the alerts that are new to its integration, or their silences.
+    /// - Parameter positions: Where the alerts of the list are in the flush.
+    func markNews(in list: inout [NotifiedAlert], at positions: [Int], of i: Int, _ tables: Tables) {
+        let marks: [AlertMarks]? = if case .onCall(_, let marks) = plan { marks } else { nil }
+        let reason = deliveries[i].reason
+        if reason == .silenced {
+            for index in list.indices { list[index].silence = marks?[positions[index]].silence }
+        }
+        guard reason.announcesFiring else { return }
+        let previous = reason == .firstNotification ? nil : tables.notificationLog[logKey(of: i)]
+        let (known, all) = (Set(previous?.firing ?? []), alerts(of: i))
+        for (index, position) in positions.enumerated() where !list[index].isResolved {
+            let backAt = marks.map { max($0[position].freedAt, $0[position].returnedAt) } ?? .zero
+            list[index].isNew = !known.contains(all[position].hash) || backAt > deliveries[i].comparedWith
+        }
+    }
+}

@@ -1,0 +1,96 @@
+internal import AMText
+
+/// Decides what a set of alerts is called, for text messages, calls and the page of a link.
+///
+/// It sorts them into kinds. Unacknowledged ones come first, among these the most severe, then those that are new
+/// to the receiver, and then the rarest, so that one name is not lost among forty of another.
+package struct PageSummary: Sendable {
+    package enum State: Sendable, Comparable, Hashable, CaseIterable {
+        case firing, acknowledged, silenced, resolved
+    }
+
+    /// The alerts that have one state, name and severity.
+    package struct Kind: Sendable {
+        package let state: State
+        /// Empty: they have no such label.
+        package let name: String
+        package let severity: String
+        /// Shape: at least one; the new ones first, and otherwise the latest.
+        package fileprivate(set) var alerts: [NotifiedAlert] = []
+    }
+
+    /// Limit: a name or a severity in a list. Unit: Unicode scalars.
+    private static let longestName = 60
+
+    /// Shape: the most urgent first.
+    package let kinds: [Kind]
+
+    /// An alert that is given twice counts once.
+    package init(_ alerts: [NotifiedAlert]) {
+        var kinds: [Kind] = []
+        var places: [State: [[String]: Int]] = [:]
+        var counted = Set<LabelSet>()
+        for alert in alerts.sorted(by: { $0.isNew == $1.isNew ? $0.startsAt > $1.startsAt : $0.isNew }) {
+            let labels = alert.labels
+            guard counted.insert(labels).inserted else { continue }
+            let kind = Kind(
+                state: alert.state, name: labels["alertname"] ?? "", severity: labels["severity"] ?? "")
+            let place = places[kind.state]?[[kind.name, kind.severity]] ?? kinds.count
+            if place == kinds.count {
+                places[kind.state, default: [:]][[kind.name, kind.severity]] = place
+                kinds.append(kind)
+            }
+            kinds[place].alerts.append(alert)
+        }
+        self.kinds = kinds.map { (kind: $0, rank: $0.rank) }.sorted { $0.rank < $1.rank }.map(\.kind)
+    }
+
+    /// The alert that a message describes.
+    package var lead: NotifiedAlert? { kinds.first?.alerts.first }
+
+    /// Names the first kinds and counts the rest.
+    /// Shape: `DatabaseDown (critical), 40 PodDown (warning), and 7 alerts of 3 other kinds`.
+    package static func counts(of kinds: [Kind], naming most: Int = 8) -> String {
+        // One more name is shorter than its count.
+        let named = kinds.prefix(kinds.count == most + 1 ? kinds.count : most)
+        let list = named.map(\.countedTitle).joined(separator: ", ")
+        let rest = kinds.dropFirst(named.count)
+        guard !rest.isEmpty else { return list }
+        return "\(list), and \(rest.reduce(0) { $0 + $1.alerts.count }) alerts of \(rest.count) other kinds"
+    }
+
+    /// A text on one line, cut with three full stops: `…` would double the price of a text message.
+    package static func line(_ text: String, limit: Int = longestName) -> String {
+        let start = String(text.unicodeScalars.prefix(8 * limit))
+        let line = start.split(whereSeparator: \.isWhitespace).joined(separator: " ").unicodeScalars
+        return String(line.prefix(limit)) + (line.count > limit ? "..." : "")
+    }
+}
+
+extension PageSummary.Kind {
+    /// Shape: `PodDown (warning)`.
+    package var title: String {
+        (name.isEmpty ? "Unnamed" : PageSummary.line(name))
+            + (severity.isEmpty ? "" : " (\(PageSummary.line(severity)))")
+    }
+
+    /// Shape: `40 PodDown (warning)`; one alert has no number.
+    package var countedTitle: String { alerts.count == 1 ? title : "\(alerts.count) \(title)" }
+
+    /// Between equals the older one comes first, because the cause of a storm usually does.
+    fileprivate var rank: (PageSummary.State, Severity, Int, Int, Timestamp, String) {
+        (state, Severity(severity), alerts[0].isNew ? 0 : 1, alerts.count, alerts[0].startsAt, name)
+    }
+}
+
+extension NotifiedAlert {
+    package var state: PageSummary.State {
+        isResolved ? .resolved : silence != nil ? .silenced : acknowledgedBy.isEmpty ? .firing : .acknowledged
+    }
+
+    /// The annotation that says most briefly what is wrong; empty: it has none.
+    package var headline: String {
+        let all = annotations
+        return ["summary", "description", "message"].compactMap { all[$0] }.first { !$0.isEmpty } ?? ""
+    }
+}

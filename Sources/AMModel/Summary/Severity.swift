@@ -1,0 +1,21 @@
+/// How serious an alert is by its label `severity`, the most severe first. A word that is not known may be
+/// serious, so it stands above `info`. `model/severity.js` of the web interface has the same words.
+enum Severity: Comparable, Hashable {
+    case critical, error, warning, other, info, unset
+
+    init(_ value: String) {
+        switch value.lowercased().filter({ !"-_ ".contains($0) }) {
+        case "critical", "crit", "page", "pager", "paging", "fatal", "emergency", "emerg", "disaster",
+            "urgent",
+            "p0", "p1", "sev0", "sev1":
+            self = .critical
+        case "error", "err", "high", "major", "p2", "sev2": self = .error
+        case "warning", "warn", "medium", "moderate", "average", "minor", "ticket", "p3", "sev3":
+            self = .warning
+        case "info", "information", "informational", "notice", "low", "debug", "p4", "p5", "sev4", "sev5":
+            self = .info
+        case "", "none": self = .unset
+        default: self = .other
+        }
+    }
+}

@@ -1,0 +1,27 @@
+/// The built-in templates for text messages and calls. `TelephoneText` makes their summaries.
+enum TelephoneTemplates {
+    static let source = ##"""
+
+        {{ define "__telephone_summary" }}{{ with .Summary }} {{ . }}{{ end }}{{ end }}
+
+        {{ define "twilio.default.message" -}}
+        {{ template "__subject_brief" . }}{{ template "__telephone_summary" . }}
+        {{- if and .Alerts.Firing (not (eq (print .NotificationReason) "acknowledged" "silenced")) }}
+        {{- with .CommonAnnotations.runbook_url }} Runbook: {{ printf "%.300s" . }}
+        {{- if $.AckURL }} Acknowledge:{{ end }}{{ end }}{{ end }}
+        {{- with .AckURL }} {{ . }}{{ end }}
+        {{- end }}
+
+        {{ define "twilio.default.call" -}}
+        {{ $reason := print .NotificationReason -}}
+        {{ if eq $reason "handover" -}}
+        {{ if eq .CommonLabels.alertname "OnCallReminder" }}Reminder{{ else }}Handover{{ end }}. {{ .Summary }}
+        {{- else -}}
+        {{ if eq $reason "acknowledged" }}Acknowledged{{ template "__acknowledged_by" . }}
+        {{- else if eq $reason "silenced" }}Silenced{{ template "__silenced_by" . }}
+        {{- else }}{{ .Status | title }}{{ end }}: {{ .SpokenSummary }}
+        {{- end }}
+        {{- end }}
+
+        """##
+}
