@@ -81,7 +81,10 @@ extension OutputFormats {
                 out.append(name + "not notified of this group yet")
             }
             if let failed = integration.failed {
-                out.append(paint(name + "failed \(date(failed.at)): \(Self.plain(failed.error))", .red))
+                let isUnanswered = FinalResult.isUnanswered(failed.error)
+                let text =
+                    "\(isUnanswered ? "not answered" : "failed") \(date(failed.at)): \(Self.plain(failed.error))"
+                out.append(paint(name + text, isUnanswered ? .yellow : .red))
             }
             if let place = integration.place {
                 let text = "waits in the queue as number \(place.position), since \(date(place.since))"

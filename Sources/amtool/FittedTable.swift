@@ -88,7 +88,7 @@ struct FittedTable {
     }
 
     /// Wraps lines to a width, at spaces where possible.
-    private static func broken(_ lines: [String], width: Int) -> [String] {
+    static func broken(_ lines: [String], width: Int) -> [String] {
         lines.flatMap { line -> [String] in
             var rest = line.unicodeScalars[...]
             var out: [String] = []

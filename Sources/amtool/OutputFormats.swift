@@ -11,8 +11,11 @@ struct OutputFormats {
     let paint: TerminalStyle
     /// The maximum width of a table; nil: no limit, in the form for programs.
     let width: Int?
+    /// The zone of all times in tables; nil: each has the offset that the server gave it.
+    private let zone: Zone?
 
-    init(_ options: ToolOptions, paint: TerminalStyle, width: Int?) {
+    init(_ options: ToolOptions, paint: TerminalStyle, width: Int?, zone: Zone?) {
+        self.zone = zone
         output = options.output
         dates = GoTimeLayout(options.dateFormat)
         self.paint = paint
@@ -40,7 +43,8 @@ struct OutputFormats {
     }
 
     func date(_ time: APITime) -> String {
-        dates.format(
+        if let zone { return date(time, zone) }
+        return dates.format(
             time.moment, offsetSeconds: time.offsetSeconds, abbreviation: time.offsetSeconds == 0 ? "UTC" : ""
         )
     }

@@ -49,7 +49,8 @@ extension Tool {
     }
 
     func showOnCall() async throws(ToolError) {
-        let (start, end) = (try dateOrTime(options.start), try dateOrTime(options.end))
+        let start = try time(options.start, flag: "start")
+        let end = try time(options.end, flag: "end", from: start)
         let first = start?.moment ?? system.now()
         let last = end?.moment ?? first
         if let text = Schedule.rangeError(from: first, to: last) { throw ToolError(text) }
@@ -72,11 +73,6 @@ extension Tool {
             warn("Warning: past shifts are computed from this file. Only a server knows who was on call.")
         }
         if all.isEmpty { warn("Warning: no receiver of the configuration has on_call.") }
-    }
-
-    func dateOrTime(_ text: String) throws(ToolError) -> APITime? {
-        guard let local = LocalTime(text) else { return try time(text) }
-        return APITime(local.moment(in: system.zones().local))
     }
 
     func onCall(_ client: AlertmanagerClient, from start: APITime?, to end: APITime?)
@@ -154,7 +150,7 @@ extension ToolOptions {
         leaf(
             "show", "Show who is on call.",
             flags: [
-                .string("start", \.start, help: "From this time: 2006-01-02T15:04:05Z. Default: now."),
+                .string("start", \.start, help: "From this time: \(timeForms). Default: now."),
                 .string("end", \.end, help: "Until this time, at most 90 days later. Default: the start."),
                 .string(
                     "config.file", \.configFile, help: "Use this configuration file instead of a server."),

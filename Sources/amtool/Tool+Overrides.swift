@@ -9,8 +9,8 @@ extension Tool {
         if receiver == nil, member == nil {
             throw ToolError("say which shifts it takes, with --receiver, --for or both")
         }
-        let start = try dateOrTime(options.start) ?? APITime(system.now())
-        let named = try dateOrTime(options.end)
+        let start = try time(options.start, flag: "start") ?? APITime(system.now())
+        let named = try time(options.end, flag: "end", from: start)
         if named == nil, options.duration.isEmpty {
             throw ToolError("say when the override ends, with --end or --duration")
         }
@@ -21,6 +21,7 @@ extension Tool {
                 by: options.argument, of: receiver, for: member, startsAt: start, endsAt: end,
                 createdBy: author,
                 comment: options.comment))
+        warn("\(options.argument) stands in from \(formats.date(start)) until \(formats.date(end)).")
     }
 
     func listOverrides() async throws(ToolError) {
@@ -98,8 +99,9 @@ extension ToolOptions {
                     "for", \.member, help: "Take all shifts of this person, also those that they took over."),
                 .string(
                     "start", \.start,
-                    help: "From this time, local or RFC 3339: '2006-01-02 15:04'. Default: now."),
-                .string("end", \.end, help: "Until this time. Overrides the duration."),
+                    help: "From this time: \(timeForms). Default: now."),
+                .string(
+                    "end", \.end, help: "Until this time; a date alone means 00:00. Overrides the duration."),
                 .string("duration", \.duration, help: "The duration from its start: 1w2d3h4m5s.").short("d"),
                 .string("author", \.author, help: "The author. Default: the current user.").short("a"),
                 .string("comment", \.comment, help: "A note for the others.").short("c"),

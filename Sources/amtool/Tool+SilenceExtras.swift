@@ -25,7 +25,7 @@ extension Tool {
         }
         if length == .zero { throw ToolError("silence duration must be greater than 0") }
         let now = system.now()
-        try await changeSilences("extend", options.arguments.dropLast()) { silence in
+        try await changeSilences("extend", options.arguments.dropLast(), as: formats) { silence in
             let from = max(silence.endsAt.moment, now)
             let offset = silence.endsAt.offsetSeconds
             silence.endsAt = APITime(from + length)

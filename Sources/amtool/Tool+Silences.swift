@@ -11,7 +11,7 @@ extension Tool {
         if options.isQuiet {
             write(shown.map { $0.id + "\n" }.joined())
         } else {
-            write(try formats.text(shown), isPainted: true)
+            write(try originalFormats.text(shown), isPainted: true)
         }
     }
 
@@ -36,8 +36,8 @@ extension Tool {
     func addSilence() async throws(ToolError) {
         let matchers = try matchers()
         if matchers.isEmpty { throw ToolError("no matchers specified") }
-        let start = try time(options.start) ?? APITime(system.now())
-        let named = try time(options.end)
+        let start = try timeOfSilence(options.start) ?? APITime(system.now())
+        let named = try timeOfSilence(options.end, from: start)
         let end = if let named { named } else { try Self.end(of: start, after: options.duration) }
         if end.moment < start.moment { throw ToolError("silence cannot start after it ends") }
         if options.requiresComment && options.comment.isEmpty {
@@ -87,14 +87,16 @@ extension Tool {
 
     /// Source: cli/silence_update.go.
     func updateSilences() async throws(ToolError) {
-        try await changeSilences("update", options.arguments) { (silence) throws(ToolError) in
+        try await changeSilences("update", options.arguments, as: originalFormats) {
+            (silence) throws(ToolError) in
             try change(&silence)
         }
     }
 
     /// Changes silences and shows the changed ones, even if others fail.
     func changeSilences(
-        _ verb: String, _ ids: [String], _ change: (inout PostableSilence) throws(ToolError) -> Void
+        _ verb: String, _ ids: [String], as formats: OutputFormats,
+        _ change: (inout PostableSilence) throws(ToolError) -> Void
     ) async throws(ToolError) {
         if ids.isEmpty { throw ToolError("no silence IDs specified") }
         let client = try await client()
@@ -129,8 +131,8 @@ extension Tool {
 
     /// Applies the flags of `update` to a silence.
     private func change(_ silence: inout PostableSilence) throws(ToolError) {
-        if let start = try time(options.start) { silence.startsAt = start }
-        if let end = try time(options.end) {
+        if let start = try timeOfSilence(options.start) { silence.startsAt = start }
+        if let end = try timeOfSilence(options.end, from: options.start.isEmpty ? nil : silence.startsAt) {
             silence.endsAt = end
         } else if !options.duration.isEmpty {
             silence.endsAt = try Self.end(of: silence.startsAt, after: options.duration)

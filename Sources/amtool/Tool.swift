@@ -30,6 +30,7 @@ struct Tool: Sendable {
         case "alert query": try await queryAlerts()
         case "alert add": try await addAlert()
         case "alert resolve": try await resolveAlerts()
+        case "alert escalate": try await escalateAlerts()
         case "alert explain": try await explainAlert()
         case "silence query": try await querySilences()
         case "silence add": try await addSilence()
@@ -79,7 +80,14 @@ struct Tool: Sendable {
         system.errors(line.logfmt(at: system.now(), offsetSeconds: 0) + [0x0A])
     }
 
-    var formats: OutputFormats { OutputFormats(options, paint: paint, width: fittingWidth) }
+    var formats: OutputFormats {
+        OutputFormats(options, paint: paint, width: fittingWidth, zone: system.zones().local)
+    }
+
+    /// For the commands that Alertmanager's amtool has too.
+    var originalFormats: OutputFormats {
+        OutputFormats(options, paint: paint, width: fittingWidth, zone: nil)
+    }
 
     var paint: TerminalStyle {
         TerminalStyle(

@@ -178,6 +178,7 @@ extension ToolOptions {
                             "labels",
                             "Labels name=value. A first argument without = is the name of the alert.")
                     ]),
+                escalateAlerts,
                 leaf(
                     "explain",
                     help(
@@ -204,7 +205,7 @@ extension ToolOptions {
     }
 
     private static var startFlag: ToolFlag {
-        .string("start", \.start, help: "When the silence starts: 2006-01-02T15:04:05Z.")
+        .string("start", \.start, help: "When the silence starts: \(timeForms).")
     }
 
     private static var endFlag: ToolFlag {

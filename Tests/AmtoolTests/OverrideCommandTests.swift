@@ -35,6 +35,15 @@ struct OverrideCommandTests {
         #expect(machine.requests.last?.contains(part) == true, "\(machine.requests)")
     }
 
+    @Test(arguments: ["2099-05-05 09:00", "2099-05-05T10:00:00+01:00", "09:00", "15h"])
+    func `overrides and silences take the same forms of time`(end: String) async {
+        let (machine, times) = (Self.server(), ["--start=2099-05-04 18:00", "--end=" + end])
+        let outcome = await machine.run(["oncall", "override", "b", "--for=a"] + times)
+        #expect(outcome.errors.contains("from 2099-05-04 18:00:00 UTC until 2099-05-05 09:00:00 UTC."))
+        #expect(await machine.run(["silence", "add", "a=b", "-c", "x"] + times).out == "7\n")
+        #expect(machine.requests.last?.contains(#""endsAt":"2099-05-05T"#) == true)
+    }
+
     @Test(arguments: [
         (["b", "-d", "1h"], "--receiver, --for or both"), (["b", "--for=a"], "--end or --duration"),
         (["b", "--for=a", "--start=2099-01-02", "--end=2099-01-01"], "must end after its start"),

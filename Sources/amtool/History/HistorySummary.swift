@@ -43,7 +43,8 @@ struct HistorySummary {
     private let matchers: [Matcher]
     private var byName: [String: AlertName] = [:]
     private var byReceiver: [String: Receiver] = [:]
-    private var byAuthor: [String: Int] = [:]
+    /// The ends of the acknowledgements. One press may make many silences, which all have one end.
+    private var byAuthor: [String: Set<Timestamp>] = [:]
 
     /// Counts only alerts that match: a notification may hold others beside them.
     init(of matchers: [Matcher]) { self.matchers = matchers }
@@ -62,7 +63,7 @@ struct HistorySummary {
 
     /// How many acknowledgements each author made. Shape: the most first.
     var acknowledgements: [(key: String, value: Int)] {
-        byAuthor.sorted { a, b in (b.value, a.key) < (a.value, b.key) }
+        byAuthor.mapValues(\.count).sorted { a, b in (b.value, a.key) < (a.value, b.key) }
     }
 
     mutating func add(_ record: APIHistoryRecord) {
@@ -71,11 +72,11 @@ struct HistorySummary {
         case .alert(let alert, let start, let end?):
             byName[alert.name, default: AlertName()].durations.append(end.moment - start.moment)
         case .notification(let notification) where notification.outcome == "failed":
-            byReceiver[notification.receiver, default: Receiver()].failed += 1
+            byReceiver[notification.receiver, default: Receiver()].failed += notification.isUnanswered ? 0 : 1
         case .notification(let notification):
             byReceiver[notification.receiver, default: Receiver()].delivered += 1
             let reason = NotifyReason(rawValue: notification.reason)
-            guard reason != .acknowledged, reason != .handover else { return }
+            guard reason?.isNotice != true else { return }
             let alerts = notification.alerts.filter { alert in
                 matchers.allSatisfy { $0.matches(alert.labels[$0.name] ?? "") }
             }
@@ -86,7 +87,7 @@ struct HistorySummary {
                     integration: notification.integration, isEscalation: reason?.escalation != nil,
                     names: Set(alerts.map(\.name))))
         case .silence("created", let silence) where silence.isAcknowledgement:
-            byAuthor[silence.createdBy, default: 0] += 1
+            byAuthor[silence.createdBy, default: []].insert(silence.endsAt.moment)
         case .silence, .config, .member, .other: break
         }
     }
@@ -116,4 +117,8 @@ struct HistorySummary {
 
 extension APIHistoryRecord.Alert {
     var name: String { labels["alertname"] ?? "" }
+}
+
+extension APIHistoryRecord.Notification {
+    var isUnanswered: Bool { FinalResult.isUnanswered(error) }
 }

@@ -18,7 +18,18 @@ extension OutputFormats {
                 .init(date(record.time, zone)), event, .init(subject), .init(all.joined(separator: ", ")),
             ]
         }
+        if let width, width < Self.narrowestHistory { return rows.map { stacked($0, width: width) }.joined() }
         return table([Self.header("Time", "Event", "Subject", "Details")] + rows)
+    }
+
+    /// In a narrower terminal, the columns would leave too little room for labels.
+    private static let narrowestHistory = 120
+
+    /// The time and the event, and below them the other cells over the whole width.
+    private func stacked(_ row: [FittedTable.Cell], width: Int) -> String {
+        let texts = row.dropFirst(2).filter { !$0.text.isEmpty }.flatMap { FittedTable.plain($0.text) }
+        return "\(paint(row[0].text, .bold))  \(paint(row[1].text, row[1].style))\n"
+            + FittedTable.broken(texts, width: max(1, width - 2)).map { "  \($0)\n" }.joined()
     }
 
     func date(_ time: APITime, _ zone: Zone) -> String {
@@ -35,7 +46,7 @@ extension OutputFormats {
         case .notification(let sent):
             let event: FittedTable.Cell =
                 sent.outcome == "failed"
-                ? .init("not delivered", .red)
+                ? sent.isUnanswered ? .init("not answered", .yellow) : .init("not delivered", .red)
                 : sent.unreached.isEmpty ? .init("notified") : .init("partly notified", .yellow)
             let names = Set(sent.alerts.map(\.name)).sorted().joined(separator: " ")
             let subject = Self.subject(sent.groupLabels, name: names)

@@ -70,8 +70,8 @@ extension Tool {
         let flags = options.history
         let zone = system.zones().local
         var query = APIHistoryQuery(filters: try filters())
-        query.start = try pastTime(flags.since, flag: "since", zone)
-        query.end = try pastTime(flags.until, flag: "until", zone)
+        query.start = try time(flags.since, flag: "since", .back)
+        query.end = try time(flags.until, flag: "until", .back)
         if let start = query.start, let end = query.end, start.moment > end.moment {
             throw ToolError("--until=\(flags.until) is before --since=\(flags.since)")
         }
@@ -119,21 +119,5 @@ extension Tool {
             default: throw ToolError(error.description)
             }
         }
-    }
-
-    /// A time in one of the forms that the help names; nil: the text is empty.
-    private func pastTime(_ text: String, flag: String, _ zone: Zone) throws(ToolError) -> APITime? {
-        if text.isEmpty { return nil }
-        if let exact = APITime(text) { return exact }
-        let now = system.now()
-        if let span = try? GoDuration.parseFlag(text), span >= .zero { return APITime(now - span) }
-        if let local = LocalTime(text) { return APITime(local.moment(in: zone)) }
-        guard var time = LocalTime(text, layouts: ["15:04"]) else {
-            throw ToolError(
-                "--\(flag) must be a time such as 2h, 18:00 or 2026-01-05, not \(Quote.quote(text))")
-        }
-        time.day = LocalTime(now, in: zone).day
-        if time.moment(in: zone) > now { time.day -= 1 }
-        return APITime(time.moment(in: zone))
     }
 }

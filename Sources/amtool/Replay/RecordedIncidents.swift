@@ -36,7 +36,7 @@ struct RecordedIncidents {
                     add(Incident(alert: alert, startsAt: start, arrival: entry.time, lastSeen: entry.time))
                 }
             case .resolved(let alert, let start, let end): resolve(alert, start, end, at: entry.time)
-            case .notified(let firing, let reason, let took) where reason != .handover:
+            case .notified(let firing, let reason, let took) where reason != .handover && reason != .silenced:
                 // In an export, only its repetitions tell of an alert that fires throughout.
                 let isOld = present == nil && reason == .repeatIntervalElapsed
                 for alert in firing { see(alert, at: entry.time - took, isOld: isOld) }

@@ -1,0 +1,43 @@
+import AMClient
+import AMCore
+import AMText
+
+// The times of the command line.
+extension Tool {
+    /// Where a duration or a time of day leads from a moment.
+    enum Direction { case back, forward }
+
+    /// A time of a command that Alertmanager's amtool lacks; nil: the text is empty.
+    /// - Parameter origin: From when a duration or a time of day counts; nil: now.
+    func time(_ text: String, flag: String, _ direction: Direction = .forward, from origin: APITime? = nil)
+        throws(ToolError) -> APITime?
+    {
+        if text.isEmpty { return nil }
+        if let exact = try? GoTimeLayout.rfc3339.parse(text) { return APITime(exact) }
+        let (zone, origin) = (system.zones().local, origin?.moment ?? system.now())
+        if let local = LocalTime(text) { return APITime(local.moment(in: zone)) }
+        if let exact = APITime(text) { return exact }
+        if let span = try? GoDuration.parseFlag(text), span >= .zero {
+            return APITime(direction == .back ? origin - span : origin + span)
+        }
+        guard var time = LocalTime(text, layouts: ["15:04"]) else {
+            throw ToolError(
+                "--\(flag) must be a time such as 2h, 18:00 or 2026-01-05, not \(Quote.quote(text))")
+        }
+        time.day = LocalTime(origin, in: zone).day
+        let isPast = time.moment(in: zone) <= origin
+        if isPast == (direction == .forward) { time.day += isPast ? 1 : -1 }
+        return APITime(time.moment(in: zone))
+    }
+
+    /// The time of a silence, in the same forms. What begins like RFC 3339 must be that, and errors are those of
+    /// Alertmanager's amtool.
+    func timeOfSilence(_ text: String, from origin: APITime? = nil) throws(ToolError) -> APITime? {
+        if !text.contains("T"), let time = try? time(text, flag: "", from: origin) { return time }
+        return try time(text)
+    }
+}
+
+extension ToolOptions {
+    static let timeForms = "2h, 18:00, '2006-01-02 15:04' in local time, or RFC 3339"
+}
