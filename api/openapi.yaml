@@ -1030,7 +1030,7 @@ paths:
               properties:
                 createdBy: {type: string, maxLength: 100, description: By default the receiver's name.}
                 duration: {type: string, default: 1h, description: At most `24h`.}
-                action: {enum: [escalate], description: What to do instead of acknowledging.}
+                action: {enum: [escalate, resolve], description: What to do instead of acknowledging.}
                 shownAt: {type: string, format: date-time, description: An escalation since then counts as this one.}
       responses:
         "200":

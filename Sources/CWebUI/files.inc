@@ -96,6 +96,9 @@ static const unsigned char ui_js_components_controls_js[] = {
 static const unsigned char ui_js_components_dialog_js[] = {
 #embed "ui/js/components/dialog.js"
 };
+static const unsigned char ui_js_components_escalate_button_js[] = {
+#embed "ui/js/components/escalate-button.js"
+};
 static const unsigned char ui_js_components_filter_box_js[] = {
 #embed "ui/js/components/filter-box.js"
 };
@@ -258,6 +261,9 @@ static const unsigned char ui_js_model_labels_js[] = {
 static const unsigned char ui_js_model_lines_js[] = {
 #embed "ui/js/model/lines.js"
 };
+static const unsigned char ui_js_model_mutes_js[] = {
+#embed "ui/js/model/mutes.js"
+};
 static const unsigned char ui_js_model_paging_js[] = {
 #embed "ui/js/model/paging.js"
 };
@@ -297,6 +303,9 @@ static const unsigned char ui_js_model_shifts_js[] = {
 static const unsigned char ui_js_model_silence_draft_js[] = {
 #embed "ui/js/model/silence-draft.js"
 };
+static const unsigned char ui_js_model_silence_line_js[] = {
+#embed "ui/js/model/silence-line.js"
+};
 static const unsigned char ui_js_model_silence_policy_js[] = {
 #embed "ui/js/model/silence-policy.js"
 };
@@ -311,6 +320,9 @@ static const unsigned char ui_js_model_silence_js[] = {
 };
 static const unsigned char ui_js_model_story_js[] = {
 #embed "ui/js/model/story.js"
+};
+static const unsigned char ui_js_model_urgency_js[] = {
+#embed "ui/js/model/urgency.js"
 };
 static const unsigned char ui_js_other_pages_js[] = {
 #embed "ui/js/other-pages.js"
@@ -490,6 +502,7 @@ static const am_webui_file files[] = {
     {"js/components/content.js", "text/javascript; charset=utf-8", ui_js_components_content_js, sizeof ui_js_components_content_js},
     {"js/components/controls.js", "text/javascript; charset=utf-8", ui_js_components_controls_js, sizeof ui_js_components_controls_js},
     {"js/components/dialog.js", "text/javascript; charset=utf-8", ui_js_components_dialog_js, sizeof ui_js_components_dialog_js},
+    {"js/components/escalate-button.js", "text/javascript; charset=utf-8", ui_js_components_escalate_button_js, sizeof ui_js_components_escalate_button_js},
     {"js/components/filter-box.js", "text/javascript; charset=utf-8", ui_js_components_filter_box_js, sizeof ui_js_components_filter_box_js},
     {"js/components/filter-chips.js", "text/javascript; charset=utf-8", ui_js_components_filter_chips_js, sizeof ui_js_components_filter_chips_js},
     {"js/components/freshness.js", "text/javascript; charset=utf-8", ui_js_components_freshness_js, sizeof ui_js_components_freshness_js},
@@ -544,6 +557,7 @@ static const am_webui_file files[] = {
     {"js/model/groups.js", "text/javascript; charset=utf-8", ui_js_model_groups_js, sizeof ui_js_model_groups_js},
     {"js/model/labels.js", "text/javascript; charset=utf-8", ui_js_model_labels_js, sizeof ui_js_model_labels_js},
     {"js/model/lines.js", "text/javascript; charset=utf-8", ui_js_model_lines_js, sizeof ui_js_model_lines_js},
+    {"js/model/mutes.js", "text/javascript; charset=utf-8", ui_js_model_mutes_js, sizeof ui_js_model_mutes_js},
     {"js/model/paging.js", "text/javascript; charset=utf-8", ui_js_model_paging_js, sizeof ui_js_model_paging_js},
     {"js/model/peers.js", "text/javascript; charset=utf-8", ui_js_model_peers_js, sizeof ui_js_model_peers_js},
     {"js/model/permission.js", "text/javascript; charset=utf-8", ui_js_model_permission_js, sizeof ui_js_model_permission_js},
@@ -557,11 +571,13 @@ static const am_webui_file files[] = {
     {"js/model/severity.js", "text/javascript; charset=utf-8", ui_js_model_severity_js, sizeof ui_js_model_severity_js},
     {"js/model/shifts.js", "text/javascript; charset=utf-8", ui_js_model_shifts_js, sizeof ui_js_model_shifts_js},
     {"js/model/silence-draft.js", "text/javascript; charset=utf-8", ui_js_model_silence_draft_js, sizeof ui_js_model_silence_draft_js},
+    {"js/model/silence-line.js", "text/javascript; charset=utf-8", ui_js_model_silence_line_js, sizeof ui_js_model_silence_line_js},
     {"js/model/silence-policy.js", "text/javascript; charset=utf-8", ui_js_model_silence_policy_js, sizeof ui_js_model_silence_policy_js},
     {"js/model/silence-preview.js", "text/javascript; charset=utf-8", ui_js_model_silence_preview_js, sizeof ui_js_model_silence_preview_js},
     {"js/model/silence-scope.js", "text/javascript; charset=utf-8", ui_js_model_silence_scope_js, sizeof ui_js_model_silence_scope_js},
     {"js/model/silence.js", "text/javascript; charset=utf-8", ui_js_model_silence_js, sizeof ui_js_model_silence_js},
     {"js/model/story.js", "text/javascript; charset=utf-8", ui_js_model_story_js, sizeof ui_js_model_story_js},
+    {"js/model/urgency.js", "text/javascript; charset=utf-8", ui_js_model_urgency_js, sizeof ui_js_model_urgency_js},
     {"js/other-pages.js", "text/javascript; charset=utf-8", ui_js_other_pages_js, sizeof ui_js_other_pages_js},
     {"js/pages/alerts/details-link.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_link_js, sizeof ui_js_pages_alerts_details_link_js},
     {"js/pages/alerts/details.js", "text/javascript; charset=utf-8", ui_js_pages_alerts_details_js, sizeof ui_js_pages_alerts_details_js},

@@ -6,8 +6,10 @@ import sys
 from pathlib import Path
 
 from PIL import Image
+from playwright.sync_api import Browser
 
 from deployment import ROOT, SHOP_DEFAULTS, Deployment, chromium, night_zone
+from link_page import link_of
 from samples import alert, in_minutes, shop_alerts, shop_silences, silence
 from screens import visit_screens
 
@@ -58,8 +60,21 @@ def save(path: Path, *shots: bytes) -> None:
     picture.quantize(method=Image.Quantize.MAXCOVERAGE, kmeans=1).save(path, optimize=True)
 
 
+def link_pages(browser: Browser) -> list[bytes]:
+    """Before and after acknowledging."""
+    page = browser.new_page(viewport={"width": 390, "height": 700})
+    with link_of([one for one in shop_alerts() if one["labels"].get("team") == "db"]) as link:
+        page.goto(link)
+        before = page.screenshot()
+        page.emulate_media(color_scheme="dark")
+        page.get_by_role("button", name="Acknowledge").click()
+        page.get_by_role("status").wait_for()
+        return [before, page.screenshot()]
+
+
 def main(folder: Path | None) -> None:
     with chromium() as browser, Deployment(SHOP_DEFAULTS) as shop:
+        save((folder or ROOT / "docs/images") / "ack-link.png", *link_pages(browser))
         fill(shop)
         phone = []
         for width in (1440, 768, 390) if folder else (1440, 390):

@@ -51,6 +51,15 @@ def test_an_alert_escalates_is_acknowledged_and_given_back(page: Page, team: Dep
     shows(page, ".timeline", "no longer muted")
 
 
+def test_escalate_now_notifies_the_next_step(page: Page, team: Deployment) -> None:
+    visit(page, team.url, f"alert/{team.fingerprint(team='db')}")
+    shows(page, ".timeline", "Escalated to eu-2")
+    click(page, "Escalate now")
+    press(page, *"eu-1", "Enter")
+    shows(page, ".timeline", "Escalated to everyone", "escalated by eu-1")
+    expect(page.get_by_role("button", name="Escalate now")).to_be_disabled()
+
+
 def test_a_failing_step_is_not_blamed_on_the_receiver(page: Page, team: Deployment) -> None:
     visit(page, team.url)
     page.get_by_role("link", name="broken failing").click()

@@ -96,9 +96,10 @@ extension LogKey {
     /// Whether its entry is the last notification about a group, and no `LogRecord`.
     var isOfGroup: Bool {
         !integration.hasSuffix(Name.statusSuffix)
-            && ![Name.heartbeat, Name.handover, Name.bundle, Name.fetching, Name.inbound, Name.silenced].contains {
-                groupKey.utf8.starts(with: $0.utf8)
-            }
+            && ![Name.heartbeat, Name.handover, Name.bundle, Name.fetching, Name.inbound, Name.silenced]
+                .contains {
+                    groupKey.utf8.starts(with: $0.utf8)
+                }
     }
 
     fileprivate func rest(after prefix: String) -> String? {

@@ -10,10 +10,11 @@ extension AckPage {
         guard canResolve else { return "" }
         let (count, all) = (resolvable.count, linked.labelSets.count)
         let which = all == 1 ? "" : count == all ? " all \(all)" : " \(count) of \(all)"
-        return """
-            <button name="action" value="resolve" class="secondary">Resolve\(which)</button>
-            <p>For a problem that is over, if its sender will not say so.</p>
-            """
+        return "<button name=\"action\" value=\"resolve\">Resolve\(which)</button>"
+    }
+
+    var resolveAdvice: String {
+        canResolve ? "Resolving is for a problem that is over, if its sender will not say so." : ""
     }
 
     func resolve(by author: String) -> WebAction {

@@ -120,7 +120,7 @@ struct AckPage {
             <div class="answers">\(isHeld ? "<button>Extend</button>" : "<button class=\"main\">Acknowledge</button>")
             \(offered == nil ? "" : escalate)\(resolveButton)</div>
             <p>Acknowledging stops repeats and escalation. New alerts are still notified.
-            \(offered.map { "Escalating notifies \(Self.text($0))." } ?? "")</p>
+            \(offered.map { "Escalating notifies \(Self.text($0))." } ?? "") \(resolveAdvice)</p>
             </form>
             """
     }

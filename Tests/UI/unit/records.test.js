@@ -216,3 +216,15 @@ test("a reload names who has asked for it", () => {
     "by token:ci",
   );
 });
+
+test("one press is one acknowledgement, and a missed call is no failure", () => {
+  const calendar = new Calendar("UTC", false, () => NOON + DAY);
+  const records = [
+    sentRecord(0, DISK),
+    sentRecord(2, LOAD),
+    sentRecord(3, LOAD, { outcome: "failed", error: "no-answer" }),
+    ...["Disk", "Load"].map((id) => ({ ...ackRecord(5, `alertname=${id}`), id })),
+  ];
+  const report = buildReport(records, { from: NOON, to: NOON + DAY }, STANDARD_SCALE, calendar);
+  deepEqual([report.waits, report.authors, report.receivers[0].failed], [[5 * MINUTE], [["eu-1", 1]], 0]);
+});

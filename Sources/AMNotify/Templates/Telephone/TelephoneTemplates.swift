@@ -19,7 +19,7 @@ enum TelephoneTemplates {
         {{- else -}}
         {{ if eq $reason "acknowledged" }}Acknowledged{{ template "__acknowledged_by" . }}
         {{- else if eq $reason "silenced" }}Silenced{{ template "__silenced_by" . }}
-        {{- else }}{{ .Status | title }}{{ end }}: {{ .SpokenSummary }}
+        {{- else }}{{ or .CommonAnnotations.amserver_ended .Status | title }}{{ end }}: {{ .SpokenSummary }}
         {{- end }}
         {{- end }}
 

@@ -6,7 +6,7 @@ import { showToast } from "../components/toast.js";
 import { now } from "../data/clock.js";
 import { connection } from "../data/connection.js";
 import { API_V2, request } from "../data/http.js";
-import { calendar, settings } from "../data/preferences.js";
+import { calendar } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { matcherToApi, oneOf } from "../filter/matcher.js";
@@ -140,10 +140,10 @@ function shiftOption({ member, from, to }, index) {
 /**
  * The server may accept it with a warning, for example that the backup is now the same person.
  * @param {Matcher} shifts
- * @param {{member: string, comment: string}} form
+ * @param {{member: string, away?: string, comment: string}} form
  * @param {Period} wanted
  */
-async function postOverride(shifts, { member, comment }, wanted) {
+async function postOverride(shifts, { member, away, comment }, wanted) {
   const period = { from: Math.max(wanted.from, now()), to: wanted.to };
   if (!(period.to > period.from)) throw new Error("Enter an end that is after the start and in the future.");
   const response = await request(`${API_V2}/silences`, {
@@ -153,7 +153,7 @@ async function postOverride(shifts, { member, comment }, wanted) {
       matchers: [matcherToApi(shifts)],
       startsAt: isoTime(period.from),
       endsAt: isoTime(period.to),
-      createdBy: store.user || settings.creator || member,
+      createdBy: store.user || away || member,
       comment: comment.trim(),
       annotations: { amserver_override: member },
     }),

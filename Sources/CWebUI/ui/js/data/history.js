@@ -4,6 +4,7 @@ import { equalMatchers, writeMatcher } from "../filter/matcher.js";
 import { memoize } from "../model/collections.js";
 import { episodeSegments, pastEpisodes, recordedSilences } from "../model/episodes.js";
 import { labelsKey, pickLabels } from "../model/labels.js";
+import { muteFinder } from "../model/mutes.js";
 import { routeFinder } from "../model/routes.js";
 import { silenceFinder } from "../model/silence.js";
 import { isoTime } from "../text/calendar.js";
@@ -59,6 +60,7 @@ export const labelsFilter = (labels) =>
 export function indexRecords(records, current, root, scale) {
   const episodes = pastEpisodes(records, scale);
   const findRoute = routeFinder(root);
+  const findMutes = muteFinder(records);
   const findSilences = silenceFinder([
     ...current,
     ...recordedSilences(records).filter(({ id }) => !store.silencesById.has(id)),
@@ -70,7 +72,8 @@ export function indexRecords(records, current, root, scale) {
     groupLabelsOf,
     byGroup: Map.groupBy(episodes, ({ labels }) => labelsKey(groupLabelsOf(labels))),
     /** @param {Episode} episode */
-    segmentsOf: (episode) => episodeSegments(episode, findSilences(episode.labels), now()),
+    segmentsOf: (episode) =>
+      episodeSegments(episode, findSilences(episode.labels), now(), findMutes(episode)),
   };
 }
 
@@ -79,6 +82,7 @@ const recentRecords = new Query(async () => {
   const lists = await Promise.all([
     fetchRecords({ start, kind: "alert", status: "resolved" }),
     fetchRecords({ start, kind: "silence" }, 500),
+    fetchRecords({ start, kind: "mute" }, 1000),
   ]);
   return lists.flat();
 }, MINUTE);

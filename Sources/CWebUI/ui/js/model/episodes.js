@@ -50,22 +50,26 @@ export function recordedSilences(records) {
 }
 
 /**
- * The states of one episode in order, up to now, or to the end of a silence that holds it now. It shows
- * inhibitions and time intervals only while they last.
+ * The states of one episode in order, up to now, or to the end of a silence that holds it now. A present
+ * mute without any record is drawn from the start.
  * @param {Episode} episode
  * @param {Silence[]} silences those that match it
  * @param {number} now
+ * @param {import("./mutes.js").MutedPeriod[]} mutes
  * @returns {Segment[]}
  */
-export function episodeSegments({ id, from, to, severity, alert }, silences, now) {
-  const unsilenced = alert?.state === "inhibited" || alert?.state === "muted" ? alert.state : "firing";
-  if (silences.length === 0) return [{ from, to: Math.min(to, now), severity, state: unsilenced }];
+export function episodeSegments({ id, from, to, severity, alert }, silences, now, mutes = []) {
+  const isMuted = alert?.state === "inhibited" || alert?.state === "muted";
+  const unsilenced = isMuted && mutes.length === 0 ? alert.state : "firing";
+  if (silences.length + mutes.length === 0)
+    return [{ from, to: Math.min(to, now), severity, state: unsilenced }];
   const holding = silences.filter(
     (silence) => !silence.isAcknowledgement || (from <= silence.startsAt && !silence.leavesOut(id)),
   );
   const end = alert ? Math.max(now, ...alert.silences.map((silence) => silence.endsAt)) : to;
   const changes = holding
     .flatMap(({ startsAt, endsAt }) => [startsAt, endsAt])
+    .concat(mutes.flatMap((mute) => [mute.from, mute.to]))
     .filter((time) => time > from && time < end);
 
   return unique([from, ...changes])
@@ -73,11 +77,12 @@ export function episodeSegments({ id, from, to, severity, alert }, silences, now
     .map((start, index, starts) => {
       const active = holding.filter(({ startsAt, endsAt }) => startsAt <= start && start < endsAt);
       const held = active.every((silence) => silence.isAcknowledgement) ? "acknowledged" : "silenced";
+      const muted = mutes.find((mute) => mute.from <= start && start < mute.to);
       return {
         from: start,
         to: starts[index + 1] ?? end,
         severity,
-        state: active.length ? held : unsilenced,
+        state: active.length ? held : (muted?.state ?? unsilenced),
       };
     });
 }

@@ -3,7 +3,7 @@
 import { capitalize, formatNumber, joinPresent, listWords, plural } from "../text/words.js";
 import { unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
-import { deliveryTitle, describeRecord, muteEvents } from "./records.js";
+import { deliveryTitle, describeRecord, isMissedCall, muteEvents } from "./records.js";
 
 /** @type {Record<string, string>} */
 const WAITING = {
@@ -26,10 +26,12 @@ export function recipientsOf({ receiver, onCall = receiver, integrations }, sinc
   const byName = Map.groupBy(integrations, (integration) => integration.receiver ?? receiver);
   const [own, ...others] = unique([onCall, ...byName.keys()]).map((name) => {
     const all = byName.get(name) ?? [];
+    const errors = all.flatMap((one) => (one.failed ? { ...one.failed, by: one.name } : []));
     return {
       name,
       integrations: all,
-      failed: all.flatMap((one) => (one.failed ? { ...one.failed, by: one.name } : [])).at(0),
+      failed: errors.find(({ error }) => !isMissedCall(error)),
+      missed: errors.find(({ error }) => isMissedCall(error)),
       place: all.flatMap((one) => (one.place ? { ...one.place, by: one.name } : [])).at(0),
       // Infinite for "never".
       toldAt: Math.max(...all.flatMap(({ told }) => (told ? Date.parse(told.at) : []))),
@@ -65,10 +67,12 @@ export function explainGroup(alert, group, calendar, open = 0) {
     return [`${who} is still notified of ${plural(open, "other alert")} of this group.`];
   if (alert.condition !== "firing") return [`${who} is not notified while the alert is ${alert.condition}.`];
   if (alert.raw.unconfirmed) return [`${who} gets no reminder while the alert is unconfirmed.`];
-  return [{ ...own, name: who }, ...others].map(({ name, integrations, failed, place, toldAt }) => {
+  return [{ ...own, name: who }, ...others].map(({ name, integrations, failed, missed, place, toldAt }) => {
     if (integrations.length === 0) return `${name} has no integrations, so nothing is sent.`;
     if (failed) return `${name} cannot be notified by ${failed.by}: ${failed.error}`;
     const waits = place && describePlace(place, calendar);
+    if (missed && Date.parse(missed.at) >= Math.max(toldAt, alert.startsAt) && !waits)
+      return `${name} did not answer the call at ${calendar.moment(missed.at)}.`;
     if (wasIncluded(alert, group, toldAt))
       return `${name} was last notified at ${calendar.moment(toldAt)}.${waits ? ` A message ${waits}.` : ""}`;
     if (waits) return `${name} is yet to be notified: the message ${waits}.`;
@@ -224,9 +228,10 @@ function lastAttempts(group) {
       },
       failed && {
         at: Date.parse(failed.at),
-        title: `Notifying ${receiver} failed`,
         note: failed.error,
-        tone: "failed",
+        ...(isMissedCall(failed.error)
+          ? { title: `${receiver} did not answer the call` }
+          : { title: `Notifying ${receiver} failed`, tone: "failed" }),
       },
     ])
     .filter((event) => event !== undefined);

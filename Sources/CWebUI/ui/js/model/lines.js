@@ -194,7 +194,7 @@ const isAloneWith = (name, labels) => labels.every((label) => label.name === nam
  * @param {string} value
  * @param {Labels} labels
  */
-function tellsOfSource(name, value, { job }) {
+export function tellsOfSource(name, value, { job }) {
   const isExporter = /^(service|container|pod)$/.test(name) && Boolean(job) && value.includes(job);
   return isExporter || SOURCE_LABEL.test(name) || SOURCE_VALUE.test(value);
 }

@@ -4,8 +4,8 @@
 import { MINUTE } from "../text/duration.js";
 import { isEscalation } from "./records.js";
 
-/** Alerts that are meant to fire all the time, and the notice of a handover. */
-export const NO_NOISE = ["Watchdog", "DeadMansSwitch", "OnCallHandover"];
+/** Alerts that are meant to fire all the time, and the notices of shifts. */
+export const NO_NOISE = ["Watchdog", "DeadMansSwitch", "OnCallHandover", "OnCallReminder"];
 /** What reaches a receiver within this time interrupts it once. */
 export const TOGETHER = 10 * MINUTE;
 /** Integrations that are read and do not ring. */
@@ -23,7 +23,7 @@ export function joinChannels(delivered) {
   /** @type {NotificationRecord[][]} */
   const all = [];
   for (const record of delivered.toSorted((a, b) => Date.parse(a.time) - Date.parse(b.time))) {
-    if (record.reason === "acknowledged" || record.reason === "handover") continue;
+    if (["acknowledged", "silenced", "handover"].includes(record.reason ?? "")) continue;
     const key = JSON.stringify([record.receiver, record.groupKey]);
     const last = latest.get(key);
     if (

@@ -33,6 +33,7 @@ export function describeRecord(record) {
       const { receiver, error, unreached, reason, byPeer } = record;
       // The index says something only from the second integration of a kind.
       const integration = record.medium ?? record.integration.replace("[0]", "");
+      if (isMissedCall(error)) return { at, title: `${receiver} did not answer the call`, note: error };
       if (record.outcome === "failed")
         return {
           at,
@@ -54,7 +55,10 @@ export function describeRecord(record) {
           : record.medium === "call"
             ? `${receiver} called`
             : deliveryTitle(receiver, reason),
-        note: joinPresent([record.firing && reason, `by ${integration}`, byPeer && "from a peer"]),
+        note: joinPresent([
+          ...deliveryWords(record.firing ? reason : "", integration),
+          byPeer && "from a peer",
+        ]),
       };
     }
     case "alert": {
@@ -145,7 +149,21 @@ function silenceNote({ action, changedBy, byServer, createdBy, comment }) {
   return joinPresent([actor && `by ${actor}`, `author ${author}`]);
 }
 
-export const isEscalation = (reason = "") => /^(not acknowledged|notification failed)/.test(reason);
+/**
+ * Why and how. The way comes first where it would be read as that of the failed notification.
+ * @param {string | undefined} reason
+ * @param {string} way
+ */
+function deliveryWords(reason, way) {
+  const missed = /^notification failed: (.*)\/\w+\[\d+\]$/.exec(reason ?? "")?.[1];
+  return missed ? [`by ${way}`, `because ${missed} was not reached`] : [reason, `by ${way}`];
+}
+
+/** Whether an error only says that nobody took a call. `FinalResult` in the server has the same words. */
+export const isMissedCall = (error = "") => ["no-answer", "busy", "no digit was pressed"].includes(error);
+
+export const isEscalation = (reason = "") =>
+  /^(not acknowledged|notification failed|escalated by )/.test(reason);
 
 /** @param {string} receiver */
 export function deliveryTitle(receiver, reason = "") {

@@ -5,7 +5,7 @@ import { compareText } from "../text/words.js";
 import { countBy, indexBy, unique } from "./collections.js";
 import { recordedSilences } from "./episodes.js";
 import { joinChannels, NO_NOISE, pageTimes } from "./paging.js";
-import { isEscalation } from "./records.js";
+import { isEscalation, isMissedCall } from "./records.js";
 
 /** The hours at which the night begins and ends. */
 export const NIGHT = { from: 22, to: 7 };
@@ -44,7 +44,9 @@ export function buildReport(all, period, scale, calendar, members = []) {
       Map.groupBy(attempts, ({ receiver }) => receiver),
       ([name, own]) => {
         const delivered = sentTo.get(name) ?? [];
-        const failed = own.filter(({ outcome }) => outcome === "failed").length;
+        const failed = own.filter(
+          ({ outcome, error }) => outcome === "failed" && !isMissedCall(error),
+        ).length;
         const escalations = delivered.filter(({ reason }) => isEscalation(reason)).length;
         return { name, delivered: delivered.length, escalations, failed };
       },
@@ -107,15 +109,16 @@ function pagesByDay(times, { from, to }, calendar) {
 
 /**
  * For each acknowledgement, the time since the first notification of one of its alerts. A renewal does not
- * count, and neither does one that came before any notification.
+ * count, and neither does one that came before any notification. One press may make many silences, which
+ * all have one author and one end.
  * @param {Silence[]} acks
  * @param {HistoryRecord[]} records
  */
 function acknowledgementTimes(acks, records) {
   /** @type {Map<string, {labels: Labels, at: number}>} */
   const waiting = new Map();
-  /** @type {{wait: number, author: string}[]} */
-  const waits = [];
+  /** @type {Map<string, {wait: number, author: string}>} */
+  const waits = new Map();
   const steps = [
     ...records.map((record) => ({ at: Date.parse(record.time), record, ack: undefined })),
     ...acks.map((ack) => ({ at: Date.parse(ack.raw.updatedAt), record: undefined, ack })),
@@ -130,9 +133,11 @@ function acknowledgementTimes(acks, records) {
     const taken = [...waiting]
       .filter(([id, alert]) => alert.at < Infinity && ack.matches(alert.labels) && !ack.leavesOut(id))
       .map(([, alert]) => alert);
-    if (taken.length)
-      waits.push({ wait: at - Math.min(...taken.map((alert) => alert.at)), author: ack.raw.createdBy });
+    if (taken.length === 0) continue;
+    const press = `${ack.endsAt} ${ack.raw.createdBy}`;
+    const wait = Math.max(waits.get(press)?.wait ?? 0, ...taken.map((alert) => at - alert.at));
+    waits.set(press, { wait, author: ack.raw.createdBy });
     for (const alert of taken) alert.at = Infinity;
   }
-  return waits;
+  return [...waits.values()];
 }

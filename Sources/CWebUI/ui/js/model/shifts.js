@@ -63,3 +63,39 @@ export function overridesOf({ receiver, members }, overrides) {
   }
   return overrides.filter(concerns).sort((a, b) => a.startsAt - b.startsAt);
 }
+
+/**
+ * When the first step after a schedule would page the very person who has not answered.
+ * @param {string} receiver
+ * @param {ApiOnCall[]} schedules
+ * @param {ApiChain[]} routes
+ * @returns {Period[]}
+ */
+export function timesWithoutBackup(receiver, schedules, routes) {
+  /** @param {string} name */
+  const shiftsByName = (name) => {
+    const schedule = schedules.find((one) => one.receiver === name);
+    return schedule ? joinShifts(shiftsOf(schedule)) : [{ member: name, from: -Infinity, to: Infinity }];
+  };
+  const backups = routes
+    .filter((route) => route.receiver === receiver)
+    .flatMap(({ steps }) => {
+      const [first] = steps.filter((step) => step.if !== "failed").sort((a, b) => a.after - b.after);
+      return first?.receiver ?? [];
+    });
+  const theirs = unique(backups).flatMap(shiftsByName);
+  return shiftsByName(receiver).flatMap((own) =>
+    theirs
+      .filter(({ member, from, to }) => member && member === own.member && from < own.to && own.from < to)
+      .map(({ from, to }) => ({ from: Math.max(from, own.from), to: Math.min(to, own.to) })),
+  );
+}
+
+/**
+ * A hue for each person, the same in all schedules. The golden angle keeps neighbours in a rotation far apart.
+ * @param {ApiOnCall[]} schedules
+ */
+export function huesOfPeople(schedules) {
+  const people = unique([...schedules.flatMap(({ members }) => members), ...schedules.flatMap(peopleOf)]);
+  return new Map(people.map((name, index) => [name, (250 + index * 137.5) % 360]));
+}

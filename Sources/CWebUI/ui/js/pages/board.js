@@ -15,11 +15,13 @@ import { applyFilter, writeFilter } from "../filter/terms.js";
 import { unique } from "../model/collections.js";
 import { groupAlerts } from "../model/groups.js";
 import { countSeverities, severityCount } from "../model/severity.js";
+import { nameCounts, namesFirst, sortByUrgency } from "../model/urgency.js";
 import { roughDuration } from "../text/duration.js";
 import { formatNumber, listWords, plural } from "../text/words.js";
 
 /** Four rows of six. The tile of a critical group takes three, any other two. */
 const CELLS = 24;
+const MOST_COUNTED_NAMES = 8;
 
 /** @implements {Page} */
 export class BoardPage {
@@ -29,12 +31,13 @@ export class BoardPage {
   view() {
     const terms = filterTerms().on;
     const label = address.query.get("by") ?? settings.boardLabel;
-    const alerts = applyFilter(store.alerts, terms, now()).filter(
-      ({ labels }) => !severityScale.isRoutine(labels),
+    const alerts = sortByUrgency(
+      applyFilter(store.alerts, terms, now()).filter(({ labels }) => !severityScale.isRoutine(labels)),
     );
     const firing = alerts.filter(({ state }) => state === "firing");
-    const groups = groupAlerts(alerts, label ? [label] : null);
+    const groups = namesFirst(groupAlerts(alerts, label ? [label] : null));
     const shown = fittingGroups(groups);
+    const titled = new Set(shown.flatMap((group) => (group.labels.alertname ? group.alerts : [])));
     const problem = boardProblem(terms);
     const counts = countSeverities(firing)
       .slice(0, 3)
@@ -47,6 +50,8 @@ export class BoardPage {
         "header",
         h("h1", firing.length ? counts : "Alerts"),
         h("a.clock", { href: "#/alerts", title: "Leave the wall board" }, calendar.clock(now())),
+        firing.some((alert) => !titled.has(alert)) &&
+          h("p.name-counts", nameCounts(firing, MOST_COUNTED_NAMES)),
       ),
       firing.length
         ? h("div.tiles", { class: [connection.outage && "stale"] }, shown.map(tile))
@@ -96,7 +101,7 @@ const lookOf = ({ state, severity }) => (state === "firing" ? severity.level : "
 /** @param {Group[]} groups */
 function fittingGroups(groups) {
   let used = 0;
-  return groups.slice(0, CELLS).filter(({ worst }) => {
+  return groups.slice(0, CELLS).filter(({ alerts: [worst] }) => {
     const width = lookOf(worst) === "critical" ? 3 : 2;
     // A tile that does not fit into a row begins the next.
     used = (used % 6) + width > 6 ? Math.ceil(used / 6) * 6 + width : used + width;
@@ -105,7 +110,8 @@ function fittingGroups(groups) {
 }
 
 /** @param {Group} group */
-function tile({ key, worst, alerts, labels }) {
+function tile({ key, alerts, labels }) {
+  const [worst] = alerts;
   const { title, subtitle } = shortTitle(labels);
   const owner = worst.acknowledgement?.raw.createdBy;
   return h(

@@ -10,6 +10,7 @@ import {
 import { linkedText, matcherChips, pairs, timeline, timeText } from "../../components/content.js";
 import { button, iconButton } from "../../components/controls.js";
 import { menuButton } from "../../components/dialog.js";
+import { escalateButton } from "../../components/escalate-button.js";
 import { labelFilterProps } from "../../components/filter-chips.js";
 import { lane, timeScale } from "../../components/lane.js";
 import { labelWords, shortTitle } from "../../components/line.js";
@@ -186,6 +187,7 @@ function actionButtons(alert, facts) {
           title: "Acknowledge only this alert (a)",
           disabled: alert.condition !== "firing",
         }),
+      escalateButton([alert], facts.groups),
       silenceButton([alert]),
       isOwn &&
         Object.keys(hostLabels(alert.labels)).length > 0 &&

@@ -17,7 +17,7 @@ import { Alert } from "../../model/alert.js";
 import { countBy, memoize, unique } from "../../model/collections.js";
 import { currentEpisode, pastEpisodes } from "../../model/episodes.js";
 import { NO_NOISE } from "../../model/paging.js";
-import { filterableRecords, recordKind } from "../../model/records.js";
+import { filterableRecords, isMissedCall, recordKind } from "../../model/records.js";
 import { peopleOf } from "../../model/shifts.js";
 import { isoTime } from "../../text/calendar.js";
 import { MINUTE, SECOND } from "../../text/duration.js";
@@ -31,6 +31,7 @@ const RANGES = { "1h": "1 h", "6h": "6 h", "24h": "24 h", "7d": "7 d", "30d": "3
 const LAYOUTS = { groups: "Groups", names: "Names", table: "Table", report: "Report" };
 /** Of each kind. */
 const MOST_REPORTED = 20_000;
+const MOST_EARLIER_MUTES = 1000;
 /** By `recordKind`. */
 const KINDS = {
   alert: "Alerts",
@@ -94,7 +95,12 @@ export class HistoryPage {
         this.#filter.view(entries),
         choice("Layout", LAYOUTS, layout, (view) => changeQuery({ view })),
       ),
-      h("div.find-bar.period-bar", this.#dateFields(), layout === "table" && kindSwitches()),
+      h(
+        "div.find-bar.period-bar",
+        { class: [!address.query.has("start") && "preset"] },
+        this.#dateFields(),
+        layout === "table" && kindSwitches(),
+      ),
       h("div.split", content || nothing()),
       (layout === "groups" || layout === "names") && laneLegend(),
     ];
@@ -246,7 +252,11 @@ async function fetchHistory({ start, end, filter: chosen, layout }) {
     fetchKind({ ...notifications, outcome: "delivered", maxAlerts: filter.length ? 100 : 10 }),
     fetchKind({ ...notifications, outcome: "failed", maxAlerts: chosen.length ? 100 : 10 }),
     fetchKind({ kind: "silence,config,member,turn", start, end: isReport ? end : null }),
-    layout === "table" ? fetchKind({ kind: "mute", start, end, filter }) : [],
+    isReport ? [] : fetchKind({ kind: "mute", start, end, filter }),
+    // A lane may begin in the middle of a mute.
+    isReport || layout === "table"
+      ? []
+      : fetchRecords({ kind: "mute", end: start, filter }, MOST_EARLIER_MUTES),
   ]);
   return {
     records: lists.flat(),
@@ -298,8 +308,12 @@ function notificationCounts(records, period) {
   const counts = countBy(
     records,
     (record) =>
-      record.kind === "notification" && record.time >= start && record.time <= end && record.outcome,
+      record.kind === "notification" &&
+      record.time >= start &&
+      record.time <= end &&
+      (isMissedCall(record.error) ? "missed" : record.outcome),
   );
   const sent = plural(counts.get("delivered") ?? 0, "notification");
-  return `${sent} sent, ${plural(counts.get("failed") ?? 0, "attempt")} failed.`;
+  const missed = counts.has("missed") ? `, ${plural(counts.get("missed") ?? 0, "call")} not answered` : "";
+  return `${sent} sent, ${plural(counts.get("failed") ?? 0, "attempt")} failed${missed}.`;
 }

@@ -50,7 +50,7 @@ export class OnCallPage {
     const isFound = (/** @type {string[]} */ words) => words.join(" ").toLowerCase().includes(text);
     const schedules = current.filter(({ receiver, members }) => isFound([receiver, ...members]));
     const parts = [
-      ...(shifts ? schedules.map((one) => scheduleView(one, shifts)) : []),
+      ...(shifts ? schedules.map((one) => scheduleView(one, shifts, chains.routes)) : []),
       chainList(chains, current, isFound),
       heartbeatList(heartbeats.filter(({ name }) => isFound([name]))),
     ].filter(Boolean);

@@ -9,19 +9,32 @@ import { calendar } from "../../data/preferences.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { withQuery } from "../../model/address.js";
-import { joinShifts, overridesOf, shiftsOf, standInsFor } from "../../model/shifts.js";
+import {
+  huesOfPeople,
+  joinShifts,
+  overridesOf,
+  shiftsOf,
+  standInsFor,
+  timesWithoutBackup,
+} from "../../model/shifts.js";
 import { joinPresent } from "../../text/words.js";
 
 /**
  * @param {ApiOnCall} schedule from now on
  * @param {KnownShifts} known
+ * @param {ApiChain[]} routes
  */
-export function scheduleView(schedule, { current, shown, sheet }) {
+export function scheduleView(schedule, { current, shown, sheet }, routes) {
   const { receiver } = schedule;
   const [first, next] = joinShifts(shiftsOf(schedule));
-  /** @param {Shift} shift */
+  /** @param {Period} period */
   const until = ({ to }) => Number.isFinite(to) && [" until ", timeText(to)];
   const shifts = shiftsOf(shown.find((one) => one.receiver === receiver));
+  const marks = {
+    hues: huesOfPeople([...current, ...shown]),
+    gaps: timesWithoutBackup(receiver, shown, routes),
+  };
+  const gap = marks.gaps.find(({ to }) => to > now());
   const mayChange = store.canWrite && standInsFor(schedule, current).length > 0;
   return h(
     "section.rule.on-call-schedule",
@@ -35,6 +48,7 @@ export function scheduleView(schedule, { current, shown, sheet }) {
         h("span.soft", first.replaces && ` for ${first.replaces}`, until(first)),
       ),
       next && h("p.soft", `then ${next.member}`, until(next)),
+      gap && h("p.no-backup", "No backup", gap.from > now() && [" from ", timeText(gap.from)], until(gap)),
       h(
         "div.actions",
         mayChange && button("Take over", () => takeOver(schedule, current)),
@@ -49,7 +63,7 @@ export function scheduleView(schedule, { current, shown, sheet }) {
     h(
       sheet.daysInRow > 1 ? "div.shift-weeks" : "div.shifts",
       Array.from({ length: sheet.rows }, (_, row) =>
-        calendarRow(shifts, calendar.dayAt(sheet.start, row * sheet.daysInRow), sheet.daysInRow),
+        calendarRow(shifts, calendar.dayAt(sheet.start, row * sheet.daysInRow), sheet.daysInRow, marks),
       ),
     ),
   );
@@ -80,8 +94,9 @@ function overrideLine(override, mayChange) {
  * @param {Shift[]} shifts
  * @param {number} start
  * @param {number} dayCount
+ * @param {{hues: Map<string, number>, gaps: Period[]}} marks
  */
-function calendarRow(shifts, start, dayCount) {
+function calendarRow(shifts, start, dayCount, { hues, gaps }) {
   const row = { from: start, to: calendar.dayAt(start, dayCount) };
   const days = Array.from({ length: dayCount }, (_, index) => {
     const day = calendar.dayAt(start, index);
@@ -89,11 +104,17 @@ function calendarRow(shifts, start, dayCount) {
     const namesMonth = (index === 0 && dayCount > 1) || date.startsWith("1 ");
     return h(day === calendar.dayAt(now(), 0) ? "b" : "span", namesMonth ? date : calendar.day(day));
   });
+  const isInRow = (/** @type {Period} */ { from, to }) => from < row.to && to > row.from;
   return [
     h("div.day-names", days),
     h(
       "div.shift-day",
-      shifts.filter(({ from, to }) => from < row.to && to > row.from).map((shift) => shiftBar(shift, row)),
+      shifts.filter(isInRow).map((shift) => shiftBar(shift, row, hues.get(shift.member) ?? 0)),
+      gaps
+        .filter(isInRow)
+        .map((gap) =>
+          h("i", { style: placeIn(gap, row), title: "No backup: the first step would page the same person" }),
+        ),
       row.from <= now() && now() < row.to && h("u", { style: { left: percentOf(now(), row) } }),
     ),
   ];
@@ -102,8 +123,9 @@ function calendarRow(shifts, start, dayCount) {
 /**
  * @param {Shift} shift
  * @param {Period} row
+ * @param {number} hue
  */
-function shiftBar(shift, row) {
+function shiftBar(shift, row, hue) {
   const { from, to, replaces } = shift;
   const member = shift.member || "not known";
   const note = joinPresent([replaces && `for ${replaces}`, from > row.from && calendar.clock(from)]);
@@ -112,7 +134,7 @@ function shiftBar(shift, row) {
     "span.cut-off",
     {
       class: [from <= now() && now() < to && "current", replaces && "override", !shift.member && "unknown"],
-      style: placeIn(shift, row),
+      style: { ...placeIn(shift, row), "--hue": hue },
       title: joinPresent([replaces ? `${member} for ${replaces}` : member, time]),
     },
     member,

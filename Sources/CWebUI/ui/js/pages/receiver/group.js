@@ -8,6 +8,7 @@ import {
 } from "../../components/alert-buttons.js";
 import { ageText } from "../../components/content.js";
 import { icon } from "../../components/controls.js";
+import { escalateButton } from "../../components/escalate-button.js";
 import { shortTitle, wholeLine } from "../../components/line.js";
 import { alertSign, alertsLink, swatch } from "../../components/signs.js";
 import { endingText, storySign } from "../../components/story.js";
@@ -82,6 +83,7 @@ export function sentGroupView(group, receiver, lines) {
     h(
       "div.actions.handle",
       acknowledgeButton(alerts, { class: [alerts[0]?.isUrgent && !isUnsent(group, receiver) && "main"] }),
+      escalateButton(alerts, group.state ? [group.state] : []),
       silenceButton(alerts),
       linkButtons(first.annotations),
     ),

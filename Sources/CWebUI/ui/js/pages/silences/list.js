@@ -154,7 +154,9 @@ export class SilencesPage {
     const stop = items.find(({ id }) => id === this.#marks.cursor) ?? items[0];
     const hidden = this.#filter.apply(all).length;
     if (stop)
-      return this.#list.view((silence, props) => silenceRow(silence, props, this.#marks, silence === stop));
+      return this.#list.view((silence, props) =>
+        silenceRow(silence, props, this.#marks, silence === stop, all),
+      );
     if (hidden)
       return emptyState(
         "No such silences",

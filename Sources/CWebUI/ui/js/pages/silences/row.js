@@ -11,10 +11,14 @@ import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { isNarrow, isPhone, rem } from "../../dom/layout.js";
 import { sortMatchers, writeSelector } from "../../filter/matcher.js";
-import { toggleAll } from "../../model/collections.js";
+import { memoize, toggleAll } from "../../model/collections.js";
+import { tellingMatchers } from "../../model/silence-line.js";
 import { formatDuration, roughDuration } from "../../text/duration.js";
 
-const MOST_MATCHERS = 3;
+/** What the rows of a list show, found once for each. */
+const shownMatchers = memoize(
+  (/** @type {Silence[]} */ _) => /** @type {Map<string, Matcher[]>} */ (new Map()),
+);
 
 /** In pixels. */
 export function silenceRowHeight() {
@@ -27,11 +31,11 @@ export function silenceRowHeight() {
  * @param {Props} props
  * @param {{cursor: string, selected: Set<string>}} marks
  * @param {boolean} isTabStop
+ * @param {Silence[]} all those that it must be told from
  */
-export function silenceRow(silence, props, marks, isTabStop) {
+export function silenceRow(silence, props, marks, isTabStop, all) {
   const { id, raw } = silence;
   const tabindex = isTabStop ? 0 : -1;
-  const more = silence.matchers.length - MOST_MATCHERS;
   const selector = writeSelector(sortMatchers(silence.matchers));
   return h(
     "div.silence",
@@ -52,8 +56,7 @@ export function silenceRow(silence, props, marks, isTabStop) {
     h(
       "div.matchers",
       { title: selector },
-      matcherChips(silence.matchers).slice(0, MOST_MATCHERS),
-      more > 0 && h("span.small.faint", `and ${more} more`),
+      silence.matchers.length > 2 ? tellingChips(silence, all) : matcherChips(silence.matchers),
     ),
     h(
       "div.comment",
@@ -70,6 +73,24 @@ export function silenceRow(silence, props, marks, isTabStop) {
     tally(store.alertsOf(silence)),
     h("div.row-actions", silenceButtons(silence, { class: "bare", tabindex })),
   );
+}
+
+/**
+ * On two lines.
+ * @param {Silence} silence
+ * @param {Silence[]} all
+ */
+function tellingChips(silence, all) {
+  const known = shownMatchers(all);
+  const [alert = { labels: silence.labels, annotations: {} }] = store.alertsOf(silence);
+  const preferred = () => store.lines.lineOf(alert).labels.map(({ name }) => name);
+  const shown = known.get(silence.id) ?? tellingMatchers(silence, all, preferred());
+  known.set(silence.id, shown);
+  const more = silence.matchers.length - shown.length;
+  return [
+    h("p", matcherChips(shown.slice(0, 1)), more > 0 && h("span.small.faint", `and ${more} more`)),
+    h("p", matcherChips(shown.slice(1))),
+  ];
 }
 
 /**

@@ -1,0 +1,23 @@
+"""The page of a link on a small phone."""
+
+from playwright.sync_api import Page, expect
+
+from link_page import link_of
+from samples import alert
+
+
+def test_a_storm_leaves_its_summary_and_the_buttons_in_sight(page: Page) -> None:
+    names = [f"KubeDeploymentReplicasMismatch{number % 12}" for number in range(120)] + ["Rare" * 20]
+    alerts = [
+        alert({"alertname": name, "severity": "critical", "pod": str(pod)}, summary="A long text. " * 50)
+        for pod, name in enumerate(names)
+    ]
+    page.set_viewport_size({"width": 360, "height": 560})
+    with link_of(alerts) as link:
+        page.goto(link)
+        expect(page.locator("h1")).to_have_text(names[-1])
+        expect(page.locator("h2")).to_have_count(13)
+        for name in ("Acknowledge", "Escalate now"):
+            expect(page.get_by_role("button", name=name)).to_be_in_viewport(ratio=1)
+        page.get_by_role("button", name="Escalate now").click()
+        expect(page.get_by_role("status")).to_contain_text("Escalated to backup")
