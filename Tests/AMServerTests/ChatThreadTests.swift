@@ -43,9 +43,9 @@ private final class ChatServices: Sendable {
     var telegram: [String] { state.telegram.withLock { $0.messages } }
     var updates: [String] { state.updates.withLock { $0 } }
 
-    func delete(_ number: Int) {
-        state.slack.withLock { _ = $0.deleted.insert(number) }
-        state.telegram.withLock { _ = $0.deleted.insert(number) }
+    func delete(slack: Int, telegram: Int) {
+        state.slack.withLock { _ = $0.deleted.insert(slack) }
+        state.telegram.withLock { _ = $0.deleted.insert(telegram) }
     }
 
     private static func answer(_ request: HTTPRequest, _ state: State) -> (Int, String) {
@@ -55,14 +55,16 @@ private final class ChatServices: Sendable {
         case "/api/chat.postMessage":
             return state.slack.withLock { chat in
                 let first = body["thread_ts"]?.string.flatMap { Int($0) }.flatMap { chat.has($0) ? $0 : nil }
-                let shown = body["reply_broadcast"]?.bool == true ? ", shown" : ""
-                chat.messages.append(text + (first.map { " under \($0)\(shown)" } ?? ""))
+                chat.messages.append(text + (first.map { " under \($0)" } ?? ""))
                 let thread = first.map { #""thread_ts":"\#($0)""# } ?? ""
                 return (
                     200, #"{"ok":true,"channel":"C1","ts":"\#(chat.messages.count)","message":{\#(thread)}}"#
                 )
             }
         case "/api/chat.update":
+            guard state.slack.withLock({ $0.has(body["ts"]?.string.flatMap { Int($0) } ?? 0) }) else {
+                return (200, #"{"ok":false,"error":"message_not_found"}"#)
+            }
             state.updates.withLock { $0.append("\(body["ts"]?.string ?? ""): \(text)") }
             return (200, #"{"ok":true}"#)
         default:
@@ -81,6 +83,9 @@ private final class ChatServices: Sendable {
 
 /// Threads in Slack and Telegram with running servers.
 @Suite(.serialized, .timeLimit(.minutes(2))) struct ChatThreadTests {
+    private static let twoThreads = ["1 firing", "1 firing under 1", "2 firing", "2 firing under 3"]
+    private static let pointer = "1: This group continues in a newer message."
+
     private static func configuration(_ services: ChatServices) -> String {
         let text = "'{{ len .Alerts.Firing }} firing'"
         return """
@@ -122,7 +127,7 @@ private final class ChatServices: Sendable {
         _ = try await node.post("A")
         _ = try await node.post("B")
         try await Self.wait(for: 2, on: node)
-        services.delete(1)
+        services.delete(slack: 3, telegram: 1)
         try await Self.resolve("B", on: node)
         try await Self.wait(for: 3, on: node)
         try await Self.resolve("A", on: node)
@@ -130,9 +135,12 @@ private final class ChatServices: Sendable {
         _ = try await node.post("C")
         try await Self.wait(for: 5, on: node)
         let rest = ["1 firing", "0 firing under 3", "1 firing"]
-        #expect(services.slack == ["1 firing", "2 firing under 1, shown"] + rest)
+        #expect(
+            services.slack == Self.twoThreads + [
+                "1 firing", "1 firing under 5", "0 firing under 5", "1 firing", "1 firing under 8",
+            ])
         #expect(services.telegram == ["1 firing", "2 firing under 1"] + rest)
-        #expect(services.updates == ["1: 2 firing", "3: 0 firing"])
+        #expect(services.updates == [Self.pointer, "5: 0 firing"])
     }
 
     @Test func `another node continues the thread`() async throws {
@@ -157,7 +165,7 @@ private final class ChatServices: Sendable {
         _ = try await second.send(
             "POST", "/api/v2/alerts", #"[{"labels":{"alertname":"A"}},{"labels":{"alertname":"B"}}]"#)
         try await Self.wait(for: 2, on: second)
-        #expect(services.slack == ["1 firing", "2 firing under 1, shown"])
+        #expect(services.slack == Self.twoThreads && services.updates == [Self.pointer])
         #expect(services.telegram == ["1 firing", "2 firing under 1"])
     }
 }

@@ -9,6 +9,7 @@ import Testing
 /// Later notifications of a group as replies to its first message.
 @Suite struct SlackThreadTests {
     private static let first = values("1.1")
+    private static let updating = ", update_message: true"
     private static let threaded = #"{"ok":true,"channel":"C1","ts":"2.2","message":{"thread_ts":"1.1"}}"#
     private static let unthreaded = #"{"ok":true,"channel":"C1","ts":"2.2","message":{"ts":"2.2"}}"#
 
@@ -70,12 +71,14 @@ import Testing
         ]
         let slack = try Self.slack()
         #expect(await slack.attempt(kept: Self.first, reason: reason) == "delivered")
-        #expect(Self.places(slack) == ["C1 reply to 1.1" + (quiet.contains(reason) ? "" : " in channel")])
-        #expect(slack.kept == (reason == .allAlertsResolved ? [] : nil))
+        #expect(Self.places(slack) == [quiet.contains(reason) ? "C1 reply to 1.1" : "#a"])
+        #expect(
+            slack.kept
+                == (reason == .allAlertsResolved ? [] : quiet.contains(reason) ? nil : Self.values("2.2")))
     }
 
     @Test func `a reply that Slack posts in the channel is the new first message`() async throws {
-        let slack = try Self.slack(", update_message: true", reply: Self.unthreaded)
+        let slack = try Self.slack(reply: Self.unthreaded)
         #expect(await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed) == "delivered")
         #expect(Self.places(slack) == ["C1 reply to 1.1"] && slack.kept == Self.values("2.2"))
     }
@@ -88,39 +91,74 @@ import Testing
     }
 
     @Test func `a reply that fails for a moment is tried again as a reply`() async throws {
-        let slack = try Self.slack(", update_message: true", reply: Self.refusal("internal_error"))
+        let slack = try Self.slack(reply: Self.refusal("internal_error"))
         #expect(await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed).hasPrefix("retry"))
         #expect(Self.places(slack) == ["C1 reply to 1.1"])
     }
 
     @Test func `another channel gets a thread of its own`() async throws {
         let slack = try Self.slack()
-        _ = await slack.attempt(kept: Self.values("1.1", channel: "#former"), reason: .newAlertsAdded)
+        _ = await slack.attempt(kept: Self.values("1.1", channel: "#former"), reason: .repeatIntervalElapsed)
         #expect(Self.places(slack) == ["#a"] && slack.kept == Self.values("2.2"))
     }
 
-    @Test func `the first message is kept current as well`() async throws {
-        let slack = try Self.slack(", update_message: true")
-        #expect(await slack.attempt(kept: Self.first, reason: .newAlertsAdded) == "delivered")
-        #expect(
-            Self.places(slack) == ["C1 reply to 1.1 in channel", "C1 update of 1.1"] && slack.kept == nil)
+    @Test(arguments: [
+        NotifyReason.repeatIntervalElapsed, .someAlertsResolved, .allAlertsResolved, .acknowledged,
+    ])
+    func `the update comes first, so that a retry repeats no reply`(reason: NotifyReason) async throws {
+        let busy = try Self.slack(Self.updating, update: Self.refusal("ratelimited"))
+        #expect(await busy.attempt(kept: Self.first, reason: reason).hasPrefix("retry, rateLimited"))
+        #expect(Self.places(busy) == ["C1 update of 1.1"])
+        let slack = try Self.slack(Self.updating)
+        #expect(await slack.attempt(kept: Self.first, reason: reason) == "delivered")
+        #expect(Self.places(slack) == ["C1 update of 1.1", "C1 reply to 1.1"])
         let attachments = slack.sent.map { StrictService.json($0)["attachments"] }
         #expect(attachments[0] != nil && attachments[0] == attachments[1])
     }
 
-    @Test(arguments: [
-        ("ratelimited", 2, false), ("edit_window_closed", 1, false), ("message_not_found", 1, true),
-    ])
-    func `a failed update never repeats the reply`(error: String, updates: Int, endsThread: Bool) async throws
+    @Test(arguments: ["edit_window_closed", "message_not_found"])
+    func `an end that cannot be written into the first message is posted in the channel`(error: String)
+        async throws
     {
-        let slack = try Self.slack(", update_message: true", update: Self.refusal(error))
-        let result = await slack.attempt(kept: Self.first, reason: .repeatIntervalElapsed)
-        #expect(result.hasPrefix("partial: the first message of the thread") && result.hasSuffix(error))
-        #expect(
-            Self.places(slack) == ["C1 reply to 1.1"] + Array(repeating: "C1 update of 1.1", count: updates))
-        #expect(slack.kept == (endsThread ? [] : nil))
-        let waited = slack.sent.dropFirst().map(\.timeoutMilliseconds) + slack.pauses
-        #expect(waited.reduce(0, +) < 9_000)
+        let slack = try Self.slack(Self.updating, update: Self.refusal(error))
+        #expect(await slack.attempt(kept: Self.first, reason: .allAlertsResolved) == "delivered")
+        #expect(Self.places(slack) == ["C1 update of 1.1", "#a"] && slack.kept == [])
+    }
+
+    @Test func `a new first message is copied to its thread, and the previous one points to it`() async throws
+    {
+        let slack = try Self.slack(Self.updating)
+        #expect(await slack.attempt(kept: Self.first, reason: .newAlertsAdded) == "delivered")
+        #expect(Self.places(slack) == ["#a", "C1 reply to 2.2", "C1 update of 1.1"])
+        let bodies = slack.sent.map(StrictService.json)
+        #expect(bodies[0]["attachments"] == bodies[1]["attachments"] && slack.kept == Self.values("2.2"))
+        #expect(bodies[2]["text"]?.string == "Disk continues in a newer message.")
+        #expect(bodies[2]["attachments"] == .array([]))
+        #expect(slack.sent.dropFirst().map(\.timeoutMilliseconds).reduce(0, +) < 9_000)
+    }
+
+    @Test func `what fails after a first message does not repeat it, and is made up for at the end`()
+        async throws
+    {
+        let refusal = Self.refusal("ratelimited")
+        let busy = try Self.slack(Self.updating + ", text: status 502", reply: refusal, update: refusal)
+        #expect(await busy.attempt(kept: Self.first, reason: .newAlertsAdded) == "delivered")
+        let slack = try Self.slack(Self.updating)
+        #expect(await slack.attempt(kept: busy.kept ?? [], reason: .allAlertsResolved) == "delivered")
+        #expect(Self.places(slack) == ["C1 update of 2.2", "C1 update of 1.1", "C1 reply to 2.2"])
+        #expect(slack.sent.map { $0.text.contains("status 502") } == [false, false, true])
+    }
+
+    @Test func `what is kept for later has a bound, and words are quoted once`() async throws {
+        let refusal = Self.refusal("ratelimited")
+        let text = String(repeating: "x", count: 900)
+        let busy = try Self.slack(Self.updating + ", text: \(text)", reply: refusal, update: refusal)
+        for _ in 0..<15 { _ = await busy.attempt(kept: busy.kept ?? [], reason: .newAlertsAdded) }
+        let slack = try Self.slack(Self.updating)
+        _ = await slack.attempt(kept: busy.kept ?? [], reason: .repeatIntervalElapsed)
+        _ = await slack.attempt(kept: slack.kept ?? [], reason: .allAlertsResolved)
+        let quotes = slack.sent.compactMap { StrictService.json($0)["attachments"]?[1]?["text"]?.string }
+        #expect(quotes.map(\.utf8.count) == [2_000] && slack.sent.count == 2 + 12)
     }
 
     @Test(arguments: ["post_updates_to_thread", "update_message"])
@@ -130,7 +168,8 @@ import Testing
             ("app_token: t", ""), ("app_token_file: f", ""), ("api_url: \(api)", ""),
             ("channel: c", "slack_app_token: t"), ("channel: c", "slack_api_url: \(api)"),
         ] {
-            #expect(try Self.load("{\(entry), \(key): true}", global: global).ownKeys.map(\.name) == [key])
+            let own = try Self.load("{\(entry), \(key): true}", global: global).ownKeys.map(\.name)
+            #expect(own == (entry.contains(api) ? [key] : []))
         }
         let hook = "'https://hooks.slack.com/services/T/B/x'"
         for (entry, global) in [
@@ -147,7 +186,8 @@ import Testing
     @Test func `only those updates are reported that Alertmanager refuses`() throws {
         let usual = "{api_url: 'https://slack.com/api/chat.postMessage', update_message: true}"
         let entries = [
-            usual, "{app_token: t, update_message: true}", "{app_token: t, update_message: false}", usual,
+            usual, "{app_token: t, app_url: 'http://h/', update_message: true}",
+            "{app_token: t, update_message: true}", usual,
         ]
         let keys = try Self.load(entries.joined(separator: ",\n ")).ownKeys
         #expect(keys.map(\.place.line) == [4])
@@ -157,6 +197,6 @@ import Testing
     @Test func `the example of the guide loads`() throws {
         let example = try VectorFile.text("../../docs/guides/threads.md").split(separator: "```")[1]
         let keys = try Self.load(file: String(example.dropFirst("yaml".count))).ownKeys.map(\.name)
-        #expect(keys == ["post_updates_to_thread", "update_message", "threading"])
+        #expect(keys == ["notify_resolved_when_muted", "threading"])
     }
 }

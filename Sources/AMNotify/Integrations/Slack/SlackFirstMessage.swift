@@ -5,11 +5,17 @@ struct SlackFirstMessage {
     let id: SlackResponse.Message
     /// The rendered `channel` for which it was posted; nil: it is not known.
     private let destination: String?
+    /// Earlier first messages of the incident that still show it as firing. Shape: the oldest first.
+    var outdated: [SlackResponse.Message] = []
+    /// The words of a first message whose copy has not reached its thread. The next reply quotes them.
+    var unsavedWords: String?
 
     /// Alertmanager uses the first two keys for `update_message`.
     private static let channelKey = "channelId"
     private static let timestampKey = "threadTs"
     private static let destinationKey = "amserver_channel"
+    private static let outdatedKey = "amserver_outdated"
+    private static let wordsKey = "amserver_words"
 
     init(_ id: SlackResponse.Message, meantFor destination: String?) {
         (self.id, self.destination) = (id, destination)
@@ -21,12 +27,19 @@ struct SlackFirstMessage {
         id = SlackResponse.Message(
             timestamp: timestamp, channel: notification.keptText(Self.channelKey) ?? "")
         destination = notification.keptText(Self.destinationKey)
+        unsavedWords = notification.keptText(Self.wordsKey)
+        outdated = (notification.keptText(Self.outdatedKey) ?? "").split(separator: " ").compactMap {
+            let parts = $0.split(separator: "/").map(String.init)
+            return parts.count == 2 ? SlackResponse.Message(timestamp: parts[1], channel: parts[0]) : nil
+        }
     }
 
     /// Shape: sorted by key.
     var values: [LogEntry.ReceiverPair] {
-        [
-            (Self.destinationKey, destination), (Self.channelKey, id.channel),
+        let list = outdated.map { $0.channel + "/" + $0.timestamp }.joined(separator: " ")
+        return [
+            (Self.destinationKey, destination), (Self.outdatedKey, list.isEmpty ? nil : list),
+            (Self.wordsKey, unsavedWords), (Self.channelKey, id.channel),
             (Self.timestampKey, id.timestamp),
         ]
         .compactMap { key, text in text.map { LogEntry.ReceiverPair(key: key, value: .text($0)) } }

@@ -5,20 +5,37 @@ struct SlackMessage {
     enum Place {
         case inChannel
         case replacing(SlackResponse.Message)
-        case replying(SlackResponse.Message, showsInChannel: Bool)
+        case replying(SlackResponse.Message)
     }
 
     /// As the configuration names it; empty: that of the webhook.
     let channel: String
     let username, iconEmoji, iconURL: String
     let linksNames: Bool
-    let text: String
-    let attachments: [JSONObject]
+    var text: String
+    /// Shape: that of the configuration comes first.
+    var attachments: [JSONObject]
+
+    /// Its texts without their layout, one a line.
+    var words: String {
+        let attachment = attachments.first.flatMap { try? JSONValue(parsing: $0.body()) }
+        let fields = (attachment?["fields"]?.array ?? []).flatMap { [$0["title"], $0["value"]] }
+        let parts = ["pretext", "title", "text"].map { attachment?[$0] } + fields
+        return ([text] + parts.compactMap { $0?.string }).filter { !$0.isEmpty }.joined(separator: "\n")
+    }
+
+    /// The message with the words of an earlier one below it, if there are any.
+    func quoting(_ words: String?) -> SlackMessage {
+        guard let words else { return self }
+        var message = self
+        message.attachments.append(JSONObject(sorting: [("title", "First message"), ("text", words)]))
+        return message
+    }
 
     func channel(of place: Place) -> String {
         switch place {
         case .inChannel: channel
-        case .replacing(let first), .replying(let first, _): first.channel
+        case .replacing(let first), .replying(let first): first.channel
         }
     }
 
@@ -29,9 +46,7 @@ struct SlackMessage {
         switch place {
         case .inChannel: break
         case .replacing(let first): body.text("ts", first.timestamp)
-        case .replying(let first, let showsInChannel):
-            body.text("thread_ts", first.timestamp)
-            body.boolIfTrue("reply_broadcast", showsInChannel)
+        case .replying(let first): body.text("thread_ts", first.timestamp)
         }
         body.textIfAny("username", username)
         body.textIfAny("icon_emoji", iconEmoji)

@@ -43,9 +43,10 @@ enum SlackResponse {
             isReply: body["message"]?["thread_ts"]?.string?.isEmpty == false)
     }
 
-    /// Whether a refusal says that the message to update was deleted.
-    static func isAboutDeletedMessage(_ failure: DeliveryFailure) -> Bool {
-        failure.text.hasSuffix(refusal("message_not_found").text)
+    /// Whether a request will never be taken: the message is deleted or too old, its thread locked, or the
+    /// channel gone.
+    static func isFinal(_ failure: DeliveryFailure) -> Bool {
+        !failure.mayRetry && failure.reason == .clientError
     }
 
     /// Temporary errors. Source: Slack, "chat.postMessage", "Rate limits".

@@ -107,8 +107,12 @@ extension SlackSection: IntegrationSection {
         fields: access + texts + AckButtonKeys.fields.map { Field($0, in: \.button) } + socket
     ) { (slack, decoding) throws(ConfigError) in
         try slack.check()
-        let isRefused = slack.updatesMessage && slack.apiURL?.text != updatableURL
-        decoding.settleOwnKey("update_message", refusal: isRefused ? updateRefusal : nil)
+        let isElsewhere = (slack.apiURL ?? slack.appURL).map { $0.text != updatableURL } ?? false
+        for (key, isOn) in [
+            ("update_message", slack.updatesMessage), ("post_updates_to_thread", slack.postsToThread),
+        ] {
+            decoding.settleOwnKey(key, refusal: isOn && isElsewhere ? refusal(of: key) : nil)
+        }
     }
 
     private static let access: [Field<SlackSection>] = [
@@ -147,7 +151,7 @@ extension SlackSection: IntegrationSection {
             "actions", \.actions,
             .list(.optional(SlackActionSection.section.type), named: "[]*config.SlackAction")),
         Field("update_message", \.updatesMessage, .bool, print: .always).partlyOwn(),
-        Field("post_updates_to_thread", \.postsToThread, .bool).own(),
+        Field("post_updates_to_thread", \.postsToThread, .bool).partlyOwn(),
         Field("timeout", \.timeout, .goDuration, print: .always),
     ]
 
@@ -156,10 +160,12 @@ extension SlackSection: IntegrationSection {
         Field("socket_token_file", \.socketTokenFile, .string).own(),
     ]
 
-    /// The only URL whose messages Alertmanager updates. It refuses others, and crashes without one.
+    /// The only URL whose messages Alertmanager updates or replies to.
     private static let updatableURL = "https://slack.com/api/chat.postMessage"
-    private static let updateRefusal =
-        "update_message can only be used with bot tokens. api_url must be set to \(updatableURL)"
+
+    private static func refusal(of key: String) -> String {
+        "\(key) can only be used with bot tokens. api_url must be set to \(updatableURL)"
+    }
 
     private var hasToken: Bool { !appToken.isEmpty || !appTokenFile.isEmpty }
 
@@ -187,7 +193,7 @@ extension SlackSection: IntegrationSection {
                 "post_updates_to_thread needs app_token, or an api_url that ends in /chat.postMessage: "
                     + "an incoming webhook returns no message id to reply to")
         }
-        if updatesMessage { throw ConfigError(Self.updateRefusal) }
+        if updatesMessage { throw ConfigError(Self.refusal(of: "update_message")) }
     }
 
     /// Source: config.Config.UnmarshalYAML.

@@ -1,0 +1,130 @@
+internal import AMModel
+internal import AMText
+
+/// One attempt with `post_updates_to_thread`.
+///
+/// What asks for attention begins a new thread, because the channel's copy of a reply has no buttons. Updates can
+/// be repeated, so they come before the reply and may fail the attempt. Nothing that follows a post fails it.
+struct SlackThread {
+    let notification: Notification
+    let message: SlackMessage
+    let updatesMessage: Bool
+    let sender: SlackSender
+    let context: IntegrationContext
+
+    /// Limit: each of the two requests that follow a first message. The other nodes hear of that message only
+    /// afterwards, and the next one would send it again after 15 seconds.
+    private static let followUpTime = GoDuration.seconds(3)
+    /// Limit: `SlackFirstMessage.outdated`.
+    private static let mostOutdated = 10
+    /// Limit: `SlackFirstMessage.unsavedWords`. Unit: bytes.
+    private static let longestWords = 2_000
+
+    func deliver() async throws(DeliveryFailure) -> Receipt {
+        guard let first = SlackFirstMessage(notification) else { return try await begin(after: nil) }
+        if notification.endsThread { return try await end(first) }
+        guard notification.reason.staysInThread, first.isMeant(for: message.channel),
+            try await update(first.id)
+        else { return try await begin(after: first) }
+        return try await reply(to: first)
+    }
+
+    /// Shows the group as resolved wherever the channel shows it as firing.
+    private func end(_ first: SlackFirstMessage) async throws(DeliveryFailure) -> Receipt {
+        var isShown = try await update(first.id) && first.isMeant(for: message.channel)
+        do throws(DeliveryFailure) {
+            for id in first.outdated { isShown = try await update(id) && isShown }
+            _ = isShown ? try await reply(to: first) : try await begin(after: first)
+            return Receipt(keep: [])
+        } catch {
+            // If the group fires again before a retry, the channel must learn of it.
+            var failure = error
+            failure.hasReachedSome = updatesMessage
+            throw failure
+        }
+    }
+
+    /// Returns: false if Slack will never take the update.
+    private func update(_ id: SlackResponse.Message) async throws(DeliveryFailure) -> Bool {
+        guard updatesMessage else { return true }
+        do throws(DeliveryFailure) {
+            _ = try await sender.send(message, .replacing(id))
+            return true
+        } catch {
+            guard SlackResponse.isFinal(error) else { throw error }
+            warn("The message in Slack cannot be changed, a new one is posted", error)
+            return false
+        }
+    }
+
+    private func reply(to first: SlackFirstMessage) async throws(DeliveryFailure) -> Receipt {
+        do throws(DeliveryFailure) {
+            let posted = try await sender.send(message.quoting(first.unsavedWords), .replying(first.id))
+            // If the first message is gone, Slack posts the reply in the channel.
+            if let posted, !posted.isReply { return await adopt(posted, after: first) }
+        } catch {
+            guard SlackResponse.isFinal(error) else { throw error }
+            warn("The message in Slack cannot be replied to, a new one is posted", error)
+            return try await begin(after: first)
+        }
+        var saved = first
+        return Receipt(keep: saved.unsavedWords.take() == nil ? nil : saved.values)
+    }
+
+    private func begin(after previous: SlackFirstMessage?) async throws(DeliveryFailure) -> Receipt {
+        let words = notification.endsThread ? previous?.unsavedWords : nil
+        guard let posted = try await sender.send(message.quoting(words), .inChannel) else { return Receipt() }
+        return await adopt(posted, after: previous)
+    }
+
+    /// Makes a message the first one. If updates will overwrite it, its thread gets a copy, and the previous
+    /// first message stops showing a state.
+    private func adopt(_ posted: SlackResponse.Message, after previous: SlackFirstMessage?) async -> Receipt {
+        if notification.endsThread { return Receipt(keep: []) }
+        var first = SlackFirstMessage(posted, meantFor: message.channel)
+        guard updatesMessage, notification.reason != .handover else { return Receipt(keep: first.values) }
+        var copy = message
+        copy.attachments = Array(message.attachments.prefix(1))
+        if let failure = await followUp(copy.quoting(previous?.unsavedWords), .replying(posted)) {
+            warn("The first message in Slack was not copied to its thread, the next reply quotes it", failure)
+            let words = [previous?.unsavedWords, message.words].compactMap(\.self).joined(separator: "\n\n")
+            first.unsavedWords = Truncate.bytes(words, Self.longestWords).text
+        }
+        first.outdated = previous?.outdated ?? []
+        if let previous, let failure = await followUp(pointer, .replacing(previous.id)) {
+            warn("The previous message of the group in Slack was not updated", failure)
+            if !SlackResponse.isFinal(failure) {
+                first.outdated = Array((first.outdated + [previous.id]).suffix(Self.mostOutdated))
+            }
+        }
+        return Receipt(keep: first.values)
+    }
+
+    /// What replaces a first message when there is a newer one.
+    private var pointer: SlackMessage {
+        let group = Truncate.runes(notification.groupLabels.labels.map(\.value).joined(separator: " "), 200)
+            .text
+        var pointer = message
+        pointer.text =
+            "\(group.isEmpty ? "This group" : TextMarkup.slack.escape(group)) continues in a newer message."
+        pointer.attachments = []
+        return pointer
+    }
+
+    /// Ends well before the deadline, at which the whole attempt would count as failed.
+    /// Returns: why Slack has not taken it; nil: it has.
+    private func followUp(_ message: SlackMessage, _ place: SlackMessage.Place) async -> DeliveryFailure? {
+        let share = GoDuration.milliseconds(Int64(max(1, context.millisecondsLeft(notification) / 4)))
+        let client = sender.client.limited(to: min(share, Self.followUpTime), of: "slack")
+        do throws(DeliveryFailure) {
+            _ = try await SlackSender(url: sender.url, client: client).send(message, place)
+            return nil
+        } catch {
+            return error
+        }
+    }
+
+    private func warn(_ words: String, _ failure: DeliveryFailure) {
+        context.log(.warn, words, notification, [LogField("err", failure.text)])
+    }
+}
