@@ -73,10 +73,10 @@ extension Tool {
         }
     }
 
-    /// The configuration in a server's status.
+    /// The configuration in a server's status, without integrations.
     func settings(of status: APIStatus) throws(ToolError) -> Settings {
         try load { (loader) throws(ConfigError) in
-            try loader.load(Array(status.configuration.utf8), folder: ".")
+            try loader.loadRouting(shown: Array(status.configuration.utf8))
         }
     }
 

@@ -6,7 +6,7 @@ import Testing
     private static let configuration = """
         route: {receiver: all, group_by: [alertname], routes: [{matchers: [team=db], receiver: db, \
         mute_time_intervals: [always]}]}
-        receivers: [{name: all}, {name: db}]
+        receivers: [{name: all}, {name: db, slack_configs: [{api_url: <secret>, app_token: <secret>}]}]
         time_intervals: [{name: always, time_intervals: [{years: ['2000:2100']}]}]
         inhibit_rules: [{source_matchers: [alertname=Down], target_matchers: [alertname=Slow], equal: [node]}]
         """

@@ -42,6 +42,11 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         }
     }
 
+    /// Reads where alerts go from the configuration in a server's status. The receivers have no integrations.
+    package func loadRouting(shown bytes: [UInt8]) throws(ConfigError) -> Configuration<Integration> {
+        try load(try YAMLReader.read(bytes).routing, ConfigSources(bytes, folder: "."), hiding: [])
+    }
+
     private func load(
         _ joined: YAMLDocument, _ sources: ConfigSources, hiding secrets: [Secret]
     ) throws(ConfigError) -> Configuration<Integration> {
