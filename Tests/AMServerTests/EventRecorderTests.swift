@@ -68,6 +68,42 @@ import Testing
         #expect(differences.map { (ours.contains($0) ? "extra " : "missing ") + $0 } == [])
     }
 
+    @Test func `an output with a name gets the second schema, beside one without`() async throws {
+        let receiver = try TestReceiver()
+        let node = try TestNode(
+            """
+            route: {receiver: a, group_wait: 1ms, group_interval: 50ms}
+            receivers: [{name: a, webhook_configs: [{url: 'http://\(receiver.address)', send_resolved: false}]}]
+            event_recorder: {file_outputs: [{path: one}, {name: new, path: two}]}
+            """, Self.flags)
+        let silence = try VectorFile.json("events/recorded.json")["silence"]?.string ?? ""
+        _ = try await node.send(
+            "POST", "/api/v2/silences", #"{"annotations":{"ticket":"7"},"# + silence.dropFirst())
+        let alerts = """
+            [{"labels":{"alertname":"Down"}},{"labels":{"alertname":"Quiet"}},
+             {"labels":{"alertname":"Over"},"endsAt":"\(SystemClock.now().wall.apiText())"}]
+            """
+        _ = try await node.send("POST", "/api/v2/alerts", alerts)
+        let labels = #"{event_type="notification",output="file:new",result="success"}"#
+        while try await node.metric("alertmanager_events_recorded_total" + labels) == nil {}
+        node.server.stop()
+        func first(_ kind: String, in file: String) -> JSONValue? {
+            Self.events(node, in: file).compactMap { $0["data"]?[kind] }.first
+        }
+        let sent = try #require(first("notification", in: "two"))
+        for (place, (name, list)) in [("Down", "firing"), ("Over", "resolved"), ("Quiet", "muted")]
+            .enumerated()
+        {
+            let fingerprint = JSONValue.string(String(Fingerprint(of: ["alertname": name]).rawValue))
+            let alert = sent["alerts"]?[place]
+            #expect(alert?["details"]?["labels"]?["alertname"]?.string == name)
+            #expect(alert?["fingerprint"] == fingerprint)
+            #expect(sent[list + "Alerts"] == .array([.object([("fingerprint", fingerprint)])]))
+        }
+        #expect(first("silenceCreated", in: "two")?["silence"]?["annotations"]?["ticket"]?.string == "7")
+        #expect(first("notification", in: "one")?["alerts"]?.array?.map { $0["hash"] != nil } == [true])
+    }
+
     @Test func `a renamed file is made anew, and a reload replaces all outputs or none`() async throws {
         let node = try TestNode(Self.configuration("file_outputs: [{path: one}]"), Self.flags)
         func reload(_ files: String) async throws {

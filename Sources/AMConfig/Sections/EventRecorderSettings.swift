@@ -1,14 +1,16 @@
 package import AMText
 
-/// `event_recorder`: where events are written.
+/// `event_recorder`: where events are written. An output with a `name` gets the schema `events/v2`.
 package struct EventRecorderSettings: Sendable, Equatable {
     /// A file of JSON lines.
     package struct FileOutput: Sendable, Equatable {
+        package var name = ""
         package var path = ""
     }
 
     /// A web server that receives events.
     package struct WebhookOutput: Sendable, Equatable {
+        package var name = ""
         package var url: WebURL?
         package var http: HTTPClientSettings?
         package var timeout = GoDuration.zero
@@ -23,6 +25,7 @@ package struct EventRecorderSettings: Sendable, Equatable {
 
     /// A Kafka topic.
     package struct KafkaOutput: Sendable, Equatable {
+        package var name = ""
         package var brokers: [String] = []
         package var topic = ""
         package var clientID = ""
@@ -34,7 +37,9 @@ package struct EventRecorderSettings: Sendable, Equatable {
     }
 
     /// The standard output.
-    package struct StandardOutput: Sendable, Equatable {}
+    package struct StandardOutput: Sendable, Equatable {
+        package var name = ""
+    }
 
     package var files: [FileOutput] = []
     package var webhooks: [WebhookOutput] = []
@@ -47,19 +52,58 @@ package struct EventRecorderSettings: Sendable, Equatable {
         let fields = [
             Field(
                 "file_outputs", \EventRecorderSettings.files,
-                .deferred(.list(FileOutput.section.type, named: "[]eventrecorder.FileOutputConfig"))),
+                .deferred(.list(FileOutput.section.type, named: "[]eventrecorder.FileOutputConfig"))
+            )
+            .partlyOwn(),
             Field(
                 "webhook_outputs", \.webhooks,
-                .deferred(.list(WebhookOutput.section.type, named: "[]eventrecorder.WebhookOutputConfig"))),
+                .deferred(.list(WebhookOutput.section.type, named: "[]eventrecorder.WebhookOutputConfig"))
+            )
+            .partlyOwn(),
             Field(
                 "kafka_outputs", \.kafkas,
-                .deferred(.list(KafkaOutput.section.type, named: "[]eventrecorder.KafkaOutputConfig"))),
+                .deferred(.list(KafkaOutput.section.type, named: "[]eventrecorder.KafkaOutputConfig"))
+            )
+            .partlyOwn(),
             Field(
                 "stdout_outputs", \.standardOutputs,
-                .deferred(.list(StandardOutput.section.type, named: "[]eventrecorder.StdoutOutputConfig"))),
+                .deferred(.list(StandardOutput.section.type, named: "[]eventrecorder.StdoutOutputConfig"))
+            )
+            .partlyOwn(),
         ]
-        return Section.bare("eventrecorder.Config", zero: EventRecorderSettings(), fields: fields)
+        return Section("eventrecorder.Config", zero: EventRecorderSettings(), fields: fields) {
+            (section, decoding) throws(ConfigError) in
+            try checkNames(section.files.map(\.name), of: "file", decoding)
+            try checkNames(section.webhooks.map(\.name), of: "webhook", decoding)
+            try checkNames(section.kafkas.map(\.name), of: "kafka", decoding)
+            try checkNames(section.standardOutputs.map(\.name), of: "stdout", decoding)
+        }
     }()
+
+    /// Unit: bytes.
+    private static let longestName = 128
+
+    private static func checkNames(_ names: [String], of kind: String, _ decoding: Decoding)
+        throws(ConfigError)
+    {
+        let output = "event_recorder \(kind) output"
+        decoding.settleOwnKey(
+            kind + "_outputs", refusal: names.contains("") ? "\(output) requires a name" : nil)
+        var seen: Set<String> = []
+        for name in names where !name.isEmpty {
+            if name.utf8.count > longestName {
+                throw ConfigError("\(output) name must not exceed \(longestName) characters")
+            }
+            guard name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }) else {
+                throw ConfigError(
+                    "\(output) name must contain only letters, digits, hyphens, underscores, and periods")
+            }
+            guard seen.insert(name).inserted else {
+                throw ConfigError(
+                    "event_recorder output name \(Quote.quote(name)) is duplicated for type \(kind)")
+            }
+        }
+    }
 
     /// Joins the relative paths with the folder of the configuration file.
     mutating func resolvePaths(in folder: String) {
@@ -71,16 +115,17 @@ package struct EventRecorderSettings: Sendable, Equatable {
 
 extension EventRecorderSettings.FileOutput {
     fileprivate static let section = Section(
-        "eventrecorder.plain", zero: Self(), fields: [Field("path", \.path, .string, print: .always)]
+        "eventrecorder.plain", zero: Self(),
+        fields: [Field("name", \.name, .string), Field("path", \.path, .string, print: .always)]
     ) { (output, _) throws(ConfigError) in
         if output.path.isEmpty { throw ConfigError("event_recorder file output requires a path") }
     }
 }
 
 extension EventRecorderSettings.WebhookOutput {
-    /// Its name in the metrics: the URL without user, query and fragment.
-    package var name: String {
-        "webhook:" + (url.map { "\($0.url.scheme)://\($0.url.host)\($0.url.escapedPath)" } ?? "")
+    /// What stands for a missing name: the URL without user, query and fragment.
+    package var destination: String {
+        url.map { "\($0.url.scheme)://\($0.url.host)\($0.url.escapedPath)" } ?? ""
     }
 
     /// The defaults are not stored, because the status does not print them.
@@ -99,6 +144,7 @@ extension EventRecorderSettings.WebhookOutput {
     fileprivate static let section = Section(
         "eventrecorder.plain", zero: Self(),
         fields: [
+            Field("name", \.name, .string),
             Field("url", \.url, .secretURL, print: .always),
             Field("http_config", \.http, .optional(HTTPClientSettings.section.type)),
             Field("timeout", \.timeout, .duration),
@@ -129,12 +175,13 @@ extension EventRecorderSettings.WebhookOutput {
 }
 
 extension EventRecorderSettings.KafkaOutput {
-    /// Its name in the metrics and the log.
-    package var name: String { "kafka:" + brokers.sorted().joined(separator: ",") + "/" + topic }
+    /// What stands for a missing name.
+    package var destination: String { brokers.sorted().joined(separator: ",") + "/" + topic }
 
     fileprivate static let section = Section(
         "eventrecorder.plain", zero: Self(),
         fields: [
+            Field("name", \.name, .string),
             Field("brokers", \.brokers, .list(.string), print: .always),
             Field("topic", \.topic, .string, print: .always),
             Field("client_id", \.clientID, .string),
@@ -168,5 +215,5 @@ extension EventRecorderSettings.KafkaOutput {
 
 extension EventRecorderSettings.StandardOutput {
     fileprivate static let section = Section.bare(
-        "eventrecorder.StdoutOutputConfig", zero: Self(), fields: [])
+        "eventrecorder.StdoutOutputConfig", zero: Self(), fields: [Field("name", \.name, .string)])
 }

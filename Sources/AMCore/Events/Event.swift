@@ -114,6 +114,10 @@ package struct NotificationEvent: Sendable {
         package var firing: [UInt64]
         package var resolved: [UInt64]
         package var muted: [UInt64]
+        /// The resolved alerts, if the integration does not send these.
+        package var unsentAlerts: [NotifiedAlert] = []
+        /// Shape: by hash.
+        package var mutedAlerts: [NotifiedAlert] = []
     }
 
     package var group: EventGroup

@@ -162,13 +162,19 @@ struct EventReporter: Sendable {
             group: EventGroup(key: flush.groupKey, labels: flush.groupLabels, receiver: id.receiver),
             integration: (id.kind, id.index), alerts: attempt.alerts, origin: .own(own))
         if reportsAll, own.failure == nil {
+            let muted = Set(flush.snapshot.indices).subtracting(flush.remaining).sorted()
+            // The alerts of an earlier flush may have left their slots.
+            let reported = flush.deliveries[i].isOutdated ? [] : flush.positions(of: i)
+            let unsent = Set(reported).subtracting(flush.sentPositions(of: i)).sorted()
             event.flush = NotificationEvent.FlushDetails(
                 groupNumber: flush.groupNumber, number: flushCounts[flush.group]?.count ?? 1,
                 matchers: tables.route(of: flush.group).route.matchers, repeatInterval: flush.repeatInterval,
                 firing: flush.hashes(i, resolved: false), resolved: flush.hashes(i, resolved: true),
-                muted: Set(flush.snapshot.indices).subtracting(flush.remaining).sorted().map {
-                    flush.snapshot[$0].hash
-                })
+                muted: muted.map { flush.snapshot[$0].hash },
+                unsentAlerts: NotifiedAlert.list(unsent, of: flush.alerts(of: i), tables),
+                mutedAlerts: NotifiedAlert.list(
+                    muted.sorted { flush.snapshot[$0].hash < flush.snapshot[$1].hash }, of: flush.snapshot,
+                    tables))
         }
         add(.notification(event))
     }

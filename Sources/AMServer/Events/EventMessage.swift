@@ -17,6 +17,8 @@ struct EventMessage {
         case messages([EventMessage])
         case texts([String])
         case uint64s([UInt64])
+        /// An object in JSON. Shape: sorted by name.
+        case map([(name: String, value: String)])
     }
 
     typealias Field = (number: Int, name: String, value: Value)
@@ -45,6 +47,7 @@ struct EventMessage {
             case .messages(let all): if !all.isEmpty { out.objects(name, all.map(\.json)) }
             case .texts(let all): if !all.isEmpty { out.texts(name, all) }
             case .uint64s(let all): if !all.isEmpty { out.texts(name, all.map { String($0) }) }
+            case .map(let pairs): if !pairs.isEmpty { out.map(name, pairs) }
             }
         }
         return out
@@ -76,6 +79,13 @@ struct EventMessage {
             case .messages(let all): for message in all { out.message(field, message.write) }
             case .texts(let all): for text in all { out.text(field, text, .always) }
             case .uint64s(let all): out.packed(field, all)
+            case .map(let pairs):
+                for pair in pairs {
+                    out.message(field) {
+                        $0.text(1, pair.name, .always)
+                        $0.text(2, pair.value, .always)
+                    }
+                }
             }
         }
     }

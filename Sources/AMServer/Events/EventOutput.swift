@@ -29,31 +29,41 @@ struct OutputContext: Sendable {
 
 /// One output of the section `event_recorder`.
 enum OutputSettings: Equatable, Sendable {
-    case file(path: String)
+    case file(EventRecorderSettings.FileOutput)
     case webhook(EventRecorderSettings.WebhookOutput)
     case kafka(EventRecorderSettings.KafkaOutput)
-    case standardOutput
+    case standardOutput(EventRecorderSettings.StandardOutput)
 
     static func all(in section: EventRecorderSettings) -> [OutputSettings] {
-        var all: [OutputSettings] = section.files.map { .file(path: $0.path) }
+        var all = section.files.map(OutputSettings.file)
         all += section.webhooks.map(OutputSettings.webhook)
         all += section.kafkas.map(OutputSettings.kafka)
-        return all + repeatElement(.standardOutput, count: section.standardOutputs.count)
+        return all + section.standardOutputs.map(OutputSettings.standardOutput)
     }
+
+    private var identity: (kind: String, name: String, destination: String) {
+        switch self {
+        case .file(let file): ("file", file.name, file.path)
+        case .webhook(let webhook): ("webhook", webhook.name, webhook.destination)
+        case .kafka(let kafka): ("kafka", kafka.name, kafka.destination)
+        case .standardOutput(let output): ("stdout", output.name, "")
+        }
+    }
+
+    /// Alertmanager began to require names in the release that changed the schema.
+    var schemaVersion: EventSchema.Version { identity.name.isEmpty ? .one : .two }
 
     /// The value of the metrics' label `output`.
     var name: String {
-        switch self {
-        case .file(let path): "file:" + path
-        case .webhook(let webhook): webhook.name
-        case .kafka(let kafka): kafka.name
-        case .standardOutput: "stdout"
-        }
+        let (kind, name, destination) = identity
+        return [kind, name.isEmpty ? destination : name].filter { !$0.isEmpty }.joined(separator: ":")
     }
 
     /// The log does not get the path of a URL, which is often a secret.
     var loggedName: String {
-        guard case .webhook(let webhook) = self, let url = webhook.url?.url else { return name }
+        guard case .webhook(let webhook) = self, webhook.name.isEmpty, let url = webhook.url?.url else {
+            return name
+        }
         return "webhook:\(url.scheme)://\(url.host)"
     }
 
@@ -62,7 +72,7 @@ enum OutputSettings: Equatable, Sendable {
         throws(TextFailure) -> any EventOutput
     {
         switch self {
-        case .file(let path): return try FileEventOutput(path: path)
+        case .file(let file): return try FileEventOutput(path: file.path)
         case .webhook(let webhook): return try WebhookEventOutput(webhook, context.client, report, wake: wake)
         case .kafka(let kafka): return try KafkaEventOutput(kafka, context, report)
         case .standardOutput: return try FileEventOutput(path: nil)

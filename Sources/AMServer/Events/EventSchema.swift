@@ -3,8 +3,16 @@ internal import AMCore
 internal import AMText
 
 /// Translates the engine's events into the messages of Alertmanager's event recorder.
-/// Source: eventrecorder/eventrecorderpb/eventrecorder.proto.
+/// Source: eventrecorder/eventrecorderpb/eventrecorder.proto, proto/eventrecorder/events/v2/events.proto.
 struct EventSchema: Sendable {
+    enum Version {
+        /// Up to Alertmanager 0.34: labels are lists, and a group refers to its alerts by their hashes.
+        case one
+        /// `events/v2`: labels are maps, and a group refers to its alerts by their fingerprints.
+        case two
+    }
+
+    var version = Version.one
     /// The name of the machine.
     let instance: String
     /// The position of this node in the cluster.
@@ -42,25 +50,31 @@ struct EventSchema: Sendable {
         let message = EventMessage(
             (1, "@timestamp", .time(time)), (2, "instance", .text(instance)),
             (3, "data", .message(EventMessage((kind.rawValue, kind.names.key, .message(data))))),
-            (4, "clusterPosition", .uint32(UInt32(clamping: position))))
+            (
+                4, "clusterPosition",
+                version == .one ? .uint32(UInt32(clamping: position)) : .uint64(UInt64(clamping: position))
+            ))
         return RecordedEvent(kind: kind, message: message)
     }
 
     private func data(of event: Event, _ time: Timestamp) -> EventMessage? {
         switch event {
-        case .alertCreated(let alert): EventMessage((1, "alert", .message(.alert(alert.decoded(at: time)))))
+        case .alertCreated(let alert):
+            EventMessage((1, "alert", .message(version.alert(alert.decoded(at: time)))))
         case .alertGrouped(let alert, let group), .alertReleased(let alert, let group):
             EventMessage(
-                (1, "alert", .message(.grouped(alert.decoded(at: time)))),
-                (2, "groupInfo", .message(.group(group))))
+                (1, "alert", .message(version.grouped(alert.decoded(at: time)))),
+                (2, "groupInfo", .message(version.group(group))))
         case .notification(let sent): notification(sent)
-        case .silence(let change): EventMessage((1, "silence", .message(.silence(change.silence))))
+        case .silence(let change): EventMessage((1, "silence", .message(version.silence(change.silence))))
         case .alertSilenced(let labels, let silence):
             EventMessage(
-                (1, "silence", .message(.silence(silence))), (2, "mutedAlert", .message(.muted(labels))))
+                (1, "silence", .message(version.silence(silence))),
+                (2, "mutedAlert", .message(version.muted(labels))))
         case .alertInhibited(let labels, let source, let rule):
             EventMessage(
-                (1, "inhibitRules", .messages([.rule(rule)])), (2, "mutedAlert", .message(.muted(labels))),
+                (1, "inhibitRules", .messages([.rule(rule)])),
+                (2, "mutedAlert", .message(version.muted(labels))),
                 (3, "inhibitingFingerprints", .uint64s([source.rawValue])))
         case .alertEnded, .alertFiredAgain, .configuration, .node, .muteChanged, .shift: nil
         }
@@ -75,10 +89,7 @@ struct EventSchema: Sendable {
 
     private func notification(_ sent: NotificationEvent) -> EventMessage? {
         guard let flush = sent.flush, case .own(let attempt) = sent.origin else { return nil }
-        func hashes(_ all: [UInt64]) -> EventMessage.Value {
-            .messages(all.map { EventMessage((1, "hash", .uint64($0))) })
-        }
-        var group = EventMessage.group(sent.group)
+        var group = version.group(sent.group)
         group.fields.append((5, "matchers", .matchers(flush.matchers.map { .matcher($0) })))
         group.fields.append((6, "groupUuid", .text(UUIDText.make(high: seed, low: flush.groupNumber))))
         let reason = Self.reasons.firstIndex { $0.reason.rawValue == attempt.reason }.map {
@@ -86,13 +97,12 @@ struct EventSchema: Sendable {
         }
         let integration = EventMessage(
             (1, "name", .text(sent.integration.kind)), (2, "index", .uint64(UInt64(sent.integration.index))))
-        return EventMessage(
-            (1, "alerts", .messages(sent.alerts.map(EventMessage.grouped))),
-            (2, "firingAlerts", hashes(flush.firing)),
-            (3, "resolvedAlerts", hashes(flush.resolved)), (4, "mutedAlerts", hashes(flush.muted)),
+        var message = EventMessage(
             (5, "groupInfo", .message(group)), (6, "repeatInterval", .duration(flush.repeatInterval)),
             (7, "reason", reason ?? .enumeration(0, "NOTIFY_REASON_UNSPECIFIED")),
             (8, "flushId", .uint64(flush.number)), (9, "integration", .message(integration)))
+        message.fields.insert(contentsOf: version.lists(of: sent.alerts, in: flush), at: 0)
+        return message
     }
 }
 
@@ -111,43 +121,80 @@ extension EventAlert {
     }
 }
 
-extension EventMessage {
-    fileprivate static func alert(_ alert: NotifiedAlert) -> EventMessage {
+/// The parts in which the versions differ.
+extension EventSchema.Version {
+    private func labels(_ set: LabelSet) -> EventMessage.Value {
+        if self == .two { return .map(set.labels.map { ($0.name, $0.value) }) }
+        let pairs = set.labels.map { EventMessage((1, "key", .text($0.name)), (2, "value", .text($0.value))) }
+        return .message(EventMessage((1, "labels", .messages(pairs))))
+    }
+
+    private func reference(_ id: UInt64) -> EventMessage.Field {
+        (1, self == .one ? "hash" : "fingerprint", .uint64(id))
+    }
+
+    /// The alerts of a notification. Version two also has the texts of those that were not sent.
+    fileprivate func lists(of sent: [NotifiedAlert], in flush: NotificationEvent.FlushDetails)
+        -> [EventMessage.Field]
+    {
+        var (alerts, firing, resolved, muted) = (sent, flush.firing, flush.resolved, flush.muted)
+        if self == .two {
+            alerts += flush.unsentAlerts
+            firing = alerts.filter { !$0.isResolved }.map(\.fingerprint.rawValue)
+            resolved = alerts.filter(\.isResolved).map(\.fingerprint.rawValue)
+            let reported = Set(alerts.map(\.fingerprint))
+            let others = flush.mutedAlerts.filter { !reported.contains($0.fingerprint) }
+            muted = others.map(\.fingerprint.rawValue)
+            alerts += others
+        }
+        func references(_ ids: [UInt64]) -> EventMessage.Value {
+            .messages(ids.map { EventMessage(reference($0)) })
+        }
+        return [
+            (1, "alerts", .messages(alerts.map(grouped))), (2, "firingAlerts", references(firing)),
+            (3, "resolvedAlerts", references(resolved)), (4, "mutedAlerts", references(muted)),
+        ]
+    }
+
+    fileprivate func alert(_ alert: NotifiedAlert) -> EventMessage {
         EventMessage(
             (1, "fingerprint", .uint64(alert.fingerprint.rawValue)),
             (2, "name", .text(alert.labels["alertname"] ?? "")),
-            (3, "labels", .labels(alert.labels)), (4, "annotations", .labels(alert.annotations)),
+            (3, "labels", labels(alert.labels)), (4, "annotations", labels(alert.annotations)),
             (5, "startsAt", .time(alert.startsAt)), (6, "endsAt", .time(alert.endsAt)),
             (7, "resolved", .bool(alert.isResolved)))
     }
 
-    fileprivate static func grouped(_ alert: NotifiedAlert) -> EventMessage {
+    fileprivate func grouped(_ alert: NotifiedAlert) -> EventMessage {
         EventMessage(
-            (1, "hash", .uint64(AlertHash.hash(of: alert.labels))), (2, "details", .message(.alert(alert))))
+            reference(self == .one ? AlertHash.hash(of: alert.labels) : alert.fingerprint.rawValue),
+            (2, "details", .message(self.alert(alert))))
     }
 
-    fileprivate static func muted(_ labels: LabelSet) -> EventMessage {
+    fileprivate func muted(_ labels: LabelSet) -> EventMessage {
         EventMessage(
-            (1, "labels", .labels(labels)), (2, "fingerprint", .uint64(Fingerprint(of: labels).rawValue)))
+            (1, "labels", self.labels(labels)), (2, "fingerprint", .uint64(Fingerprint(of: labels).rawValue)))
     }
 
-    fileprivate static func group(_ group: EventGroup) -> EventMessage {
+    fileprivate func group(_ group: EventGroup) -> EventMessage {
         EventMessage(
-            (1, "groupKey", .text(group.key)), (2, "groupLabels", .labels(group.labels)),
+            (1, "groupKey", .text(group.key)), (2, "groupLabels", labels(group.labels)),
             (3, "groupId", .text(Hex.encode(Digest.sha256(group.key)))),
             (4, "receiverName", .text(group.receiver)))
     }
 
-    /// Alertmanager leaves the annotations out.
-    fileprivate static func silence(_ silence: Silence) -> EventMessage {
+    fileprivate func silence(_ silence: Silence) -> EventMessage {
         let sets = silence.matcherSets.map { EventMessage((1, "matchers", .matchers($0))) }
         return EventMessage(
             (1, "id", .text(silence.id)), (2, "matchers", .matchers(silence.matcherSets.first ?? [])),
+            (3, "annotations", self == .one ? .map([]) : labels(silence.annotations)),
             (4, "startsAt", .time(silence.startsAt)), (5, "endsAt", .time(silence.endsAt)),
             (6, "updatedAt", .time(silence.updatedAt)), (7, "createdBy", .text(silence.createdBy)),
             (8, "comment", .text(silence.comment)), (9, "matcherSets", .messages(sets)))
     }
+}
 
+extension EventMessage {
     fileprivate static func rule(_ rule: InhibitRule) -> EventMessage {
         EventMessage(
             (1, "sourceMatchers", .matchers(rule.source.map { .matcher($0) })),
@@ -172,11 +219,6 @@ extension EventMessage {
 }
 
 extension EventMessage.Value {
-    fileprivate static func labels(_ set: LabelSet) -> Self {
-        let pairs = set.labels.map { EventMessage((1, "key", .text($0.name)), (2, "value", .text($0.value))) }
-        return .message(EventMessage((1, "labels", .messages(pairs))))
-    }
-
     fileprivate static func matchers(_ all: [SilenceMatcher]) -> Self {
         .messages(all.map(EventMessage.matcher))
     }

@@ -144,7 +144,9 @@ final class OutputWorker: Sendable {
     }
 
     private func send(_ queued: QueuedEvent, to output: any EventOutput) {
-        guard let event = queued.translated(by: context.schema) else { return }
+        var schema = context.schema
+        schema.version = settings.schemaVersion
+        guard let event = queued.translated(by: schema) else { return }
         let type = event.kind.names.label
         do throws(TextFailure) {
             let size = try output.send(event)

@@ -62,7 +62,7 @@ struct QueuedEvent: Sendable {
             let hashes = sent.flush.map { $0.firing.count + $0.resolved.count + $0.muted.count } ?? 0
             var bytes = size(of: sent.group) + hashes * MemoryLayout<UInt64>.stride
             var texts = ByteBuilder()
-            for alert in sent.alerts {
+            for alert in sent.alerts + (sent.flush.map { $0.unsentAlerts + $0.mutedAlerts } ?? []) {
                 texts.removeAll()
                 alert.appendLabels(to: &texts)
                 alert.appendDetails(to: &texts)
@@ -76,7 +76,7 @@ struct QueuedEvent: Sendable {
     private static func size(of group: EventGroup) -> Int { group.key.utf8.count + size(of: group.labels) }
 
     private static func size(of silence: Silence) -> Int {
-        silence.matcherSets.joined().reduce(silence.comment.utf8.count) {
+        silence.matcherSets.joined().reduce(silence.comment.utf8.count + size(of: silence.annotations)) {
             $0 + overhead + $1.value.utf8.count
         }
     }
