@@ -55,7 +55,7 @@ run:
 	@$(MAKE) --no-print-directory $(SERVER)
 	@mkdir -p data
 	$(SERVER) --config.file=examples/alertmanager.yml --storage.path=data/ \
-	    --web.listen-address=$(LISTEN) $(ARGS)
+	    --web.listen-address=$(LISTEN) $(if $(findstring --web.cors.origin,$(ARGS)),,--web.cors.origin=) $(ARGS)
 
 # Always run: swift build knows what has changed.
 .PHONY: $(SERVER)

@@ -141,10 +141,9 @@ enum Program {
         }
         for line in features.lines { sink.write(line) }
         if options.namesUIPath { sink.write(DebianFlags.uiPathWarning) }
-        if features.checksMemoryRatio, !(options.memoryRatio > 0 && options.memoryRatio <= 1) {
-            sink.write(
-                LogLine(.error, "--auto-gomemlimit.ratio must be greater than 0 and less than or equal to 1.")
-            )
+        if options.namesConnectAPI { sink.write(ConnectFlags.warning) }
+        if features.checksMemoryRatio || options.limitsGoMemory, let fault = options.goMemoryFault {
+            sink.write(LogLine(.error, fault))
             return 1
         }
         let version = Version.info

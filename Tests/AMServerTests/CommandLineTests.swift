@@ -48,6 +48,12 @@ import Testing
             (["--log.level=WARN", "--log.format", "json", "--no-log.silences"], "runs"),
             (["--web.listen-address=:1", "--web.listen-address=:2", "--cluster.listen-address="], "runs"),
             (["--web.timeout=30", "--web.get-concurrency=1e1", "--dispatch.start-delay=1d12h"], "runs"),
+            (["--auto-gomemlimit", "--auto-gomemlimit.refresh-interval=1m"], "runs"),
+            (["--api.connect.unary-timeout=5s", "--api.connect.read-max-bytes=1"], "runs"),
+            (
+                ["--web.cors.origin=("],
+                "error parsing --web.cors.origin: error parsing regexp: missing closing ): `(`"
+            ),
             (["--version"], Version.text + "\n"),
         ]
         var failures: [String] = []

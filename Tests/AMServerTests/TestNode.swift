@@ -102,6 +102,8 @@ final class TestNode: Sendable {
     struct Answer: Equatable {
         var status: Int
         var text: String
+        /// The headers `Access-Control-…`, by name.
+        var cors: [String: String] = [:]
     }
 
     let folder: TestFolder
@@ -166,7 +168,11 @@ final class TestNode: Sendable {
             method: method, url: "http://\(server.addresses[0])\(target)", headers: HTTPFields(fields),
             body: Array(body.utf8), timeoutMilliseconds: 30_000, keptBodyLimit: 1 << 24)
         let response = try await client.send(request)
-        return Answer(status: response.status, text: String(decoding: response.body, as: UTF8.self))
+        var answer = Answer(status: response.status, text: String(decoding: response.body, as: UTF8.self))
+        for name in ["Access-Control-Allow-Origin", "Access-Control-Allow-Credentials"] {
+            answer.cors[name] = response.headers[name]
+        }
+        return answer
     }
 
     func get(_ target: String) async throws -> Answer { try await send("GET", target) }

@@ -92,6 +92,9 @@ class Debian12(Case):
         self.assertEqual(self.shell(f"systemctl is-enabled {NAME}; dpkg --verify {NAME}"), "enabled\n")
         process = self.shell(f"cat /proc/$(systemctl show --value -p MainPID {NAME})/status")
         self.assertRegex(process, r"(?s)CapBnd:\t0{16}.*NoNewPrivs:\t1.*Seccomp:\t2")
+        self.assertIn(
+            "--web.cors.origin=", self.shell(f"cat /proc/$(systemctl show --value -p MainPID {NAME})/cmdline")
+        )
 
         webhook = self.webhook()
         webhook.trust_in(self.root)

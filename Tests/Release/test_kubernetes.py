@@ -56,7 +56,8 @@ class Charts(Case):
         name = secret["metadata"]["name"]
         self.assertIn(name, spec["secrets"])
         folder = f"/etc/alertmanager/secrets/{name}"
-        self.assertEqual(spec["additionalArgs"], [{"name": "config.dir", "value": folder}])
+        flags = {flag["name"]: flag["value"] for flag in spec["additionalArgs"]}
+        self.assertEqual(flags, {"config.dir": folder, "web.cors.origin": "none"})
         self.assertEqual(list(secret["data"]), ["on-call.yml"])
 
     def test_the_objects_fit_the_definitions_in_kube_prometheus_stack(self) -> None:

@@ -13,7 +13,9 @@ kind: Alertmanager
 metadata: {name: shop, namespace: shop}
 spec:
   image: registry.example.org/amserver:VERSION
-  version: v0.34.0
+  version: v0.35.0
+  # It matches no origin, so other web sites cannot use the API. The operator cannot pass an empty value.
+  additionalArgs: [{name: web.cors.origin, value: none}]
   replicas: 3
   externalUrl: https://shop.alerts.example.org
   # Without alertmanagerConfigSelector the operator passes the file on unread, so it may have AMServer's settings.

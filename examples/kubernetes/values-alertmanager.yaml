@@ -2,6 +2,8 @@
 image:
   repository: registry.example.org/amserver
   tag: VERSION
+# It matches no origin, so other web sites cannot use the API.
+extraArgs: {web.cors.origin: none}
 replicaCount: 3
 # Give each installation its own label. While it is rolled out to a running cluster, notifications may come twice.
 extraArgs:

@@ -7,7 +7,9 @@ alertmanager:
       repository: amserver
       tag: VERSION
     # The version of Alertmanager that AMServer is compatible with. The operator chooses the flags by it.
-    version: v0.34.0
+    version: v0.35.0
+    # It matches no origin, so other web sites cannot use the API. The operator cannot pass an empty value.
+    additionalArgs: [{name: web.cors.origin, value: none}]
     replicas: 3
     resources:
       requests: {cpu: 10m, memory: 100Mi}

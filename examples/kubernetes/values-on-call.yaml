@@ -8,6 +8,7 @@ alertmanager:
     secrets: [on-call, pagers]
     additionalArgs:
       - {name: config.dir, value: /etc/alertmanager/secrets/on-call}
+      - {name: web.cors.origin, value: none}
 
   # The main file. The operator reads it as Alertmanager does, so it has no setting of AMServer.
   config:

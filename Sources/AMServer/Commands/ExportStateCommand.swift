@@ -73,7 +73,7 @@ struct ExportStateCommand {
 
     /// Empty unless an acknowledgement is running.
     private func warning(about silences: [Silence]) -> String {
-        let count = silences.count { $0.acknowledgesUpTo != nil && $0.shownState(at: now) != .expired }
+        let count = silences.count { $0.acknowledgesUpTo != nil && $0.state(at: now) != .expired }
         guard count > 0 else { return "" }
         return """
             Running acknowledgements: \(count). Alertmanager takes them for silences, which also mute new \

@@ -11,6 +11,14 @@ struct StartFailure: Error {
 extension ServerOptions {
     var hasCluster: Bool { !cluster.listenAddress.isEmpty }
 
+    /// Why Alertmanager would refuse the flags for the memory of Go's runtime; nil: it would not.
+    var goMemoryFault: String? {
+        guard memoryRatio > 0, memoryRatio <= 1 else {
+            return "--auto-gomemlimit.ratio must be greater than 0 and less than or equal to 1."
+        }
+        return memoryRefresh < .zero ? "--auto-gomemlimit.refresh-interval must not be negative." : nil
+    }
+
     /// Refuses a limit on open files that is too low to run or even to start.
     func checkDescriptors() throws(StartFailure) {
         let least = DescriptorBudget.least(hasPeers: hasCluster)

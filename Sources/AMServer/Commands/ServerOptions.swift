@@ -26,6 +26,8 @@ struct ServerOptions {
     var usesSystemdSocket = false
     var webConfigFile = ""
     var accessFile = ""
+    /// nil: `--web.cors.origin` was not given.
+    var corsOrigin: Regexp?
     var ackKeyFile = ""
     var ackURL = ""
     /// Whether `--web.ui-path` was given: see `DebianFlags`.
@@ -39,7 +41,11 @@ struct ServerOptions {
     var interfaceDefaultsFile = ""
     /// The values of all flags as they were given, or their defaults.
     var flagValues: [String: [String]] = [:]
+    var limitsGoMemory = false
     var memoryRatio = 0.0
+    var memoryRefresh = GoDuration.zero
+    /// Whether a flag of `ConnectFlags` was given.
+    var namesConnectAPI = false
     var cluster = ClusterOptions()
     var isShadow = false
     var shadowWarmUp = GoDuration.zero
@@ -90,6 +96,7 @@ extension ServerOptions {
                 """)
         command.flags =
             stateFlags + historyFlags + webFlags + interfaceFlags + clusterFlags + shadowFlags + logFlags
+        command.flags += ConnectFlags.all
         if program == DebianFlags.program { command.flags = DebianFlags.adapt(command.flags) }
         command.flags = command.flags.map { $0.recorded(in: \.flagValues) }
         return FlagSet(command, version: version, initial: ServerOptions())
@@ -200,6 +207,19 @@ extension ServerOptions {
                 help:
                     "A file that says who may do what: tokens, a proxy's users and groups, and their rights."
             ).placeholder("FILE"),
+            .value(
+                "web.cors.origin", \.corsOrigin,
+                help: """
+                    The other origins whose pages may call the API; empty: none. Without this flag and an \
+                    access file, all may.
+                    """
+            ) { text in
+                do throws(RegexpError) {
+                    return try Regexp(text)
+                } catch {
+                    throw FlagError("error parsing --web.cors.origin: \(error.text)")
+                }
+            }.placeholder("REGEXP"),
             .string(
                 "web.ack-key-file", \.ackKeyFile,
                 help: "A file with the signing keys, one a line, of acknowledgement links and other URLs."),
@@ -302,9 +322,12 @@ extension ServerOptions {
 
     private static var logFlags: [ServerFlag] {
         [
+            .toggle(
+                "auto-gomemlimit", \.limitsGoMemory,
+                help: "Has no effect, because it sets a limit of Go's runtime."),
+            duration("auto-gomemlimit.refresh-interval", \.memoryRefresh, "0s", "Has no effect."),
             .value(
-                "auto-gomemlimit.ratio", \.memoryRatio, default: "0.9",
-                help: "Has no effect, because it sets a limit of Go's runtime."
+                "auto-gomemlimit.ratio", \.memoryRatio, default: "0.9", help: "Has no effect."
             ) { text in
                 do throws(GoNumber.Failure) {
                     return try GoNumber.parse(text)

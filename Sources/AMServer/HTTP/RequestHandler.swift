@@ -9,7 +9,7 @@ import Glibc
 /// Connects the HTTP server to `WebApp`: checks access and limits, and performs the action that `WebApp`
 /// chooses for a request.
 final class RequestHandler: @unchecked Sendable {
-    // Safe: `metrics` and `limit` are accessed only under the lock.
+    // Safe: `metrics`, `limit` and `originWarnings` are accessed only under the lock.
 
     private let app: WebApp
     private let accessControl: WebAccessControl
@@ -21,6 +21,8 @@ final class RequestHandler: @unchecked Sendable {
     private let lock = ConditionLock()
     private var metrics = HTTPMetrics()
     private var limit: ConcurrencyLimit
+    /// About the latest change that came from a page of another origin, while all are allowed.
+    private var originWarnings: [String] = []
     private let queue: RequestQueue
     private let downloads = Downloads()
     private let publisher: LivePublisher
@@ -107,6 +109,9 @@ final class RequestHandler: @unchecked Sendable {
         for line in activeRequest.route.log { log(line) }
         let finish: @Sendable (HTTPResponse) -> Void = { [self] response in
             noteRefusal(of: request, with: response)
+            if let origin = caller.uncheckedOrigin, response.status / 100 == 2 {
+                lock.inside { originWarnings = [OriginRule.warning(ofChangeBy: origin)] }
+            }
             var response = activeRequest.finished(security.marked(response), within: timeout)
             switch response.body {
             case .bytes: break
@@ -182,6 +187,7 @@ final class RequestHandler: @unchecked Sendable {
                 context.senderWarnings = lock.inside { [now = context.now.steady] in
                     metrics.refusedPosts.warnings(at: now) + metrics.refusedBodies.warnings(at: now)
                 }
+                context.senderWarnings += lock.inside { originWarnings }
                 context.configuration.warnings += accessControl.problems
                 use(context)
             }

@@ -43,10 +43,14 @@ final class WebAccessControl: @unchecked Sendable {
 
     /// Reads the file for the first time. An empty path: there is none.
     /// Throws: `ConfigError` with the text that Alertmanager writes.
-    init(path: String, userHeader: String = "", log: @escaping @Sendable (LogLine) -> Void)
+    init(
+        path: String, userHeader: String = "", origins: OriginRule = OriginRule(),
+        log: @escaping @Sendable (LogLine) -> Void
+    )
         throws(ConfigError)
     {
         gate = WebGate(userHeader: userHeader) { IPAddress($0) }
+        gate.origins = origins
         self.path = path
         self.log = log
         guard !path.isEmpty else {
@@ -67,7 +71,8 @@ final class WebAccessControl: @unchecked Sendable {
     ) throws(StartFailure) -> WebAccessControl {
         do throws(ConfigError) {
             return try WebAccessControl(
-                path: options.webConfigFile, userHeader: options.interface.userHeader, log: log)
+                path: options.webConfigFile, userHeader: options.interface.userHeader,
+                origins: OriginRule(pattern: options.corsOrigin, externalURL: options.externalURL), log: log)
         } catch {
             log(LogLine(.error, "Listen error", [LogField("err", error.text)]))
             throw StartFailure("alertmanager: HTTP listener failed: \(error.text)")

@@ -3,29 +3,16 @@ internal import AMCore
 
 /// What scripts on other web pages may do with the API. Source: rs/cors with Alertmanager's defaults.
 enum CrossOrigin: Sendable, Equatable {
-    /// There is no access file: every page may call the API, without credentials.
+    /// There is neither an access file nor `--web.cors.origin`: every page may call the API, without credentials.
     case any
     /// The access file lists this origin of the request. Its pages may do what their user may.
     case listed(String)
+    /// `--web.cors.origin` matches this origin. Its pages may send any header, but not the browser's credentials.
+    case matched(String)
     case refused
-
-    init(_ request: HTTPRequest, listed origins: Set<String>) {
-        self = request.headers["Origin"].flatMap { origins.contains($0) ? .listed($0) : nil } ?? .refused
-    }
 
     static func isPreflight(_ request: HTTPRequest) -> Bool {
         request.method == "OPTIONS" && !(request.headers["Access-Control-Request-Method"] ?? "").isEmpty
-    }
-
-    /// Whether a browser sends a request that may change something for a page of another origin. Other
-    /// clients send neither header. Source: Go net/http CrossOriginProtection.
-    static func isChangeFromElsewhere(_ request: HTTPRequest, needing right: Access.Right) -> Bool {
-        // A beat may be a GET.
-        if right != .send, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return false }
-        if let site = request.headers["Sec-Fetch-Site"] { return site != "same-origin" && site != "none" }
-        guard let origin = request.headers["Origin"] else { return false }
-        let host = request.headers["Host"] ?? ""
-        return !["http://", "https://"].contains { origin.equalsIgnoringASCIICase($0 + host) }
     }
 
     /// The response to a preflight request.
@@ -41,6 +28,7 @@ enum CrossOrigin: Sendable, Equatable {
         allow(&answer)
         answer.headers.add("Access-Control-Allow-Methods", method)
         if !asked.isEmpty { answer.headers.add("Access-Control-Allow-Headers", asked) }
+        if case .matched = self { answer.headers.add("Access-Control-Max-Age", "600") }
         return answer
     }
 
@@ -56,13 +44,14 @@ enum CrossOrigin: Sendable, Equatable {
     private var methods: [String] {
         switch self {
         case .any: ["GET", "HEAD", "POST"]
-        case .listed: ["GET", "HEAD", "POST", "DELETE"]
+        case .listed, .matched: ["GET", "HEAD", "POST", "DELETE"]
         case .refused: []
         }
     }
 
     /// Whether all headers are allowed; they must be in lower case and sorted, as browsers send them.
     private func areKnown(_ asked: String) -> Bool {
+        if case .matched = self { return true }
         let headers =
             ["accept"] + (self == .any ? [] : ["authorization"]) + ["content-type", "x-requested-with"]
         var next = 0
@@ -79,6 +68,7 @@ enum CrossOrigin: Sendable, Equatable {
         case .listed(let origin):
             response.headers["Access-Control-Allow-Origin"] = origin
             response.headers["Access-Control-Allow-Credentials"] = "true"
+        case .matched(let origin): response.headers["Access-Control-Allow-Origin"] = origin
         case .refused: break
         }
     }

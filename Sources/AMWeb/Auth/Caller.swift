@@ -12,6 +12,8 @@ package struct Caller: Sendable {
     /// Whether the caller has only the rights that an access file gives to `anyone`.
     var isAnonymous = false
     var origin = CrossOrigin.any
+    /// The other origin whose page asks for a change, if it may do so only because every page may.
+    package var uncheckedOrigin: String?
     /// The check of a password that has admitted the request, if one did.
     var proof = BasicAuthCache()
 

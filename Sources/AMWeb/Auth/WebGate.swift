@@ -14,6 +14,7 @@ package struct WebGate: Sendable {
     package var security = WebSecurity()
     /// nil: there is no access file, and every user may do everything but override.
     package var rules: AccessRules?
+    package var origins = OriginRule()
     /// The value of `--web.user-header`.
     private let userHeader: String
     private let address: @Sendable (String) -> IPAddress?
@@ -30,13 +31,15 @@ package struct WebGate: Sendable {
     {
         // Links bypass the login, so whoever holds one could send any header, and the token is all that counts.
         if access.isSigned { return .allowed(Caller(named: nil)) }
-        guard let rules else { return decideByUsers(request, access, passwords) }
-        let origin = CrossOrigin(request, listed: rules.origins)
-        if origin == .refused, CrossOrigin.isChangeFromElsewhere(request, needing: access.right) {
-            let text =
-                "a page of another origin may not send this request: origins of the access file lacks it"
-            return deny(403, text, origin)
+        let origin = origins.permission(of: request, listed: rules?.origins)
+        if origin == .refused, origins.isChangeFromElsewhere(request, needing: access.right) {
+            let cause =
+                rules == nil
+                ? "neither --web.cors.origin nor --web.external-url has it"
+                : "origins of the access file lacks it"
+            return deny(403, "a page of another origin may not send this request: " + cause, origin)
         }
+        guard let rules else { return decideByUsers(request, access, origin, passwords) }
         let identity: Identity
         switch access {
         case .open, .signed: identity = proxyUser(request, rules.proxy) ?? Identity()
@@ -69,10 +72,16 @@ package struct WebGate: Sendable {
         if case .allowed = decide(request, needing: access, caller.proof) { true } else { false }
     }
 
-    private func decideByUsers(_ request: HTTPRequest, _ access: Access, _ passwords: BasicAuthCache)
-        -> Decision
-    {
+    private func decideByUsers(
+        _ request: HTTPRequest, _ access: Access, _ origin: CrossOrigin, _ passwords: BasicAuthCache
+    ) -> Decision {
         var caller = Caller(named: request.user(in: userHeader))
+        caller.origin = origin
+        if origin == .any, access.right != .read,
+            origins.isChangeFromElsewhere(request, needing: access.right)
+        {
+            caller.uncheckedOrigin = request.headers["Origin"] ?? "null"
+        }
         if security.users.isEmpty { return .allowed(caller) }
         switch basicUser(request, passwords) {
         case .known(let identity):

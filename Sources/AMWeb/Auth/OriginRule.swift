@@ -1,0 +1,48 @@
+internal import AMBytes
+package import AMCore
+package import AMText
+
+/// Which web pages may call the API through their visitors' browsers.
+package struct OriginRule: Sendable {
+    private static let advice = "Set --web.cors.origin to the origins that need the API, or to an empty value"
+
+    /// For a server with neither the flag nor an access file.
+    package static let openWarning = LogLine(
+        .warn, "Any web page can create silences through its visitor's browser. " + advice)
+
+    /// `--web.cors.origin`; nil: it was not given.
+    private let pattern: Regexp?
+    /// The host of the external URL, with its port. A proxy may replace the header `Host`.
+    private let externalHost: String?
+
+    package init(pattern: Regexp? = nil, externalURL: String = "") {
+        self.pattern = pattern
+        externalHost = (try? GoURL(parsing: externalURL))?.host
+    }
+
+    /// For the status, once a page has made use of an open API.
+    package static func warning(ofChangeBy origin: String) -> String {
+        "A page of another origin, \(Quote.quote(Truncate.runes(origin, 200).text)), has changed something on "
+            + "this server, as any web page can. \(advice)."
+    }
+
+    /// - Parameter listed: `origins` of the access file; nil: there is no such file.
+    func permission(of request: HTTPRequest, listed: Set<String>?) -> CrossOrigin {
+        if pattern == nil, listed == nil { return .any }
+        guard let origin = request.headers["Origin"], !origin.isEmpty else { return .refused }
+        if listed?.contains(origin) == true { return .listed(origin) }
+        return pattern?.matchesWhole(origin) == true ? .matched(origin) : .refused
+    }
+
+    /// Whether a browser sends a request that may change something for a page of another origin. Other
+    /// clients send neither header. Source: Go net/http CrossOriginProtection.
+    func isChangeFromElsewhere(_ request: HTTPRequest, needing right: Access.Right) -> Bool {
+        // A beat may be a GET.
+        if right != .send, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return false }
+        if let site = request.headers["Sec-Fetch-Site"] { return site != "same-origin" && site != "none" }
+        guard let origin = request.headers["Origin"] else { return false }
+        return ![request.headers["Host"], externalHost].compactMap(\.self).contains { host in
+            ["http://", "https://"].contains { origin.equalsIgnoringASCIICase($0 + host) }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+import AMBytes
+import AMText
+import Testing
+
+@testable import AMServer
+
+/// `--web.cors.origin`, and a server without it.
+@Suite struct OtherOriginTests {
+    private static let plain = "route: {receiver: team}\nreceivers: [{name: team}]"
+    private static let (karma, allowOrigin) = ("https://karma.example.org", "Access-Control-Allow-Origin")
+
+    private static func warnsAtStart(_ node: TestNode) -> Bool {
+        node.log.messages.contains { $0.hasPrefix("WARN") && $0.contains("--web.cors.origin") }
+    }
+
+    private static func post(on node: TestNode, from origin: String, _ body: String = "[]") async throws
+        -> Int
+    {
+        try await node.send("POST", "/api/v2/alerts", body, [.init("Origin", origin)]).status
+    }
+
+    @Test(arguments: ["", #"https://(karma|grafana)\.example\.org"#])
+    func `only origins that match as a whole may read and change`(pattern: String) async throws {
+        let node = try TestNode(Self.plain, ["--web.cors.origin=" + pattern])
+        defer { node.server.stop() }
+        for origin in [Self.karma, Self.karma + ".test", Self.karma + ":8443", "null"] {
+            let allowed = origin == Self.karma && !pattern.isEmpty ? origin : nil
+            let asking: [HTTPFields.Field] = [
+                .init("Origin", origin), .init("Access-Control-Request-Method", "DELETE"),
+                .init("Access-Control-Request-Headers", "x-trace"),
+            ]
+            for method in ["OPTIONS", "GET"] {
+                let headers = try await node.send(method, "/api/v2/silences", "", asking).cors
+                #expect(
+                    headers[Self.allowOrigin] == allowed && headers["Access-Control-Allow-Credentials"] == nil
+                )
+            }
+            #expect(try await Self.post(on: node, from: origin) == (allowed == nil ? 403 : 200))
+        }
+        #expect(!Self.warnsAtStart(node))
+        #expect(try await !node.get("/api/v2/status").text.contains("another origin"))
+    }
+
+    @Test func `senders, signed links and the own pages behind a proxy always pass`() async throws {
+        let folder = TestFolder()
+        folder.write("key", String(repeating: "k", count: 64))
+        let flags = ["--web.external-url=http://alerts.example.org", "--web.ack-key-file=\(folder.path)/key"]
+        let node = try TestNode(Self.plain, flags + ["--web.cors.origin="], in: folder)
+        defer { node.server.stop() }
+        #expect(try await node.send("POST", "/api/v2/alerts", "[]").status == 200)
+        #expect(try await Self.post(on: node, from: "http://alerts.example.org") == 200)
+        #expect(try await node.send("POST", "/ack/test", "", [.init("Origin", Self.karma)]).status == 200)
+    }
+
+    @Test func `the flag adds to the origins of an access file`() async throws {
+        let folder = TestFolder()
+        folder.write("access.yml", "origins: ['http://listed']\ngrants: [{to: [anyone], can: [send]}]")
+        let flags = ["--web.access-file=\(folder.path)/access.yml", "--web.cors.origin=http://matched"]
+        let node = try TestNode(Self.plain, flags, in: folder)
+        defer { node.server.stop() }
+        for (host, status) in [("listed", 200), ("matched", 200), ("other", 403)] {
+            #expect(try await Self.post(on: node, from: "http://" + host) == status)
+        }
+    }
+
+    @Test func `without the flag all may, and the status warns once one has changed something`() async throws
+    {
+        let node = try TestNode(Self.plain)
+        defer { node.server.stop() }
+        #expect(Self.warnsAtStart(node))
+        #expect(try await Self.post(on: node, from: Self.karma, "{") == 400)
+        let before = try await node.send("GET", "/api/v2/status", "", [.init("Origin", Self.karma)])
+        #expect(before.cors[Self.allowOrigin] == "*" && !before.text.contains(Self.karma))
+        #expect(try await Self.post(on: node, from: Self.karma) == 200)
+        #expect(try await node.get("/api/v2/status").text.contains(Self.karma))
+    }
+}
