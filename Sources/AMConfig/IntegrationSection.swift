@@ -20,6 +20,8 @@ package protocol IntegrationSection: Sendable {
     static var opensIncidents: Bool { get }
     /// Whether Alertmanager does not have the kind.
     static var isOwn: Bool { get }
+    /// Whether Alertmanager lacks the key `timeout`, for a kind that leaves it to `SharedKeys`.
+    static var isTimeoutOwn: Bool { get }
     /// Whether notifications about resolved alerts are sent.
     var sendResolved: Bool { get }
     /// Equal for the entries of a kind that fail together. It may be secret, and is only compared.
@@ -58,6 +60,7 @@ extension IntegrationSection {
     package static var globalFields: [Field<GlobalSettings>] { [] }
     package static var opensIncidents: Bool { false }
     package static var isOwn: Bool { false }
+    package static var isTimeoutOwn: Bool { true }
     package var server: String { "" }
     package static var defaultPause: GoDuration { .zero }
     package var defaultPause: GoDuration { Self.defaultPause }

@@ -76,7 +76,7 @@ extension Alertmanager {
         let at = tables.groups.insert(
             Group(
                 number: row.number, route: route, labels: run, alerts: [], states: [], dueAt: now.steady,
-                dueWall: row.dueAt, wasFlushed: row.wasFlushed, flush: nil, isOverdue: false, mutedBy: [],
+                dueWall: row.dueAt, wasFlushed: row.wasFlushed, flush: nil, isOverdue: false,
                 timer: 0))
         // A flush that was under way begins again at once. The wall clock may have jumped while the node was
         // down, so no group waits longer than its route allows.

@@ -19,10 +19,11 @@ package enum GossipLimits {
     package static let unpackedPacket = 1 << 20
     /// Nested compound and compressed messages. AMServer: real packets have two levels.
     package static let depth = 8
-    /// Bytes of a stream, compressed or not.
-    package static let stream = 40 << 20
-    /// Bytes of the user's state in a push/pull.
-    package static let userState = 20 << 20
+    /// Bytes of a stream, compressed or not. AMServer.
+    package static let stream = 128 << 20
+    /// Bytes of the user's state in a push/pull. AMServer: version 0.6 takes 20 MiB, and 0.5, to which
+    /// Alertmanager 0.35 has returned, any size.
+    package static let userState = 100 << 20
     /// Bytes of a user's message on a stream.
     package static let userMessage = 20 << 20
     /// Nodes that one push/pull may list.

@@ -28,7 +28,7 @@ struct ConfigCase {
     }
 
     private init(name: String, _ captured: JSONValue) throws {
-        let newer = captured["v0_34_0"]
+        let newer = captured["v0_35_0"] ?? captured["v0_34_0"]
         func member(_ key: String) -> JSONValue? { newer?[key] ?? captured[key] }
         let stage = newer != nil && member("ok")?.bool == true ? nil : member("stage")?.string
         self.name = name

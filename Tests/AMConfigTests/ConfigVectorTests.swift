@@ -30,11 +30,8 @@ struct ConfigVectorTests {
             if given.name == "webhook-unknown.yml", configuration.ownKeys.map(\.name) == ["method"] {
                 return nil
             }
-            // Alertmanager crashes for this use of the key, which works here and is reported too.
-            if given.name == "slack-update-token.yml", configuration.ownKeys.map(\.name) == ["update_message"]
-            {
-                return nil
-            }
+            // Alertmanager crashed for this use of the key before 0.35.
+            if given.name == "slack-update-token.yml", configuration.ownKeys.isEmpty { return nil }
             guard given.isTaken else { return "accepted, but Alertmanager reports: \(given.error)" }
             return difference(configuration, given)
         } catch {

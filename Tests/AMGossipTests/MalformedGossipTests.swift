@@ -94,12 +94,12 @@ import Testing
             [6, 0x81, 0xA0 | UInt8(key.utf8.count)] + Array(key.utf8) + number
         }
         let claims: [[UInt8]] = [
-            header("UserStateLen", [0xD2, 0x01, 0x40, 0, 1]), header("Nodes", [0xD2, 0, 0x10, 0, 1]),
+            header("UserStateLen", [0xD2, 0x06, 0x40, 0, 1]), header("Nodes", [0xD2, 0, 0x10, 0, 1]),
             [8, 0x81, 0xAA] + Array("UserMsgLen".utf8) + [0xD3, 0, 0, 1, 0, 0, 0, 0, 0],
             [9, 0x81, 0xA3] + Array("Buf".utf8) + [0xDB, 0x7F, 0xFF, 0xFF, 0xFF],
         ]
         let accepted: [[UInt8]] = [
-            header("UserStateLen", [0xD2, 0x01, 0x40, 0, 0]), header("Nodes", [0xD2, 0, 0x10, 0, 0]),
+            header("UserStateLen", [0xD2, 0x06, 0x40, 0, 0]), header("Nodes", [0xD2, 0, 0x10, 0, 0]),
         ]
         let negative = Self.fault([header("Nodes", [0xFF])])
         #expect(claims.allSatisfy { Self.isTooLong(Self.fault([$0])) })

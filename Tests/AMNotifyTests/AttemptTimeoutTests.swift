@@ -71,6 +71,7 @@ import Testing
         #expect(discord.original.replacing("    timeout: 5s\n", with: "") == plain.original)
         #expect(!plain.original.contains(" timeout:"))
         #expect(try SecretEchoTests.load("webhook", "url: 'http://far/', timeout: 5s").ownKeys.isEmpty)
+        #expect(try SecretEchoTests.load("telegram", "bot_token: t, chat_id: 1, timeout: 5s").ownKeys.isEmpty)
     }
 
     @Test(arguments: ["-1s", "5"])

@@ -97,7 +97,7 @@ import Testing
         let help = await machine.run("help", "silence", "add")
         let same = await machine.run("silence", "add", "--help")
         let nothing = await machine.run()
-        #expect(version.out.hasPrefix("amtool, version 0.34.0 (branch: "))
+        #expect(version.out.hasPrefix("amtool, version 0.35.0 (branch: "))
         #expect(help == same && help.out.hasPrefix("usage: amtool silence add [<flags>]"))
         #expect(nothing.out.hasPrefix("usage: amtool [<flags>] <command>") && nothing.code == 0)
     }

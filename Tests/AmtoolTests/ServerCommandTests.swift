@@ -3,7 +3,7 @@ import Testing
 @testable import amtool
 
 @Suite struct ServerCommandTests {
-    private static func status(version: String = "0.34.1", cluster: String) -> String {
+    private static func status(version: String = "0.35.1", cluster: String) -> String {
         """
         {"cluster":\(cluster),"config":{"original":"route:\\n  receiver: a\\nreceivers:\\n- name: a\\n"},\
         "uptime":"2026-01-01T00:00:00.000Z","versionInfo":{"branch":"b","buildDate":"d","buildUser":"u",\
@@ -62,7 +62,7 @@ import Testing
                 .init(out: config + "\n"),
                 .init(
                     out: config
-                        + "\nbuildUser u\ngoVersion g\nrevision r\nversion 0.34.1\nbranch b\nbuildDate d\n"
+                        + "\nbuildUser u\ngoVersion g\nrevision r\nversion 0.35.1\nbranch b\nbuildDate d\n"
                         + "uptime 2026-01-01T00:00:00.000Z\n"),
                 .init(out: text + "\n"),
                 .init(out: "Routing tree:\n.\n└── default-route  receiver: a\n\n"),
@@ -77,13 +77,13 @@ import Testing
         let machine = Self.machine(Self.status(version: "0.33.1", cluster: "{}"))
         let checked = await machine.run("silence", "-q")
         let unchecked = await machine.run("--no-version-check", "silence", "-q")
-        let same = await Self.machine(Self.status(version: "0.34.9", cluster: "{}")).run("silence", "-q")
+        let same = await Self.machine(Self.status(version: "0.35.9", cluster: "{}")).run("silence", "-q")
         #expect(
             checked
                 == .init(
                     out: "",
                     errors:
-                        "Warning: amtool version (0.34.0) and alertmanager version (0.33.1) are different.\n")
+                        "Warning: amtool version (0.35.0) and alertmanager version (0.33.1) are different.\n")
         )
         #expect([unchecked, same] == [.init(out: ""), .init(out: "")])
     }

@@ -12,7 +12,7 @@
 
 Compares the requests with headers, bodies (as bytes) and TLS hello, the pauses between them, the counters of /metrics, and
 the log lines about notifications. A server below version 0.34 must match the captures exactly. Others must match them with
-the changes of 0.34 in each case, and with the intended differences in differences.tsv.
+the changes of 0.34 and 0.35 in each case, and with the intended differences in differences.tsv.
 Exit code 1: there are other differences.
 """
 
@@ -247,10 +247,10 @@ def collapsed(requests, lines, counters):
 
 
 def expectation(case, is_captured):
-    """The expected result: the capture, with the changes of 0.34 if needed."""
+    """The expected result: the capture, with the changes of 0.34 and 0.35 if needed."""
     wanted = {"requests": copy.deepcopy(case["requests"]), "metrics": copy.deepcopy(case["outcome"]["metrics"]),
               "logs": copy.deepcopy(case["outcome"]["logs"])}
-    delta = {} if is_captured else case.get("delta_0_34") or {}
+    delta = {} if is_captured else (case.get("delta_0_34") or {}) | case.get("delta_0_35", {})
     for number, request in enumerate(wanted["requests"], 1):
         body = request.get("body")
         if not body:
@@ -269,6 +269,9 @@ def expectation(case, is_captured):
                 found["%s{reason=%s}" % (reason.group(1), delta["failed_reason"][reason.group(2)])] = value
     if "logs" in delta:
         wanted["logs"] = copy.deepcopy(delta["logs"])
+    for line in wanted["logs"]:
+        if not is_captured and line["msg"] == "Notify for alerts failed":
+            line["receiver"] = line["err"].partition("/")[0]
     return wanted
 
 

@@ -2,12 +2,12 @@
 image:
   repository: registry.example.org/amserver
   tag: VERSION
-# It matches no origin, so other web sites cannot use the API.
-extraArgs: {web.cors.origin: none}
 replicaCount: 3
 # Give each installation its own label. While it is rolled out to a running cluster, notifications may come twice.
 extraArgs:
   cluster.label: CLUSTER-NAME
+  # It matches no origin, so other web sites cannot use the API.
+  web.cors.origin: none
 podAntiAffinity: soft
 podDisruptionBudget: {maxUnavailable: 1}
 resources:

@@ -46,10 +46,6 @@ struct AlternativeEntries {
             // A night touches midnight.
             return times.contains { $0.begin == 0 || $0.end >= 24 * 60 - 1 }
         }
-        if let weekdays = element.weekdays {
-            let days = Set(weekdays.flatMap { Array($0.begin...max($0.begin, $0.end)) })
-            return days.isSubset(of: [0, 6])
-        }
-        return true
+        return element.weekdays == nil || Set(element.allowedWeekdays).isSubset(of: [0, 6])
     }
 }

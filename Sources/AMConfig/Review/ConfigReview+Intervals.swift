@@ -134,7 +134,7 @@ extension ConfigReview {
 extension TimeInterval {
     /// Whether it contains every moment.
     fileprivate var isEverything: Bool {
-        years == nil && Self.covers(times, 0, 24 * 60, overlap: 0) && Self.covers(weekdays, 0, 6)
+        years == nil && Self.covers(times, 0, 24 * 60, overlap: 0) && allowedWeekdays.count == 7
             && Self.covers(daysOfMonth, 1, 31) && Self.covers(months, 1, 12)
     }
 

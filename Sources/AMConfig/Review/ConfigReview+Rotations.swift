@@ -112,6 +112,6 @@ extension TimeInterval {
         func count(_ ranges: [Range]?) -> Int { (ranges ?? []).reduce(0) { $0 &+ $1.end &- $1.begin &+ 1 } }
         guard years == nil, months != nil else { return false }
         if daysOfMonth == nil { return count(months) == 1 }
-        return count(weekdays) != 1 || count(daysOfMonth) != 7
+        return allowedWeekdays.count != 1 || count(daysOfMonth) != 7
     }
 }

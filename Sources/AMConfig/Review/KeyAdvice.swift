@@ -34,6 +34,7 @@ struct KeyAdvice {
         ("severity", "matchers", "matchers: [severity=…]"),
         ("alertname", "matchers", "matchers: [alertname=…]"),
         ("regex", "match_re", "matchers with =~"),
+        ("escalation", "escalate", "escalate: [{after: …, receiver: …}]"),
     ]
 
     /// What to do about a key, as the end of a sentence; empty: no advice.

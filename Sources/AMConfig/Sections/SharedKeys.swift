@@ -17,7 +17,7 @@ struct SharedKeys<Base: IntegrationSection>: Sendable {
     var notifyHandover = false
     /// How long alerts must stay unacknowledged before it is notified; zero: it is notified at once.
     var after = GoDuration.zero
-    /// The time limit of one attempt, for the kinds that have none in Alertmanager; zero: none.
+    /// The time limit of one attempt, for the kinds that declare none themselves; zero: none.
     var timeout = GoDuration.zero
     /// The least time between the starts of two attempts, over all groups; nil: the default of the kind.
     var pause: GoDuration?
@@ -37,11 +37,11 @@ extension SharedKeys: IntegrationSection {
 
     /// The keys of the kind, then the shared ones.
     static var section: Section<SharedKeys> {
-        let timeout = Field("timeout", \SharedKeys.timeout, .textDuration).own()
+        let timeout = Field("timeout", \SharedKeys.timeout, Base.isTimeoutOwn ? .textDuration : .goDuration)
         let hasTimeout = Base.section.fields.contains { $0.key == timeout.key }
         return Base.section.extended(
             SharedKeys(base: Base.section.zero), \.base,
-            by: (hasTimeout ? [] : [timeout]) + [
+            by: (hasTimeout ? [] : [Base.isTimeoutOwn ? timeout.own() : timeout]) + [
                 Field("notify_missed", \SharedKeys.notifyMissed, .bool).own(),
                 Field("notify_acknowledged", \SharedKeys.notifyAcknowledged, .bool).own(),
                 Field("notify_silenced", \SharedKeys.notifySilenced, .bool).own(),

@@ -15,7 +15,7 @@ extension Alertmanager {
             Group(
                 number: tables.groups.nextNumber, route: route, labels: run, alerts: [], states: [],
                 dueAt: now.steady,
-                dueWall: now.wall, wasFlushed: false, flush: nil, isOverdue: false, mutedBy: [], timer: 0))
+                dueWall: now.wall, wasFlushed: false, flush: nil, isOverdue: false, timer: 0))
         tables.groups.nextNumber += 1
         events?.groupCreated(at, groupCount: tables.groups.slots.count)
         tellOnCall(.groupCreated(at))

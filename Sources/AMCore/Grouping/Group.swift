@@ -27,8 +27,6 @@ package struct Group: Sendable {
     package var flush: UInt64?
     /// Whether the timer fired again while a flush was running.
     package var isOverdue: Bool
-    /// Names of the time intervals that muted it at its last flush.
-    package var mutedBy: [String]
     /// Whether its last flush failed.
     package var hasFailed = false
     /// Whether it may hold alerts that nobody has posted since a gap. This spares other groups the search.

@@ -43,18 +43,15 @@ extension Silence {
 
 extension Chunked<Silence?> {
     /// What these silences do to an alert.
-    /// - Parameters:
-    ///   - includesEnd: Whether the very end of a silence belongs to it, as in Alertmanager's pipeline.
-    ///   - applying: Called with each silence that mutes or holds the alert, in the order of creation.
+    /// - Parameter applying: Called with each silence that mutes or holds the alert, in the order of creation.
     func muting(
-        of alert: Alert, at moment: Timestamp, includesEnd: Bool = true,
+        of alert: Alert, at moment: Timestamp,
         applying: (Silence, Silence.Effect) -> Void = { _, _ in }
     ) -> Muting {
         var muting = Muting()
         let beganAt = alert.times.beganAt
         func consider(_ silence: Silence) {
-            let state = includesEnd ? silence.state(at: moment) : silence.shownState(at: moment)
-            guard state == .active else { return }
+            guard silence.state(at: moment) == .active else { return }
             let effect = silence.effect(onAlertSince: beganAt)
             muting.add(silence, effect)
             if effect != .predates { applying(silence, effect) }
@@ -83,10 +80,7 @@ extension Flush {
     {
         let slot = snapshot[position].slot
         guard !tables.alerts[slot].silences.isEmpty else { return Muting() }
-        // Such a route is flushed at the very end of a silence.
-        let flushesAtEnd = tables.route(of: group).route.notifyWhenUnmuted
-        return tables.silences.slots.muting(
-            of: tables.alerts[slot], at: startedAt.wall, includesEnd: !flushesAtEnd, applying: applying)
+        return tables.silences.slots.muting(of: tables.alerts[slot], at: startedAt.wall, applying: applying)
     }
 
     /// The silences for which the flush leaves out the alert at a position of the snapshot.

@@ -39,7 +39,7 @@ struct AlertMarks: Sendable {
             if times.startsAt <= now { returnedAt = max(returnedAt, min(times.startsAt, end)) }
             return
         }
-        switch silence.shownState(at: now) {
+        switch silence.state(at: now) {
         case .pending: changesAt = min(changesAt ?? start, start)
         case .active:
             changesAt = min(changesAt ?? end, end)

@@ -81,7 +81,7 @@ extension AlertmanagerView {
     func wasNotFreed(_ alert: Alert, after moment: Timestamp, at now: Timestamp) -> Bool {
         !alert.silences.contains { number in
             let silence = silences[taken: Int(number)]
-            return silence.shownState(at: now) == .expired && max(moment, silence.startsAt) < silence.endsAt
+            return silence.state(at: now) == .expired && max(moment, silence.startsAt) < silence.endsAt
                 && silence.effect(onAlertSince: alert.times.beganAt) != .predates
         }
     }

@@ -239,7 +239,7 @@ private struct LoggedAlerts {
 extension Silence {
     /// Whether it is a running acknowledgement for which an alert that it matches is old enough.
     fileprivate func holds(_ times: AlertTimes, at now: Timestamp) -> Bool {
-        effect(onAlertSince: times.beganAt) == .holds && shownState(at: now) == .active
+        effect(onAlertSince: times.beganAt) == .holds && state(at: now) == .active
     }
 }
 

@@ -129,10 +129,9 @@ extension Alertmanager {
         if flush.deliveries[i].lastFailure != text { log(flush.retrying(i, after: text)) }
         flush.deliveries[i].awaitRetry(after: text, reason)
         var delivery = flush.deliveries[i]
-        // The backoff counts from the start of the attempt, so a slow attempt is followed by the next at once.
         let retryAt = arrangeRetry(
             of: &delivery, as: flush.itemID(of: i, tables), firing: flush.hashes(i, resolved: false),
-            from: delivery.startedAt, atLeast: wait)
+            from: now.steady, atLeast: wait)
         flush.deliveries[i] = delivery
         if let retryAt { timers.add(flush.retryTimer(of: i), at: retryAt) }
     }

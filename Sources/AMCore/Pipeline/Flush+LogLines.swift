@@ -28,9 +28,10 @@ extension Flush {
     }
 
     func failing(_ failure: String) -> LogLine {
+        let failed = deliveries.first { if case .failed = $0.state { true } else { false } }
         let fields = [
             LogField("aggrGroup", groupKey), LogField("num_alerts", .int(snapshot.count)),
-            LogField("err", failure),
+            LogField("receiver", failed?.id.receiver ?? ""), LogField("err", failure),
         ]
         return LogLine(.error, "Notify for alerts failed", component: "dispatcher", fields)
     }

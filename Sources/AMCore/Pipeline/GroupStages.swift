@@ -13,7 +13,6 @@ extension Alertmanager {
     /// Removes all alerts while none of the route's active time intervals applies.
     mutating func dropOutsideActiveTime(_ flush: inout Flush) -> StageResult {
         let isOutside = tables.settings.isOutside(flush.activeTimeIntervals, at: flush.startedAt.wall)
-        tables.groups[flush.group].mutedBy = isOutside ? flush.activeTimeIntervals : []
         return isOutside ? keep([], of: &flush, suppressing: .activeTimeInterval) : .pass
     }
 
@@ -21,7 +20,6 @@ extension Alertmanager {
     mutating func dropInMuteTime(_ flush: inout Flush) -> StageResult {
         let muting = tables.settings.applyingElements(of: flush.muteTimeIntervals, at: flush.startedAt.wall)
         guard !muting.isEmpty else { return .pass }
-        tables.groups[flush.group].mutedBy = muting
         return keep([], of: &flush, suppressing: .muteTimeInterval)
     }
 

@@ -1,17 +1,9 @@
 package import AMText
 
 extension Silence {
-    /// The state of the silence at a time. Its start and its end belong to it.
+    /// The state of the silence at a time. Its start belongs to it, and its end does not.
     /// Source: silence/silence.go getState.
     package func state(at moment: Timestamp) -> SilenceState {
-        if moment < startsAt { return .pending }
-        if moment > endsAt { return .expired }
-        return .active
-    }
-
-    /// The state in the API, where the silence has already expired at its exact end.
-    /// Source: types/types.go CalcSilenceState.
-    package func shownState(at moment: Timestamp) -> SilenceState {
         if moment < startsAt { return .pending }
         return moment < endsAt ? .active : .expired
     }

@@ -18,7 +18,7 @@ extension ContentDigest {
         add(silence.id)
         add(silence.updatedAt)
         add(silence.endsAt)
-        add(silence.shownState(at: now).rawValue)
+        add(silence.state(at: now).rawValue)
     }
 }
 

@@ -8,7 +8,7 @@ package struct ListedGroup: Sendable {
     package var route: Int
     /// The labels by which its alerts are grouped.
     package var labels: LabelRun
-    /// Names of the time intervals that muted it at its last flush.
+    /// Names of the time intervals that mute it now.
     package var mutedBy: [String]
     /// Slots. Shape: in the order of `job`, `instance`, labels.
     package var alerts: [UInt32]
@@ -24,9 +24,10 @@ extension AlertmanagerView {
             texts: labels, job: labels.find(name: "job"), instance: labels.find(name: "instance"))
         // Alerts are read in the order of the memory, which is several times faster than group by group.
         var members = GroupMembers(groupCount: groups.count)
+        let mutedBy = routes.entries.map { intervals(muting: $0.route, at: now) }
         func isListed(_ index: UInt32) -> Bool {
             guard let route = groups[Int(index)]?.route, receivers.passes(route: route) else { return false }
-            return muted || groups[taken: Int(index)].mutedBy.isEmpty
+            return muted || mutedBy[route].isEmpty
         }
         let listsAll = muted && query.receiver.isOpen
         let candidates = selector.candidates() ?? (listsAll ? nil : slots(inGroups: isListed))
@@ -42,9 +43,14 @@ extension AlertmanagerView {
         members.forEachGroup { index, keys in
             guard let group = groups[Int(index)] else { return }
             order.sort(&keys) { alerts[taken: Int($0)].labels }
-            listed.append(group.listed(index, keys.map(\.position)))
+            listed.append(group.listed(index, keys.map(\.position), mutedBy: mutedBy[group.route]))
         }
         return sorted(listed)
+    }
+
+    private func intervals(muting route: Route, at now: Timestamp) -> [String] {
+        settings.isOutside(route.activeTimeIntervals, at: now)
+            ? route.activeTimeIntervals : settings.applyingElements(of: route.muteTimeIntervals, at: now)
     }
 
     /// The slots of the alerts of some groups. Shape: ascending, each once.
@@ -103,7 +109,7 @@ private struct GroupMembers {
 }
 
 extension Group {
-    fileprivate func listed(_ index: UInt32, _ slots: [UInt32]) -> ListedGroup {
+    fileprivate func listed(_ index: UInt32, _ slots: [UInt32], mutedBy: [String]) -> ListedGroup {
         ListedGroup(index: index, route: route, labels: labels, mutedBy: mutedBy, alerts: slots)
     }
 }

@@ -50,7 +50,7 @@ extension AlertmanagerView {
         var expired = active
         for number in 0..<silences.count {
             guard let silence = silences[number], silence.names(query.matchers) else { continue }
-            let state = silence.shownState(at: now)
+            let state = silence.state(at: now)
             guard query.wants(state) else { continue }
             switch state {
             case .active: active.append((number, silence))

@@ -96,6 +96,10 @@ extension Notification {
 
 package enum FailureReason: String, Sendable, Hashable, CaseIterable {
     case other, clientError, serverError, contextCanceled, contextDeadlineExceeded, authError, rateLimited
+    /// As in Alertmanager, only PagerDuty tells these from `other`.
+    case templateError, fileReadError, configError, requestError
+    /// They cannot happen here, but Alertmanager's metrics have them.
+    case encodingError, missingContext
 }
 
 /// Whose failure a failed attempt is.
@@ -119,7 +123,9 @@ extension DeliveryOutcome {
         case .rateLimited: return .tooFast
         case .clientError, .authError: return .message
         case .serverError, .contextDeadlineExceeded: return .destination
-        case .other: return mayRetry ? .destination : .message
+        case .other, .templateError, .fileReadError, .configError, .requestError, .encodingError,
+            .missingContext:
+            return mayRetry ? .destination : .message
         }
     }
 }

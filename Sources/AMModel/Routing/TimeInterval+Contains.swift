@@ -17,8 +17,15 @@ extension TimeInterval {
         if let daysOfMonth, !daysOfMonth.contains(where: { Self.contains(local.date, in: $0) }) {
             return false
         }
-        return Self.contains(local.date.month, in: months) && Self.contains(local.weekday, in: weekdays)
+        return Self.contains(local.date.month, in: months) && contains(weekday: local.weekday)
             && Self.contains(local.date.year, in: years)
+    }
+
+    /// The days of the week that it allows, Sunday is 0. Shape: ascending.
+    package var allowedWeekdays: [Int] { (0..<7).filter(contains(weekday:)) }
+
+    private func contains(weekday day: Int) -> Bool {
+        weekdays?.contains { (day - $0.begin + 7) % 7 <= ($0.end - $0.begin + 7) % 7 } ?? true
     }
 
     private static func contains(_ value: Int, in ranges: [Range]?) -> Bool {

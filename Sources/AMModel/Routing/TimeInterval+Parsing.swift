@@ -24,19 +24,16 @@ extension TimeInterval {
         return range
     }
 
-    /// Days of the week by name, `monday` or `monday:friday`; Sunday is 0.
-    /// Throws: `X is not a valid weekday`, `start day cannot be before end day`,
-    /// `couldn't parse range X, invalid format`.
+    /// Days of the week by name, `monday`, `monday:friday` or `friday:monday`; Sunday is 0.
+    /// Throws: `X is not a valid weekday`, `couldn't parse range X, invalid format`.
     /// Source: timeinterval/timeinterval.go WeekdayRange.UnmarshalYAML.
     package static func parseWeekdays(_ text: String) throws(TimeIntervalError) -> Range {
-        let range = try range(text) { member throws(TimeIntervalError) in
+        try range(text) { member throws(TimeIntervalError) in
             guard let day = place(of: member, in: CivilDate.weekdayNames) else {
                 throw TimeIntervalError("\(member) is not a valid weekday")
             }
             return day
         }
-        if range.begin > range.end { throw TimeIntervalError("start day cannot be before end day") }
-        return range
     }
 
     /// Days of the month, `5`, `-1` or `1:-1`.

@@ -14,7 +14,7 @@ package struct TimeInterval: Sendable {
     }
     /// Minutes of the day, the end exclusive; nil: any. An empty list matches nothing (as for all fields).
     package var times: [Range]?
-    /// Days of the week, Sunday is 0; nil: any.
+    /// Days of the week, Sunday is 0; nil: any. A range may wrap around the end of the week.
     package var weekdays: [Range]?
     /// Days of the month, 1 … 31, or −31 … −1 from the month's end; nil: any.
     package var daysOfMonth: [Range]?

@@ -5,7 +5,7 @@ package enum ProgramVersion {
     /// The version of AMServer.
     package static let own = String(cString: am_version()).filter { !$0.isWhitespace }
     /// The version of Alertmanager that they are compatible with. Clients parse it as a semantic version.
-    package static let compatible = "0.34.0"
+    package static let compatible = "0.35.0"
     package static let revision = String(cString: am_commit())
     package static let branch = "unknown"
     package static let buildUser = "unknown"

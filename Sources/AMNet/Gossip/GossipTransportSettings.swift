@@ -33,7 +33,7 @@ package struct GossipTransportLimits: Sendable {
     /// Accepted connections; a new one replaces the one whose peer has been silent for longest.
     package var accepted = 512
     /// Bytes that all streams together hold, from their arrival until they are answered or closed.
-    package var streamBytes = 128 << 20
+    package var streamBytes = 256 << 20
     /// Dialled streams in progress; more wait. Connections that are kept open use what these leave.
     package var dialled = 128
     /// Connections for packets that are kept open (TLS only), and packets that wait for one of them.

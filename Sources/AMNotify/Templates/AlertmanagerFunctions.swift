@@ -87,8 +87,9 @@ enum AlertmanagerFunctions {
     }
 
     private static let collections = [
-        TemplateFunction("join", TemplateParameters([.string, .stringList])) { arguments, context in
-            .text(Strings.joined(KeyValues.texts(arguments[1]), text(arguments, 0), limit: context.textLimit))
+        TemplateFunction("join", TemplateParameters([.string, .any])) {
+            (arguments, context) throws(TemplateCallError) in
+            try joined(arguments[1], by: text(arguments, 0), limit: context.textLimit)
         },
         TemplateFunction("stringSlice", TemplateParameters(variadic: .string)) { arguments, _ in
             .list(TemplateList(arguments, .stringList))
@@ -148,6 +149,23 @@ enum AlertmanagerFunctions {
         switch context.data {
         case .object(let object), .pointer(let object): (object as? TemplateData)?.routeLabels
         default: nil
+        }
+    }
+
+    private static func joined(_ value: TemplateValue, by separator: TemplateText, limit: Int)
+        throws(TemplateCallError) -> TemplateValue
+    {
+        switch value {
+        case .nothing, .null: return .text("")
+        case .list(let list):
+            var out: [UInt8] = []
+            for (place, element) in list.elements.enumerated() {
+                guard place == 0 || separator.append(to: &out, limit: limit),
+                    GoFormat.sprint([element], limit: limit).append(to: &out, limit: limit)
+                else { break }
+            }
+            return .text(TemplateText(out))
+        default: throw TemplateCallError("join expects a slice or array, got \(value.typeName)")
         }
     }
 

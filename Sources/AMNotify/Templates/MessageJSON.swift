@@ -12,6 +12,8 @@ struct MessageJSON {
     let externalURL: String
     /// The version of the format.
     var version = "4"
+    /// Only for incident.io.
+    var metadata = LabelSet()
 
     init(_ notification: Notification, maxAlerts: Int, externalURL: String) {
         self.notification = notification
@@ -56,7 +58,9 @@ struct MessageJSON {
         field(",\"version\":", version, &out)
         field(",\"groupKey\":", notification.groupKey, &out)
         out.append(",\"truncatedAlerts\":")
-        out.append(Array("\(truncated)}\n".utf8))
+        out.append(Array(String(truncated).utf8))
+        if !metadata.labels.isEmpty { map(",\"metadata\":", metadata, &out) }
+        out.append("}\n")
         return out.array
     }
 

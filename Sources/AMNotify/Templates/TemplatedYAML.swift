@@ -3,7 +3,7 @@ package import AMText
 
 /// A free-form part of a configuration (`payload`, `details`, `fields`) whose strings are templates, compiled
 /// when the configuration is loaded. A rendered string is read as YAML again: `12` becomes a number, `{a: b}`
-/// a map. If it is a string, it stays as it was rendered, including quotes.
+/// a map. If it is a string, it stays as it was rendered, unless it is one of JSON: `"12"` is the text 12.
 /// Source: template/template.go DeepCopyWithTemplate.
 package struct TemplatedYAML: Sendable {
     private indirect enum Part: Sendable {
@@ -109,7 +109,7 @@ package struct TemplatedYAML: Sendable {
     /// Reads a rendered text as YAML.
     static func read(_ text: String) -> JSONValue {
         guard let value = YAMLValue.reading(text) else { return .string(text) }
-        if case .text = value { return .string(text) }
+        if case .text = value, (try? JSONValue(parsing: Array(text.utf8))) == nil { return .string(text) }
         return json(value)
     }
 

@@ -12,7 +12,7 @@ struct TimeFunctions {
         local = GoLocation.local(zones.local)
     }
 
-    var functions: [TemplateFunction] { [date, tz, now, since, toDate, mustToDate] }
+    var functions: [TemplateFunction] { [date, tz, now, since, addDuration, toDate, mustToDate] }
 
     private var date: TemplateFunction {
         TemplateFunction("date", TemplateParameters([.string, .time])) {
@@ -43,6 +43,20 @@ struct TimeFunctions {
     private var since: TemplateFunction {
         TemplateFunction("since", TemplateParameters([.time])) { arguments, context in
             .duration(context.now - Self.time(arguments[0]).moment)
+        }
+    }
+
+    /// Unit of the result: milliseconds since 1970, as in the links of Grafana.
+    private var addDuration: TemplateFunction {
+        TemplateFunction("addDuration", TemplateParameters([.string, .time])) {
+            (arguments, _) throws(TemplateCallError) in
+            let text = try RenderContext.pattern(AlertmanagerFunctions.text(arguments, 0)).string
+            do throws(TimeError) {
+                let moment = Self.time(arguments[1]).moment + (try GoDuration.parse(text))
+                return .int(moment.seconds &* 1000 &+ Int64(moment.nanoseconds / 1_000_000), .int64)
+            } catch {
+                throw TemplateCallError(error.text)
+            }
         }
     }
 

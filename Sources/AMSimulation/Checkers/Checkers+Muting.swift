@@ -10,7 +10,7 @@ extension Checkers {
     ) {
         for alert in notification.alerts where !alert.isResolved {
             for silence in silences
-            where silence.startsAt <= notification.flushedAt && notification.flushedAt <= silence.endsAt
+            where silence.startsAt <= notification.flushedAt && notification.flushedAt < silence.endsAt
                 && silence.updatedAt < notification.flushedAt
                 && (machines[machine].learned[silence.id]?.at ?? silence.updatedAt) < notification.flushedAt
             {
@@ -20,8 +20,7 @@ extension Checkers {
                         return matcher.matches(alert.labels[one.name] ?? "")
                     }
                 }
-                // An on-call route is flushed at the very end of a silence.
-                guard covers, !followsOnCall || notification.flushedAt < silence.endsAt else { continue }
+                guard covers else { continue }
                 if let limit = silence.acknowledgesUpTo,
                     alert.startsAt > limit || !alert.acknowledgedBy.isEmpty
                 {

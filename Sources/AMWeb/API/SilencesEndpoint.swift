@@ -163,7 +163,7 @@ extension Silence {
         out.append(UInt8(ascii: "{"))
         JSONText.append("id", id, isFirst: true, to: &out)
         out.append(contentsOf: ",\"status\":{".utf8)
-        JSONText.append("state", shownState(at: now).rawValue, isFirst: true, to: &out)
+        JSONText.append("state", state(at: now).rawValue, isFirst: true, to: &out)
         out.append(contentsOf: "},\"updatedAt\":\"".utf8)
         updatedAt.appendAPI(to: &out)
         out.append(UInt8(ascii: "\""))

@@ -39,7 +39,8 @@ enum MetricCatalogue {
     /// By `integration`.
     static let notifications = counter("alertmanager_notifications_total", "Notifications attempted.")
     /// By `integration`. `reason` is `authError`, `clientError`, `contextCanceled`, `contextDeadlineExceeded`,
-    /// `rateLimited`, `serverError` or `other`.
+    /// `rateLimited`, `serverError` or `other`. PagerDuty also has `configError`, `fileReadError`,
+    /// `requestError` and `templateError`.
     static let notificationsFailed = counter(
         "alertmanager_notifications_failed_total", "Notifications that failed.")
     /// By `integration`.

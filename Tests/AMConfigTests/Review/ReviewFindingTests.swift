@@ -243,6 +243,7 @@ struct ReviewFindingTests {
         ("[{months: [april], days_of_month: ['-31']}]", "interval-never"),
         ("[{months: [april], days_of_month: ['-31:-30']}]", nil),
         ("[{weekdays: ['sunday:saturday']}]", "interval-always"),
+        ("[{weekdays: ['monday:sunday']}]", "interval-always"), ("[{weekdays: ['friday:monday']}]", nil),
         ("[{times: [{start_time: '00:00', end_time: '24:00'}]}]", "interval-always"),
         (
             "[{times: [{start_time: '00:00', end_time: '12:00'}, {start_time: '12:00', end_time: '24:00'}]}]",

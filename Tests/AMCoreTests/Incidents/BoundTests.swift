@@ -89,6 +89,15 @@ import Testing
         #expect(scene.nodes[0].disk.silences.values.count { !$0.comment.isEmpty } == 1)
     }
 
+    @Test func `a state of over 20 MiB is exchanged`() {
+        var scene = ClusterScene(.simple())
+        scene.add(peers: []) { $0.cluster?.gossip.form.isCompressing = false }
+        let id = scene.silence("A", until: 1000, comment: String(repeating: "x", count: 21 << 20), at: 0)
+        scene.add(peers: [0]) { $0.cluster?.gossip.form.isCompressing = false }
+        scene.run(to: 0.05)
+        #expect(scene.nodes[1].disk.silences.values.map(\.id) == [id])
+    }
+
     @Test func `a state that is too large to be exchanged is a warning on both sides`() {
         var scene = ClusterScene(.simple())
         scene.add(peers: []) { $0.cluster?.gossip.form.isCompressing = false }
@@ -96,7 +105,7 @@ import Testing
         scene.add(peers: [0])
         scene.run(to: 0.05)
         let warnings = scene.nodes.map { $0.value.view().cluster?.warnings.joined() ?? "" }
-        #expect(warnings[0].contains("of this node take more than 20 MiB"))
-        #expect(warnings[1].contains("of a peer take more than 20 MiB"))
+        #expect(warnings[0].contains("of this node take more than 100 MiB"))
+        #expect(warnings[1].contains("of a peer take more than 100 MiB"))
     }
 }

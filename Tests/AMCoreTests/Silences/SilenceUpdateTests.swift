@@ -111,12 +111,10 @@ import Testing
         #expect(texts == [order, order, "Failed to create silence: end time can't be in the past", nil])
     }
 
-    @Test func `states: both ends belong to a silence, but the API shows the end as expired`() {
+    @Test func `a silence is active at its start, and expired at its end`() {
         let silence = known(at(0), at(10))
         let moments = [at(-1), at(0), at(9), at(10), at(10, 1)]
-        #expect(moments.map { silence.state(at: $0) } == [.pending, .active, .active, .active, .expired])
-        #expect(
-            moments.map { silence.shownState(at: $0) } == [.pending, .active, .active, .expired, .expired])
+        #expect(moments.map { silence.state(at: $0) } == [.pending, .active, .active, .expired, .expired])
     }
 
     @Test func `a new silence starts now at the earliest`() {

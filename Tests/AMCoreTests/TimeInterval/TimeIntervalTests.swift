@@ -55,9 +55,24 @@ import Testing
         var wrong: [String] = []
         for entry in cases {
             let got = try outcome(entry)
-            if got != expected(entry) { wrong.append("\(text(entry["id"]) ?? ""): \(got)") }
+            if got != expected(entry["v0_35_0"] ?? entry) {
+                wrong.append("\(text(entry["id"]) ?? ""): \(got)")
+            }
         }
         #expect(wrong == [] && cases.count > 25)
+    }
+
+    @Test(arguments: 0..<7) func `a range of weekdays may wrap around the end of the week`(first: Int) throws
+    {
+        let sunday = Timestamp(seconds: 3 * 86_400)
+        for length in 1...7 {
+            let days = (first..<first + length).map { $0 % 7 }
+            var interval = TimeInterval()
+            let names = [first, days[length - 1]].map { CivilDate.weekdayNames[$0] }
+            interval.weekdays = [try TimeInterval.parseWeekdays(names.joined(separator: ":"))]
+            let contained = (0..<7).filter { interval.contains(sunday + .hours(24 * Int64($0))) }
+            #expect(contained == days.sorted())
+        }
     }
 
     @Test func `texts that are not captured follow the same rules`() {

@@ -83,6 +83,20 @@ import Testing
         #expect((scene.notifications.last?.at ?? 0) >= 410)
     }
 
+    @Test func `the pause after a slow failure counts from its end, and the log names the receiver`() throws {
+        var scene = EngineScene(.simple(interval: 60))
+        scene.answer = { $0.attempt == 1 ? nil : .failed(text: "no", retry: false, reason: .clientError) }
+        scene.post(["alertname": "A"], until: 1000)
+        scene.advance(to: 20)
+        let failed = DeliveryOutcome.Result.failed(text: "slow", retry: true, reason: .serverError)
+        let first = scene.notifications[0].notification.id
+        scene.turn([.delivered(DeliveryOutcome(id: first, result: failed, seconds: 19))])
+        scene.advance(to: 30)
+        #expect(scene.notifications.dropFirst().map { (20.25...20.75).contains($0.at) } == [true])
+        let line = try #require(scene.logs.first { $0.level == .error })
+        #expect(line.fields.contains(LogField("receiver", "team")))
+    }
+
     @Test func `a failing receiver is retried with growing pauses and notified once`() {
         var scene = EngineScene(.simple())
         var failures = 3

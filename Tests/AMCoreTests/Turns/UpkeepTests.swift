@@ -92,7 +92,7 @@ import Testing
         #expect(scene.value.tableSizes.alerts == 0)
     }
 
-    @Test func `flushes set, change and clear the list of intervals that mute a group`() {
+    @Test func `a group lists the intervals that mute it now, whatever its last flush saw`() {
         var settings = Settings.simple(interval: 10) {
             $0.muteTimeIntervals = ["night", "always"]
             $0.activeTimeIntervals = ["never", "void"]
@@ -105,21 +105,23 @@ import Testing
         var scene = EngineScene(settings)
         func marker() -> [String] {
             let view = scene.value.view()
-            return (0..<view.groups.count).compactMap { view.groups[$0] }.flatMap(\.mutedBy)
+            let names = view.groups(AlertQuery(), muted: true, at: scene.now.wall).flatMap(\.mutedBy)
+            #expect(view.groups(AlertQuery(), muted: false, at: scene.now.wall).isEmpty != names.isEmpty)
+            return names
         }
         scene.post(["alertname": "A"], until: 1000)
-        scene.advance(to: 2)
         let outside = marker()
+        scene.advance(to: 2)
         settings.route.activeTimeIntervals = ["void", "always"]
         scene.turn([.reload(settings, generation: 1)])
-        let unchanged = marker()
+        let reloaded = marker()
         scene.advance(to: 12)
         let muted = marker()
         settings.route.muteTimeIntervals = []
         scene.turn([.reload(settings, generation: 2)])
         scene.advance(to: 22)
         #expect(
-            [outside, unchanged, muted, marker()] == [["never", "void"], ["never", "void"], ["always"], []])
+            [outside, reloaded, muted, marker()] == [["never", "void"], ["always"], ["always"], []])
         #expect(scene.sent == ["12.0 +A - first notification"])
         #expect(scene.value.counters.suppressed[.activeTimeInterval] == 1)
         #expect(scene.value.counters.suppressed[.muteTimeInterval] == 1)

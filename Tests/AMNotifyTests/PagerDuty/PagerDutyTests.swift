@@ -20,9 +20,9 @@ import Testing
                 Self.second, 400, "{\"message\":\"m\",\"errors\":[\"a\",\"b\"]}",
                 "failed, clientError: unexpected status code 400: m: a,b"
             ),
-            (Self.first, 429, "x", "failed, other: unexpected status code 429"),
-            (Self.first, 403, "x", "retry, other: unexpected status code 403"),
-            (Self.first, 500, "x", "retry, other: unexpected status code 500"),
+            (Self.first, 429, "x", "failed, rateLimited: unexpected status code 429"),
+            (Self.first, 403, "x", "retry, rateLimited: unexpected status code 403"),
+            (Self.first, 500, "x", "retry, serverError: unexpected status code 500"),
         ]
         var faults: [String] = []
         for (entry, status, body, expected) in table {
@@ -31,6 +31,15 @@ import Testing
             if result != expected { faults.append("\(status) \(body): \(result)") }
         }
         #expect(faults == [])
+    }
+
+    @Test func `a key whose template fails and a timeout have their own reasons`() async throws {
+        let template = try Attempts("pagerduty", "{routing_key: '{{ .Nope }}'}")
+        #expect(await template.attempt().hasPrefix("failed, templateError:"))
+        let slow = try Attempts("pagerduty", "{routing_key: k, timeout: 1s}") { _ in
+            .failure(TransportFailure(.timeout, "too late"))
+        }
+        #expect(await slow.attempt().hasPrefix("retry, contextDeadlineExceeded:"))
     }
 
     @Test func `an event is small enough, whichever of its texts is long`() async throws {
@@ -54,18 +63,21 @@ import Testing
         let table = [
             (
                 Self.second,
-                "retry, other: failed to post message to PagerDuty: Post \"https://h/v2\": \(cause)"
+                "retry, requestError: failed to post message to PagerDuty: Post \"https://h/v2\": \(cause)"
             ),
-            (Self.first, "retry, other: failed to post message to PagerDuty v1: Post \"\(url)\": \(cause)"),
+            (
+                Self.first,
+                "retry, requestError: failed to post message to PagerDuty v1: Post \"\(url)\": \(cause)"
+            ),
             (
                 "{service_key_file: /k}",
-                "failed, other: failed to read service key from file: open /k: no such file or directory"
+                "failed, fileReadError: failed to read service key from file: open /k: no such file or directory"
             ),
             (
                 "{routing_key_file: /k}",
-                "failed, other: failed to read routing key from file: open /k: no such file or directory"
+                "failed, fileReadError: failed to read routing key from file: open /k: no such file or directory"
             ),
-            ("{service_key: '{{ \"\" }}'}", "failed, other: service key cannot be empty"),
+            ("{service_key: '{{ \"\" }}'}", "failed, configError: service key cannot be empty"),
         ]
         var faults: [String] = []
         for (entry, expected) in table {

@@ -49,7 +49,9 @@ extension ReplayCase {
             headers[name.lowercased()] = values.map(ReplayTokens.filled)
         }
         let newer = json["delta_0_34"]
-        let newBody = newer?["bodies"]?[String(number)].map { $0.string ?? $0["raw"]?.string ?? "" }
+        let newBody = (json["delta_0_35"]?["bodies"] ?? newer?["bodies"])?[String(number)].map {
+            $0.string ?? $0["raw"]?.string ?? ""
+        }
         var body = ReplayTokens.filled(newBody ?? request["body"]?["raw"]?.string ?? "")
         if newer?["routeLabels"]?.bool == true, let place = body.ranges(of: #","externalURL":"#).last {
             body.insert(contentsOf: #","routeLabels":{}"#, at: place.lowerBound)
@@ -182,7 +184,7 @@ extension ReplayCase {
 
     /// A metric with the reason of the newer version.
     private func newerName(_ name: String) -> String {
-        let delta = json["delta_0_34"] ?? json["delta_after_0_34"]
+        let delta = json["delta_0_34"] ?? json["delta_0_35"]
         for (old, new) in delta?["failed_reason"]?.object ?? [] {
             if name == "notifications_failed_total{reason=\(old)}" {
                 return "notifications_failed_total{reason=\(new.string ?? "")}"

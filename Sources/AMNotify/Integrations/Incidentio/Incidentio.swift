@@ -16,12 +16,17 @@ package struct Incidentio: Integration {
     private let client: HTTPClientOptions
     private let maxAlerts: Int
     private let timeout: GoDuration
+    /// Shape: sorted by name in byte order.
+    private let metadata: [(name: String, value: MessageTemplate)]
 
     /// A token file is read here, once.
     init(_ section: IncidentioSection, _ resources: IntegrationResources) throws(ConfigError) {
         address = SecretAddress(section.url, file: section.urlFile)
         maxAlerts = Int(clamping: section.maxAlerts)
         timeout = section.timeout
+        metadata = section.metadata.sorted { $0.key.precedesByBytes($1.key) }.map {
+            ($0.key, resources.text($0.value))
+        }
         var client = try HTTPClientOptions(section.http ?? .standard, resources.files)
         if let token = try Self.token(section, resources) {
             client.authorization = .credentials(type: "Bearer", .inline(token))
@@ -53,18 +58,28 @@ package struct Incidentio: Integration {
         return Receipt()
     }
 
-    private func message(_ notification: Notification, _ context: IntegrationContext) -> MessageJSON {
-        var message = MessageJSON(notification, maxAlerts: maxAlerts, externalURL: context.externalURL)
-        message.version = "1"
-        return message
+    /// The templates see the alerts that `max_alerts` leaves.
+    private func renderedMetadata(_ notification: Notification, _ context: IntegrationContext) -> LabelSet {
+        guard !metadata.isEmpty else { return LabelSet() }
+        var shown = notification
+        if maxAlerts > 0 { shown.alerts = Array(shown.alerts.prefix(maxAlerts)) }
+        let rendering = Rendering(shown, over: context)
+        return LabelSet(
+            sorted: metadata.map { Label($0.name, rendering.optional($0.value, "metadata.\($0.name)")) })
     }
 
     /// The whole notification, or as much of it as incident.io accepts: its first alert, with shorter
     /// annotations if necessary.
     private func body(_ notification: Notification, _ context: IntegrationContext) -> [UInt8] {
-        let whole = message(notification, context).bytes()
+        let metadata = renderedMetadata(notification, context)
+        func message(_ notification: Notification) -> MessageJSON {
+            var message = MessageJSON(notification, maxAlerts: maxAlerts, externalURL: context.externalURL)
+            (message.version, message.metadata) = ("1", metadata)
+            return message
+        }
+        let whole = message(notification).bytes()
         guard whole.count > Self.largestBody else { return whole }
-        var short = message(notification, context).bytes(showing: 1)
+        var short = message(notification).bytes(showing: 1)
         if short.count > Self.largestBody {
             var notification = notification
             notification.alerts = notification.alerts.map { alert in
@@ -75,7 +90,7 @@ package struct Incidentio: Integration {
                     })
                 return alert
             }
-            short = message(notification, context).bytes(showing: 1)
+            short = message(notification).bytes(showing: 1)
         }
         let sizes = [
             LogField("original_size", .int(whole.count)), LogField("final_size", .int(short.count)),

@@ -21,6 +21,8 @@ package struct IncidentioSection: Sendable {
     package var maxAlerts: UInt64 = 0
     /// The time limit of one attempt. 0: what remains of `group_interval`.
     package var timeout = GoDuration.zero
+    /// Further fields of the message.
+    package var metadata: [String: String] = [:]
 
     private init() {}
 }
@@ -48,6 +50,7 @@ extension IncidentioSection: IntegrationSection {
             Field("alert_source_token_file", \.alertSourceTokenFile, .string),
             Field("max_alerts", \.maxAlerts, .uint64, print: .always),
             Field("timeout", \.timeout, .goDuration, print: .always),
+            Field("metadata", \.metadata, .map(.template)),
         ]
     ) { (incident, _) throws(ConfigError) in
         try incident.check()

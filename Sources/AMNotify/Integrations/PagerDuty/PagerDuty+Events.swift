@@ -86,15 +86,22 @@ extension PagerDuty {
     private func currentKey(
         _ rendering: Rendering, _ kind: String, _ context: IntegrationContext
     ) async throws(DeliveryFailure) -> String {
-        let template = try await key.template(context, refusal: "failed to read \(kind) key from file: ")
+        let template: MessageTemplate
+        do throws(DeliveryFailure) {
+            template = try await key.template(context, refusal: "failed to read \(kind) key from file: ")
+        } catch {
+            throw DeliveryFailure(error.text, mayRetry: error.mayRetry, reason: .fileReadError)
+        }
         let current: String
         do throws(DeliveryFailure) {
             current = try rendering.required(template, "\(kind)_key")
         } catch {
-            throw error.prefixed("failed to template PagerDuty \(version == .one ? "v1" : "v2") message: ")
+            throw DeliveryFailure(
+                "failed to template PagerDuty \(version == .one ? "v1" : "v2") message: \(error.text)",
+                mayRetry: false, reason: .templateError)
         }
         guard !current.isEmpty else {
-            throw DeliveryFailure("\(kind) key cannot be empty", mayRetry: false)
+            throw DeliveryFailure("\(kind) key cannot be empty", mayRetry: false, reason: .configError)
         }
         return current
     }

@@ -88,8 +88,11 @@ package struct PagerDuty: Integration {
         let words = sender.timeoutText.map { "\($0): \($0)" }
         switch await sender.send("POST", url, body) {
         case .success(let answer): try check(answer)
-        case .failure(let failure):
-            var failure = failure.delivery(ownLimit: words, isURLShown: true)
+        case .failure(let cause):
+            var failure = cause.delivery(ownLimit: words, isURLShown: true)
+            if failure.reason == .other {
+                failure.reason = cause.kind == .timeout ? .contextDeadlineExceeded : .requestError
+            }
             let service = version == .one ? "PagerDuty v1" : "PagerDuty"
             failure.text = "failed to post message to \(service): \(failure.text)"
             throw failure
@@ -104,14 +107,14 @@ package struct PagerDuty: Integration {
             })
     }
 
-    /// Failures of version 1 have no reason.
+    /// Version 1 says "too fast" with 403.
     private func check(_ answer: IncomingResponse) throws(DeliveryFailure) {
         do throws(DeliveryFailure) {
             try StatusRule.check(
                 answer, details: Self.details(answer), alsoRetried: version == .one ? [403] : [429])
         } catch {
             var failure = error
-            if version == .one { failure.reason = .other }
+            if version == .one, answer.status == 403 { failure.reason = .rateLimited }
             throw failure
         }
     }

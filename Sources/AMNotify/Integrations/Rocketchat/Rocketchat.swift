@@ -46,6 +46,7 @@ package struct Rocketchat: Integration {
             "text": resources.text(section.text), "emoji": resources.text(section.emoji),
             "avatar": resources.text(section.iconURL), "image_url": resources.text(section.imageURL),
             "thumb_url": resources.text(section.thumbURL),
+            "message_text": resources.text(section.messageText),
         ]
         hasDefaultColor = section.color == RocketchatSection.defaultColor
         fields = section.fields.compactMap { $0 }.map { field in
@@ -112,6 +113,7 @@ package struct Rocketchat: Integration {
         if !actions.isEmpty { attachment.objects("actions", actionObjects(rendering)) }
         var body = JSONObject()
         body.textIfAny("channel", channel)
+        body.textIfAny("text", templates["message_text"].map { rendering.message($0, "message_text") } ?? "")
         body.textIfAny("emoji", optional("emoji", "emoji"))
         body.textIfAny("avatar", optional("avatar", "icon_url"))
         body.objects("attachments", [attachment])

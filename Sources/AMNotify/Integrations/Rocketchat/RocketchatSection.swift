@@ -28,6 +28,8 @@ package struct RocketchatSection: Sendable {
     package var titleLink = ""
     /// The text.
     package var text = ""
+    /// The text above the attachment, which push notifications show.
+    package var messageText = ""
     /// The emoji beside the name.
     package var emoji = ""
     /// The URL of the picture beside the name.
@@ -95,6 +97,7 @@ extension RocketchatSection: IntegrationSection {
         Field("title", \.title, .template),
         Field("title_link", \.titleLink, .template),
         Field("text", \.text, .template),
+        Field("message_text", \.messageText, .template),
         Field(
             "fields", \.fields,
             .list(.optional(RocketchatField.section.type), named: "[]*config.RocketchatAttachmentField")),

@@ -47,6 +47,7 @@ extension TelegramSection.Threading {
 
 extension TelegramSection: IntegrationSection {
     package static let kind = "telegram"
+    package static var isTimeoutOwn: Bool { false }
     package static let typeName = "telegram.TelegramConfig"
     package static var globalFields: [Field<GlobalSettings>] { Global.fields }
 
