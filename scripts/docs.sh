@@ -13,3 +13,4 @@ if [ "${1:-}" != --check ]; then
 fi
 python3 scripts/manual "$@" .build/debug
 python3 scripts/include_examples.py "$@"
+python3 Tests/Manual/config_schema.py --quiet

@@ -41,6 +41,7 @@ def main() -> None:
         f"{name}.distroless.tar": image(contents, f"{version}-distroless", stack[:-1]),
         f"{name}.debug": contents.symbols,
         f"{name}.cdx.json": contents.bill_of_materials(contents.linked),
+        f"amserver-{version}.schema.json": read("api/alertmanager.schema.json"),
     }
     sums = "".join(f"{sha256(file.content).hexdigest()}  {path}\n" for path, file in artifacts.items())
     shutil.rmtree(ROOT / "dist", ignore_errors=True)

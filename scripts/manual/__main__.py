@@ -1,4 +1,4 @@
-"""Writes the parts of the manual between `<!-- generated: NAME … -->` and `<!-- end -->`.
+"""Writes the parts of the manual between `<!-- generated: NAME … -->` and `<!-- end -->`, and the schema.
 
     manual [--check] [FOLDER]
 
@@ -17,6 +17,7 @@ import settings
 from declarations import ROOT
 from integrations import Tables
 from routes import routes
+from schema import schema
 
 BLOCK = re.compile(r"^(<!-- generated: (\S+) [^\n]*-->\n).*?^<!-- end -->$", re.MULTILINE | re.DOTALL)
 
@@ -31,7 +32,7 @@ def pages(tables: Tables, programs: Path | None) -> dict[Path, str]:
         "inherited-metrics": metrics.inherited(),
         "routes": routes(),
     }
-    result = {}
+    result = {ROOT / "api/alertmanager.schema.json": schema(tables)}
     if programs:
         parts["flags"] = flags.tables(programs / "amserver")
         result[ROOT / "docs/man/amtool.1"] = flags.output(programs / "amtool", "--help-man")

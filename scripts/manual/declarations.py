@@ -56,13 +56,15 @@ class Declarations:
         self.initial: dict[Member, str] = {}
         self.fields: dict[Member, str] = {}
         self.kinds: dict[str, str] = {}
+        # The text of each type, with that of its extensions.
+        self.bodies: dict[str, str] = {}
         for folder in ["AMConfig", "AMNotify"]:
             for path in sorted((ROOT / "Sources" / folder).rglob("*.swift")):
                 self.read(path.read_text())
 
     def read(self, text: str) -> None:
         """Reads a file: its types one by one, nested ones with the name of the outer one."""
-        outer = r"^(?:package )?(?:struct|extension) ([\w.]+)[^\n]*\{\n(.*?)^\}"
+        outer = r"^(?:package |private )?(?:struct|extension) ([\w.]+)[^\n]*\{\n(.*?)^\}"
         nested = r"^    (?:package )?struct (\w+)[^\n]*\{\n(.*?)^    \}"
         for match in re.finditer(outer, text, re.M | re.S):
             for inner in re.finditer(nested, match[2], re.M | re.S):
@@ -70,6 +72,7 @@ class Declarations:
             self.read_type(match[1], match[2], " " * 4)
 
     def read_type(self, name: str, body: str, indent: str) -> None:
+        self.bodies[name] = self.bodies.get(name, "") + body
         kind = re.search(r'static let kind = "(\w+)"', body)
         if kind:
             self.kinds[kind[1]] = name

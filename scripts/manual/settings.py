@@ -23,14 +23,19 @@ WRITTEN = [
 ]
 
 
-def global_rows(tables: Tables) -> Iterator[Row]:
-    """The settings of `global` that the integrations declare."""
+def global_keys() -> Iterator[tuple[str, str, str]]:
+    """The settings of `global` that the integrations declare: name, type and default."""
     for path in sorted((ROOT / "Sources/AMNotify").rglob("*.swift")):
         text = path.read_text()
         for found in re.finditer(r"= GlobalKey(?=\()", text):
             name, kind, *default = arguments(text[found.end() + 1 : closing(text, found.end())])
             value = re.sub(r"^default: (?:WebURL\(\s*known: (.*)\))?", r"\1", "".join(default))
-            yield Row([name.strip('"')], shown_type(kind, tables.section(kind, "")), shown_default(value), "")
+            yield name.strip('"'), kind, value
+
+
+def global_rows(tables: Tables) -> Iterator[Row]:
+    for name, kind, value in global_keys():
+        yield Row([name], shown_type(kind, tables.section(kind, "")), shown_default(value), "")
 
 
 def global_table(tables: Tables) -> str:
