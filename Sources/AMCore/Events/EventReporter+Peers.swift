@@ -43,7 +43,7 @@ extension EventReporter {
     {
         tables.prefetchLabels(of: tables.groups[at].alerts)
         var alerts = [Flush.FlushAlert](tables.groups[at].alerts, tables, at: .zero)
-        for i in alerts.indices { alerts[i].isResolved = resolved.contains(alerts[i].hash) }
+        for i in alerts.indices { alerts[i].life = resolved.contains(alerts[i].hash) ? .resolved : .firing }
         let listed = alerts.indices.filter { alerts[$0].isResolved || firing.contains(alerts[$0].hash) }
         return NotifiedAlert.list(listed, of: alerts, tables)
     }
