@@ -257,7 +257,7 @@ package struct Alertmanager: Sendable {
         switch item {
         case .group(let index, let number, let timer):
             tables.groups.slots[Int(index)].map { $0.number == number && $0.timer == timer } ?? false
-        case .retry(let flush, _, _), .throttled(let flush, _, _), .deadline(let flush):
+        case .retry(let flush, _, _), .throttled(let flush, _, _), .deadline(let flush), .renewal(let flush):
             tables.flushes[flush] != nil
         case .regroup: regrouping != nil
         case .reviewGroup(let index): onCall.awaitsReview(group: index)
@@ -273,7 +273,8 @@ package struct Alertmanager: Sendable {
         let group: UInt32? =
             switch item {
             case .group(let index, _, _), .reviewGroup(let index): index
-            case .retry(let flush, _, _), .deadline(let flush): tables.flushes[flush]?.group
+            case .retry(let flush, _, _), .deadline(let flush), .renewal(let flush):
+                tables.flushes[flush]?.group
             case .queue(let index): queues.awaitsTimer(index) ? queues.all[index].items.first?.group : nil
             default: nil
             }
@@ -285,6 +286,7 @@ package struct Alertmanager: Sendable {
         switch item {
         case .group(let index, _, _): if isCurrent(item) { groupIsDue(index, item, hasWaited: hasWaited) }
         case .retry(let flush, let delivery, let attempt): retry(flush, delivery, attempt: attempt)
+        case .renewal(let flush): renewFlush(flush)
         case .deadline(let flush): deadlinePassed(flush)
         case .reviewGroup(let index): tellOnCall(.groupIsDue(index, isRegrouping: regrouping != nil))
         case .reviewSilence(let number): tellOnCall(.silenceIsDue(number, nodeCondition))

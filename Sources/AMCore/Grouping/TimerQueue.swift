@@ -11,6 +11,7 @@ struct TimerQueue: Sendable {
         case retry(flush: UInt64, delivery: Int, attempt: Int)
         /// The deadline of a flush.
         case deadline(flush: UInt64)
+        case renewal(flush: UInt64)
         /// Look at a watched group between its flushes.
         case reviewGroup(index: UInt32)
         /// Look at a silence that ends itself or returns.

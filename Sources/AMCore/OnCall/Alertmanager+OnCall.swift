@@ -13,6 +13,7 @@ extension Alertmanager {
         case .reviewGroup(let at, let due): timers.add(.reviewGroup(index: at), at: due)
         case .reviewSilence(let number, let due): timers.add(.reviewSilence(number: number), at: due)
         case .flush(let at): schedule(at, in: .zero)
+        case .renewFlush(let number): timers.add(.renewal(flush: number), at: now.steady)
         case .writeGroup(let at): writeGroup(at)
         case .record(let entry): write(entry, isShared: false)
         case .create(let silence):

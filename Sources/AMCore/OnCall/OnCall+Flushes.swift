@@ -8,6 +8,7 @@ extension OnCall {
         let at = flush.group
         let own = tables.ownRecipient(of: tables.route(of: at), at: now.wall)
         watch(at, tables)
+        let handledUpTo = watches[at]?.handledUpTo
         let (hasEvent, hasFreeAlerts) = review(at, flush, tables)
         if flush.called == nil {
             watches.urgentGroups.remove(at)
@@ -15,6 +16,8 @@ extension OnCall {
             // This flush is for one integration, and the event concerns all.
             watches.urgentGroups.insert(at)
             actions.append(.flush(at))
+        } else if handledUpTo != watches[at]?.handledUpTo {
+            actions.append(.renewFlush(flush.number))
         }
         if hasFreeAlerts, own.integrations.isEmpty { beginEscalation(at, tables) }
         var marks = marks(of: flush, tables)

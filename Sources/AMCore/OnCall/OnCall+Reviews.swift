@@ -46,6 +46,11 @@ extension OnCall {
         if hasEvent, tables.groups[at].wasFlushed || watches[at]?.escalation.unacknowledgedSince != nil {
             watches.urgentGroups.insert(at)
             actions.append(.flush(at))
+        } else if let running = tables.groups[at].flush,
+            before.handledUpTo < watches[at]?.handledUpTo ?? .zero
+        {
+            // An acknowledgement stops its attempts.
+            actions.append(.renewFlush(running))
         }
         before.reviewedAt = now.wall
         if before != watches[at] { actions.append(.writeGroup(at)) }
@@ -78,10 +83,9 @@ extension OnCall {
         let latest =
             (steps.filter { $0 <= now.wall } + silenced + survey.freeAlerts.map(\.marks.freedAt)).max()
             ?? .zero
-        // An acknowledgement also stops the attempts of a running flush.
-        let heedsAcknowledgements =
-            tables.groups[at].flush != nil
-            || entry.recipients.contains { $0.integrations.contains(where: \.notifyAcknowledged) }
+        let heedsAcknowledgements = entry.recipients.contains {
+            $0.integrations.contains(where: \.notifyAcknowledged)
+        }
         let hasEvent = max(latest, heedsAcknowledgements ? survey.acknowledgedAt : .zero) > watch.handledUpTo
         watch.handledUpTo = min(max(watch.handledUpTo, latest, survey.acknowledgedAt), now.wall)
         watch.reviewedAt = now.wall

@@ -43,6 +43,8 @@ enum OnCallAction {
     case reviewSilence(UInt32, at: SteadyTime)
     /// Flush a group now, even if a flush of it is running.
     case flush(UInt32)
+    /// Decide a running flush anew. Peers may have none running, so the timer of its group does not move.
+    case renewFlush(UInt64)
     /// Write a group's row, because its watch has changed.
     case writeGroup(UInt32)
     /// Put an entry into the notification log of this node alone.

@@ -14,6 +14,15 @@ extension Alertmanager {
         if let flush = makeFlush(at) { settle(flush) }
     }
 
+    /// Replaces a running flush by one that sees the group as it is now.
+    mutating func renewFlush(_ number: UInt64) {
+        guard let at = tables.flushes[number]?.group else { return }
+        guard regrouping == nil, cluster?.isHoldingNotifications != true else {
+            return timers.add(.renewal(flush: number), at: now.steady + options.limits.reviewDelay)
+        }
+        if let flush = makeFlush(at) { settle(flush) }
+    }
+
     /// A flush that has gone as far as it can, and is yet to be settled; nil: the group is empty.
     /// - Parameter called: The one integration that it is for, because its queue is sending.
     mutating func makeFlush(_ at: UInt32, for called: IntegrationID? = nil) -> Flush? {

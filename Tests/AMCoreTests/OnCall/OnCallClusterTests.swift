@@ -31,6 +31,18 @@ struct OnCallClusterTests {
             ])
     }
 
+    /// Only the second node has a flush running, because it waits for its position until 45.
+    @Test func `an acknowledgement leaves the timers of the nodes in step`() {
+        var scene = ClusterScene(.onCall(steps: [.to("backup", after: 900)]), count: 2)
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 9_000, to: [0, 1])
+        scene.run(to: 40)
+        scene.turn(1, [.setSilence(SilenceDraft("A", 40...800, SilenceDraft.acknowledging), scene.request())])
+        scene.run(to: 135)
+        scene.post(["alertname": "B"], until: 9_000, to: [0, 1])
+        #expect(Self.pages(&scene, until: 300) == ["230 a team ~A+B new alerts added"])
+    }
+
     /// The acknowledgement makes both nodes flush at 60 and at 160, and the second one waits until 175.
     @Test(arguments: [165, 174, 175] as [Int64])
     func `a mute that ends while a node waits for its position is notified once`(end: Int64) {
