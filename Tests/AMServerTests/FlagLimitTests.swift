@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test func `zero means no limit or the default, or is refused with the name of the flag`() async throws {
-        #expect(Self.names.count == 27)
+        #expect(Self.names.count == 28)
         var allowed: [String] = []
         var failures: [String] = []
         for flag in Self.names {
@@ -56,7 +56,8 @@ import Testing
                 "--alerts.total-limit=0", "--dispatch.start-delay=0", "--history.retention=0",
                 "--web.get-concurrency=0",
                 "--web.timeout=0", "--web.max-body-bytes=0", "--web.max-streams=0",
-                "--cluster.settle-timeout=0", "--shadow.warm-up=0", "--auto-gomemlimit.ratio=0",
+                "--cluster.settle-timeout=0", "--shadow.warm-up=0",
+                "--auto-gomemlimit.refresh-interval=0", "--auto-gomemlimit.ratio=0",
             ])
         #expect(try await Self.trial(allowed) == "works")
     }

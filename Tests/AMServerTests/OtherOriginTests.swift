@@ -10,7 +10,7 @@ import Testing
     private static let (karma, allowOrigin) = ("https://karma.example.org", "Access-Control-Allow-Origin")
 
     private static func warnsAtStart(_ node: TestNode) -> Bool {
-        node.log.messages.contains { $0.hasPrefix("WARN") && $0.contains("--web.cors.origin") }
+        node.log.messages.contains { $0.hasPrefix("WARN \"Any web page") }
     }
 
     private static func post(on node: TestNode, from origin: String, _ body: String = "[]") async throws
@@ -38,7 +38,7 @@ import Testing
             #expect(try await Self.post(on: node, from: origin) == (allowed == nil ? 403 : 200))
         }
         #expect(!Self.warnsAtStart(node))
-        #expect(try await !node.get("/api/v2/status").text.contains("another origin"))
+        #expect(try await !node.get("/api/v2/status").text.contains("has changed something"))
     }
 
     @Test func `senders, signed links and the own pages behind a proxy always pass`() async throws {

@@ -12,7 +12,7 @@ import Testing
 @Suite(.serialized, .timeLimit(.minutes(2))) struct ServerTests {
     @Test func `an alert is notified, listed and silenced, and a stop is logged`() async throws {
         let receiver = try TestReceiver()
-        let node = try TestNode(TestNode.configuration(receiver))
+        let node = try TestNode(TestNode.configuration(receiver), ["--web.cors.origin="])
         let ready = try await node.get("/-/ready")
         let posted = try await node.post("Up", ",\"annotations\":{\"a\":\"b\"}")
         let listed = try await node.get("/api/v2/alerts").text

@@ -28,7 +28,8 @@ import Testing
         #expect(posted == 200 && answer.headers["Content-Type"] == "application/json")
         #expect(
             text(answer)
-                == "[{\"alert\":" + alert.dropFirst().dropLast(2) + ",\"groups\":[" + head + rest
+                == "[{\"alert\":" + alert.dropFirst().dropLast(2) + ",\"resolvable\":true,\"groups\":[" + head
+                + rest
                 + "[\"always\"],\"receiver\":\"db\",\"state\":\"unprocessed\",\"integrations\":["
                 + "{\"name\":\"webhook\",\"index\":0},{\"name\":\"webhook\",\"index\":1}]}," + head + rest
                 + "[],\"receiver\":\"all\",\"state\":\"unprocessed\",\"integrations\":[]}]}]\n")

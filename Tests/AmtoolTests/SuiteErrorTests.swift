@@ -67,7 +67,7 @@ import Testing
                 "t.yml:9:68: \"none\" is no reason; there are: first notification, new alerts added, "
                     + "all alerts resolved, some alerts resolved, repeat interval elapsed, acknowledged, "
                     + "no longer muted, not acknowledged, notification failed: RECEIVER/KIND[0], handover, "
-                    + "unknown",
+                    + "silenced, escalated by NAME, unknown",
                 "t.yml:10:3: another test, on line 3, has the name \"a\"",
             ]
         ),

@@ -151,7 +151,8 @@ def a_person_ends_an_alert_whose_recovery_is_lost(program: str, amtool: str) -> 
         server.request("POST", old, "action=resolve", FORM)
         assert len(get(server, "alerts")) == 1, "the link of one incident has ended the next"
         assert 'value="resolve"' in server.request("GET", link)[2]
-        assert "Resolved by backup" in server.request("POST", link, "action=resolve&createdBy=backup", FORM)[2]
+        page = server.request("POST", link, "action=resolve&createdBy=backup", FORM)[2]
+        assert "Resolved by backup" in page
         fail(3)
         until("its record", lambda: "by backup" in tool(amtool, server, "history"))
 
@@ -181,7 +182,8 @@ def every_refusal_is_counted(program: str, amtool: str) -> None:
             with socket.create_connection(("127.0.0.1", server.port), timeout=30) as client:
                 client.sendall(f"{start} HTTP/1.1\r\nHost: a\r\nContent-Length: {size}\r\n\r\n".encode())
                 assert client.recv(100).startswith(b"HTTP/1.1 %d" % status)
-            assert re.search(f'inbound_refused_total.reason="{reason}".* 1', server.request("GET", "/metrics")[2])
+            metrics = server.request("GET", "/metrics")[2]
+            assert re.search(f'inbound_refused_total.reason="{reason}".* 1', metrics)
             assert f"got {status}" in str(get(server, "status")["warnings"])
 
 

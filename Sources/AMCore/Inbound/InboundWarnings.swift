@@ -39,6 +39,7 @@ package struct InboundWarnings: Sendable {
     }
 
     private func recent(at now: SteadyTime) -> [String: Tally] {
+        // any order, it stays a dictionary
         tallies.filter { now < $0.value.last.at + Self.shownFor }
     }
 }

@@ -185,7 +185,7 @@ private struct Candidate {
             fingerprint: alert.fingerprint, labels: labels, annotations: alert.annotationsAndURL.annotations,
             generatorURL: "", times: alert.times, isResolved: false)
         notified.acknowledgedBy = status.acknowledgedBy ?? ""
-        notified.isNew = newSince.map { $0 <= alert.times.startsAt } ?? false
+        if let newSince { notified.isNew = newSince <= alert.times.startsAt }
         return notified
     }
 

@@ -65,7 +65,7 @@ struct BundleTests {
         var scene = EngineScene(.telephone(), firing: "A", "B")
         for (name, second) in [("C", 20.0), ("D", 60), ("E", 100)] { scene.fire(name, at: second) }
         #expect(scene.calls(until: 290) == ["10 +A+B", "130 +C+D+E"])
-        #expect(scene.notifications.last?.notification.names == "+E")
+        #expect(scene.notifications.last?.notification.names == "+C")
         #expect(scene.disk.logEntries.keys.count { $0.integration == "twilio" } == 5)
     }
 

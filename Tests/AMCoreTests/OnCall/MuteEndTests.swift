@@ -23,6 +23,7 @@ struct MuteEndTests {
         if mute == .inhibition { scene.post(["alertname": "Source"], until: 540) }
         scene.advance(to: 200)
         scene.restart()
+        if mute == .inhibition { scene.post(["alertname": "Source"], until: 540) }
         return scene
     }
 

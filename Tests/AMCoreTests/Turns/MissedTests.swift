@@ -22,6 +22,7 @@ import Testing
         if let restartAt {
             scene.advance(to: restartAt)
             scene.restart()
+            scene.post(["alertname": "A"], until: 12)
         }
         scene.advance(to: 30)
         scene.notifications = []

@@ -76,11 +76,9 @@ import Testing
         scene.post(["alertname": "A"], until: 50)
         scene.advance(to: 10)
         scene.restart(after: 100)
-        scene.advance(to: 700)
-        #expect(
-            scene.sent == ["1.0 +A - first notification", "411.0 + -A all alerts resolved"]
-                || scene.sent.count == 2 && scene.sent.last?.hasSuffix("all alerts resolved") == true)
-        #expect((scene.notifications.last?.at ?? 0) >= 410)
+        scene.advance(to: 1100)
+        #expect(scene.sent.count == 2 && scene.sent.last?.hasSuffix("all alerts resolved") == true)
+        #expect((1010...1021).contains(scene.notifications.last?.at ?? 0))
     }
 
     @Test func `the pause after a slow failure counts from its end, and the log names the receiver`() throws {

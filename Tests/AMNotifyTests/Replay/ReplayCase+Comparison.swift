@@ -97,6 +97,10 @@ extension ReplayCase {
             for (key, value) in line.object ?? [] where key != "duration" {
                 shown[key] = newerSize(key, ReplayTokens.filled(value.string ?? ""))
             }
+            // Since 0.35 this line names the receiver, with which its error begins.
+            if shown["msg"] == "Notify for alerts failed" {
+                shown["receiver"] = shown["err"].map { String($0.prefix { $0 != "/" }) }
+            }
             return shown
         }
         if isCollapsed {

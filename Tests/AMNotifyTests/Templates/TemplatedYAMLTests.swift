@@ -28,13 +28,13 @@ import Testing
 
     @Test func `captured scalars are read as in Alertmanager`() throws {
         let (value, json) = try payload("payload-scalars")
-        let wanted = json["requests"]?[0]?["body"]?["raw"]?.string ?? "none"
+        let wanted = json["delta_0_35"]?["bodies"]?["1"]?.string ?? "none"
         #expect(try rendered(value) + "\n" == wanted)
     }
 
     private static let values: [(value: YAMLValue, json: String)] = [
         (.text("{{ .Status }}"), #""firing""#), (.text("{{ len .Alerts }}"), "3"),
-        (.text(#""{{ len .Alerts }}""#), #""\"3\"""#), (.int(-7), "-7"),
+        (.text(#""{{ len .Alerts }}""#), #""3""#), (.int(-7), "-7"),
         (.uint(.max), "18446744073709551615"),
         (.float(0.5), "0.5"), (.bool(true), "true"), (.null, "null"), (.text(""), "null"),
         (.text(#"{"a": "12", "b": 12, 3: x}"#), #"{"a":"12","b":12}"#),

@@ -16,7 +16,9 @@ export const storySign = ({ severity }) => severitySign(severity, `${severity.na
  * @param {Period & {annotations?: Labels}} period
  */
 export function endingText({ from, to, annotations }) {
-  return to ? `${endTitle(annotations)} at ${calendar.moment(to)} after ${formatDuration(to - from)}` : "Resolved";
+  return to
+    ? `${endTitle(annotations)} at ${calendar.moment(to)} after ${formatDuration(to - from)}`
+    : "Resolved";
 }
 
 /**

@@ -58,7 +58,11 @@ export function detailsPanel(id) {
         h("strong.tone", { class: [alert.state === "firing" && alert.severity.level] }, alert.severity.name),
         h("span.soft", timeText(alert.startsAt, `for ${formatDuration(now() - alert.startsAt)}`)),
       ],
-      story && [storySign(story), h("strong", story.severity.name), h("span.soft", story.annotations.amserver_ended ?? "resolved")],
+      story && [
+        storySign(story),
+        h("strong", story.severity.name),
+        h("span.soft", story.annotations.amserver_ended ?? "resolved"),
+      ],
       h(
         "span.end",
         alert && menuButton("Copy", () => copyAlertMenu(alert), { class: "bare" }),
