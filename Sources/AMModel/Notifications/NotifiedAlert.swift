@@ -21,10 +21,20 @@ package struct NotifiedAlert: Sendable {
     package var startOffset: Int16
     package var endsAt: Timestamp
     package var endOffset: Int16
+    /// Most alerts have none, and a burst of notifications waits with many alerts.
+    private var marks: Indirect<(acknowledgedBy: String, silence: NotifiedSilence?)>?
+
     /// Who holds it while it fires; empty: nobody.
-    package var acknowledgedBy = ""
+    package var acknowledgedBy: String {
+        get { marks?.wrappedValue.acknowledgedBy ?? "" }
+        set { if newValue != acknowledgedBy { marks = Indirect(wrappedValue: (newValue, silence)) } }
+    }
+
     /// Only the notice of a silence has silenced alerts.
-    package var silence: NotifiedSilence?
+    package var silence: NotifiedSilence? {
+        get { marks?.wrappedValue.silence }
+        set { marks = Indirect(wrappedValue: (acknowledgedBy, newValue)) }
+    }
 
     package init(
         fingerprint: Fingerprint, labels: LabelSet, annotations: LabelSet, generatorURL: String,
