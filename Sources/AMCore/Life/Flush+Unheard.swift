@@ -21,11 +21,13 @@ extension Flush {
         let (firing, stillOpen) = (Set(entry?.firing ?? []), Set(entry?.stillOpen ?? []))
         func isReported(_ alert: FlushAlert) -> Bool {
             guard alert.isResolved else { return firing.contains(alert.hash) }
-            if stillOpen.contains(alert.hash) || dedup.mustReportMissed { return true }
+            if dedup.mustReportMissed { return true }
             guard let gap = hearing.gap(after: alert.times), gap.follows(endOf: alert.times) else {
-                return firing.contains(alert.hash)
+                return firing.contains(alert.hash) || stillOpen.contains(alert.hash)
             }
+            // What a later entry keeps open may be the next incident, which its sender has yet to repeat.
             return entry?.timestamp ?? .zero <= gap.begin
+                || stillOpen.contains(alert.hash) && hearing.isTrusted(at: startedAt.wall)
         }
         return Set(unheard.filter { !isReported(alerts[$0]) })
     }
@@ -59,15 +61,18 @@ extension Flush {
 
     /// The stage that keeps a group from being reported as resolved while the senders have their time, if another
     /// node or program may know of a firing alert of which this one has not heard.
-    mutating func waitForSenders(_ i: Int, hasPeers: Bool, _ tables: Tables) -> StageResult {
+    mutating func waitForSenders(_ i: Int, mayHavePeers: Bool, _ tables: Tables) -> StageResult {
         let (hearing, delivery) = (tables.hearing, deliveries[i])
         // Without `send_resolved`, an entry goes on listing the alerts whose ends this node has heard.
         guard delivery.reason == .allAlertsResolved, !hearing.isTrusted(at: startedAt.wall),
             let entry = tables.notificationLog[logKey(of: i)],
-            hearing.latest.contains(entry.timestamp) || hasPeers && delivery.integration.sendResolved
+            hearing.latest.contains(entry.timestamp) || mayHavePeers && delivery.integration.sendResolved
         else { return .pass }
-        let heard = alerts(of: i).filter { !hearing.latest.follows(endOf: $0.times) }.map(\.hash)
-        guard !Set(entry.firing).isSubset(of: heard) else { return .pass }
+        let all = alerts(of: i)
+        let heard = all.filter { !hearing.latest.follows(endOf: $0.times) }.map(\.hash)
+        // The start has noted its stored ends in the entry, and those alerts may fire anew by now.
+        let listed = Set(entry.stillOpen).intersection(all.map(\.hash)).union(entry.firing)
+        guard !listed.isSubset(of: heard) else { return .pass }
         defersEnds = true
         return .drop
     }

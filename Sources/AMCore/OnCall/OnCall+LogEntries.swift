@@ -43,10 +43,12 @@ extension OnCall {
     }
 
     /// The alerts of watched groups that stay open although a new entry does not name them.
-    /// - Parameter keepsAll: Whether those stay open too that the groups do not hold.
+    /// - Parameter keepsAll: Whether all of them stay open, in any group.
     private func unnamedOpenAlerts(of entry: LogEntry, keepsAll: Bool, _ tables: Tables) -> Set<UInt64> {
         let watched = watches.groups(withKey: entry.key.groupKey)
-        guard !watched.isEmpty, let previous = tables.notificationLog[entry.key] else { return [] }
+        guard keepsAll || !watched.isEmpty, let previous = tables.notificationLog[entry.key] else {
+            return []
+        }
         let unnamed = Set(previous.openAlerts).subtracting(entry.firing).subtracting(entry.resolved)
         guard !keepsAll, !unnamed.isEmpty else { return unnamed }
         return unnamed.intersection(watched.flatMap { tables.groups[$0].alerts.map(tables.hash) })

@@ -3,8 +3,6 @@ internal import AMText
 /// The stages at which a flush waits for the other nodes of the cluster, and what happens when it
 /// continues.
 extension Alertmanager {
-    var hasPeers: Bool { cluster?.peers.count ?? 0 > 1 }
-
     /// Holds a flush until the cluster has settled and, after a standstill, the node has caught up. Before
     /// that it does not know which notifications the others sent.
     func waitForCluster(_ flush: inout Flush) -> StageResult {

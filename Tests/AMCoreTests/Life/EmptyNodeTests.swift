@@ -1,0 +1,26 @@
+import AMCore
+import AMText
+import Testing
+
+/// A node that returns empty notifies before the senders have repeated all alerts of a group.
+@Suite struct EmptyNodeTests {
+    @Test func `the end of an alert that its notifications have left out is still reported`() {
+        var scene = ClusterScene(.simple(wait: 2, interval: 10, repeatAfter: 10_000), count: 2)
+        func post(_ instance: String, until end: Double) {
+            scene.post(["alertname": "A", "instance": instance], until: end, to: [0])
+        }
+        scene.run(to: 20)
+        post("old", until: 1000)
+        scene.run(to: 40)
+        scene.kill(0)
+        scene.replace(0)
+        scene.run(to: 80)
+        post("new", until: 1000)
+        scene.run(to: 90)
+        post("new", until: 90)
+        scene.run(to: 120)
+        post("old", until: 120)
+        scene.run(to: 400)
+        #expect(scene.sent.map { $0.drop { $0 != "+" } } == ["+A -", "+A -", "+ -A", "+ -A"])
+    }
+}
