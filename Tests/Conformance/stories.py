@@ -1,7 +1,8 @@
 """Plays random stories against AMServer and Alertmanager, and compares what their receivers get.
 
 A story fails if Alertmanager rightly sent something that AMServer did not, or if AMServer sent something
-false. A seed always gives the same steps, at slightly different times. Exit code 0: no story failed.
+false, late, or without a like message of Alertmanager. A seed always gives the same steps, at slightly
+different times. Exit code 0: no story failed.
 """
 
 import argparse

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
-from stories_script import LIFETIME, SOURCE, Settings
+from stories_script import SOURCE, UNCONFIRMED, Settings
 
 # After a crash, a server cannot tell whether an alert was repeated in its last seconds.
 UNWRITTEN = 3.0
@@ -41,7 +41,7 @@ class Post:
     # The earliest and the latest time at which the alert expires; None for a resolved one.
     expires: Span | None
     description: str
-    # Whether the servers were down.
+    # Whether the servers were down, or the rule was pending after a restart.
     is_lost: bool
 
 
@@ -57,10 +57,12 @@ class Facts:
     posts: dict[str, list[Post]]
     # Each with the reload that brought it.
     settings: list[tuple[Span, Settings]]
-    # From the signal until both programs answer again. The stories of a batch share this list and the next.
+    # From the signal until both programs answer again. The stories of a batch share these three lists.
     outages: list[Span]
     # When AMServer may have stood still, because the machine was busy.
     standstills: list[Span]
+    # When the servers were killed.
+    kills: list[float]
     silences: list[Silence] = field(default_factory=list)
 
     def possibilities(self, alert: str, span: Span) -> Iterator[tuple[State, str | None]]:
@@ -95,13 +97,9 @@ class Facts:
         if lost and lost[0].request.begin < resolved and all(one.expires for one in lost):
             resolved = max(one.expires.begin for one in lost if one.expires)
         yield State.RESOLVED, Span(resolved)
-        for outage in self.outages:
-            if post.request.begin < outage.begin < remembered + UNWRITTEN:
-                remembered = max(remembered, outage.end + LIFETIME)
-        # After a standstill, a sender gets as much time again as the alert had.
-        waits = [one for one in self.standstills if one.overlaps(Span(post.request.begin, remembered))]
-        if waits:
-            remembered += waits[-1].end - post.request.begin
+        for gap in sorted(self.outages + self.standstills, key=lambda one: one.begin):
+            if post.request.begin < gap.end and gap.begin < remembered + UNWRITTEN:
+                remembered = max(remembered, gap.end + UNCONFIRMED)
         if remembered > post.expires.end:
             yield State.UNCONFIRMED, Span(post.expires.begin, remembered)
 
@@ -119,9 +117,12 @@ class Facts:
         """Whether an alert was inhibited: one answer, or both."""
         if alert == SOURCE or SOURCE not in self.posts:
             return {False}
+        # An unconfirmed source inhibits only what has not been posted since the gap.
+        answers = {State.FIRING: {True}, State.UNCONFIRMED: {True, False}, State.RESOLVED: {False}}
         return {
-            settings.inhibits and state is not State.RESOLVED
-            for settings in self.possible_settings(span) for state in self.states(SOURCE, span)
+            settings.inhibits and answer
+            for settings in self.possible_settings(span)
+            for state in self.states(SOURCE, span) for answer in answers[state]
         }
 
     def muting(self, alert: str, span: Span) -> set[bool]:

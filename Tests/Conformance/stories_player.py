@@ -11,7 +11,19 @@ from mesh_nodes import stamp
 from server_process import TestError
 from stories_facts import Facts, Post, Silence, Span
 from stories_judge import LAG, RETRIES, Finding, Judge
-from stories_script import LABELS, LIFETIME, RESEND_INTERVAL, Action, Batch, Event, Sender, Step, Story
+from stories_pairs import PairJudge
+from stories_script import (
+    LABELS,
+    LIFETIME,
+    PENDING,
+    RESEND_INTERVAL,
+    Action,
+    Batch,
+    Event,
+    Sender,
+    Step,
+    Story,
+)
 from stories_servers import ANSWERS, Program, now
 
 # Stories and disruptions are generators that take turns in one thread. Each yields while it waits.
@@ -39,10 +51,21 @@ class SentAlert:
     description: str
     resolved: float | None = None
     next_post: float = 0
+    pending_until: float = 0
 
     @property
     def lifetime(self) -> float:
         return HOUR if self.sender is Sender.ONCE else LIFETIME
+
+    def is_pending(self, moment: float) -> bool:
+        return not self.resolved and moment < self.pending_until
+
+    def restart_sender(self) -> None:
+        """It forgets its ends, and what still fires begins anew."""
+        if self.resolved:
+            self.next_post = math.inf
+        elif not self.is_pending(now()):
+            self.starts = self.pending_until = now() + PENDING
 
     def body(self, seed: int, moment: float) -> dict[str, object]:
         body: dict[str, object] = {
@@ -68,6 +91,7 @@ class BatchPlayer:
         self.theirs = Program("Alertmanager", theirs, folder, batch, self.answers)
         self.programs = (self.ours, self.theirs)
         self.outages: list[Span] = []
+        self.kills: list[float] = []
         self.begin = now()
         self.players = [StoryPlayer(story, self) for story in stories]
 
@@ -92,7 +116,7 @@ class BatchPlayer:
             for program in self.programs:
                 program.close()
         for player in self.players:
-            player.findings += player.judge.falsehoods()
+            player.findings += [*player.judge.falsehoods(), *PairJudge(player.judge).findings()]
 
     def check_progress(self, program: Program) -> None:
         if now() - max(program.starts[-1:] + program.clock.ticks[-1:]) > LONGEST_STANDSTILL:
@@ -107,8 +131,9 @@ class BatchPlayer:
             (player, alert) for player in self.players for alert in player.alerts.values()
             if alert.next_post <= begin
         ]
-        if due and self.is_up:
-            self.request("POST", "/api/v2/alerts", [one.body(by.story.seed, begin) for by, one in due])
+        bodies = [one.body(by.story.seed, begin) for by, one in due if not one.is_pending(begin)]
+        if bodies and self.is_up:
+            self.request("POST", "/api/v2/alerts", bodies)
         request = Span(begin, now())
         for player, alert in due:
             player.record_post(alert, request)
@@ -123,6 +148,8 @@ class BatchPlayer:
                 self.reload(reloads)
                 continue
             self.outages.append(Span(now()))
+            if disruption.event is Event.KILL:
+                self.kills.append(now())
             for program in self.programs:
                 (program.server.kill if disruption.event is Event.KILL else program.server.stop)()
             yield from wait(disruption.downtime)
@@ -130,6 +157,9 @@ class BatchPlayer:
                 program.start()
             self.outages[-1] = Span(self.outages[-1].begin, now())
             self.note("started")
+            for alert in (alert for player in self.players for alert in player.alerts.values()):
+                if alert.sender is Sender.REBOOTED:
+                    alert.restart_sender()
 
     def reload(self, number: int) -> None:
         settings = [player.story.settings[number] for player in self.players]
@@ -157,7 +187,7 @@ class StoryPlayer:
         self.story, self.batch = story, batch
         posts: dict[str, list[Post]] = {alert: [] for alert in story.senders}
         settings = [(Span(-math.inf, -math.inf), story.settings[0])]
-        self.facts = Facts(posts, settings, batch.outages, batch.ours.clock.standstills)
+        self.facts = Facts(posts, settings, batch.outages, batch.ours.clock.standstills, batch.kills)
         self.judge = Judge(story.seed, self.facts, batch.ours, batch.theirs)
         self.alerts: dict[str, SentAlert] = {}
         # For each alert, its last silence with the id in each program.
@@ -214,7 +244,7 @@ class StoryPlayer:
             case Action.FIRE:
                 self.alerts[name] = SentAlert(name, self.story.senders[name], now(), self.new_description())
             case Action.RESOLVE:
-                self.change(name, resolved=now())
+                self.change(name, starts=min(self.alerts[name].starts, now()), resolved=now())
             case Action.ABANDON:
                 self.alerts[name].next_post = math.inf
             case Action.RESTART_SENDER:
@@ -237,11 +267,12 @@ class StoryPlayer:
         return str(self.descriptions)
 
     def record_post(self, alert: SentAlert, request: Span) -> None:
-        post = Post(request, alert.expiry(request), alert.description, is_lost=not self.batch.is_up)
+        is_lost = not self.batch.is_up or alert.is_pending(request.begin)
+        post = Post(request, alert.expiry(request), alert.description, is_lost)
         self.facts.posts[alert.name].append(post)
         if alert.resolved:
             repeats_until = alert.resolved + self.story.resends_resolved_for
-            repeats = alert.sender is Sender.PROMETHEUS and request.begin < repeats_until
+            repeats = alert.sender in (Sender.PROMETHEUS, Sender.REBOOTED) and request.begin < repeats_until
         else:
             repeats = alert.sender is not Sender.ONCE
         alert.next_post = request.begin + RESEND_INTERVAL if repeats else math.inf

@@ -9,6 +9,9 @@ from typing import Any
 BATCH_SIZE = 10
 # As with Prometheus, an alert lasts for four of the intervals at which it is repeated.
 RESEND_INTERVAL, LIFETIME = 2.0, 8.0
+# For how long the rules of a restarted Prometheus are pending, and an alert that ran out is unconfirmed.
+PENDING, UNCONFIRMED = LIFETIME + 1, 3 * LIFETIME
+DOWNTIMES = [0, 1, 5, 7, 10, 14]
 
 SOURCE = "critical"
 LABELS = {
@@ -23,6 +26,7 @@ WEBHOOKS = {"pager": True, "mail": False}
 
 class Sender(Enum):
     PROMETHEUS = "Prometheus"
+    REBOOTED = "a Prometheus that restarts with the servers"
     WITHOUT_TIMES = "a job that repeats it without times"
     ONCE = "a script that posts it once"
 
@@ -122,7 +126,7 @@ class Batch:
 def draw_batch(number: int) -> Batch:
     dice = random.Random(f"batch {number}")
     disruptions = [
-        Disruption(dice.uniform(4, 16), dice.choice([Event.RELOAD, *Event]), dice.choice([0, 1, 5, 6, 7, 10]))
+        Disruption(dice.uniform(4, 16), dice.choice([Event.RELOAD, *Event]), dice.choice(DOWNTIMES))
         for _ in range(dice.randint(2, 4))
     ]
     return Batch(dice.random() < 0.5, dice.random() < 0.5, disruptions)
@@ -131,8 +135,11 @@ def draw_batch(number: int) -> Batch:
 def draw_story(seed: int) -> Story:
     dice = random.Random(f"story {seed}")
     alerts = ["a", *dice.sample(["b", "c"], dice.randint(0, 2)), *dice.choice([[], [SOURCE], [SOURCE]])]
-    senders = {alert: dice.choices(list(Sender), [6, 1, 1])[0] for alert in alerts}
-    rounds = draw_rounds(dice, senders, has_failures=dice.random() < 0.4)
+    senders = {alert: dice.choices(list(Sender), [4, 2, 1, 1])[0] for alert in alerts}
+    if "b" in senders and dice.random() < 0.3:
+        rounds = draw_flapping(dice, [alert for alert in senders if alert != SOURCE])
+    else:
+        rounds = draw_rounds(dice, senders, has_failures=dice.random() < 0.4)
     return Story(seed, draw_settings(dice, seed), senders, dice.choice([5, 15, 60, 60]), rounds)
 
 
@@ -153,6 +160,15 @@ def draw_settings(dice: random.Random, seed: int) -> list[Settings]:
     for change in changes:
         settings.append(replace(settings[-1], **change))
     return settings
+
+
+def draw_flapping(dice: random.Random, alerts: list[str]) -> list[list[Step]]:
+    """The first alert fires throughout, and the others come and go."""
+    rounds, firing = [[Step(0, alert, Action.FIRE) for alert in alerts]], set(alerts)
+    for alert in dice.choices(alerts[1:], k=9):
+        rounds.append([Step(dice.uniform(0, 1.5), alert, Action.RESOLVE if alert in firing else Action.FIRE)])
+        firing ^= {alert}
+    return rounds
 
 
 def draw_rounds(dice: random.Random, senders: dict[str, Sender], has_failures: bool) -> list[list[Step]]:
