@@ -46,7 +46,7 @@ extension Alertmanager {
             let fields = [LogField("err", failure)]
             log(LogLine(.warn, "merge state", component: "cluster", fields))
         }
-        // A shadow passes on no state, because it may be that of its own files.
+        // A shadow only forwards gossip.
         merge(silences: state.silences, shadow == nil ? state.silenceBytes : [])
         merge(entries: state.entries, shadow == nil ? state.entryBytes : [])
         if shadow == nil, !tables.hearing.isTrusted(at: now.wall) { forgetEntries(outlivedBy: state.entries) }

@@ -132,7 +132,9 @@ extension Cluster {
         case .settleTimeout: settlingTimedOut()
         case .reconnect:
             set(.reconnect, in: settings.reconnectInterval)
-            for endpoint in failed.endpoints { _ = join(endpoint, .reconnect) }
+            for endpoint in failed.endpoints where membership.mayCall(endpoint) {
+                _ = join(endpoint, .reconnect)
+            }
             // A peer that is back may have another address.
             if failed.count != 0 { lookUp(.refresh, onlyNew: true) }
         case .refresh:

@@ -105,6 +105,7 @@ struct Cluster: Sendable {
         var card = PeerMetadata(sharesAlerts: settings.sharesAlerts, knowsOffers: settings.knowsOffers)
         card.configuration = configuration
         gossip.metadata = isShadow ? [] : card.bytes
+        gossip.avoidsStrangers = isShadow
         membership = Membership(gossip)
     }
 
@@ -118,7 +119,9 @@ struct Cluster: Sendable {
         switch input {
         case .start: start()
         case .gossip(let event): events.append(event)
-        case .lookedUp(let found): join(found)
+        case .lookedUp(let found):
+            membership.setSeeds(found.endpoints)
+            join(found)
         case .publish(let update): if !isShadow { publish(update) }
         case .forward(let data, let kind, let subject): forward(data, kind, subject)
         case .relay(let data, let kind, let name): relay(data, kind, to: name)

@@ -49,6 +49,8 @@ package struct GossipSettings: Sendable {
     /// After this time a dead node's name may be used at another address without a check of the old one; 0:
     /// never.
     package var deadNodeReclaim = Nanoseconds.zero
+    /// Whether this node refuses nodes that its configured peers do not lead to, and lists none but itself.
+    package var avoidsStrangers = false
     /// How long sending the leave message may take.
     package var leaveTimeout = Nanoseconds.seconds(10)
     /// How often the queue of user messages is pruned to `prunedLength`.

@@ -5,7 +5,7 @@ extension Membership {
     mutating func takeDatagram(_ bytes: [UInt8], _ from: Endpoint, _ step: inout Step) {
         let content = Packet.read(bytes[...], label: settings.form.label)
         for fault in content.faults { step.log(.warn, "packet from \(from): \(fault)") }
-        for message in content.messages { take(message, from, &step) }
+        for message in withoutStrangers(content.messages, from: from) { take(message, from, &step) }
     }
 
     private mutating func take(_ message: Message, _ from: Endpoint, _ step: inout Step) {

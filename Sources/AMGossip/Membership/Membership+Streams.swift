@@ -58,6 +58,9 @@ extension Membership {
     mutating func takeAnswer(_ message: StreamMessage, _ id: UInt64, _ step: inout Step) {
         guard let exchange = outgoingStreams.removeValue(forKey: id) else { return }
         switch (exchange, message) {
+        case (.pushPull(let endpoint, let isJoin, _), .pushPull(let theirs))
+        where !mayCall(endpoint) && isOfStranger(theirs):
+            end(endpoint, isJoin, "the node at this address is of another cluster", &step)
         case (.pushPull(let endpoint, let isJoin, let former), .pushPull(let theirs)):
             // The peer wrote its answer before it read this node's list.
             if former.isEmpty { checkFormerAddresses(theirs.nodes, of: endpoint, &step) }
@@ -104,12 +107,17 @@ extension Membership {
     /// Handles the message of another node on its stream.
     mutating func takeRequest(_ message: StreamMessage, _ id: StreamID, _ step: inout Step) {
         switch message {
+        case .ping(let ping)
+        where settings.avoidsStrangers && !isKnown(ping.source.node, at: ping.source.endpoint):
+            step.log(.warn, "refusing a ping of another cluster")
         case .ping(let ping):
             if isForThisNode(ping.node) {
                 return answer(.ack(Ack(sequence: ping.sequence, payload: nil)), id, &step)
             }
             step.log(.warn, "got a ping for unexpected node \(ping.node) on a stream")
         case .user(let bytes): if !bytes.isEmpty { deliver(bytes, &step) }
+        case .pushPull(let theirs) where isOfStranger(theirs):
+            step.log(.warn, "refusing a node of another cluster")
         case .pushPull(let theirs):
             let pending = stateRequests.count { if case .answer = $0 { true } else { false } }
             if pending < GossipLimits.pushPulls { return requestState(for: .answer(id, theirs), &step) }
@@ -198,7 +206,8 @@ extension Membership {
 
     private mutating func ownState(_ state: [UInt8], _ isJoin: Bool) -> PushPull {
         if !state.isEmpty { counts.statesSent.add(state.count) }
-        return PushPull(isJoin: isJoin, nodes: members.map(\.listed), userState: state)
+        let listed = members.filter { !settings.avoidsStrangers || $0.name == settings.name }
+        return PushPull(isJoin: isJoin, nodes: listed.map(\.listed), userState: state)
     }
 
     private func end(

@@ -43,6 +43,8 @@ package struct Membership: Sendable {
     /// Former addresses of nodes, with the time when they no longer answered there. Shape: the latest last.
     var formerAddresses: [(place: FormerAddress, at: Nanoseconds)] = []
 
+    var acquaintances = Acquaintances()
+
     /// Streams that this node opened, and those that wait for the state of the layer above.
     var outgoingStreams: [UInt64: OutgoingStream] = [:]
     var nextStream: UInt64 = 1

@@ -27,6 +27,8 @@ final class SnapshotExporter: Sendable {
 
     private let state: ConditionLock<State>
     private let folder: SnapshotFiles
+    /// A shadow leaves the files alone, because its folder may be that of a running Alertmanager.
+    private let isShadow: Bool
     private let inbox: Inbox
     /// How often a file that cannot be read is tried again.
     private let retryInterval: GoDuration
@@ -35,10 +37,11 @@ final class SnapshotExporter: Sendable {
     /// `files` are the stamps of the files that this server wrote or read last.
     init(
         _ folder: SnapshotFiles, files: SnapshotFileStamps, _ inbox: Inbox, retryInterval: GoDuration,
-        log: @escaping @Sendable (LogLine) -> Void
+        isShadow: Bool = false, log: @escaping @Sendable (LogLine) -> Void
     ) {
         state = ConditionLock(State(files: files))
         self.folder = folder
+        self.isShadow = isShadow
         self.inbox = inbox
         self.retryInterval = retryInterval
         self.log = log
@@ -49,6 +52,7 @@ final class SnapshotExporter: Sendable {
 
     /// Has the files written; does not wait for it.
     func export(_ snapshot: ClusterSnapshot) {
+        if isShadow { return }
         let isFirst = state.withLock { state in
             state.waiting = snapshot
             defer { state.isRunning = true }
@@ -83,6 +87,7 @@ final class SnapshotExporter: Sendable {
     /// Reads the files that another Alertmanager wrote, logs what it finds, and submits their content. A file
     /// that cannot be read is tried again in the background.
     func importFiles() {
+        if isShadow { return }
         let known = state.wait { state -> SnapshotFileStamps? in
             if state.isImporting || state.isRunning { return nil }
             state.isImporting = true
