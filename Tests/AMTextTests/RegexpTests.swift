@@ -101,8 +101,11 @@ private func allMatches(_ regexp: Regexp, _ text: String) -> [[Int]] {
         let pattern = (0...random.below(6)).map { _ in random.pick(atoms) }.joined()
         guard let regexp = try? Regexp("^(?:\(pattern))$") else { continue }
         let matched = texts.filter { regexp.matchesWhole($0) }
-        for prefix in [Regexp.requiredPrefix(of: pattern), regexp.requiredPrefix] {
-            if matched.contains(where: { !$0.utf8.starts(with: prefix.utf8) }) { wrong.append(pattern) }
+        let prefix = Regexp.requiredPrefix(of: pattern)
+        if matched.contains(where: { !$0.utf8.starts(with: prefix.utf8) }) { wrong.append(pattern) }
+        for text in regexp.requiredTexts
+        where !matched.allSatisfy({ Array($0.utf8).withUnsafeBytes(text.isFound) }) {
+            wrong.append(pattern)
         }
         // The check of a silence relies on this.
         if !pattern.contains(")"), (try? Regexp(pattern)) == nil { wrong.append(pattern) }

@@ -129,12 +129,6 @@ package struct LabelTexts: Sendable {
         }
     }
 
-    /// Whether the value of a label begins with some bytes.
-    @inline(always)
-    func value(of label: LabelID, hasPrefix prefix: [UInt8]) -> Bool {
-        withValue(label) { value in prefix.withUnsafeBytes { value.hasPrefix($0) } }
-    }
-
     /// The order of the values of two labels: negative, zero or positive.
     func compare(_ a: LabelID, _ b: LabelID) -> Int {
         withValue(a) { x in withValue(b) { y in compareBytes(x, y) } }

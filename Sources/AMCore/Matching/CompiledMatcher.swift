@@ -51,10 +51,9 @@ struct CompiledMatcher {
     /// The only labels that it accepts, if it lists them; nil: it also accepts others, or a missing label.
     var onlyLabels: ContiguousArray<LabelID>? { isNegative || matchesMissing ? nil : listed }
 
-    /// The text that the value must begin with if the label is required; nil: the label may be missing.
-    var requiredPrefix: [UInt8]? {
-        if matchesMissing { return nil }
-        return matcher.op == .regexp ? Array(matcher.regexpPrefix.utf8) : []
+    /// The texts that the value must have; empty: the label may be missing.
+    var requiredTexts: [RequiredText] {
+        matchesMissing ? [] : matcher.op == .regexp ? matcher.requiredTexts : [.nothing]
     }
 
     /// Whether the probed labels satisfy the matcher; nil: `evaluate` must decide by its regular expression.
@@ -117,6 +116,13 @@ extension ContiguousArray where Element: Comparable {
             if self[middle] < element { low = middle + 1 } else { high = middle }
         }
         return low
+    }
+}
+
+extension LabelTexts {
+    /// Whether the value of a label has all of these texts. That excludes most values for less than a pattern costs.
+    func value(of label: LabelID, has required: [RequiredText]) -> Bool {
+        withValue(label) { value in required.allSatisfy { $0.isFound(in: value) } }
     }
 }
 

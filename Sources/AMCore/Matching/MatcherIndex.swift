@@ -1,31 +1,33 @@
+internal import AMText
+
 /// Finds the lists of matchers that can match an alert, without trying all lists.
 ///
 /// Each list is indexed by one of its matchers that requires a label: the one that the fewest other lists
 /// have, too. An equality, or an alternation of literals, is indexed by its labels; any other pattern by its
-/// name and the text that a value must begin with. Lists without such a matcher are always tried.
+/// name and a text that a value must have. Lists without such a matcher are always tried.
 struct MatcherIndex {
-    private struct Prefix: Hashable {
+    private struct Pattern: Hashable {
         var name: UInt32
-        var bytes: [UInt8]
+        var text: RequiredText
     }
     private enum Anchor {
         case labels(ContiguousArray<LabelID>)
-        case prefix(Prefix)
+        case pattern(Pattern)
     }
 
     private var byLabel: [LabelID: [Int]] = [:]
-    private var byName: [UInt32: PrefixTable<Int>] = [:]
+    private var byName: [UInt32: PatternTable<Int>] = [:]
     private var others: [Int] = []
 
     /// An index of lists by their positions.
     init(_ lists: [[CompiledMatcher]]) {
         var labelCounts: [LabelID: Int] = [:]
-        var prefixCounts: [Prefix: Int] = [:]
-        let anchors = lists.map { $0.compactMap(Self.anchor) }
+        var patternCounts: [Pattern: Int] = [:]
+        let anchors = lists.map { $0.flatMap(Self.anchors) }
         for anchor in anchors.joined() {
             switch anchor {
             case .labels(let labels): for label in labels { labelCounts[label, default: 0] += 1 }
-            case .prefix(let prefix): prefixCounts[prefix, default: 0] += 1
+            case .pattern(let pattern): patternCounts[pattern, default: 0] += 1
             }
         }
         for (position, possible) in anchors.enumerated() {
@@ -35,7 +37,7 @@ struct MatcherIndex {
                 let count =
                     switch choice {
                     case .labels(let labels): labels.reduce(0) { max($0, labelCounts[$1] ?? 0) }
-                    case .prefix(let prefix): prefixCounts[prefix] ?? 0
+                    case .pattern(let pattern): patternCounts[pattern] ?? 0
                     }
                 if count < fewest {
                     best = choice
@@ -46,16 +48,16 @@ struct MatcherIndex {
         }
     }
 
-    private static func anchor(_ matcher: CompiledMatcher) -> Anchor? {
-        if let labels = matcher.onlyLabels { return .labels(labels) }
-        return matcher.requiredPrefix.map { .prefix(Prefix(name: matcher.name, bytes: $0)) }
+    private static func anchors(_ matcher: CompiledMatcher) -> [Anchor] {
+        if let labels = matcher.onlyLabels { return [.labels(labels)] }
+        return matcher.requiredTexts.map { .pattern(Pattern(name: matcher.name, text: $0)) }
     }
 
     private mutating func add(_ position: Int, under anchor: Anchor?) {
         switch anchor {
         case .labels(let labels): for label in labels { byLabel[label, default: []].append(position) }
-        case .prefix(let prefix):
-            byName[prefix.name, default: PrefixTable()].add(position, under: prefix.bytes)
+        case .pattern(let pattern):
+            byName[pattern.name, default: PatternTable()].add(position, under: pattern.text)
         case nil: others.append(position)
         }
     }
@@ -65,9 +67,9 @@ struct MatcherIndex {
         var found = others
         for element in run {
             if !byLabel.isEmpty, let some = byLabel[LabelID(truncatingIfNeeded: element)] { found += some }
-            guard !byName.isEmpty, let prefixes = byName[UInt32(element >> 32)] else { continue }
+            guard !byName.isEmpty, let patterns = byName[UInt32(element >> 32)] else { continue }
             texts.withValue(LabelID(truncatingIfNeeded: element)) { value in
-                prefixes.visit(prefixesOf: value) { found.append($0) }
+                patterns.visit(candidatesFor: value) { found.append($0) }
             }
         }
         found.sort()

@@ -3,8 +3,8 @@ internal import AMText
 /// Finds the silences that can match an alert, without trying all of them.
 ///
 /// Each matcher set is indexed by one matcher that cannot match a missing label, its anchor. An equality (or
-/// an alternation of literals) is indexed by its label, any other regular expression by its name and the
-/// literal text that a value must begin with. For a label that several alerts have, the results of these
+/// an alternation of literals) is indexed by its label, any other regular expression by its name and a
+/// literal text that a value must have. For a label that several alerts have, the results of these
 /// expressions are cached, so that they do not run for each alert.
 struct SilenceIndex {
     /// One matcher set of one silence.
@@ -15,24 +15,24 @@ struct SilenceIndex {
     }
     /// The regular expressions of one label name.
     private struct Patterns {
-        var byPrefix = PrefixTable<(anchored: Anchored, matcher: Matcher)>()
+        var byText = PatternTable<(anchored: Anchored, matcher: Matcher)>()
         var cached: [LabelID: [Anchored]] = [:]
         var generation = 0
 
         mutating func add(
-            _ anchored: Anchored, _ matcher: Matcher, under prefix: [UInt8], _ texts: LabelTexts
+            _ anchored: Anchored, _ matcher: Matcher, under text: RequiredText, _ texts: LabelTexts
         ) {
-            byPrefix.add((anchored, matcher), under: prefix)
+            byText.add((anchored, matcher), under: text)
             // any order, each of them gets the same
             let accepted = cached.keys.filter {
-                texts.value(of: $0, hasPrefix: prefix) && matcher.matches($0, in: texts)
+                texts.value(of: $0, has: matcher.requiredTexts) && matcher.matches($0, in: texts)
             }
             for label in accepted { cached[label, default: []].append(anchored) }
         }
 
-        /// Appends the sets whose anchor has the prefix of a label's value.
-        func appendByPrefix(_ label: LabelID, _ texts: LabelTexts, to found: inout [Anchored]) {
-            texts.withValue(label) { byPrefix.visit(prefixesOf: $0) { found.append($0.anchored) } }
+        /// Appends the sets whose anchor requires a text that a label's value has.
+        func appendByText(_ label: LabelID, _ texts: LabelTexts, to found: inout [Anchored]) {
+            texts.withValue(label) { byText.visit(candidatesFor: $0) { found.append($0.anchored) } }
         }
 
         /// Appends the sets whose anchor may accept a label.
@@ -42,7 +42,7 @@ struct SilenceIndex {
             let texts = table.texts
             guard !texts.entries[Int(label)].slots.isEmpty else {
                 // Many labels never have a second alert.
-                return appendByPrefix(label, texts, to: &found)
+                return appendByText(label, texts, to: &found)
             }
             if generation != table.generation || cached.count >= SilenceIndex.cacheLimit {
                 generation = table.generation
@@ -51,7 +51,7 @@ struct SilenceIndex {
             if let known = cached[label] { return found += known }
             var accepted: [Anchored] = []
             texts.withValue(label) { value in
-                byPrefix.visit(prefixesOf: value) {
+                byText.visit(candidatesFor: value) {
                     if $0.matcher.matches(label, in: texts) { accepted.append($0.anchored) }
                 }
             }
@@ -59,25 +59,39 @@ struct SilenceIndex {
             found += accepted
         }
     }
-    /// A label or a prefix under which a set could be indexed.
+    /// A label, or a required text of a pattern, under which a set could be indexed.
     private struct Place {
-        let text: String
-        let isPrefix: Bool
+        enum Kind {
+            case value(String)
+            case pattern(RequiredText)
+        }
+
+        let kind: Kind
         /// Of name, text and kind. A collision could only lead to a worse anchor.
         let hash: UInt64
 
-        init(name: String, text: String, isPrefix: Bool = false) {
+        init(name: String, _ kind: Kind) {
             var digest = ContentDigest()
             digest.add(name)
-            digest.add(text)
-            digest.add(isPrefix ? 1 : 0)
-            (self.text, self.isPrefix, hash) = (text, isPrefix, digest.value)
+            switch kind {
+            case .value(let text): digest.add(text)
+            case .pattern(let text):
+                digest.add(String(decoding: text.bytes, as: UTF8.self))
+                digest.add(text.isPrefix ? 1 : 2)
+            }
+            (self.kind, hash) = (kind, digest.value)
+        }
+
+        /// A pattern costs more than a lookup by label, and many values have a short text.
+        var weight: Int {
+            guard case .pattern(let text) = kind else { return 1 }
+            return text.isPrefix || text.bytes.count > 1 ? 2 : 20
         }
     }
     /// The matcher by which a set is indexed.
     private enum Anchor {
         case elements([UInt64])
-        case pattern(name: UInt32, prefix: [UInt8])
+        case pattern(name: UInt32, RequiredText)
         case none
     }
 
@@ -116,18 +130,21 @@ struct SilenceIndex {
     private mutating func add(
         _ anchored: Anchored, by matcher: Matcher, at places: [Place], _ table: inout LabelTable
     ) -> Anchor {
-        guard let place = places.first, place.isPrefix else {
-            let elements = places.map { table.retain(name: matcher.name, value: $0.text) }
+        guard case .pattern(let text) = places.first?.kind else {
+            var elements: [UInt64] = []
+            for case .value(let value) in places.map(\.kind) {
+                elements.append(table.retain(name: matcher.name, value: value))
+            }
             for element in elements {
                 noteAnchor(name: UInt32(element >> 32))
                 byLabel[LabelID(truncatingIfNeeded: element), default: []].append(anchored)
             }
             return .elements(elements)
         }
-        let (name, prefix) = (table.pin(matcher.name), Array(place.text.utf8))
+        let name = table.pin(matcher.name)
         noteAnchor(name: name)
-        byName[name, default: Patterns()].add(anchored, matcher, under: prefix, table.texts)
-        return .pattern(name: name, prefix: prefix)
+        byName[name, default: Patterns()].add(anchored, matcher, under: text, table.texts)
+        return .pattern(name: name, text)
     }
 
     private mutating func noteAnchor(name: UInt32) {
@@ -149,9 +166,9 @@ struct SilenceIndex {
                     if byLabel[label]?.isEmpty == true { byLabel[label] = nil }
                     table.release(element)
                 }
-            case .pattern(let name, let prefix):
-                byName[name]?.byPrefix.remove(under: prefix) { $0.anchored == anchored }
-                if byName[name]?.byPrefix.isEmpty == true { byName[name] = nil }
+            case .pattern(let name, let text):
+                byName[name]?.byText.remove(under: text) { $0.anchored == anchored }
+                if byName[name]?.byText.isEmpty == true { byName[name] = nil }
                 byName[name]?.cached = [:]
                 table.unpin(name)
             case .none: anywhere.removeAll { $0 == anchored }
@@ -191,16 +208,16 @@ struct SilenceIndex {
         for element in run {
             let label = LabelID(truncatingIfNeeded: element)
             found += byLabel[label] ?? []
-            byName[UInt32(element >> 32)]?.appendByPrefix(label, texts, to: &found)
+            byName[UInt32(element >> 32)]?.appendByText(label, texts, to: &found)
         }
         return found
     }
 
-    /// Where a set would be indexed with this matcher as its anchor; nil: it cannot be one.
-    private static func places(of matcher: Matcher) -> [Place]? {
-        guard matcher.op == .equal || matcher.op == .regexp, !matcher.matches("") else { return nil }
-        return matcher.listedValues?.map { Place(name: matcher.name, text: $0) }
-            ?? [Place(name: matcher.name, text: matcher.regexpPrefix, isPrefix: true)]
+    /// The ways to index a set with this matcher as its anchor, each a list of places.
+    private static func choices(of matcher: Matcher) -> [[Place]] {
+        guard matcher.op == .equal || matcher.op == .regexp, !matcher.matches("") else { return [] }
+        if let values = matcher.listedValues { return [values.map { Place(name: matcher.name, .value($0)) }] }
+        return matcher.requiredTexts.map { [Place(name: matcher.name, .pattern($0))] }
     }
 
     /// The best anchor of a set; nil: it has none. Often many silences share one label, which many alerts
@@ -211,16 +228,16 @@ struct SilenceIndex {
         var best: (matcher: Matcher, places: [Place])?
         var leastCost = Int.max
         for case .matcher(let matcher) in set {
-            guard let places = Self.places(of: matcher) else { continue }
-            var cost = 0
-            for place in places {
-                let crowd = crowds[place.hash, default: 0] + 1
-                crowds[place.hash] = crowd
-                counted.append(place.hash)
-                // A pattern costs more than a lookup by label.
-                cost = max(cost, place.isPrefix ? 2 * crowd : crowd)
+            for places in Self.choices(of: matcher) {
+                var cost = 0
+                for place in places {
+                    let crowd = crowds[place.hash, default: 0] + 1
+                    crowds[place.hash] = crowd
+                    counted.append(place.hash)
+                    cost = max(cost, place.weight * crowd)
+                }
+                if cost < leastCost { (best, leastCost) = ((matcher, places), cost) }
             }
-            if cost < leastCost { (best, leastCost) = ((matcher, places), cost) }
         }
         return best
     }

@@ -34,11 +34,9 @@ enum SilencedSlots {
         if let values = matcher.listedValues {
             return Array(Set(values.compactMap { find($0) }))
         }
-        // The prefix is checked first: it excludes most values and costs less than the regular expression.
-        let prefix = Array(matcher.regexpPrefix.utf8)
-        let texts = labels.texts
+        let (required, texts) = (matcher.requiredTexts, labels.texts)
         return texts.names[Int(name)].labels.filter {
-            texts.value(of: $0, hasPrefix: prefix) && matcher.matches($0, in: texts)
+            texts.value(of: $0, has: required) && matcher.matches($0, in: texts)
         }
     }
 

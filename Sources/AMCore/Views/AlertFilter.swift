@@ -9,8 +9,6 @@ package struct AlertFilter {
         let name: UInt32
         /// Whether an alert without the label matches.
         let matchesMissing: Bool
-        /// A prefix of every value that the regular expression accepts.
-        let prefix: [UInt8]
         /// By label number: 0 not tested, 1 no, 2 yes.
         var results: [UInt8] = []
 
@@ -22,7 +20,7 @@ package struct AlertFilter {
         }
 
         private func evaluate(_ label: LabelID, _ texts: LabelTexts) -> Bool {
-            texts.value(of: label, hasPrefix: prefix)
+            texts.value(of: label, has: matcher.requiredTexts)
                 ? matcher.matches(label, in: texts) : matcher.op == .notRegexp
         }
     }
@@ -57,8 +55,7 @@ package struct AlertFilter {
             required.append(UInt64(name) << 32 | UInt64(label))
             return
         }
-        let prefix = Array(matcher.regexpPrefix.utf8)
-        terms.append(Term(matcher: matcher, name: name, matchesMissing: matchesMissing, prefix: prefix))
+        terms.append(Term(matcher: matcher, name: name, matchesMissing: matchesMissing))
     }
 
     package mutating func matches(_ run: LabelRun) -> Bool {

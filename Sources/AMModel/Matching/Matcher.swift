@@ -53,8 +53,8 @@ package struct Matcher: Sendable {
         return regexp.hasWildcard ? nil : Regexp.literalAlternatives(of: value)
     }
 
-    /// What the matches of its regular expression begin with.
-    package var regexpPrefix: String { regexp?.requiredPrefix ?? "" }
+    /// What all matches of its regular expression have. Shape: never empty.
+    package var requiredTexts: [RequiredText] { regexp?.requiredTexts ?? [.nothing] }
 
     /// Whether a label's value (empty when missing) satisfies the matcher.
     package func matches(_ text: String) -> Bool { text.withBytes { matches(bytes: $0) } }

@@ -25,6 +25,28 @@ extension Regexp {
 
     static func requiredPrefix(_ node: RegexpNode) -> String { string(prefix(node).scalars) }
 
+    /// Shape: never empty; the prefix first, then the longest. Limit: four besides the prefix.
+    static func requiredTexts(_ node: RegexpNode) -> [RequiredText] {
+        let start = prefix(node).scalars
+        let others = literals(node).filter { !start.starts(with: $0) }.sorted { $0.count > $1.count }.prefix(
+            4)
+        let hasPrefix = !start.isEmpty || others.isEmpty
+        return (hasPrefix ? [RequiredText(prefix: string(start))] : [])
+            + others.map { .init(infix: string($0)) }
+    }
+
+    /// The literal texts that all matches of a node have. U+FFFD also matches a byte that is no UTF-8.
+    private static func literals(_ node: RegexpNode) -> [[UInt32]] {
+        switch node {
+        case .literal(let scalars, let folds):
+            scalars.split { !isExact($0, folds) || $0 == 0xFFFD }.map(Array.init)
+        case .capture(let inner): literals(inner)
+        case .sequence(let nodes): nodes.flatMap(literals)
+        case .repetition(let inner, let minimum, _): minimum > 0 ? literals(inner) : []
+        case .empty, .oneOf, .anyOf, .start, .end, .boundary, .alternatives: []
+        }
+    }
+
     static func hasWildcard(_ node: RegexpNode) -> Bool {
         switch node {
         case .empty, .start, .end, .boundary, .literal, .oneOf: false

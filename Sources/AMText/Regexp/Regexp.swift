@@ -14,8 +14,8 @@ package final class Regexp: Sendable {
     private let needsCharacter: Bool
     /// Whether it has a large class or an unlimited repetition, so that its matches cannot be listed.
     package let hasWildcard: Bool
-    /// The bytes that each text begins with if it matches as a whole.
-    package let requiredPrefix: String
+    /// What each text has if it matches as a whole. Shape: never empty.
+    package let requiredTexts: [RequiredText]
 
     /// Limit: of the memory of a compiled pattern with its caches, tried in turn. Unit: bytes. Almost every
     /// pattern fits the first; large repetitions of Unicode classes need the second.
@@ -35,7 +35,7 @@ package final class Regexp: Sendable {
         }
         needsCharacter = Self.needsCharacter(tree)
         hasWildcard = Self.hasWildcard(tree)
-        requiredPrefix = Self.requiredPrefix(tree)
+        requiredTexts = Self.requiredTexts(tree)
     }
 
     deinit { am_re2_free(handle) }

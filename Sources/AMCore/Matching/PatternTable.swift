@@ -1,0 +1,56 @@
+internal import AMText
+private import CXXHash
+
+/// Patterns, filed under a text that all their matches have. It finds those that may match a value, with one lookup
+/// for each length in use and each place where such a text may begin. Texts are known by their hashes, so the caller
+/// must check what is found.
+struct PatternTable<Entry: Sendable>: Sendable {
+    /// The texts of one length and kind.
+    private struct Level: Sendable {
+        let length: Int
+        let isPrefix: Bool
+        /// By byte: whether a text has ever begun with it.
+        var firstBytes = ContiguousArray(repeating: false, count: 256)
+        /// Shape: no list is empty.
+        var entries: [UInt64: [Entry]] = [:]
+    }
+
+    /// Shape: none is empty.
+    private var levels: [Level] = []
+
+    var isEmpty: Bool { levels.isEmpty }
+
+    private func level(of text: RequiredText) -> Int? {
+        levels.firstIndex { $0.length == text.bytes.count && $0.isPrefix == text.isPrefix }
+    }
+
+    mutating func add(_ entry: Entry, under text: RequiredText) {
+        let at = level(of: text) ?? levels.count
+        if at == levels.count { levels.append(Level(length: text.bytes.count, isPrefix: text.isPrefix)) }
+        if let first = text.bytes.first { levels[at].firstBytes[Int(first)] = true }
+        levels[at].entries[XXH3_64bits(text.bytes, text.bytes.count), default: []].append(entry)
+    }
+
+    mutating func remove(under text: RequiredText, where isGone: (Entry) -> Bool) {
+        guard let at = level(of: text) else { return }
+        let hash = XXH3_64bits(text.bytes, text.bytes.count)
+        levels[at].entries[hash]?.removeAll(where: isGone)
+        if levels[at].entries[hash]?.isEmpty == true { levels[at].entries[hash] = nil }
+        if levels[at].entries.isEmpty { levels.remove(at: at) }
+    }
+
+    /// Calls `body` once with each entry whose text is in the value.
+    func visit(candidatesFor value: UnsafeRawBufferPointer, _ body: (Entry) -> Void) {
+        for level in levels where level.length <= value.count {
+            var visited: Set<UInt64> = []
+            for start in 0...(level.isPrefix ? 0 : value.count - level.length)
+            where level.isPrefix || level.firstBytes[Int(value[start])] {
+                let hash = XXH3_64bits(value.baseAddress?.advanced(by: start), level.length)
+                guard let found = level.entries[hash], level.isPrefix || visited.insert(hash).inserted else {
+                    continue
+                }
+                found.forEach(body)
+            }
+        }
+    }
+}
