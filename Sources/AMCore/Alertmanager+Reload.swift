@@ -2,7 +2,18 @@ internal import AMText
 
 /// Replaces the configuration. Groups whose route still exists keep their timers, flushes and alerts.
 extension Alertmanager {
+    mutating func prepareReload(_ new: Settings, generation: Int, part: Int) {
+        if part == 0 {
+            preparedRoutes?.release(&tables.labels)
+            preparedRoutes = PreparedRoutes(
+                new, generation: generation, &tables, fewAlerts: options.limits.slice)
+        }
+        preparedRoutes?.advance(&probe, tables)
+    }
+
     mutating func reload(_ new: Settings, generation: Int) {
+        let prepared = preparedRoutes.take()
+        prepared?.release(&tables.labels)
         regroup(isWhole: true)
         defer { reloadHeartbeats() }
         let old = tables.routes
@@ -39,7 +50,8 @@ extension Alertmanager {
         }
         tables.groups.renumberRoutes { moved[$0] ?? 0 }
         for at in 0..<tables.groups.slots.count { refreshGroup(UInt32(at)) }
-        regrouping = Regrouping(moves: rerouteAlerts(wasHeld: wasHeld, known: Set(moved.values)))
+        rerouteAlerts(prepared?.generation == generation ? prepared : nil)
+        regrouping = Regrouping(moves: moves(wasHeld: wasHeld, known: Set(moved.values)))
         regroup()
     }
 
@@ -116,17 +128,27 @@ extension Alertmanager {
         if flush.isOver { timers.add(.deadline(flush: number), at: now.steady) }
     }
 
-    /// Matches every alert with the new routing tree. Returns the alerts that change groups.
-    private mutating func rerouteAlerts(
-        wasHeld: [Bool], known: Set<Int>
-    ) -> ContiguousArray<Regrouping.Move> {
-        tables.routeSets = RouteSets()
-        var moves: ContiguousArray<Regrouping.Move> = []
+    /// Gives every alert its routes in the new tree.
+    private mutating func rerouteAlerts(_ prepared: PreparedRoutes?) {
+        tables.routeSets = prepared?.routeSets ?? RouteSets()
         for at in 0..<tables.alerts.slots.count where tables.alerts.slots[at] != nil {
             let slot = UInt32(at)
-            probe.load(tables.alerts[slot].labels)
-            let matched = ContiguousArray(router.match(probe, tables.labels))
-            tables.alerts[slot].routeSet = tables.routeSets.number(Array(matched))
+            if let known = prepared?.routeSet(at: at, of: tables.alerts[slot].fingerprint) {
+                tables.alerts[slot].routeSet = known
+            } else {
+                probe.load(tables.alerts[slot].labels)
+                tables.alerts[slot].routeSet = tables.routeSets.number(router.match(probe, tables.labels))
+            }
+        }
+    }
+
+    /// The alerts that change groups.
+    private func moves(wasHeld: [Bool], known: Set<Int>) -> ContiguousArray<Regrouping.Move> {
+        var moves: ContiguousArray<Regrouping.Move> = []
+        let lists = tables.routeSets.lists.map(ContiguousArray.init)
+        for at in 0..<tables.alerts.slots.count where tables.alerts.slots[at] != nil {
+            let slot = UInt32(at)
+            let matched = lists[Int(tables.alerts[slot].routeSet)]
             let held = tables.alerts[slot].groups.map { tables.groups[$0].route }
             if held.contains(where: { !matched.hasSorted($0) }) {
                 moves.append(Regrouping.Move(slot: slot, route: nil))

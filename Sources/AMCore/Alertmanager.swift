@@ -58,6 +58,8 @@ package struct Alertmanager: Sendable {
     var postponed: [TimerQueue.Item] = []
     /// Alerts that still have to change groups after a reload; nil: none.
     var regrouping: Regrouping?
+    /// nil: no reload is being prepared.
+    var preparedRoutes: PreparedRoutes?
     /// The slot at which the search for alerts to drop continues.
     var collectFrom = 0
     /// When the journal needs the next sign of life.
@@ -230,7 +232,11 @@ package struct Alertmanager: Sendable {
             shadow?.noteRehearsal(of: notification, failure: failure)
         case .finalStatus(let status): take(status)
         case .fetching(let source, let hasFailed): noteFetching(source, hasFailed: hasFailed)
-        case .reload(let settings, let generation): reload(settings, generation: generation)
+        case .prepareReload(let settings, let generation, let part):
+            prepareReload(settings, generation: generation, part: part)
+        case .reload(let settings, let generation):
+            reload(settings, generation: generation)
+            shadow?.reloaded(at: now)
         case .alertLimit(let limit): alertLimit.change(to: limit, tables)
         case .journal(let failure): journalChanged(failure)
         case .diskLag(let lag): pending.lag = lag

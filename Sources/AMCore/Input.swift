@@ -31,6 +31,8 @@ package enum Input: Sendable {
     indirect case finalStatus(FinalStatus)
     /// This node has given up fetching the presses of an integration's buttons, or fetches them again.
     case fetching(String, hasFailed: Bool)
+    /// Match a part of the alerts with the routes that `reload` will bring. That only shortens its turn.
+    indirect case prepareReload(Settings, generation: Int, part: Int)
     /// Use this configuration from now on. Notifications carry its generation.
     indirect case reload(Settings, generation: Int)
     /// The limit on all alerts from now on; 0: none.

@@ -71,7 +71,7 @@ final class RunningEngine: Sendable {
         let value = Self.restore(options, configuration.settings, from: database, log: log)
         exporter = SnapshotExporter(
             SnapshotFiles(directory: database.directory, database.options), files: value.stateFiles, inbox,
-            retryInterval: services.options.journalProbe, log: log)
+            retryInterval: services.options.journalProbe, isShadow: services.options.isShadow, log: log)
         if database.hangs {
             // A volume that takes no writes may still be read.
             exporter.importFiles(until: SystemClock.steady() + database.options.deadline)
@@ -115,6 +115,10 @@ final class RunningEngine: Sendable {
             spans.use(configuration.collector)
             let generation = configurations.add(configuration)
             inbox.submit(.alertLimit(services.options.alertLimitNow))
+            for part in 0..<Input.reloadParts {
+                inbox.submitAndWait(
+                    .prepareReload(configuration.settings, generation: generation, part: part))
+            }
             inbox.submitAndWait(.reload(configuration.settings, generation: generation))
             // Tokens that were issued for an earlier configuration may not be valid for this one.
             services.clients?.http.forgetTokens()

@@ -17,6 +17,7 @@ extension World {
         case .fetching(let source, let hasFailed): "fetching of \(source), failed: \(hasFailed)"
         case .rehearsed: "rehearsed"
         case .finalStatus(let status): "final status \(status.failure ?? "without a failure")"
+        case .prepareReload(_, let generation, _): "prepare reload \(generation)"
         case .reload(_, let generation): "reload \(generation)"
         case .alertLimit(let limit): "limit of \(limit) alerts"
         case .journal(let failure): "journal \(failure ?? "writes")"

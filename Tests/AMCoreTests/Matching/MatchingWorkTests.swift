@@ -23,10 +23,17 @@ struct MatchingWorkTests {
                 .init(name: "team", value: "t\(i)(-.*)?", op: .regexp),
             ]
         },
+        { i in [.init(name: "pod", value: ".*-build\(i)-.*", op: .regexp)] },
+        { i in [.init(name: "instance", value: "10.9.0.\(1000 + i):.*", op: .regexp)] },
     ]
 
     private static func post(_ scene: inout EngineScene) {
-        for i in 0..<200 { scene.post(["sev": "warn", "team": "t\(i)", "host": "h\(i)"]) }
+        for i in 0..<200 {
+            scene.post([
+                "sev": "warn", "team": "t\(i)", "host": "h\(i)", "pod": "api-build\(i)-build\(i)-x",
+                "instance": "10.9.0.\(1000 + i):80",
+            ])
+        }
     }
 
     @Test(arguments: shapes.indices)
@@ -47,6 +54,31 @@ struct MatchingWorkTests {
         let view = scene.value.view()
         #expect(view.routeSets.lists.count == 200)
         #expect(view.routeSets.lists.allSatisfy { $0.count == 1 && $0 != [0] })
+    }
+
+    @Test func `a prepared reload matches only the alerts that came meanwhile, with the same result`() throws
+    {
+        var changed = Settings.simple()
+        changed.route.children = try (0..<5).map { i in
+            var child = changed.route
+            child.matchers = [try Matcher(name: "host", op: .regexp, value: ".*(\(i)|x)")]
+            return child
+        }
+        func reloaded(isPrepared: Bool) -> (routes: [[Int]], tried: Int) {
+            var scene = EngineScene(Settings.simple())
+            for i in 0..<Limits().slice + 100 { scene.post(["host": "h\(i)"]) }
+            for part in 0..<Input.reloadParts where isPrepared {
+                scene.turn([.prepareReload(changed, generation: 1, part: part)])
+            }
+            scene.post(["host": "late3"])
+            scene.turn([.reload(changed, generation: 1)])
+            let view = scene.value.view()
+            let sets = (0..<UInt32(Limits().slice + 101)).compactMap(view.routeSet)
+            return (sets.map { view.routeSets.lists[Int($0)] }, scene.value.matchingWork.routes)
+        }
+        let (prepared, plain) = (reloaded(isPrepared: true), reloaded(isPrepared: false))
+        #expect(prepared.routes == plain.routes && Set(plain.routes).count == 6)
+        #expect(prepared.tried <= 6 && plain.tried > Limits().slice)
     }
 
     @Test(arguments: shapes.indices)

@@ -1,0 +1,54 @@
+/// The routes of the alerts under a configuration that is about to be loaded. Matching all alerts in the turn of
+/// the reload would hold up posts and notifications, so it is done beforehand, a part in each turn.
+struct PreparedRoutes {
+    private struct Match {
+        let fingerprint: Fingerprint
+        let routeSet: UInt32
+    }
+
+    let generation: Int
+    private var router: Router
+    private(set) var routeSets = RouteSets()
+    /// By slot.
+    private var matches: [Match?] = []
+
+    /// nil: there is too little to do, because the routes stay alike or the alerts are few.
+    init?(_ settings: Settings, generation: Int, _ tables: inout Tables, fewAlerts: Int) {
+        guard tables.alerts.count > fewAlerts else { return nil }
+        let routes = RouteTable(settings)
+        guard !routes.routesAlike(tables.routes) else { return nil }
+        self.generation = generation
+        router = Router(routes, labels: &tables.labels)
+    }
+
+    /// Matches the alerts of the next slots.
+    mutating func advance(_ probe: inout LabelProbe, _ tables: Tables) {
+        let all = tables.alerts.slots.count
+        for slot in stride(
+            from: matches.count, to: min(all, matches.count + all / Input.reloadParts + 1), by: 1)
+        {
+            guard let alert = tables.alerts.slots[slot] else {
+                matches.append(nil)
+                continue
+            }
+            probe.load(alert.labels)
+            let routeSet = routeSets.number(router.match(probe, tables.labels))
+            matches.append(Match(fingerprint: alert.fingerprint, routeSet: routeSet))
+        }
+    }
+
+    /// nil: the alert has arrived since its slot was matched.
+    func routeSet(at slot: Int, of fingerprint: Fingerprint) -> UInt32? {
+        guard slot < matches.count, let match = matches[slot], match.fingerprint == fingerprint else {
+            return nil
+        }
+        return match.routeSet
+    }
+
+    func release(_ labels: inout LabelTable) { router.release(&labels) }
+}
+
+extension Input {
+    /// How often `prepareReload` must come for all alerts to be matched.
+    package static let reloadParts = 256
+}
