@@ -1728,31 +1728,68 @@ components:
     Shadow:
       type: object
       additionalProperties: false
-      required: [since, same, pending, differences, counts, peers]
+      required:
+        [since, same, pending, differences, counts, peers, peerAddresses, comparedSeconds, hasAlerts, receivers,
+         causes, apart]
       properties:
         since: {$ref: "#/components/schemas/Time", description: The first start as a shadow.}
+        comparedSeconds: {type: integer, description: The time in which it had peers and was past its warm-up.}
+        hasAlerts: {type: boolean, description: Whether an alert has ever reached it.}
         same: {type: integer, description: The shadow's notifications that the peers have sent too.}
         pending: {type: integer, description: The notifications that wait for the other side.}
-        differences:
-          description: The latest 250 of each kind, the oldest first.
+        receivers:
+          description: The judged notifications of each receiver. Those beyond 5,000 share the empty name.
           type: array
           items:
             type: object
             additionalProperties: false
-            required: [kind, time, receiver, integration, groupKey, reason]
+            required: [name, theirs, ours, excused]
             properties:
-              kind: {enum: [only-theirs, only-ours, other-alerts, would-fail]}
-              time: {$ref: "#/components/schemas/Time"}
-              receiver: {type: string}
-              integration: {type: string, description: "Such as `slack[0]`."}
-              groupKey: {type: string}
-              reason: {type: string, description: What the shadow decided.}
+              name: {type: string}
+              theirs: {type: integer}
+              ours: {type: integer}
+              excused: {type: integer, description: Those of either side without a partner that are no difference.}
+        causes:
+          description: The causes of all differences, the most serious first.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, heading, count, apart]
+            properties:
+              name: {type: string}
+              heading: {type: string, description: The cause in words.}
+              count: {type: integer}
+              apart: {type: boolean, description: "Whether they are to be expected, and do not count."}
+        differences:
+          description: The latest 250 of each kind that count, the oldest first.
+          type: array
+          items: {$ref: "#/components/schemas/ShadowDifference"}
+        apart:
+          description: The latest 250 that do not count, the oldest first.
+          type: array
+          items: {$ref: "#/components/schemas/ShadowDifference"}
         counts:
-          description: The number of all differences, by kind.
+          description: The number of all differences that count, by kind.
           type: object
           additionalProperties: {type: integer}
         peers: {$ref: "#/components/schemas/Names", description: The nodes that it reaches now.}
         warmUpEndsAt: {$ref: "#/components/schemas/Time", description: Absent while it reaches no peer.}
+        peerAddresses: {$ref: "#/components/schemas/Names", description: The addresses of `peers`.}
+    ShadowDifference:
+      type: object
+      additionalProperties: false
+      required: [kind, cause, time, receiver, integration, groupKey, reason]
+      properties:
+        kind: {enum: [only-theirs, only-ours, other-alerts, would-fail]}
+        cause: {type: string, description: The name of one of `causes`.}
+        time: {$ref: "#/components/schemas/Time"}
+        receiver: {type: string}
+        integration: {type: string, description: "Such as `slack[0]`."}
+        groupKey: {type: string}
+        reason: {type: string, description: What the shadow decided.}
+        alert: {type: string, description: "The labels of an alert that differs, if the shadow has it."}
+        fingerprint: {type: string, description: That of `alert`.}
     Heartbeat:
       description: While it is missing, the alert `{alertname="HeartbeatMissing", heartbeat=NAME}` fires.
       type: object

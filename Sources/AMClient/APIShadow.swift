@@ -16,6 +16,40 @@ public struct APIShadow: Sendable, Hashable {
         public var groupKey: String
         /// What the shadow decided.
         public var reason: String
+        /// The name of one of `APIShadow.causes`.
+        public var cause = ""
+        /// The labels of an alert that the other side has not reported; empty: the shadow does not know it.
+        public var alert = ""
+        /// The fingerprint of that alert.
+        public var fingerprint = ""
+    }
+
+    /// The judged notifications of one receiver.
+    public struct Totals: Sendable, Hashable {
+        /// The name of the receiver; empty: all beyond the limit on rows.
+        public var name: String
+        /// How many the peers have sent.
+        public var theirs: Int
+        /// How many the shadow would have sent.
+        public var ours: Int
+        /// Those of either side that have no partner and are no difference.
+        public var excused: Int
+    }
+
+    /// Why notifications differ.
+    public struct Cause: Sendable, Hashable {
+        /// Such as `alert-missing`.
+        public var name: String
+        /// The cause in words.
+        public var heading: String
+        /// How many differences it has.
+        public var count: Int
+        /// Whether they are to be expected, and do not count.
+        public var standsApart: Bool
+
+        package init(name: String, heading: String, count: Int, standsApart: Bool) {
+            (self.name, self.heading, self.count, self.standsApart) = (name, heading, count, standsApart)
+        }
     }
 
     /// The kinds of differences.
@@ -35,19 +69,43 @@ public struct APIShadow: Sendable, Hashable {
     public var peers: [String]
     /// When the warm-up ends or has ended; nil: it has not begun.
     public var warmUpEndsAt: APITime?
+    /// The addresses of `peers`.
+    public var peerAddresses: [String] = []
+    /// For how long the shadow has compared; nil: a server of 0.3.0 does not say.
+    public var comparedSeconds: Int?
+    /// Whether an alert has ever reached it.
+    public var hasAlerts = true
+    /// By name.
+    public var receivers: [Totals] = []
+    /// The causes of `differences` and `apart`.
+    public var causes: [Cause] = []
+    /// The latest differences that do not count, the oldest first.
+    public var apart: [Difference] = []
 
     init(_ json: ResponseMembers) throws(ClientError) {
         (since, same, pending) = (try json.time("since"), try json.count("same"), try json.count("pending"))
         peers = try json.texts("peers")
         warmUpEndsAt = json.has("warmUpEndsAt") ? try json.time("warmUpEndsAt") : nil
         for kind in Self.kinds { counts[kind] = try json.object("counts").count(kind) }
-        for one in try json.objects("differences") {
-            differences.append(
-                Difference(
-                    kind: try one.text("kind"), time: try one.time("time"),
-                    receiver: try one.text("receiver"),
-                    integration: try one.text("integration"), groupKey: try one.text("groupKey"),
-                    reason: try one.text("reason")))
+        for one in try json.objects("differences") { differences.append(try Difference(one)) }
+        guard json.has("comparedSeconds") else { return }
+        (comparedSeconds, hasAlerts) = (
+            try json.count("comparedSeconds"), try json.bool("hasAlerts", absent: true)
+        )
+        peerAddresses = try json.texts("peerAddresses")
+        for one in try json.objects("apart") { apart.append(try Difference(one)) }
+        for one in try json.objects("receivers") {
+            receivers.append(
+                Totals(
+                    name: try one.text("name"), theirs: try one.count("theirs"), ours: try one.count("ours"),
+                    excused: try one.count("excused")))
+        }
+        for one in try json.objects("causes") {
+            causes.append(
+                Cause(
+                    name: try one.text("name"), heading: try one.text("heading"),
+                    count: try one.count("count"),
+                    standsApart: try one.bool("apart", absent: false)))
         }
     }
 
@@ -62,11 +120,47 @@ public struct APIShadow: Sendable, Hashable {
         out.object("counts", totals)
         out.texts("peers", peers)
         if let warmUpEndsAt { out.text("warmUpEndsAt", warmUpEndsAt.description) }
+        guard let comparedSeconds else { return out }
+        out.texts("peerAddresses", peerAddresses)
+        out.integer("comparedSeconds", comparedSeconds)
+        out.bool("hasAlerts", hasAlerts)
+        out.objects("receivers", receivers.map(\.json))
+        out.objects("causes", causes.map(\.json))
+        out.objects("apart", apart.map(\.json))
+        return out
+    }
+}
+
+extension APIShadow.Totals {
+    fileprivate var json: JSONObject {
+        var out = JSONObject()
+        out.text("name", name)
+        out.integer("theirs", theirs)
+        out.integer("ours", ours)
+        out.integer("excused", excused)
+        return out
+    }
+}
+
+extension APIShadow.Cause {
+    fileprivate var json: JSONObject {
+        var out = JSONObject()
+        out.text("name", name)
+        out.text("heading", heading)
+        out.integer("count", count)
+        out.bool("apart", standsApart)
         return out
     }
 }
 
 extension APIShadow.Difference {
+    fileprivate init(_ json: ResponseMembers) throws(ClientError) {
+        (kind, time, receiver) = (try json.text("kind"), try json.time("time"), try json.text("receiver"))
+        (integration, groupKey) = (try json.text("integration"), try json.text("groupKey"))
+        (reason, cause) = (try json.text("reason"), try json.text("cause"))
+        (alert, fingerprint) = (try json.text("alert"), try json.text("fingerprint"))
+    }
+
     fileprivate var json: JSONObject {
         var out = JSONObject()
         out.text("kind", kind)
@@ -75,6 +169,9 @@ extension APIShadow.Difference {
         out.text("integration", integration)
         out.text("groupKey", groupKey)
         out.text("reason", reason)
+        out.textIfAny("cause", cause)
+        out.textIfAny("alert", alert)
+        out.textIfAny("fingerprint", fingerprint)
         return out
     }
 }

@@ -7,7 +7,7 @@ import AMText
 
 /// One run of a command.
 struct Tool: Sendable {
-    private static let defaultURL = "http://localhost:9093"
+    static let defaultURL = "http://localhost:9093"
 
     let options: ToolOptions
     let system: ToolEnvironment

@@ -1,4 +1,5 @@
 import AMBytes
+import AMSystem
 import AMText
 import Testing
 
@@ -71,6 +72,7 @@ import Testing
         shadow = try await Self.shadow(pretended, of: member, in: folder)
         let kept = try await Self.json(shadow, Self.route)
         #expect(kept["since"] == result["since"] && kept["same"]?.integer ?? 0 > 0)
+        #expect(kept["receivers"]?[0]?["ours"]?.integer ?? 0 > 0 && kept["hasAlerts"] == .bool(true))
         member.server.stop()
         _ = try await shadow.post("Owed")
         while try await !shadow.get("/api/amserver/v1/groups?filter=alertname=Owed").text.contains(
@@ -162,6 +164,42 @@ import Testing
         #expect(warnings.count == 3)
         for (line, name) in zip(warnings, ["keys", "token", "url"]) {
             #expect(line.hasPrefix("WARN") && line.contains("\(folder.path)/\(name): is a directory"))
+        }
+    }
+
+    @Test func `it leaves the files of an Alertmanager in its folder alone`() async throws {
+        let (configuration, folder) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestFolder())
+        folder.makeFolder("data")
+        for name in ["silences", "nflog"] { folder.write("data/" + name, "of another program") }
+        let member = try TestNode(configuration, Self.quick)
+        defer { member.server.stop() }
+        _ = try await member.silence("X")
+        try await Self.shadow(configuration, of: member, in: folder).server.stop()
+        for name in ["silences", "nflog"] {
+            let bytes = try FileAccess.system(limit: 100).read("\(folder.path)/data/\(name)")
+            #expect(bytes == Array("of another program".utf8))
+        }
+    }
+
+    @Test func `the result of 0.3.0 is read whole, and survives the next start`() async throws {
+        let (configuration, folder) = ("route: {receiver: a}\nreceivers: [{name: a}]", TestFolder())
+        folder.makeFolder("data")
+        let old = #"""
+            {"version":1,"since":"2026-01-01T00:00:00Z","same":3,"only-theirs":2,"only-ours":0,"other-alerts":0,\#
+            "would-fail":0,"differences":[["only-theirs","2026-01-02T00:00:00Z","db","slack[0]","{}:{}","muted"]]}
+            """#
+        folder.write("data/shadow.json", old)
+        let member = try TestNode(configuration, Self.quick)
+        defer { member.server.stop() }
+        for _ in 0..<2 {
+            let shadow = try await Self.shadow(configuration, of: member, in: folder)
+            defer { shadow.server.stop() }
+            _ = try await shadow.post("A")
+            let result = try await Self.json(shadow, Self.route)
+            #expect(result["same"]?.integer == 3 && result["counts"]?["only-theirs"]?.integer == 2)
+            #expect(
+                result["differences"]?[0]?["reason"]?.string == "muted"
+                    && result["causes"]?[0]?["count"]?.integer == 2)
         }
     }
 

@@ -1,21 +1,27 @@
 import Testing
 
 struct ShadowCommandTests {
-    private static func result(_ differences: String = "", count: Int = 0, peers: String = #""a","b""#)
-        -> String
-    {
+    private static func result(
+        _ differences: String = "", apart: String = "", causes: String = "", same: Int = 1412, count: Int = 0,
+        hasAlerts: Bool = true
+    ) -> String {
         """
-        {"since":"2025-12-01T00:00:00.000Z","same":1412,"pending":0,"differences":[\(differences)],\
-        "counts":{"only-theirs":\(count),"only-ours":0,"other-alerts":0,"would-fail":0},"peers":[\(peers)]\
-        \(peers.isEmpty ? "" : #","warmUpEndsAt":"2025-12-01T00:05:00.000Z""#)}
+        {"since":"2025-12-01T00:00:00.000Z","same":\(same),"pending":0,"differences":[\(differences)],\
+        "counts":{"only-theirs":\(count),"only-ours":0,"other-alerts":0,"would-fail":0},"peers":["a"],\
+        "warmUpEndsAt":"2025-12-01T00:05:00.000Z","peerAddresses":["10.0.0.1:9094"],"comparedSeconds":259200,\
+        "hasAlerts":\(hasAlerts),"receivers":[{"name":"chat","theirs":1400,"ours":1401,"excused":3},\
+        {"name":"db","theirs":15,"ours":12,"excused":0}],"causes":[\(causes)],"apart":[\(apart)]}
 
         """
     }
 
-    private static let difference = #"""
+    private static func difference(_ cause: String) -> String {
+        #"""
         {"kind":"only-theirs","time":"2025-12-02T03:12:00.000Z","receiver":"db","integration":"pagerduty[0]",\#
-        "groupKey":"{}/{team=\"db\"}:{alertname=\"DiskFull\"}","reason":"muted by night"}
+        "groupKey":"{}/{team=\"db\"}:{}","reason":"muted by night","cause":"\#(cause)",\#
+        "alert":"{alertname=\"DiskFull\"}","fingerprint":"00000000000000ab"}
         """#
+    }
 
     private static func run(_ body: String, status: Int = 200, _ flags: [String] = []) async
         -> FakeMachine.Outcome
@@ -23,27 +29,50 @@ struct ShadowCommandTests {
         await FakeMachine { _, _, _ in (status, body) }.run(["shadow"] + flags)
     }
 
-    @Test func `differences are listed by kind, and make the command fail`() async {
-        let body = Self.result(Self.difference, count: 3)
+    @Test func `the totals come first, and differences are listed by cause and make the command fail`() async
+    {
+        let cause = #"{"name":"muted","heading":"Alerts that we mute","count":3,"apart":false}"#
+        let body = Self.result(Self.difference("muted"), causes: cause, count: 3)
         let outcome = await Self.run(body)
         let lines = outcome.out.split(separator: "\n")
-        #expect(lines.first?.hasSuffix(" days beside a, b") == true)
         #expect(
-            lines.dropFirst() == [
-                "1,412 notifications are the same.", "    3 only they sent:",
-                "        (2 earlier; -o extended lists more)",
-                #"        2025-12-02 03:12:00 UTC  db/pagerduty[0]  {alertname="DiskFull"}  muted by night"#,
-                "    0 only we would have sent.", "    0 had other alerts.",
-                "    0 of ours would have failed.",
+            lines.dropLast() == [
+                "Compared for 3 days since 2025-12-01 00:00:00 UTC, now beside 10.0.0.1:9094",
+                "receiver  they sent  we would have  excused", "db               15             12        0",
+                "chat          1,400          1,401        3", "1,412 the same, 3 different.",
+                "Alerts that we mute (3):", "  (2 earlier)",
+                "  2025-12-02 03:12:00 UTC  db/pagerduty[0]  only they sent", #"    {alertname="DiskFull"}"#,
+                "    muted by night",
             ])
+        #expect(
+            lines.last?.hasPrefix("    http://") == true
+                && outcome.out.hasSuffix("/#/alert/00000000000000ab\n"))
         #expect(outcome.code == 1 && outcome.errors == "")
         #expect(await Self.run(body, ["-o", "json"]) == FakeMachine.Outcome(out: body, code: 1))
     }
 
-    @Test func `no difference is a success, with a warning if nothing is compared`() async {
-        let (quiet, alone) = (await Self.run(Self.result()), await Self.run(Self.result(peers: "")))
-        #expect(quiet.code == 0 && quiet.errors == "")
-        #expect(alone.code == 0 && alone.errors.contains("reaches no peer"))
+    @Test func `what stands apart is listed, and does not make the command fail`() async {
+        let cause = #"{"name":"after-start","heading":"After a start","count":1,"apart":true}"#
+        let outcome = await Self.run(Self.result(apart: Self.difference("after-start"), causes: cause))
+        #expect(outcome.code == 0 && outcome.errors == "")
+        #expect(outcome.out.contains("0 different, 1 apart.\n\nAfter a start (1, not counted):\n  2025"))
+    }
+
+    @Test func `a trial without a comparison or without alerts does not pass`() async {
+        let idle = await Self.run(Self.result(same: 0))
+        #expect(idle.code == 2 && idle.errors.contains("no notification has been compared"))
+        let deaf = await Self.run(Self.result(Self.difference("alert-missing"), count: 1, hasAlerts: false))
+        #expect(deaf.code == 2 && deaf.errors.contains("every Prometheus"))
+    }
+
+    @Test func `the result of a server without totals is shown too`() async {
+        let body = """
+            {"since":"2025-12-01T00:00:00.000Z","same":2,"pending":0,"differences":[\(Self.difference(""))],\
+            "counts":{"only-theirs":1,"only-ours":0,"other-alerts":0,"would-fail":0},"peers":[]}
+            """
+        let outcome = await Self.run(body)
+        #expect(outcome.code == 1 && outcome.errors.contains("reaches no peer"))
+        #expect(outcome.out.contains("Differences (1):") && outcome.out.contains("muted by night"))
     }
 
     @Test func `a server that is no shadow is an error of its own`() async {

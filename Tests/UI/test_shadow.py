@@ -1,6 +1,7 @@
 """The banner and the page of a shadow."""
 
 import json
+import re
 import time
 from contextlib import ExitStack
 
@@ -33,11 +34,14 @@ def test_a_shadow_says_so_and_lists_its_differences(page: Page, cleanup: ExitSta
     visit(page, shadow.url)
     shows(page, ".banner.shadow", "sends nothing")
     click(page, "Compare with the cluster")
-    shows(page, ".page-head", "difference", "beside am-0")
+    shows(page, ".page-head", "difference", f"beside {peer}")
+    shows(page, ".receiver-totals tbody", "web")
     shows(page, ".differences li >> nth=0", "slack[0]", '{alertname="<b>DiskFull</b>"}', '"gone" not defined')
     page.set_viewport_size({"width": 320, "height": 800})
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
     assert violations(page) == []
+    page.locator(".differences li a").first.click()
+    expect(page).to_have_url(re.compile("#/alert/[0-9a-f]{16}"))
 
     visit(page, node.url, "shadow")
     shows(page, "h1", "no shadow")

@@ -20,7 +20,7 @@ extension Alertmanager {
         case .merge(let message): merge(message)
         case .membersChanged:
             if let cluster { events?.nodesChanged(cluster.peers, own: cluster.settings.gossip.name) }
-            if let peers = cluster?.peers { shadow?.peersChanged(peers) }
+            if let peers = cluster?.peers { shadow?.peersChanged(peers, at: now) }
             let nodes = (cluster?.metadata ?? []).filter(\.card.sharesAlerts).map {
                 Installation.Node(name: $0.name, endpoint: $0.endpoint, configuration: $0.card.configuration)
             }

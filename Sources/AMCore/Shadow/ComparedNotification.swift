@@ -27,6 +27,8 @@ struct ComparedNotification: Sendable {
     var isPaired = false
     /// Whether its template has failed.
     var hasFailed = false
+    /// Whether the peers could not have sent it with the timers of this file. These then excuse nothing.
+    var outrunsTimers = false
     private(set) var sampledAt: Timestamp?
     /// The alerts that this node has seen as the notification has them, and those that it has seen otherwise.
     private var agreed: Set<UInt64> = []
@@ -56,6 +58,8 @@ struct ComparedNotification: Sendable {
         if let last = [previous?.timestamp, otherSide?.timestamp].compactMap(\.self).max() {
             self.timing.allowForNewGroup(sinceLastEntry: time - last)
         }
+        // Its own flush has seen them so, even if they change before the first sample.
+        if side == .shadow { agreed = firing.union(resolved) }
         guard side == .peers, let previous else { return }
         // An entry lives for two of its author's repeat intervals, unless the retention is shorter.
         let halfLife = GoDuration(nanoseconds: (entry.expiresAt - time).nanoseconds / 2)
@@ -69,6 +73,30 @@ struct ComparedNotification: Sendable {
         else { return }
         let waited = oldest + GoDuration(nanoseconds: timing.groupWait.nanoseconds / 2)
         flushedAfter = min(max(flushedAfter, waited), time)
+    }
+
+    /// Whether it is the first of a group that is new on both sides, and ours still waits for `group_wait`.
+    func precedesFirstFlush(_ known: KnownAlerts, _ tables: Tables) -> Bool {
+        if let previous, !previous.firing.isEmpty || time - previous.timestamp <= timing.window {
+            return false
+        }
+        guard let index = firing.min().flatMap({ known.group(of: $0, for: key, tables) }) else {
+            return false
+        }
+        let group = tables.groups[index]
+        return !group.wasFlushed && group.dueWall > time + timing.tolerance
+    }
+
+    /// Whether a group has had more notifications within one `group_interval` than it has nodes to flush it.
+    /// - Parameter earlier: Shape: in the order of their arrival.
+    func isTooFrequent(after earlier: [Self]) -> Bool {
+        let begin = time - (timing.groupInterval - timing.tolerance)
+        var (count, later) = (0, self)
+        for one in earlier.reversed() where one.side == side {
+            guard one.time > begin, later.previous?.firing.isEmpty == false else { break }
+            (count, later) = (count + 1, one)
+        }
+        return count >= max(1, timing.peers)
     }
 
     /// Whether it tells the receiver nothing new.
@@ -102,9 +130,10 @@ struct ComparedNotification: Sendable {
         let lately = time - timing.window * 2
         let followsClosely = previous.map { $0.timestamp >= lately } ?? false
         let (listed, newIncidents) = (Set(otherSide?.openAlerts ?? []), endedSilently)
-        func lasted(_ hash: UInt64) -> Bool { !agreed.contains(hash) || !disagreed.contains(hash) }
         let ofFiring = firing.sorted().filter { hash in
-            guard lasted(hash), !partners.contains(where: { $0.firing.contains(hash) }) else { return false }
+            guard lasted(hash) || outrunsTimers && !listed.contains(hash),
+                !partners.contains(where: { $0.firing.contains(hash) })
+            else { return false }
             guard listed.contains(hash), !isRepetition else { return true }
             guard began.contains(hash), !known.isBack(hash, within: timing.lasting) else { return false }
             let isNewIncident =
@@ -120,6 +149,9 @@ struct ComparedNotification: Sendable {
         }
         return ofFiring + ofEnded
     }
+
+    /// Whether the samples have found an alert in one state only.
+    func lasted(_ hash: UInt64) -> Bool { !agreed.contains(hash) || !disagreed.contains(hash) }
 
     /// When to call `sample` again; nil: the other side has had its flush.
     var nextSampleAt: Timestamp? {
@@ -166,9 +198,12 @@ struct ComparedNotification: Sendable {
         return (0...steps).map { time - step * $0 }
     }
 
-    func difference(_ kind: ShadowDifference.Kind, _ reason: String) -> ShadowDifference {
+    func difference(
+        _ kind: ShadowDifference.Kind, _ cause: ShadowDifference.Cause, _ reason: String,
+        alert: ShadowDifference.Alert?
+    ) -> ShadowDifference {
         ShadowDifference(
-            kind, at: time, receiver: key.receiver, integration: "\(key.integration)[\(key.index)]",
-            groupKey: key.groupKey, reason: reason)
+            kind, cause, at: time, receiver: key.receiver, integration: "\(key.integration)[\(key.index)]",
+            groupKey: key.groupKey, reason: reason, alert: alert)
     }
 }

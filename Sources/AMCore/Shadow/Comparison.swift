@@ -13,9 +13,19 @@ internal import AMText
 /// Only the shadow's notifications count as the same, so several of the peers may pair with one. Gossip can
 /// lose an entry or a silence, so no difference is reported before a peer has sent its whole state.
 struct Comparison: Sendable {
-    enum Verdict: Sendable {
-        case same
-        case different(ShadowDifference)
+    /// Each notification that is judged gets one.
+    struct Verdict: Sendable {
+        enum Outcome: Sendable {
+            case same
+            /// It has no partner, and is no difference.
+            case excused
+            case different(ShadowDifference)
+            /// Its partner has the verdict for both.
+            case partner
+        }
+
+        let notification: ComparedNotification
+        let outcome: Outcome
     }
 
     struct Review {
@@ -46,6 +56,7 @@ struct Comparison: Sendable {
         var verdicts: [Verdict] = []
         change(notification.key) { track in
             var new = notification
+            if new.side == .peers, new.isTooFrequent(after: track.all) { new.outrunsTimers = true }
             Self.pair(&new, with: &track.all, &verdicts)
             if new.isOpen, new.isRepetition, let entry = new.otherSide,
                 new.time - entry.timestamp <= new.timing.repeatWindow
@@ -67,20 +78,31 @@ struct Comparison: Sendable {
         _ new: inout ComparedNotification, with earlier: inout [ComparedNotification],
         _ verdicts: inout [Verdict]
     ) {
+        var isDuplicate = false
         for i in earlier.indices.reversed()
         where new.isInWindow(of: earlier[i]) && new.hasAlerts(of: earlier[i]) {
             if !earlier[i].isPaired, !new.isPaired || new.side == .shadow {
                 (earlier[i].isPaired, new.isPaired) = (true, true)
                 close(&earlier[i], isSame: true, &verdicts)
             }
-            if new.isPaired || new.side == .peers { close(&new, isSame: true, &verdicts) }
+            if new.isPaired { close(&new, isSame: true, &verdicts) }
+            isDuplicate = new.side == .peers
         }
+        if isDuplicate { close(&new, isSame: false, &verdicts) }
     }
 
     private static func close(
         _ notification: inout ComparedNotification, isSame: Bool, _ verdicts: inout [Verdict]
     ) {
-        if notification.isOpen, isSame, notification.side == .shadow { verdicts.append(.same) }
+        close(
+            &notification, as: !isSame ? .excused : notification.side == .shadow ? .same : .partner, &verdicts
+        )
+    }
+
+    private static func close(
+        _ notification: inout ComparedNotification, as outcome: Verdict.Outcome, _ verdicts: inout [Verdict]
+    ) {
+        if notification.isOpen { verdicts.append(Verdict(notification: notification, outcome: outcome)) }
         notification.isOpen = false
     }
 
@@ -141,12 +163,12 @@ struct Comparison: Sendable {
             review.asksAfter = min(review.asksAfter ?? one.timing.askPause, one.timing.askPause)
             return now
         }
-        one.isOpen = false
         if let free {
-            (all[free].isPaired, all[free].isOpen, one.isPaired) = (true, false, true)
+            (all[free].isPaired, one.isPaired) = (true, true)
+            close(&all[free], as: .partner, &review.verdicts)
         }
         let words = DifferenceWords(one, alerts: alerts, known, tables, at: now)
-        review.verdicts.append(.different(free == nil ? words.withoutPartner : words.otherAlerts))
+        close(&one, as: .different(words.difference(hasPartner: free != nil)), &review.verdicts)
         return nil
     }
 

@@ -8,6 +8,8 @@ struct ComparisonTiming: Sendable {
     private static let lateEntry = GoDuration.minutes(2)
 
     let groupWait: GoDuration
+    let groupInterval: GoDuration
+    let peers: Int
     /// The longest time from a change to the flush that sees it.
     private(set) var interval: GoDuration
     var repeatInterval: GoDuration
@@ -18,6 +20,7 @@ struct ComparisonTiming: Sendable {
 
     init(_ route: Route, peers: Int, peerTimeout: GoDuration) {
         (groupWait, interval, repeatInterval) = (route.groupWait, route.groupInterval, route.repeatInterval)
+        (groupInterval, self.peers) = (route.groupInterval, peers)
         positionWait = peerTimeout * Int64(max(0, peers - 1))
         tolerance = min(peerTimeout, .seconds(5))
     }

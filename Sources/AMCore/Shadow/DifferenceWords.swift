@@ -19,40 +19,47 @@ struct DifferenceWords {
         (self.known, self.tables, self.now) = (known, tables, now)
     }
 
-    var withoutPartner: ShadowDifference {
-        notification.side == .peers
-            ? notification.difference(.onlyTheirs, whyNotSent) : notification.difference(.onlyOurs, whySent)
-    }
+    private typealias Finding = (cause: ShadowDifference.Cause, words: String)
 
-    var otherAlerts: ShadowDifference {
-        let name = known.slot(of: hash, tables).map { labels(of: $0).description } ?? "an alert"
-        let alerts = count > 1 ? "\(name) and \(count - 1) more" : name
+    /// - Parameter hasPartner: Whether the other side has sent a notification of other alerts.
+    func difference(hasPartner: Bool) -> ShadowDifference {
+        let isTheirs = notification.side == .peers
+        let (cause, words) = isTheirs ? whyNotSent : whySent
+        let more = count > 1 ? " (and \(count - 1) more)" : ""
         return notification.difference(
-            .otherAlerts,
-            notification.side == .peers
-                ? "only theirs has \(alerts): \(whyNotSent)" : "only ours has \(alerts): \(whySent)")
+            hasPartner ? .otherAlerts : isTheirs ? .onlyTheirs : .onlyOurs, cause,
+            hasPartner ? "only \(isTheirs ? "theirs" : "ours") has this alert\(more): \(words)" : words,
+            alert: known.alert(hash, tables))
     }
 
-    private var whySent: String {
+    private var whySent: Finding {
         let counts = "\(notification.firing.count) firing, \(notification.resolved.count) resolved"
         let reason = "\((notification.reason ?? .unknown).rawValue), \(counts)"
-        guard let time = otherSideSentAt else { return reason }
-        let anew = notification.endedSilently.contains(hash) ? ", but one has ended and fires anew" : ""
-        return "\(reason); they had sent these alerts at \(time)\(anew)"
+        guard let time = otherSideSentAt else {
+            let isRegrouped =
+                notification.otherSide == nil && known.wasSent(hash, to: notification.key.receiver)
+            return (isRegrouped ? .otherGroup : .notSent, reason)
+        }
+        let words = "\(reason); they had sent these alerts at \(time)"
+        return notification.endedSilently.contains(hash)
+            ? (.newIncident, words + ", but one has ended and fires anew") : (.notSent, words)
     }
 
-    private var whyNotSent: String {
+    private var whyNotSent: Finding {
         let fires = notification.firing.contains(hash)
+        if !notification.lasted(hash) {
+            return (.slowerTimers, "it was over before group_wait or group_interval let us notify")
+        }
         switch known.standing(of: hash, for: notification.key, at: notification.time, tables, now: now) {
-        case .unknown: return "no such alert here"
+        case .unknown: return (.alertMissing, "no such alert here")
         case .routedElsewhere(let slot): return routes(of: slot)
-        case .inhibited(let source): return "inhibited by \(labels(of: source))"
-        case .muted(let intervals): return "muted by \(intervals.joined(separator: ", "))"
-        case .silenced(let silence): return "silenced by \(silence.id) of \(silence.createdBy)"
-        case .firing where !fires: return "the alert still fires here"
-        case .resolved where fires: return "the alert is resolved here"
+        case .inhibited(let source): return (.muted, "inhibited by \(labels(of: source))")
+        case .muted(let intervals): return (.muted, "muted by \(intervals.joined(separator: ", "))")
+        case .silenced(let silence): return (.muted, "silenced by \(silence.id) of \(silence.createdBy)")
+        case .firing where !fires: return (.otherState, "the alert still fires here")
+        case .resolved where fires: return (.otherState, "the alert is resolved here")
         case .firing, .resolved:
-            return otherSideSentAt.map { "we had sent these alerts at \($0)" } ?? nextFlush
+            return (.notDue, otherSideSentAt.map { "we had sent these alerts at \($0)" } ?? nextFlush)
         }
     }
 
@@ -63,18 +70,20 @@ struct DifferenceWords {
         return entry.timestamp.rfc3339(fractionDigits: 0)
     }
 
-    private func routes(of slot: UInt32) -> String {
-        let labels = labels(of: slot)
-        let groups = tables.matchedRoutes(of: slot).map {
-            let key = GroupKey.text(routeKey: $0.key, labels: $0.route.groupBy.groupLabels(of: labels))
-            return "\($0.receiver.name), in the group \(key)"
+    private func routes(of slot: UInt32) -> Finding {
+        let (labels, routes) = (labels(of: slot), tables.matchedRoutes(of: slot))
+        let groups = routes.map {
+            "\($0.receiver.name), grouped by \($0.route.groupBy.groupLabels(of: labels))"
         }
-        return "routed to " + groups.joined(separator: "; and to ")
+        let isSameReceiver = routes.contains { $0.receiver.name.sameBytes(as: notification.key.receiver) }
+        return (
+            isSameReceiver ? .otherGroup : .otherReceiver,
+            "routed to " + groups.joined(separator: "; and to ")
+        )
     }
 
     private var nextFlush: String {
-        let groups = known.slot(of: hash, tables).map { Array(tables.alerts[$0].groups) } ?? []
-        let group = groups.first { tables.key(of: $0).sameBytes(as: notification.key.groupKey) }
+        let group = known.group(of: hash, for: notification.key, tables)
         let next = group.map { "; next flush \(tables.groups[$0].dueWall.rfc3339(fractionDigits: 0))" }
         return "not notified of this yet" + (next ?? "")
     }

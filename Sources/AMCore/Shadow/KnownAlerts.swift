@@ -41,6 +41,8 @@ struct KnownAlerts: Sendable {
         var firedUntil = Timestamp.epoch
         var pause: GoDuration?
         var startsAt = Timestamp.zero
+        /// The receivers that the peers have notified of it.
+        var theirReceivers: [String] = []
     }
 
     private var byAlertHash: [UInt64: Known] = [:]
@@ -71,6 +73,16 @@ struct KnownAlerts: Sendable {
         byAlertHash[alert.hash] = one
     }
 
+    mutating func note(ofPeers entry: LogEntry) {
+        for hash in entry.firing where !wasSent(hash, to: entry.key.receiver) {
+            byAlertHash[hash]?.theirReceivers.append(entry.key.receiver)
+        }
+    }
+
+    func wasSent(_ hash: UInt64, to receiver: String) -> Bool {
+        byAlertHash[hash]?.theirReceivers.contains(receiver) == true
+    }
+
     func isBack(_ hash: UInt64, within time: GoDuration) -> Bool {
         byAlertHash[hash]?.pause.map { $0 < time } ?? false
     }
@@ -85,6 +97,18 @@ struct KnownAlerts: Sendable {
 
     func slot(of hash: UInt64, _ tables: Tables) -> UInt32? {
         byAlertHash[hash].flatMap { tables.alerts.find($0.fingerprint) }
+    }
+
+    func group(of hash: UInt64, for key: LogKey, _ tables: Tables) -> UInt32? {
+        let groups = slot(of: hash, tables).map { Array(tables.alerts[$0].groups) } ?? []
+        return groups.first { tables.key(of: $0).sameBytes(as: key.groupKey) }
+    }
+
+    func alert(_ hash: UInt64, _ tables: Tables) -> ShadowDifference.Alert? {
+        slot(of: hash, tables).map {
+            let alert = tables.alerts[$0]
+            return .init(alert.fingerprint, labels: tables.labels.texts.set(alert.labels).description)
+        }
     }
 
     func start(of hash: UInt64, _ tables: Tables) -> Timestamp? {

@@ -15,6 +15,8 @@ enum ShadowAction: Sendable {
 struct Shadow: Sendable {
     /// Limit: the notifications that are kept for the comparison.
     static let mostNotifications = 100_000
+    /// How often the result is stored if only its time changes.
+    private static let savePause = GoDuration.minutes(1)
 
     var peersLog = NotificationLog()
     private var result: ShadowResult
@@ -26,13 +28,18 @@ struct Shadow: Sendable {
 
     private let warmUp: GoDuration
     private let peerTimeout: GoDuration
-    private var peers: [String] = []
+    private var peers: [ClusterView.Peer] = []
+    private var restarts = PeerRestarts()
     /// A peer that has just left may have made the others wait.
     private var mostPeers = 0
     /// When the warm-up ends; nil: it begins with the next state of a peer.
     private var warmUntil: Timestamp?
     /// When the cluster settled. The flushes that have waited for that are late.
     private var settledAt: Timestamp?
+    /// Up to when `result.comparedFor` is counted; nil: nothing is compared.
+    private var countedUntil: SteadyTime?
+    private var savedAt: SteadyTime
+    private var hasWarnedOfAlerts = false
     private var askedAt: SteadyTime?
     private(set) var wakeAt: SteadyTime?
     /// What the next review returns.
@@ -46,7 +53,7 @@ struct Shadow: Sendable {
 
     init(_ options: ShadowOptions, peerTimeout: GoDuration, at now: Now) {
         result = options.earlier ?? ShadowResult(since: now.wall)
-        isSaved = options.earlier != nil
+        (isSaved, savedAt) = (options.earlier != nil, now.steady)
         (warmUp, self.peerTimeout) = (options.warmUp, peerTimeout)
     }
 
@@ -62,15 +69,19 @@ struct Shadow: Sendable {
 
     // MARK: The cluster
 
-    mutating func peersChanged(_ nodes: [ClusterView.Peer]) {
-        peers = nodes.map(\.name).filter { !$0.hasPrefix(ShadowOptions.namePrefix) }
+    mutating func peersChanged(_ nodes: [ClusterView.Peer], at now: Now) {
+        let before = exchange(&peers, with: nodes.filter { !$0.name.hasPrefix(ShadowOptions.namePrefix) })
+        // The first ones that it finds may have run for long.
+        if settledAt != nil, !peers.allSatisfy(before.contains) { restarts.noteStart(at: now.wall) }
         mostPeers = max(mostPeers, peers.count)
         if peers.isEmpty { loseContact() }
     }
 
+    mutating func reloaded(at now: Now) { restarts.reloadedAt = now.wall }
+
     /// The node may have missed alerts or entries, so nothing that waits can be judged.
     mutating func loseContact() {
-        (warmUntil, mostPeers) = (nil, peers.count)
+        (warmUntil, countedUntil, mostPeers) = (nil, nil, peers.count)
         comparison = Comparison()
     }
 
@@ -79,7 +90,9 @@ struct Shadow: Sendable {
         guard !peers.isEmpty else { return }
         if warmUntil == nil {
             warmUntil = now.wall + warmUp
-            let fields = [LogField("peers", .list(peers)), LogField("duration", .duration(warmUp))]
+            let fields = [
+                LogField("peers", .list(peers.map(\.name))), LogField("duration", .duration(warmUp)),
+            ]
             actions.append(.log(LogLine(.info, "The warm-up begins", component: "shadow", fields)))
         }
         comparison.informedAt = now.wall
@@ -88,7 +101,10 @@ struct Shadow: Sendable {
 
     // MARK: Alerts
 
-    mutating func alertStored(_ slot: UInt32, _ tables: Tables) { known.add(slot, tables) }
+    mutating func alertStored(_ slot: UInt32, _ tables: Tables) {
+        known.add(slot, tables)
+        if !result.hasAlerts { (result.hasAlerts, isSaved) = (true, false) }
+    }
 
     /// Call when a flush has passed the stages that remove alerts.
     mutating func flushPassedMutes(_ flush: Flush) {
@@ -126,15 +142,18 @@ struct Shadow: Sendable {
         own.flushedAfter = made.flushedAt
         own.isOpen = judges(made.flushedAt)
         if own.isOpen, let failure = made.failure {
-            record([.different(own.difference(.wouldFail, failure))])
+            let alert = (entry.firing + entry.resolved).first.flatMap { known.alert($0, tables) }
+            let difference = own.difference(.wouldFail, .template, failure, alert: alert)
+            record([.init(notification: own, outcome: .different(difference))], tables)
             (own.isOpen, own.hasFailed) = (false, true)
         }
-        add(own, at: now)
+        add(own, tables, at: now)
     }
 
     /// Takes an entry of the peers that is new, and puts it into their log.
     mutating func notePeers(_ entry: LogEntry, _ tables: Tables, at now: Now) {
         defer { _ = peersLog.put(entry) }
+        known.note(ofPeers: entry)
         guard judges(entry.timestamp) || comparison.has(entry.key),
             var theirs = ComparedNotification(
                 entry, by: .peers, reason: entry.reason, after: peersLog[entry.key],
@@ -142,25 +161,35 @@ struct Shadow: Sendable {
         else { return }
         theirs.isOpen = judges(entry.timestamp)
         theirs.estimateFlush(known, tables)
-        add(theirs, at: now)
+        theirs.outrunsTimers = theirs.precedesFirstFlush(known, tables)
+        add(theirs, tables, at: now)
     }
 
     private func timing(of entry: LogEntry, _ tables: Tables) -> ComparisonTiming {
         ComparisonTiming(known.route(of: entry, tables), peers: mostPeers, peerTimeout: peerTimeout)
     }
 
-    private mutating func add(_ notification: ComparedNotification, at now: Now) {
-        record(comparison.add(notification))
+    private mutating func add(_ notification: ComparedNotification, _ tables: Tables, at now: Now) {
+        record(comparison.add(notification), tables)
         wakeAt = earliest(wakeAt, now.steady + ComparisonTiming.shortestPause)
     }
 
-    private mutating func record(_ verdicts: [Comparison.Verdict]) {
+    private mutating func record(_ verdicts: [Comparison.Verdict], _ tables: Tables) {
         for verdict in verdicts {
-            isSaved = false
-            switch verdict {
+            let one = verdict.notification
+            var totals = one.side == .peers ? ShadowResult.Totals(theirs: 1) : ShadowResult.Totals(ours: 1)
+            switch verdict.outcome {
             case .same: result.same += 1
-            case .different(let difference): result.add(difference)
+            case .excused: totals.excused = 1
+            case .partner: break
+            case .different(var difference):
+                if restarts.explain(difference.cause, of: one, senderGrace: tables.hearing.senderGrace) {
+                    difference.cause = .afterStart
+                }
+                result.add(difference)
             }
+            result.add(totals, to: one.key.receiver)
+            isSaved = false
         }
     }
 
@@ -176,15 +205,27 @@ struct Shadow: Sendable {
         }
         if let due = wakeAt, due <= now.steady {
             let review = comparison.review(&known, tables, at: now.wall)
-            record(review.verdicts)
+            record(review.verdicts, tables)
             wakeAt = review.nextAt.map { now.steady + max($0 - now.wall, ComparisonTiming.shortestPause) }
             if let pause = review.asksAfter, askedAt.map({ now.steady - $0 >= pause }) ?? true {
                 askedAt = now.steady
                 actions.append(.askPeer)
             }
         }
-        if !isSaved { actions.append(.save(result)) }
-        isSaved = true
+        if judges(now.wall) { countTime(at: now.steady) }
+        if !isSaved {
+            actions.append(.save(result))
+            (isSaved, savedAt) = (true, now.steady)
+        }
         return exchange(&actions, with: [])
+    }
+
+    private mutating func countTime(at now: SteadyTime) {
+        result.comparedFor = result.comparedFor + (now - (countedUntil ?? now))
+        countedUntil = now
+        if now - savedAt >= Self.savePause { isSaved = false }
+        if !result.hasAlerts, !exchange(&hasWarnedOfAlerts, with: true) {
+            actions.append(.log(LogLine(.warn, ShadowView.withoutAlerts, component: "shadow")))
+        }
     }
 }

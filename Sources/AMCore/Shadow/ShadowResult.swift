@@ -16,78 +16,88 @@ package struct ShadowOptions: Sendable {
     }
 }
 
-/// A notification in which a shadow and the peers differ.
-package struct ShadowDifference: Sendable, Equatable {
-    package enum Kind: String, Sendable, CaseIterable {
-        case onlyTheirs = "only-theirs"
-        case onlyOurs = "only-ours"
-        case otherAlerts = "other-alerts"
-        case wouldFail = "would-fail"
-    }
-
-    /// Limit: longer texts are cut. Unit: bytes.
-    private static let longestText = 2_000
-
-    package let kind: Kind
-    /// When the notification was sent, or would have been.
-    package let time: Timestamp
-    package let receiver: String
-    /// Shape: `KIND[INDEX]`.
-    package let integration: String
-    package let groupKey: String
-    /// What the shadow's pipeline decided.
-    package let reason: String
-
-    package init(
-        _ kind: Kind, at time: Timestamp, receiver: String, integration: String, groupKey: String,
-        reason: String
-    ) {
-        func cut(_ text: String) -> String { Truncate.bytes(text, Self.longestText).text }
-        (self.kind, self.time) = (kind, time)
-        (self.receiver, self.integration) = (cut(receiver), cut(integration))
-        (self.groupKey, self.reason) = (cut(groupKey), cut(reason))
-    }
-}
-
 /// What a shadow has found since its first start.
 package struct ShadowResult: Sendable, Equatable {
-    /// Limit: the differences of one kind that are listed. Older ones are only counted.
+    /// The judged notifications of one receiver.
+    package struct Totals: Sendable, Equatable {
+        package var theirs = 0
+        package var ours = 0
+        /// Those of either side that have no partner and are no difference: duplicates, and effects of timers.
+        package var excused = 0
+
+        package init(theirs: Int = 0, ours: Int = 0, excused: Int = 0) {
+            (self.theirs, self.ours, self.excused) = (theirs, ours, excused)
+        }
+    }
+
+    /// Limit: the differences that are listed, of one kind and of those that stand apart. Older ones are only counted.
     package static let mostOfKind = 250
+    /// Limit: further receivers are counted together, under the empty name.
+    package static let mostReceivers = 5_000
 
     package var since: Timestamp
+    /// The time in which it had peers and was past its warm-up.
+    package var comparedFor = GoDuration.zero
+    package var hasAlerts = false
     /// How many notifications of the shadow the peers have sent too.
     package var same = 0
+    /// Without those that stand apart.
     package var counts: [ShadowDifference.Kind: Int] = [:]
+    package var causes: [ShadowDifference.Cause: Int] = [:]
+    package private(set) var receivers: [String: Totals] = [:]
     /// Shape: the oldest first.
     package private(set) var differences: [ShadowDifference] = []
+    package private(set) var apart: [ShadowDifference] = []
 
     package init(since: Timestamp) { self.since = since }
 
+    /// Shape: by name.
+    package var sortedReceivers: [(key: String, value: Totals)] {
+        receivers.sorted { $0.key.precedesByBytes($1.key) }
+    }
+
+    package mutating func add(_ more: Totals, to receiver: String) {
+        let hasRow = receivers[receiver] != nil || receivers.count < Self.mostReceivers
+        let name = hasRow ? receiver : ""
+        let known = receivers[name] ?? Totals()
+        receivers[name] = Totals(
+            theirs: known.theirs + more.theirs, ours: known.ours + more.ours,
+            excused: known.excused + more.excused)
+    }
+
     package mutating func add(_ difference: ShadowDifference) {
-        let kind = difference.kind
-        counts[kind, default: 0] += 1
-        differences.insert(
-            difference, at: differences.lastIndex { $0.time <= difference.time }?.advanced(by: 1) ?? 0)
-        if differences.count(where: { $0.kind == kind }) > Self.mostOfKind,
-            let oldest = differences.firstIndex(where: { $0.kind == kind })
-        {
-            differences.remove(at: oldest)
+        causes[difference.cause, default: 0] += 1
+        if difference.cause.standsApart { return Self.insert(difference, into: &apart) { _ in true } }
+        counts[difference.kind, default: 0] += 1
+        Self.insert(difference, into: &differences) { $0.kind == difference.kind }
+    }
+
+    private static func insert(
+        _ new: ShadowDifference, into list: inout [ShadowDifference],
+        among isAlike: (ShadowDifference) -> Bool
+    ) {
+        list.insert(new, at: list.lastIndex { $0.time <= new.time }?.advanced(by: 1) ?? 0)
+        if list.count(where: isAlike) > mostOfKind, let oldest = list.firstIndex(where: isAlike) {
+            list.remove(at: oldest)
         }
     }
 }
 
 /// A shadow as readers see it.
 package struct ShadowView: Sendable {
+    static let withoutAlerts = "this shadow has got no alert: add it to the Alertmanagers of every Prometheus"
+
     package var result: ShadowResult
     /// How many notifications wait for the other side.
     package var pending: Int
-    /// The names of the live peers. Other shadows are none. Shape: sorted.
-    package var peers: [String]
+    /// The live peers. Other shadows are none. Shape: by name.
+    package var peers: [ClusterView.Peer]
     /// When the warm-up ends or has ended; nil: the shadow does not have the state of a peer.
     package var judgesAfter: Timestamp?
 
     /// For the status.
     package var warnings: [String] {
-        peers.isEmpty ? ["this shadow reaches no peer, so it compares nothing"] : []
+        (peers.isEmpty ? ["this shadow reaches no peer, so it compares nothing"] : [])
+            + (result.hasAlerts ? [] : [Self.withoutAlerts])
     }
 }

@@ -19,10 +19,39 @@ enum ShadowEndpoint {
                 counts.integer(kind.rawValue, shadow.result.counts[kind] ?? 0)
             }
             out.object("counts", counts)
-            out.texts("peers", shadow.peers)
+            out.texts("peers", shadow.peers.map(\.name))
             out.time("warmUpEndsAt", shadow.judgesAfter)
+            out.texts("peerAddresses", shadow.peers.map(\.endpoint.description))
+            addTotals(shadow.result, to: &out)
             return Responses.json(200, out.body())
         }
+    }
+
+    private static func addTotals(_ result: ShadowResult, to out: inout JSONObject) {
+        out.integer("comparedSeconds", result.comparedFor.nanoseconds / 1_000_000_000)
+        out.bool("hasAlerts", result.hasAlerts)
+        out.objects("receivers", result.sortedReceivers.map(json))
+        let causes = ShadowDifference.Cause.allCases.filter { result.causes[$0] != nil }
+        out.objects("causes", causes.map { json($0, count: result.causes[$0] ?? 0) })
+        out.objects("apart", result.apart.map(json))
+    }
+
+    private static func json(_ name: String, _ totals: ShadowResult.Totals) -> JSONObject {
+        var out = JSONObject()
+        out.text("name", name)
+        out.integer("theirs", totals.theirs)
+        out.integer("ours", totals.ours)
+        out.integer("excused", totals.excused)
+        return out
+    }
+
+    private static func json(_ cause: ShadowDifference.Cause, count: Int) -> JSONObject {
+        var out = JSONObject()
+        out.text("name", cause.rawValue)
+        out.text("heading", cause.heading)
+        out.integer("count", count)
+        out.bool("apart", cause.standsApart)
+        return out
     }
 
     private static func json(_ difference: ShadowDifference) -> JSONObject {
@@ -33,6 +62,11 @@ enum ShadowEndpoint {
         out.text("integration", difference.integration)
         out.text("groupKey", difference.groupKey)
         out.text("reason", difference.reason)
+        out.text("cause", difference.cause.rawValue)
+        if let alert = difference.alert {
+            out.text("alert", alert.labels)
+            out.text("fingerprint", alert.fingerprint.description)
+        }
         return out
     }
 }

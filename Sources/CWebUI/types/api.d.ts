@@ -240,20 +240,31 @@ interface ApiHeartbeat {
 
 type ShadowKind = "only-theirs" | "only-ours" | "other-alerts" | "would-fail";
 
+interface ShadowDifference {
+  kind: ShadowKind;
+  cause: string;
+  time: string;
+  receiver: string;
+  integration: string;
+  groupKey: string;
+  reason: string;
+  alert?: string;
+  fingerprint?: string;
+}
+
 interface ApiShadow {
   since: string;
+  comparedSeconds: number;
+  hasAlerts: boolean;
   same: number;
   pending: number;
-  differences: {
-    kind: ShadowKind;
-    time: string;
-    receiver: string;
-    integration: string;
-    groupKey: string;
-    reason: string;
-  }[];
+  receivers: { name: string; theirs: number; ours: number; excused: number }[];
+  causes: { name: string; heading: string; count: number; apart: boolean }[];
+  differences: ShadowDifference[];
+  apart: ShadowDifference[];
   counts: Record<ShadowKind, number>;
   peers: string[];
+  peerAddresses: string[];
   warmUpEndsAt?: string;
 }
 

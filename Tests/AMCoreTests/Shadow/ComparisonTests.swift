@@ -19,7 +19,9 @@ import Testing
         scene.run(to: 170)
         #expect(scene.same == count && scene.sentByMembers.count == count)
         #expect(scene.differences == [] && scene.view?.pending == 0)
-        #expect(scene.cluster.nodes[shadow].shadowResult == scene.view?.result)
+        #expect(
+            scene.cluster.nodes[shadow].shadowResult?.receivers == ["team": .init(theirs: count, ours: count)]
+        )
     }
 
     @Test func `an alert that reaches only one side is a difference when the window is over`() {
@@ -39,8 +41,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ([0, 1], "only theirs has an alert: no such alert here"),
-        ([2], #"only ours has {alertname="A", instance="1"}: first notification, 2 firing, 0 resolved"#),
+        ([0, 1], "only theirs has this alert: no such alert here"),
+        ([2], "only ours has this alert: first notification, 2 firing, 0 resolved"),
     ])
     func `a pair with other alerts is one difference`(nodes: [Int], reason: String) {
         var scene = ShadowScene()
@@ -60,7 +62,7 @@ import Testing
         #expect(
             scene.differences?.sorted() == [
                 "only-ours other/webhook[0]: first notification, 1 firing, 0 resolved",
-                #"only-theirs team/webhook[0]: routed to other, in the group {}:{alertname="A"}"#,
+                #"only-theirs team/webhook[0]: routed to other, grouped by {alertname="A"}"#,
             ])
     }
 
@@ -92,18 +94,19 @@ import Testing
                 == "only-theirs team/webhook[0]: we had sent these alerts at 2027-01-15T08:00:22Z")
     }
 
-    @Test func `a new incident that they take for the old one is a difference`() {
-        var scene = ShadowScene(ShadowScene.settings(sendResolved: false))
+    @Test func `a new incident that they take for the old one stands apart`() {
+        var scene = ShadowScene()
         for instance in 0...1 { scene.fire("A", instance) }
         scene.run(to: 25)
+        scene.cluster.silence("A", until: 35, at: 0)
         scene.resolve("A", 1, at: [shadow])
-        scene.run(to: 45)
+        scene.run(to: 65)
         scene.fire("A", 1)
-        scene.run(to: 80)
+        scene.run(to: 100)
         let reason =
             "new alerts added, 2 firing, 0 resolved; they had sent these alerts at 2027-01-15T08:00:22Z"
-        #expect(
-            scene.differences == ["only-ours team/webhook[0]: \(reason), but one has ended and fires anew"])
+        #expect(scene.view?.result.apart.map(\.reason) == ["\(reason), but one has ended and fires anew"])
+        #expect(scene.differences == [] && scene.causes == [.newIncident])
     }
 
     @Test func `a flush between two silences is no difference`() {
@@ -231,7 +234,8 @@ import Testing
         for second in 0..<Int64(ShadowResult.mostOfKind + 10) {
             result.add(
                 ShadowDifference(
-                    second == 0 ? .wouldFail : .onlyOurs, at: Timestamp(seconds: second), receiver: "r",
+                    second == 0 ? .wouldFail : .onlyOurs, .notSent, at: Timestamp(seconds: second),
+                    receiver: "r",
                     integration: "i", groupKey: String(repeating: "k", count: 5_000), reason: ""))
         }
         #expect(result.counts == [.wouldFail: 1, .onlyOurs: ShadowResult.mostOfKind + 9])

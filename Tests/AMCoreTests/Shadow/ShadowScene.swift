@@ -66,5 +66,7 @@ struct ShadowScene {
         view?.result.differences.map { "\($0.kind.rawValue) \($0.receiver)/\($0.integration): \($0.reason)" }
     }
 
+    var causes: Set<ShadowDifference.Cause>? { view.map { Set($0.result.causes.keys) } }
+
     var sentByMembers: [String] { cluster.sent.filter { !$0.contains(" c ") } }
 }

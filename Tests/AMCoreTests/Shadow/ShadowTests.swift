@@ -48,7 +48,7 @@ import Testing
         for member in ShadowScene.members { scene.cluster.kill(member) }
         scene.cluster.replace(0)
         scene.run(to: 130)
-        #expect(scene.view?.peers == ["a"])
+        #expect(scene.view?.peers.map(\.name) == ["a"])
         #expect(scene.cluster.comments(at: 0) == [])
         #expect(scene.cluster.nodes[0].disk.logEntries.isEmpty)
     }

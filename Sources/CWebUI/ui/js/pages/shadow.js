@@ -1,4 +1,4 @@
-// Where a shadow and its peers differ: the verdict, then the notifications of each kind.
+// Where a shadow and its peers differ: the verdict, the totals, then the differences by cause.
 
 import { pageHead, timeText } from "../components/content.js";
 import { now } from "../data/clock.js";
@@ -9,13 +9,13 @@ import { h } from "../dom/h.js";
 import { formatDuration } from "../text/duration.js";
 import { formatNumber, listWords, plural } from "../text/words.js";
 
-/** @type {[ShadowKind, string, string][]} */
-const DIFFERENCE_KINDS = [
-  ["only-theirs", "Only they sent", "This server would have stayed silent."],
-  ["only-ours", "Only we would have sent", "The peers sent nothing, or their attempts failed."],
-  ["other-alerts", "Other alerts", "Both sides notified, but not of the same alerts."],
-  ["would-fail", "Ours would have failed", "The message could not be rendered as configured."],
-];
+/** @type {Record<ShadowKind, string>} */
+const KIND_WORDS = {
+  "only-theirs": "Only they sent",
+  "only-ours": "Only we would have sent",
+  "other-alerts": "Other alerts",
+  "would-fail": "Ours would have failed",
+};
 
 /** @implements {Page} */
 export class ShadowPage {
@@ -27,17 +27,16 @@ export class ShadowPage {
     if (!store.has("shadow")) return pageHead("This server is no shadow", "It sends its notifications.");
     const result = this.#query.read(null);
     if (!result) return pageHead("Shadow", this.#query.error || "Loading…");
-    const total = DIFFERENCE_KINDS.reduce((sum, [kind]) => sum + result.counts[kind], 0);
-    const verdict =
-      total > 0 ? plural(total, "difference") : result.same > 0 ? "No difference" : "Nothing compared yet";
     return [
-      pageHead(verdict, summary(result)),
+      pageHead(trialVerdict(result), summary(result)),
       h(
         "div.split",
         h(
           "div",
+          !result.hasAlerts && h("p.pad.bad", "Add this server to the Alertmanagers of every Prometheus."),
           pauseNote(result),
-          DIFFERENCE_KINDS.map((kind) => differenceSection(result, ...kind)),
+          receiverTotals(result),
+          result.causes.map((cause) => causeSection(result, cause)),
         ),
       ),
     ];
@@ -45,9 +44,17 @@ export class ShadowPage {
 }
 
 /** @param {ApiShadow} result */
-function summary({ since, same, pending, peers }) {
+function trialVerdict({ counts, hasAlerts, same }) {
+  const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
+  if (!hasAlerts) return "No alert has arrived";
+  if (total > 0) return plural(total, "difference");
+  return same > 0 ? "No difference" : "Nothing compared yet";
+}
+
+/** @param {ApiShadow} result */
+function summary({ comparedSeconds, same, pending, peerAddresses }) {
   return [
-    `${formatDuration(now() - Date.parse(since))} beside ${listWords(peers) || "no peer"}. `,
+    `Compared for ${formatDuration(comparedSeconds * 1000)}, now beside ${listWords(peerAddresses) || "no peer"}. `,
     `${plural(same, "notification is", "notifications are")} the same`,
     pending > 0 ? `, and ${plural(pending, "is", "are")} not judged yet.` : ".",
   ];
@@ -63,30 +70,56 @@ function pauseNote({ warmUpEndsAt }) {
 }
 
 /**
+ * The receiver that would lose most comes first.
  * @param {ApiShadow} result
- * @param {ShadowKind} kind
- * @param {string} title
- * @param {string} meaning
  */
-function differenceSection({ counts, differences }, kind, title, meaning) {
-  const listed = differences.filter((one) => one.kind === kind).toReversed();
-  const more = counts[kind] > listed.length && ` The latest ${formatNumber(listed.length)} are listed.`;
-  return h(
-    "section.differences",
-    { key: kind },
-    h("h2", title, " ", h("span", { class: listed.length ? "bad" : "soft" }, formatNumber(counts[kind]))),
-    listed.length > 0 && [h("p.soft", meaning, more), h("ul", listed.map(differenceLine))],
+function receiverTotals({ receivers }) {
+  const headings = ["Receiver", "They sent", "We would have", "Excused"].map((text) => h("th", text));
+  const rows = receivers
+    .toSorted((a, b) => b.theirs - b.ours - (a.theirs - a.ours))
+    .map(({ name, theirs, ours, excused }) =>
+      h(
+        "tr",
+        h("th", { scope: "row" }, name || "Others"),
+        [theirs, ours, excused].map((count) => h("td", formatNumber(count))),
+      ),
+    );
+  return (
+    rows.length > 0 &&
+    h(
+      "section.differences",
+      h("table.receiver-totals", h("thead", h("tr", headings)), h("tbody", rows)),
+      h("p.soft", "Excused are duplicates, and changes that only one side's flush happened to see."),
+    )
   );
 }
 
-/** @param {ApiShadow["differences"][number]} difference */
-function differenceLine({ time, receiver, integration, groupKey, reason }) {
-  const labels = groupKey.replace(/^.*\}:(?=\{)/s, "");
+/**
+ * @param {ApiShadow} result
+ * @param {ApiShadow["causes"][number]} cause
+ */
+function causeSection(result, { name, heading, count, apart }) {
+  const listed = (apart ? result.apart : result.differences).filter((one) => one.cause === name).toReversed();
+  return h(
+    "section.differences",
+    { key: name },
+    h("h2", heading, " ", h("span", { class: apart ? "soft" : "bad" }, formatNumber(count))),
+    apart && h("p.soft", "These are to be expected, and do not count."),
+    count > listed.length && h("p.soft", `The latest ${formatNumber(listed.length)} are listed.`),
+    h("ul", listed.map(differenceLine)),
+  );
+}
+
+/** @param {ShadowDifference} difference */
+function differenceLine({ kind, time, receiver, integration, groupKey, reason, alert, fingerprint }) {
+  const group = h("code", { title: groupKey }, groupKey.replace(/^.*\}:(?=\{)/s, ""));
   return h(
     "li",
     timeText(time),
     h("span", h("b", receiver), " ", h("span.soft", integration)),
-    h("code", { title: groupKey }, labels),
-    h("span", reason),
+    alert
+      ? h("a", { href: `#/alert/${fingerprint}`, title: groupKey }, h("code", alert))
+      : h("span", "An alert of the group ", group),
+    h("span", `${KIND_WORDS[kind]}: ${reason}`),
   );
 }

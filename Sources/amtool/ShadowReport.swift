@@ -1,0 +1,96 @@
+import AMClient
+import AMText
+
+/// The output of `amtool shadow`: the totals, and then the differences by cause.
+struct ShadowReport {
+    /// The differences of one cause that the simple output lists.
+    private static let mostListed = 3
+    private static let kinds = [
+        "only-theirs": "only they sent", "only-ours": "only we would have sent",
+        "other-alerts": "other alerts",
+        "would-fail": "ours would have failed",
+    ]
+
+    private let shadow: APIShadow
+    private let formats: OutputFormats
+    /// Without a password.
+    private let interfaceURL: String
+
+    init(_ shadow: APIShadow, _ formats: OutputFormats, serverURL: String) {
+        (self.shadow, self.formats) = (shadow, formats)
+        interfaceURL = ((try? APIAddress(serverURL))?.root ?? "") + "/"
+    }
+
+    var text: String {
+        if formats.output == .json { return OutputFormats.line(shadow.json) }
+        let blocks = [[heading], totals, [verdict]] + causes.map(section)
+        return blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n")
+    }
+
+    private var heading: String {
+        let peers = shadow.peerAddresses.isEmpty ? shadow.peers : shadow.peerAddresses
+        let span = shadow.comparedSeconds.map { " for \(Self.span(seconds: $0))" } ?? ""
+        let words = "Compared\(span) since \(formats.date(shadow.since)), now beside "
+        return formats.paint(
+            VisibleText.line(words + (peers.isEmpty ? "no peer" : peers.joined(separator: ", "))), .bold)
+    }
+
+    /// The receiver that would lose most comes first.
+    private var totals: [String] {
+        guard !shadow.receivers.isEmpty else { return [] }
+        let rows = shadow.receivers.sorted { $0.theirs - $0.ours > $1.theirs - $1.ours }.map { one in
+            [one.name.isEmpty ? "(others)" : VisibleText.line(one.name)]
+                + [one.theirs, one.ours, one.excused].map(CountTable.grouped)
+        }
+        return CountTable.lines([["receiver", "they sent", "we would have", "excused"]] + rows)
+    }
+
+    private var verdict: String {
+        let different = shadow.counts.values.reduce(0, +)
+        let apart = shadow.causes.filter(\.standsApart).reduce(0) { $0 + $1.count }
+        let counts = [(shadow.same, "the same"), (different, "different")]
+        let others = [(apart, "apart"), (shadow.pending, "not judged yet")].filter { $0.0 > 0 }
+        let words = (counts + others).map { "\(CountTable.grouped($0.0)) \($0.1)" }.joined(separator: ", ")
+        return formats.paint(words + ".", different > 0 ? .red : nil)
+    }
+
+    /// A server of 0.3.0 tells no causes.
+    private var causes: [APIShadow.Cause] {
+        let different = shadow.counts.values.reduce(0, +)
+        guard shadow.causes.isEmpty, different > 0 else { return shadow.causes }
+        return [APIShadow.Cause(name: "", heading: "Differences", count: different, standsApart: false)]
+    }
+
+    private func section(_ cause: APIShadow.Cause) -> [String] {
+        let all = (shadow.differences + shadow.apart).filter { $0.cause == cause.name }
+        let listed = all.suffix(formats.output == .simple ? Self.mostListed : .max)
+        let count = CountTable.grouped(cause.count) + (cause.standsApart ? ", not counted" : "")
+        let title = VisibleText.line("\(cause.heading) (\(count)):")
+        var lines = [formats.paint(title, cause.standsApart ? nil : .red)]
+        if cause.count > listed.count {
+            let hint = all.count > listed.count ? "; -o extended lists more" : ""
+            lines.append("  (\(CountTable.grouped(cause.count - listed.count)) earlier\(hint))")
+        }
+        return lines + listed.flatMap(self.lines)
+    }
+
+    private func lines(_ one: APIShadow.Difference) -> [String] {
+        let key = one.groupKey
+        let labels = key.ranges(of: "}:{").last.map { String(key[$0.lowerBound...].dropFirst(2)) } ?? key
+        var details = [one.alert.isEmpty ? "an alert of the group \(labels)" : one.alert, one.reason]
+        if formats.output == .extended { details.append("group key \(key)") }
+        if !one.fingerprint.isEmpty { details.append("\(interfaceURL)#/alert/\(one.fingerprint)") }
+        let first =
+            "  \(formats.date(one.time))  \(one.receiver)/\(one.integration)  \(Self.kinds[one.kind] ?? one.kind)"
+        return ([first] + details.map { "    " + $0 }).map(VisibleText.line)
+    }
+
+    /// `7 days`: in the largest unit of which there are two.
+    private static func span(seconds: Int) -> String {
+        let units: [(name: String, seconds: Int)] = [("days", 86_400), ("hours", 3_600), ("minutes", 60)]
+        guard let unit = units.first(where: { seconds >= 2 * $0.seconds }) else {
+            return seconds == 1 ? "1 second" : "\(seconds) seconds"
+        }
+        return "\(seconds / unit.seconds) \(unit.name)"
+    }
+}

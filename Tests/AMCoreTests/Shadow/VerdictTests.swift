@@ -1,0 +1,101 @@
+import AMCore
+import AMText
+import Testing
+
+/// The totals and causes of a trial, and what must neither pass nor count.
+@Suite struct VerdictTests {
+    private let members = ShadowScene.members
+    private let shadow = ShadowScene.shadow
+
+    @Test func `the totals count both sides, and a difference names its alert`() {
+        var scene = ShadowScene()
+        scene.fire("Both")
+        scene.fire("Ours", at: [shadow])
+        scene.fire("Theirs", at: members)
+        scene.fire("AlsoTheirs", at: members)
+        scene.run(to: 60)
+        #expect(scene.view?.result.receivers == ["team": .init(theirs: 3, ours: 2)])
+        #expect(scene.causes == [.alertMissing, .notSent])
+        let alerts = scene.view?.result.differences.compactMap(\.alert)
+        #expect(alerts?.map(\.fingerprint) == [Fingerprint(of: ShadowScene.labels("Ours"))])
+    }
+
+    @Test func `only the time with peers and past the warm-up counts as compared`() {
+        var scene = ShadowScene(warmUp: 40)
+        scene.run(to: 100)
+        scene.cluster.move(shadow, to: 1)
+        scene.run(to: 400)
+        let seconds = scene.view?.result.comparedFor.inSeconds ?? 0
+        #expect((55...75).contains(seconds), "\(seconds)")
+    }
+
+    @Test func `a shadow that gets no alert says so`() {
+        var scene = ShadowScene()
+        scene.run(to: 60)
+        #expect(scene.view?.warnings.contains { $0.contains("no alert") } == true)
+        #expect(scene.cluster.logged(shadow) { $0.message.contains("no alert") }.count == 1)
+        scene.fire("A")
+        #expect(scene.view?.warnings == [])
+    }
+
+    @Test func `a longer group_wait does not excuse the page that it loses`() {
+        var scene = ShadowScene(shadow: ShadowScene.settings { $0.groupWait = .seconds(60) })
+        scene.fire("Brief")
+        scene.run(to: 28)
+        scene.resolve("Brief")
+        scene.run(to: 200)
+        #expect(scene.causes == [.slowerTimers])
+        #expect(scene.view?.result.receivers["team"]?.ours == 0)
+    }
+
+    @Test func `a longer group_interval does not excuse the page that it loses`() {
+        var scene = ShadowScene(shadow: ShadowScene.settings { $0.groupInterval = .seconds(300) })
+        for instance in 0...2 {
+            scene.fire("A", instance)
+            scene.run(to: 35 + 15 * Double(instance))
+        }
+        scene.resolve("A", 2)
+        scene.run(to: 800)
+        #expect(scene.causes == [.slowerTimers])
+    }
+
+    @Test(arguments: [0.001, 0.06, 0.2, 0.8])
+    func `an end that comes just before their flush and just after ours is excused`(delay: Double) {
+        var scene = ShadowScene()
+        scene.fire("Brief")
+        scene.run(to: 21.95)
+        scene.resolve("Brief", at: members)
+        scene.run(to: 22 + delay)
+        scene.resolve("Brief", at: [shadow])
+        scene.run(to: 70)
+        #expect(scene.differences == [])
+        #expect(scene.view?.result.receivers == ["team": .init(ours: 2, excused: 2)])
+    }
+
+    @Test(arguments: [(40.0, ShadowDifference.Cause.afterStart), (400, .muted)])
+    func `an inhibited alert that a node sends stands apart just after its start`(
+        time: Double, cause: ShadowDifference.Cause
+    ) throws {
+        var settings = ShadowScene.settings { $0.repeatInterval = .hours(4) }
+        settings.inhibitRules = [
+            InhibitRule(
+                source: [try Matcher(name: "alertname", op: .equal, value: "Source")],
+                target: [try Matcher(name: "alertname", op: .equal, value: "A")], equal: [])
+        ]
+        var scene = ShadowScene(settings)
+        scene.fire("Source")
+        scene.run(to: 25)
+        let new = scene.cluster.add(peers: members) { $0.cluster?.sharesAlerts = false }
+        scene.run(to: time)
+        scene.fire("A", at: ShadowScene.all + [new])
+        scene.run(to: time + 100)
+        #expect(scene.causes == [cause])
+    }
+
+    @Test func `alerts that reach their receiver in another group have a cause of their own`() {
+        var scene = ShadowScene(shadow: ShadowScene.settings { $0.groupBy = .all })
+        scene.fire("A")
+        scene.run(to: 60)
+        #expect(scene.differences?.count == 2 && scene.causes == [.otherGroup])
+    }
+}
