@@ -53,6 +53,12 @@ extension ToolOptions {
                     "replay-file", \.replayFile,
                     help: "Play an export of the history (format=ndjson) instead. -: standard input."
                 ) { $0.isEmpty ? "-" : $0 }.placeholder("<filename>"),
+                .toggle(
+                    "fail-on-unnotified", \.failsOnUnnotified,
+                    help: """
+                        Exit with 1 only if a replayed alert would notify nobody any more, and with 2 if records \
+                        are missing.
+                        """),
             ] + additionFlags,
             arguments: [
                 .one("old", \.argument, isRequired: true, help: "The current configuration."),

@@ -75,6 +75,8 @@ struct ToolOptions {
     var oldConfigFolder: String?
     var replaySpan: String?
     var replayFile = ""
+    var failsOnUnnotified = false
+    var explainsConfig = false
 
     // For templates.
     var templateGlobs: [String] = []

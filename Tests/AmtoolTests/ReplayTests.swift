@@ -105,6 +105,34 @@ import Testing
         }
     }
 
+    @Test func `the gate fails for a lost alert and for a doubtful export, and not for a harmless change`()
+        async
+    {
+        let whole = [Self.started(0)] + Self.incident("A", 10, 60) + [Self.fired("Last", 200)]
+        let slower = Self.old.replacing("group_wait: 30s", with: "group_wait: 2m")
+        let deaf = Self.old.replacing(", webhook_configs: [{url: 'http://h/team'}]", with: "")
+        let cases: [(records: [String], new: String, flags: [String], code: Int32)] = [
+            (whole, slower, [], 0), (whole, deaf, [], 1),
+            (whole, slower, ["--replay=7d"], 2),
+            (whole + [Self.notified("Gone", 100, "first notification")], slower, [], 2),
+            (whole + [#"{"time":"#], slower, [], 2), ([Self.started(0)], slower, [], 2),
+        ]
+        for one in cases {
+            let export = one.records.joined(separator: "\n")
+            let outcome = await Self.run(export, new: one.new, ["--fail-on-unnotified"] + one.flags)
+            #expect(outcome.code == one.code, "\(outcome)")
+        }
+        let alone = await FakeMachine(files: ["old.yml": Self.old])
+            .run("config", "diff", "old.yml", "old.yml", "--no-live", "--fail-on-unnotified")
+        #expect(alone.code == 2 && alone.errors.contains("needs --replay"))
+    }
+
+    @Test func `an alert that still waits for its flush at the end is not lost`() async throws {
+        let slower = Self.old.replacing("group_wait: 30s", with: "group_wait: 5m")
+        let replay = try await Self.play([Self.fired("A", 198)], new: slower)
+        #expect(Self.counts(replay) == ["team 1 0"] && Self.unnotified(replay) == [])
+    }
+
     private static func unnotified(_ replay: JSONValue) -> [String] {
         (replay["unnotified"]?.array ?? []).map { $0["alertname"]?.string ?? "" }
     }

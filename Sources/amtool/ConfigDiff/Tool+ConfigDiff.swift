@@ -32,6 +32,7 @@ extension Tool {
             let played = replay.map { "\n" + $0.text(formats, in: system.zones().local) }
             write(difference.text(formats) + (played ?? ""), isPainted: true)
         }
+        if options.failsOnUnnotified, let replay { return try replay.checkAsGate() }
         if !difference.isSame { throw ToolError("", hasBlankLine: false, code: 1) }
     }
 

@@ -15,6 +15,8 @@ struct ReplayInputs {
     let window: ClosedRange<Timestamp>
     /// When the engine starts. Older alerts and silences come then.
     let start: Timestamp
+    /// When it stops: the last alerts of the window have had their first notifications.
+    let end: Timestamp
     /// Shape: by time.
     private(set) var steps: [Step] = []
     /// The alerts that fired in the window, each with the arrival of its first such incident.
@@ -35,7 +37,7 @@ struct ReplayInputs {
     )
         throws(ToolError)
     {
-        self.window = window
+        (self.window, end) = (window, window.upperBound + settling)
         let (entries, earliest) = (past.oldestFirst, window.lowerBound - Self.leadIn)
         let first = entries.first { $0.time >= earliest }?.time ?? window.lowerBound
         start = min(first, window.lowerBound) - settling

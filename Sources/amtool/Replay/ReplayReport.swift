@@ -56,6 +56,15 @@ struct ReplayReport {
         return found
     }
 
+    /// For `--fail-on-unnotified`.
+    /// Throws: with the code 1 if an alert would notify nobody any more, and 2 if the replay cannot tell.
+    func checkAsGate() throws(ToolError) {
+        if let doubt = warnings.first ?? (inputs.alerts.isEmpty ? "No alert fired in this time." : nil) {
+            throw ToolError("the replay proves nothing. \(doubt)", hasBlankLine: false, code: 2)
+        }
+        if !unnotified.isEmpty { throw ToolError("", hasBlankLine: false, code: 1) }
+    }
+
     var json: JSONObject {
         var out = JSONObject()
         out.integer("alerts", inputs.alerts.count)
@@ -92,7 +101,7 @@ struct ReplayReport {
         let (from, to) = (APITime(window.lowerBound), APITime(window.upperBound))
         var notes = ["Played the history from \(formats.date(from, zone)) to \(formats.date(to, zone))."]
         if inputs.recordedNotifications > 0 {
-            let before = Self.grouped(receivers.reduce(0) { $0 + $1.before })
+            let before = CountTable.grouped(receivers.reduce(0) { $0 + $1.before })
             let recorded = Self.counted(inputs.recordedNotifications, "notification")
             notes.append("It has \(recorded), and the old file makes \(before).")
         }
@@ -105,12 +114,11 @@ struct ReplayReport {
         guard !receivers.isEmpty else { return ["Nobody is notified, before or after."] }
         let rows =
             [["receiver", "before", "after"]]
-            + receivers.map { [VisibleText.line($0.name), Self.grouped($0.before), Self.grouped($0.after)] }
-        let widths = (0..<3).map { column in rows.map { $0[column].count }.max() ?? 0 }
-        return rows.enumerated().map { index, row in
-            let gaps = zip(widths, row).map { String(repeating: " ", count: $0 - $1.count) }
-            let line = "\(row[0])\(gaps[0])  \(gaps[1])\(row[1])  \(gaps[2])\(row[2])"
-            return paint(line, index > 0 && row[1] != row[2] ? .yellow : nil)
+            + receivers.map {
+                [VisibleText.line($0.name), CountTable.grouped($0.before), CountTable.grouped($0.after)]
+            }
+        return CountTable.lines(rows).enumerated().map { index, line in
+            paint(line, index > 0 && rows[index][1] != rows[index][2] ? .yellow : nil)
         }
     }
 
@@ -122,7 +130,7 @@ struct ReplayReport {
             formats.paint("\(Self.counted(unnotified.count, "alert")) would notify nobody any more:", .red)
         ]
             + shown.map { "  " + formats.paint("\($0)", nil) }
-            + (rest > 0 ? ["  " + formats.paint("and \(Self.grouped(rest)) more", .faint)] : [])
+            + (rest > 0 ? ["  " + formats.paint("and \(CountTable.grouped(rest)) more", .faint)] : [])
     }
 
     /// `7 days`, `36 hours`: rounded to the largest unit of which it has at least two.
@@ -133,12 +141,6 @@ struct ReplayReport {
     }
 
     private static func counted(_ count: Int, _ noun: String) -> String {
-        "\(grouped(count)) \(noun)\(count == 1 ? "" : "s")"
-    }
-
-    /// `5,120`.
-    private static func grouped(_ number: Int) -> String {
-        number < 1000
-            ? String(number) : "\(grouped(number / 1000)),\(String(1000 + number % 1000).dropFirst())"
+        "\(CountTable.grouped(count)) \(noun)\(count == 1 ? "" : "s")"
     }
 }

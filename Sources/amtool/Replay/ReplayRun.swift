@@ -17,8 +17,8 @@ struct ReplayRun {
         settings.heartbeats = []
         var engine = SimulatedEngine(settings, dialect: dialect, at: inputs.start)
         var steps = inputs.steps[...]
-        let length = (inputs.window.upperBound - inputs.start).inSeconds
-        while let now = Self.earlier(engine.nextTimer, steps.first?.at), now <= inputs.window.upperBound {
+        let length = (inputs.end - inputs.start).inSeconds
+        while let now = Self.earlier(engine.nextTimer, steps.first?.at), now <= inputs.end {
             engine.advance(to: now)
             var due: [Input] = []
             while let step = steps.first, step.at <= now { due.append(steps.removeFirst().input) }
@@ -31,6 +31,7 @@ struct ReplayRun {
             } while !due.isEmpty
             progress((now - inputs.start).inSeconds / length)
         }
+        progress(1)
     }
 
     private static func earlier(_ a: Timestamp?, _ b: Timestamp?) -> Timestamp? {
@@ -39,7 +40,7 @@ struct ReplayRun {
 
     private mutating func count(_ notification: Notification, at now: Timestamp, _ inputs: ReplayInputs) {
         for part in notification.parts {
-            if now >= inputs.window.lowerBound { notifications[part.receiver, default: 0] += 1 }
+            if inputs.window.contains(now) { notifications[part.receiver, default: 0] += 1 }
             for alert in part.alerts where !alert.isResolved {
                 if let since = inputs.alerts[alert.fingerprint], since <= now {
                     notified.insert(alert.fingerprint)

@@ -12,7 +12,10 @@ extension Tool {
 
     /// nil: no replay is asked for.
     func replay(_ old: Settings, _ new: Settings) async throws(ToolError) -> ReplayReport? {
-        if options.replaySpan == nil && options.replayFile.isEmpty { return nil }
+        if options.replaySpan == nil && options.replayFile.isEmpty {
+            guard options.failsOnUnnotified else { return nil }
+            throw ToolError("--fail-on-unnotified needs --replay or --replay-file", code: 2)
+        }
         var progress = ReplayProgress(system)
         defer { progress.erase() }
         do throws(ToolError) {
