@@ -7,8 +7,11 @@ extension Tool {
     /// Source: cli/check_config.go.
     func checkConfig() throws(ToolError) {
         for path in options.arguments { try checkFile(path) }
+        let year = CivilTime(system.now()).date.year
         let check = ConfigCheck(
-            ConfigCheck.Options(environment: decoding), adding: additions, files: system.files)
+            ConfigCheck.Options(
+                environment: decoding, explains: options.explainsConfig, review: ReviewOptions(year: year)),
+            adding: additions, files: system.files)
         var checked: [CheckedConfig] = []
         if options.arguments.isEmpty {
             guard system.hasInput(),
@@ -20,7 +23,7 @@ extension Tool {
         }
         for file in checked {
             for line in file.warnings { log(line) }
-            write(file.report)
+            write(file.report + (options.explainsConfig ? file.explanation : ""))
         }
         if let error = CheckedConfig.result(on: checked) { throw ToolError(error) }
     }

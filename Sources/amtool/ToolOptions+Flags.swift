@@ -342,7 +342,12 @@ extension ToolOptions {
 
     private static var checkConfig: ToolCommand {
         leaf(
-            "check-config", "Check configuration files and their templates.", flags: additionFlags,
+            "check-config", "Check configuration files and their templates.",
+            flags: additionFlags + [
+                .toggle(
+                    "explain", \.explainsConfig,
+                    help: "Report what looks wrong, where, and when each route notifies.")
+            ],
             arguments: [all("check-files", "The files. Default: standard input.")])
     }
 

@@ -106,6 +106,7 @@ private func outcome(_ set: FlagSet<Options>, _ line: String) -> String {
     ("check-config", "! required argument 'files' not provided"),
     ("--nope", "! unknown long flag '--nope'"), ("-x", "! unknown short flag '-x'"),
     ("-vx", "! unknown short flag '-x'"), ("---x", "! unknown long flag '---x'"),
+    ("--confg.file=a", "! unknown long flag '--confg.file' (did you mean '--config.file'?)"),
     ("--=x", "! unknown long flag '--'"),
     ("--no-config.file", "! unknown long flag '--no-config.file'"), ("extra", "! unexpected extra"),
     ("-", "! unexpected "), ("-- x", "! unexpected x"), ("--verbose=true", "! unexpected true"),

@@ -24,6 +24,17 @@ import Testing
         receivers: [{name: default},{name: pager},{name: db-pager},{name: chat},{name: legacy}]
         """
 
+    @Test func `check-config explains a refusal on request`() async {
+        let machine = FakeMachine(files: [
+            "am.yml": "route: {receiver: a, escalation: []}\nreceivers: [{name: a}]"
+        ])
+        let outcome = await machine.run("check-config", "--explain", "am.yml")
+        #expect(
+            outcome.code == 1 && outcome.out.contains("am.yml:1:22: error:")
+                && outcome.out.contains("escalate:"))
+        #expect(await !machine.run("check-config", "am.yml").out.contains("escalate:"))
+    }
+
     private static func machine() -> FakeMachine {
         FakeMachine(
             files: [

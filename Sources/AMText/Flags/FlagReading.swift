@@ -64,7 +64,7 @@ struct FlagReading<Options> {
             return flags.append((flag, text))
         }
         guard name != plain, let flag = find({ $0.isToggle && $0.name == plain }) else {
-            throw FlagError("unknown long flag '--\(name)'")
+            throw FlagError("unknown long flag '--\(name)'" + suggestion(for: name))
         }
         flags.append((flag, "false"))
         try refuseValue()
@@ -91,6 +91,15 @@ struct FlagReading<Options> {
             throw FlagError("expected argument for flag '-\(letter)'")
         }
         flags.append((flag, text))
+    }
+
+    /// Names the flag of which a name may be a misspelling.
+    private func suggestion(for name: String) -> String {
+        let all = path.flatMap(\.flags).map { (EditDistance.between($0.name, name), $0.name) }
+        guard let (distance, nearest) = all.min(by: <), distance <= min(2, name.utf8.count / 5) else {
+            return ""
+        }
+        return " (did you mean '--\(nearest)'?)"
     }
 
     /// Finds a flag in the selected commands, and in those that would run by default.
