@@ -8,10 +8,11 @@ enum AlertChangesEndpoint {
         let (options, live) = (call.options, call.app.live)
         let query = try call.reader.alerts()
         let since = call.query.last("since").flatMap(live.number)
-        if query.selectsAll, let since, let until = call.query.last("until").flatMap(live.number),
+        if query.selectsAll, Compression.isWanted(call.request), let since,
+            let until = call.query.last("until").flatMap(live.number),
             let prepared = live.preparedChanges(since: since, until: until)
         {
-            return .answer(Compression.isWanted(call.request) ? prepared.compressed : prepared.plain)
+            return .answer(prepared.compressed)
         }
         return .read { context in
             let (revision, changes) = live.changes(since: since, context)

@@ -9,12 +9,11 @@ package final class LiveUpdates: Sendable {
     /// The response that takes a page from any of some revisions to the last of them.
     struct PreparedChanges {
         var revisions: ClosedRange<UInt64>
-        var plain: HTTPResponse
         var compressed: HTTPResponse
     }
 
-    /// Limit: larger changes are rendered for each page that asks for them. Unit: bytes.
-    private static let maxPreparedBytes = 16 << 20
+    /// Limit: larger changes are rendered for each page that asks for them. Unit: compressed bytes.
+    private static let maxPreparedBytes = 8 << 20
 
     private let options: WebOptions
     /// Begins each revision, so that those of an earlier process or of a peer are recognised as unknown.
@@ -99,12 +98,18 @@ package final class LiveUpdates: Sendable {
     ) -> PreparedChanges? {
         var list = RoutedAlertList(
             changes, matching: AlertQuery(), revision: text(revisions.upperBound), context, options)
-        var body: [UInt8] = []
-        while list.append(to: &body) {
+        // In a storm, the text would take more memory than the alerts.
+        var gzip = GzipStream()
+        var (piece, body): ([UInt8], [UInt8]) = ([], [])
+        while list.append(to: &piece) {
+            guard piece.count >= Compression.slice else { continue }
+            body += gzip.add(piece)
+            piece.removeAll(keepingCapacity: true)
             if body.count > Self.maxPreparedBytes { return nil }
         }
-        let plain = Responses.json(200, body)
-        return PreparedChanges(revisions: revisions, plain: plain, compressed: Compression.compress(plain))
+        body += gzip.add(piece) + gzip.finish()
+        return PreparedChanges(
+            revisions: revisions, compressed: Compression.marked(Responses.json(200, body)))
     }
 
     /// Covers reloads, the storage, the cluster, failing integrations and active time intervals.

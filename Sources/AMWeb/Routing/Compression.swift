@@ -5,6 +5,8 @@ internal import Synchronization
 enum Compression {
     /// Bodies up to this size stay uncompressed. Unit: bytes.
     static let threshold = 8192
+    /// What one call compresses, so that it takes no longer than making a piece. Unit: bytes.
+    static let slice = 32_768
 
     /// Whether the client accepts gzip.
     static func isWanted(_ request: HTTPRequest) -> Bool {
@@ -34,6 +36,12 @@ enum Compression {
             packed.body = .stream { stream.next() }
         case .live: return response
         }
+        return marked(packed)
+    }
+
+    /// A response whose body is compressed, with the headers that say so.
+    static func marked(_ response: HTTPResponse) -> HTTPResponse {
+        var packed = response
         packed.headers.add("Content-Encoding", "gzip")
         let vary = packed.headers["Vary"].map { $0 + ", Accept-Encoding" } ?? "Accept-Encoding"
         packed.headers["Vary"] = vary
@@ -49,8 +57,6 @@ private final class PackedStream: Sendable {
         var rest: ArraySlice<UInt8> = []
         var isOver = false
     }
-    /// Limit: what one call compresses, so that it takes no longer than making a piece. Unit: bytes.
-    private static let slice = 32_768
     private let source: @Sendable () -> [UInt8]?
     private let state = Mutex(State())
 
@@ -63,8 +69,8 @@ private final class PackedStream: Sendable {
                 state.isOver = true
                 return state.gzip.finish()
             }
-            state.rest = piece.dropFirst(Self.slice)
-            return state.gzip.add(Array(piece.prefix(Self.slice)))
+            state.rest = piece.dropFirst(Compression.slice)
+            return state.gzip.add(Array(piece.prefix(Compression.slice)))
         }
     }
 }
