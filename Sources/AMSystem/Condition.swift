@@ -48,7 +48,9 @@ final class Condition {
 }
 
 /// The length of one wait for a condition. Unit: nanoseconds. Its clock stops while the machine is suspended,
-/// so that a long wait would end too late. No wait is longer than a second; then the time is checked again.
+/// so that a long wait would end too late. The time is checked again after a second, or after a minute if the
+/// end is more than half an hour away.
 func waitSpan(until end: Int64, from now: Int64) -> Int64 {
-    end <= now ? 0 : min(end &- now, 1_000_000_000)
+    let (second, rest) = (Int64(1_000_000_000), end <= now ? 0 : end &- now)
+    return rest > 1_800 * second ? 60 * second : min(rest, second)
 }

@@ -19,10 +19,11 @@ import Testing
     }
 
     /// The clock of a condition stops during suspend.
-    @Test func `no single wait is longer than a second`() {
+    @Test func `no single wait is longer than a second, unless its end is far away`() {
         let second: Int64 = 1_000_000_000
         let spans = [(5, 5), (5, 4), (5, 9), (0, .max), (.min, 0), (6 * second, 5 * second), (9 * second, 0)]
             .map { waitSpan(until: $0.0, from: $0.1) }
         #expect(spans == [0, 1, 0, 0, 0, second, second])
+        #expect([1_800, 3_600].map { waitSpan(until: $0 * second, from: 0) } == [second, 60 * second])
     }
 }

@@ -3,12 +3,13 @@ import AMText
 import CMemory
 import Glibc
 
-/// Gives the heap that a burst left free back to the system, in the first quiet second after some work.
+/// Gives the heap that a burst left free back to the system, in a quiet second soon after some work.
 struct MemoryRelease {
     /// A second is quiet if the process uses less processor time than this.
     private static let quiet = GoDuration.milliseconds(20)
     /// The processor time between two releases is at least this, and twenty times what the last one took.
     private static let leastWork = GoDuration.milliseconds(100)
+    private static let idleSeconds: UInt32 = 4
 
     private var lastUsed = GoDuration.zero
     /// The processor time from which the next release is due.
@@ -32,6 +33,11 @@ struct MemoryRelease {
             var release = MemoryRelease()
             release.lastUsed = SystemClock.processorTime()
             while true {
+                // An idle process is seldom woken.
+                if SystemClock.processorTime() < release.dueAt {
+                    sleep(Self.idleSeconds)
+                    release.lastUsed = SystemClock.processorTime()
+                }
                 sleep(1)
                 guard release.isDue(used: SystemClock.processorTime()) else { continue }
                 am_release_free_heap()

@@ -56,8 +56,13 @@ enum ProcessReader {
         return snapshot
     }
 
+    /// Splitting by bytes takes a fraction of the time of splitting by characters.
+    private static func lines(_ path: String) -> [Substring] {
+        text(path).utf8.split(separator: UInt8(ascii: "\n")).map(Substring.init)
+    }
+
     private static func bootTime() -> Double? {
-        for line in text("/proc/stat").split(separator: "\n") where line.hasPrefix("btime ") {
+        for line in lines("/proc/stat") where line.hasPrefix("btime ") {
             return Double(line.dropFirst(6))
         }
         return nil
@@ -70,7 +75,7 @@ enum ProcessReader {
     }
 
     private static func readNetwork(into snapshot: inout ProcessSnapshot) {
-        let lines = text("/proc/self/net/netstat").split(separator: "\n")
+        let lines = lines("/proc/self/net/netstat")
         for (names, values) in zip(lines, lines.dropFirst()) where names.hasPrefix("IpExt:") {
             let pairs = zip(names.split(separator: " "), values.split(separator: " "))
             for (name, value) in pairs {

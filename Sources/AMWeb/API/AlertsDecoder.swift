@@ -344,16 +344,41 @@ extension AlertsDecoder {
         let start = at + 1
         let end = endOfPlainText(from: start)
         guard end < count, base.load(fromByteOffset: end, as: UInt8.self) == UInt8(ascii: "\"") else {
-            if let text = escapedASCII() { return text }
+            if let text = escapedText() { return text }
             return try unusualString()
         }
         at = end + 1
         return UnsafeRawBufferPointer(start: base + start, count: end - start)
     }
 
-    /// The position of the next quote, backslash, control character or byte beyond ASCII, or the end.
+    /// The position of the next quote, backslash, control character or byte that is no UTF-8, or the end.
     @inline(always)
     private func endOfPlainText(from start: Int) -> Int {
+        let end = endOfPlainASCII(from: start)
+        return end < count && base.load(fromByteOffset: end, as: UInt8.self) >= 0x80
+            ? endOfPlainUnicode(from: end) : end
+    }
+
+    @inline(never)
+    private func endOfPlainUnicode(from start: Int) -> Int {
+        var i = start
+        while let length = Self.lengthBeyondASCII(UnsafeRawBufferPointer(start: base + i, count: count - i)) {
+            i = endOfPlainASCII(from: i + length)
+        }
+        return i
+    }
+
+    /// The length of the character that a text begins with; nil: that is ASCII, or no valid UTF-8.
+    @inline(always)
+    private static func lengthBeyondASCII(_ text: UnsafeRawBufferPointer) -> Int? {
+        guard let first = text.first, first >= 0x80 else { return nil }
+        var (parser, bytes) = (Unicode.UTF8.ForwardParser(), text.makeIterator())
+        guard case .valid(let scalar) = parser.parseScalar(from: &bytes) else { return nil }
+        return scalar.count
+    }
+
+    @inline(always)
+    private func endOfPlainASCII(from start: Int) -> Int {
         var i = start
         while i &+ Block.scalarCount <= count {
             let block = base.loadUnaligned(fromByteOffset: i, as: Block.self)
@@ -374,10 +399,10 @@ extension AlertsDecoder {
         return i
     }
 
-    /// A string of ASCII with escapes, such as each generator URL of Prometheus, whose `&` is `\u0026`.
+    /// A string with common escapes, such as each generator URL of Prometheus, whose `&` is `\u0026`.
     /// Returns: nil for any other string, and then reads nothing.
     @inline(never)
-    private mutating func escapedASCII() -> UnsafeRawBufferPointer? {
+    private mutating func escapedText() -> UnsafeRawBufferPointer? {
         let room = decoded.room()
         var (i, length) = (at + 1, 0)
         while true {
@@ -411,7 +436,7 @@ extension AlertsDecoder {
         }
     }
 
-    /// A string with rare escapes, bytes beyond ASCII, or errors.
+    /// A string with rare escapes or errors.
     @inline(never)
     private mutating func unusualString() throws(BodyFault) -> UnsafeRawBufferPointer {
         let rest = UnsafeRawBufferPointer(start: base + at, count: count - at)

@@ -74,8 +74,9 @@ struct Exposition {
     func text() -> [UInt8] {
         var out: [UInt8] = []
         for (family, samples) in families {
-            out.append(contentsOf: "# HELP \(family.name) \(Self.escape(family.help, quotes: false))\n".utf8)
-            out.append(contentsOf: "# TYPE \(family.name) \(family.kind.rawValue)\n".utf8)
+            out.append(contentsOf: "# HELP \(family.name) ".utf8)
+            Self.append(escaping: family.help, quotes: false, to: &out)
+            out.append(contentsOf: "\n# TYPE \(family.name) \(family.kind.rawValue)\n".utf8)
             for sample in samples { Self.append(sample, family.name, to: &out) }
         }
         return out
@@ -95,12 +96,13 @@ struct Exposition {
             append(name + "_sum", sample.labels, sum, to: &out)
             append(name + "_count", sample.labels, Double(count), to: &out)
         case .histogram(let histogram):
-            var total: UInt64 = 0
+            var (total, labels) = (UInt64(0), sample.labels + [("le", "")])
+            let bucket = name + "_bucket"
             for (i, count) in histogram.counts.enumerated() {
                 total += count
                 let bound = i < histogram.bounds.count ? histogram.bounds[i] : .infinity
-                let labels = sample.labels + [("le", GoNumber.format(bound))]
-                append(name + "_bucket", labels, Double(total), to: &out)
+                labels[labels.count - 1].value = GoNumber.format(bound)
+                append(bucket, labels, Double(total), to: &out)
             }
             append(name + "_sum", sample.labels, histogram.sum, to: &out)
             append(name + "_count", sample.labels, Double(total), to: &out)
@@ -111,25 +113,26 @@ struct Exposition {
         _ name: String, _ labels: [LabelPair], _ value: Double, to out: inout [UInt8]
     ) {
         out.append(contentsOf: name.utf8)
-        if !labels.isEmpty {
-            let printed = labels.map { "\($0.name)=\"\(escape($0.value, quotes: true))\"" }
-            out.append(contentsOf: "{\(printed.joined(separator: ","))}".utf8)
+        for (i, label) in labels.enumerated() {
+            out.append(UInt8(ascii: i == 0 ? "{" : ","))
+            out.append(contentsOf: label.name.utf8)
+            out.append(contentsOf: "=\"".utf8)
+            append(escaping: label.value, quotes: true, to: &out)
+            out.append(UInt8(ascii: "\""))
         }
+        if !labels.isEmpty { out.append(UInt8(ascii: "}")) }
         out.append(UInt8(ascii: " "))
         GoNumber.append(value, to: &out)
         out.append(UInt8(ascii: "\n"))
     }
 
-    private static func escape(_ text: String, quotes: Bool) -> String {
-        var out = ""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "\\": out += "\\\\"
-            case "\n": out += "\\n"
-            case "\"" where quotes: out += "\\\""
-            default: out.unicodeScalars.append(scalar)
+    private static func append(escaping text: String, quotes: Bool, to out: inout [UInt8]) {
+        for byte in text.utf8 {
+            let isLineEnd = byte == UInt8(ascii: "\n")
+            if isLineEnd || byte == UInt8(ascii: "\\") || quotes && byte == UInt8(ascii: "\"") {
+                out.append(UInt8(ascii: "\\"))
             }
+            out.append(isLineEnd ? UInt8(ascii: "n") : byte)
         }
-        return out
     }
 }
