@@ -31,7 +31,6 @@ import Glibc
             throw BenchError("there is no scenario \(name), try --list")
         }
         let page = try settings.page.map { (path) throws(BenchError) in try BenchmarkPage(path) }
-        let summary = try settings.summary.map { (path) throws(BenchError) in try BenchmarkPage(path) }
         let machine = Machine.text(settings)
         var report = Report()
         var failures: [String] = []
@@ -51,7 +50,6 @@ import Glibc
         if let path = settings.table { try ServerProcess.write(figures, to: path) }
         guard failures.isEmpty else { throw BenchError("failed: " + failures.joined(separator: ", ")) }
         try page?.write(figures)
-        try summary?.write(report.table(of: Row.summary) + "\n" + Machine.sentence(settings))
     }
 
     /// Runs the servers in turns, because the speed of a machine drifts. Returns: the runs of each server.

@@ -49,13 +49,6 @@ enum Machine {
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// What a reader of a few rows must know.
-    static func sentence(_ settings: Settings) -> String {
-        let other = version(of: settings.servers[1].command, below: settings.folder)
-        return "Medians and ranges of \(settings.repetitions) runs on \(processors), "
-            + "beside Alertmanager \(other).\n"
-    }
-
     /// Shape: `2 × MODEL`.
     private static var processors: String {
         let all = TextFile.read("/proc/cpuinfo").split(separator: "\n").filter { $0.hasPrefix("model name") }

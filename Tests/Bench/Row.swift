@@ -19,12 +19,9 @@ struct Row {
 
     private static let storesNothing = "Alertmanager stores no alerts"
 
-    /// The rows that the README shows.
-    static var summary: [Row] { all.filter { $0.scenario.hasPrefix("production") } }
-
     /// Shape: in the order of the table.
     static let all = [
-        Row("production", "cpu_s", "production load, processor time of an evaluation", "s"),
+        Row("production", "cpu_s", "bursts, processor time of an evaluation", "s"),
         Row("production", "peak_mb", "… most anonymous memory", "MB"),
         Row("production", "written_mb", "… written to disk in an evaluation", "MB", remark: storesNothing),
         Row("production-cluster", "cpu_s", "the same on three nodes, processor time of one", "s"),

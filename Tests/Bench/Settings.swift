@@ -19,7 +19,6 @@ struct Settings {
     /// The page of the manual that gets the comparison; nil: none.
     var page: String?
     /// The page that gets the rows of the production load; nil: none.
-    var summary: String?
     /// The size of the scenarios that have one. Unit: percent.
     var scale = 100
     var wantsList = false
@@ -37,7 +36,6 @@ struct Settings {
           --folder DIR       the folder for the servers' data (default /var/tmp)
           --table FILE       write the comparison as Markdown
           --page FILE        replace the comparison in a page of the manual, unless a scenario fails
-          --summary FILE     the same with the rows of the production load only, for the README
           --scale PERCENT    fewer alerts, groups and receivers, for a quick try
 
         Prints the comparison in Markdown. Meanwhile each result goes to standard error as a line of JSON.
@@ -69,7 +67,6 @@ struct Settings {
             case "--repeat": repetitions = try number(flag)
             case "--scale": scale = try number(flag)
             case "--page": page = try value(flag)
-            case "--summary": summary = try value(flag)
             case "--folder": folder = try value(flag)
             case "--table": table = try value(flag)
             case "--help", "-h": wantsHelp = true
@@ -77,7 +74,7 @@ struct Settings {
             }
         }
         let isWhole = only.isEmpty && scale == 100 && repetitions >= 3 && servers.count == 2
-        guard isWhole || page == nil && summary == nil else {
+        guard isWhole || page == nil else {
             throw BenchError("a page needs three whole runs of two servers, without --only and --scale")
         }
     }

@@ -1,20 +1,39 @@
 #!/usr/bin/env bash
 # Measures AMServer and Alertmanager in the same run. A full run also writes .build-release/benchmarks.md;
-# --page docs/reference/benchmarks.md puts the same into the manual, and --summary README.md its first rows.
+# --page docs/reference/benchmarks.md puts the same into the manual. Then real Prometheus servers feed both
+# programs, and --summary README.md puts that result into the README.
 #   run.sh [options of ambench]     e.g. --only intake, --repeat 1, --list
+#   run.sh --only prometheus        the second part alone
 # AMSERVER and ORIGINAL are paths of other programs to measure.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../Conformance/setup.sh"
 
-build_release ambench
 [ -n "${AMSERVER:-}" ] || build_release amserver
 [ -n "${ORIGINAL:-}" ] || fetch_original
-
-page=(--table "$root/.build-release/benchmarks.md")
-for word in "$@"; do
-    case $word in --only | --scale | --table | --list | --help) page=() ;; esac
-done
+programs=("${AMSERVER:-$server}" "${ORIGINAL:-$original/usr/bin/prometheus-alertmanager}")
 [ -x /usr/bin/openssl ] || need_packages openssl
 [ -x /usr/bin/python3 ] || need_packages python3
-exec "$root/.build-release/release/ambench" --server "${AMSERVER:-$server}" \
-    --server "${ORIGINAL:-$original/usr/bin/prometheus-alertmanager}" "${page[@]}" "$@"
+
+options=()
+summary=()
+while [ $# -gt 0 ]; do
+    case $1 in
+    --summary) summary=("$1" "${2:?--summary needs a file}") && shift ;;
+    *) options+=("$1") ;;
+    esac
+    shift
+done
+
+if [ "${options[*]}" != "--only prometheus" ]; then
+    build_release ambench
+    ambench=("$root/.build-release/release/ambench" --server "${programs[0]}" --server "${programs[1]}")
+    for word in "${options[@]}"; do
+        case $word in --only | --scale | --table | --list | --help) exec "${ambench[@]}" "${options[@]}" ;; esac
+    done
+    "${ambench[@]}" --table "$root/.build-release/benchmarks.md" "${options[@]}"
+fi
+
+fetch_original
+use_python_packages "$root/.build-conform" "$root/Tests/Conformance/requirements.txt"
+PATH=$original/usr/bin:$PATH PYTHONPATH=$root/Tests/Conformance \
+    python3 "$root/Tests/Bench/prometheus_load.py" "${programs[@]}" "${summary[@]}"
