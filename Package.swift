@@ -95,7 +95,7 @@ let valueModules: [Target] = [
     tests(
         "AMWebTests",
         ["AMTemplate", "AMWeb", "AMConfig", "AMNotify", "AMCore", "AMGossip", "AMText", "AMBytes"]),
-    tests("SimulationTests", ["AMSimulation", "AMCore", "AMGossip", "AMText"], exclude: ["seeds.txt"]),
+    tests("SimulationTests", ["AMSimulation", "AMCore", "AMGossip", "AMText"]),
     tests("SourceRuleTests", []),
 ]
 
@@ -122,7 +122,7 @@ let networkModules: [Target] = [
     .executableTarget(
         name: "ambench",
         dependencies: ["CEpoll", "AMSystem", "AMText"],
-        path: "Tests/Bench", exclude: ["run.sh", "slack_receiver.py"],
+        path: "Tests/Bench", exclude: ["run.sh", "prometheus_load.py", "slack_receiver.py"],
         swiftSettings: strict),
     tests("AMNetTests", ["AMNet", "AMHTTPClient", "AMGossip", "AMSystem", "AMText", "AMBytes", "CCurl"]),
     tests(

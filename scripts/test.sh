@@ -3,16 +3,17 @@
 # The last line is "N passed, N failed". The exit status is 0 only if something passed and nothing failed.
 set -u -o pipefail
 cd "$(dirname "$0")/.."
+source scripts/steps.sh
 
 passed=0
 failed=0
-logs=.build/logs
+skipped=0
+logs=.build-logs
 mkdir -p "$logs"
-
-say() { printf '\n== %s (%s s)\n' "$1" "$SECONDS"; }
 
 finish() {
     echo
+    [ "$skipped" -eq 0 ] || echo "$skipped skipped"
     echo "$passed passed, $failed failed"
     [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
     exit $?
@@ -20,9 +21,7 @@ finish() {
 
 # Runs a step that counts only if it fails. $1: its title. The rest: the command.
 must() {
-    say "$1"
-    shift
-    "$@" </dev/null || {
+    timed "$@" </dev/null || {
         failed=$((failed + 1))
         return 1
     }
@@ -31,7 +30,7 @@ must() {
 # Adds the counts of a run of the test program. Without its summary, nothing shows that any test ran.
 # $1: its output. $2: its exit status.
 count_tests() {
-    local summary ran broken
+    local summary ran broken left_out
     summary=$(sed -E 's/\x1b\[[0-9;]*m//g' "$1" |
         grep -E 'Test run with [0-9]+ tests?( in [0-9]+ suites?)? (passed|failed)' | tail -1)
     if [ -z "$summary" ]; then
@@ -47,8 +46,10 @@ count_tests() {
         echo "test: no test ran" >&2
         broken=1
     fi
+    left_out=$(sed -E 's/\x1b\[[0-9;]*m//g' "$1" | grep -cE '^[^ ]+ Test .* skipped(\.|: .*)$')
     failed=$((failed + broken))
-    passed=$((passed + (ran > broken ? ran - broken : 0)))
+    skipped=$((skipped + left_out))
+    passed=$((passed + (ran > broken + left_out ? ran - broken - left_out : 0)))
 }
 
 # Runs simulations and adds their counts. For each seed, amsim prints a line "seed …" and indented errors.
@@ -103,49 +104,48 @@ report_tests() {
     echo "tests: $passed passed, $failed failed"
 }
 
-check_modules() {
-    say "lint"
-    if swift format lint --strict -p -r Sources Tests Package.swift; then
-        passed=$((passed + 1))
-    else
-        echo "lint: make format corrects most of it" >&2
-        failed=$((failed + 1))
-    fi
-    must "lint of Python" scripts/lint-python.sh && passed=$((passed + 1))
-    must "links of the manual" python3 Tests/Manual/links.py && passed=$((passed + 1))
-    # The tests of the engine are left to the other half. Those of the server also start amsim.
-    AM_TESTS=$(basename --multiple Tests/*Tests | grep -vxE 'AMCoreTests|AMGossipTests|SimulationTests' | paste -sd,)
-    export AM_TESTS+=,amsim
-    must "build" scripts/swift.sh debug build --build-tests --explicit-target-dependency-import-check error || return
-    must "generated pages of the manual" scripts/docs.sh --check && passed=$((passed + 1))
-    say "tests"
-    # Two processes, one for each core.
+# Two processes, one for each core.
+test_modules() {
     local network='^(AMNet|AMServer|AMClient)Tests\.' others
-    run_tests other-tests .build/debug --skip "$network" &
+    run_tests other-tests .build-debug/debug --skip "$network" &
     others=$!
-    run_tests network-tests .build/debug --filter "$network"
+    run_tests network-tests .build-debug/debug --filter "$network"
     report_tests network-tests $?
     wait "$others"
     report_tests other-tests $?
 }
 
+test_engine() {
+    run_tests engine-tests .build-sim/release
+    report_tests engine-tests $?
+}
+
+check_modules() {
+    if must "lint" swift format lint --strict -p -r Sources Tests Package.swift; then
+        passed=$((passed + 1))
+    else
+        echo "lint: make format corrects most of it" >&2
+    fi
+    must "lint of Python" scripts/lint-python.sh && passed=$((passed + 1))
+    must "links of the manual" python3 Tests/Manual/links.py && passed=$((passed + 1))
+    # The tests of the engine are left to the other half. Those of the server also start amtool.
+    AM_TESTS=$(basename --multiple Tests/*Tests | grep -vxE 'AMCoreTests|AMGossipTests|SimulationTests' | paste -sd,)
+    export AM_TESTS
+    must "build" scripts/swift.sh debug build --build-tests --explicit-target-dependency-import-check error || return
+    must "generated pages of the manual" scripts/docs.sh --check && passed=$((passed + 1))
+    timed "tests" test_modules
+}
+
 # The tests of the engine simulate days, so they run optimised.
 check_engine() {
     must "build of the engine, optimised" scripts/swift.sh engine build --build-tests || return
-    say "tests of the engine"
-    run_tests engine-tests .build-sim/release
-    report_tests engine-tests $?
+    timed "tests of the engine" test_engine
 
-    # Each commit has seeds of its own, the same ones in each run.
-    local first=${SIM_SEED:-$((16#$(git rev-parse --short=8 HEAD 2>/dev/null || printf '%08x' "$(date +%s)")))}
-    local hours=${SIM_HOURS:-2} worlds=${SIM_WORLDS:-40}
-    say "simulation: $worlds seeds from $first, $hours h each"
-    simulate "$first" "$hours" "$worlds"
-    say "simulation: $worlds on-call seeds from $first, and the first $((2 * worlds))"
-    simulate "$first" on-call "$worlds"
-    simulate 1 on-call $((2 * worlds))
-    say "simulation: 3 storms from $first"
-    simulate "$first" storm 3
+    # The seeds are fixed, so that a commit does not fail for a fault that it has not made. New ones run weekly.
+    local first=${SIM_SEED:-1} hours=${SIM_HOURS:-2} worlds=${SIM_WORLDS:-40}
+    timed "simulation: $worlds seeds from $first, $hours h each" simulate "$first" "$hours" "$worlds"
+    timed "simulation: $((3 * worlds)) on-call seeds from $first" simulate "$first" on-call $((3 * worlds))
+    timed "simulation: 3 storms from $first" simulate "$first" storm 3
 }
 
 must "setup" scripts/setup.sh || finish
@@ -155,12 +155,13 @@ rm -f "$logs/engine-counts"
 (
     trap - INT # A background job would ignore Ctrl-C.
     check_engine
-    echo "$passed $failed" >"$logs/engine-counts"
+    echo "$passed $failed $skipped" >"$logs/engine-counts"
 ) >"$logs/engine" 2>&1 &
 engine=$!
 check_modules
 tail --lines=+1 --follow --pid="$engine" "$logs/engine"
-read -r good bad <"$logs/engine-counts" || { good=0 && bad=1; }
+read -r good bad left_out <"$logs/engine-counts" || { good=0 && bad=1 && left_out=0; }
+skipped=$((skipped + left_out))
 passed=$((passed + good))
 failed=$((failed + bad))
 finish

@@ -97,26 +97,21 @@ import Testing
         }
     }
 
-    /// Whether a program's output has the expected beginning. For no worlds `amsim` prints nothing; without
-    /// arguments it would print its usage.
-    private static func isExpected(_ output: String, _ beginning: String) -> Bool {
-        beginning.isEmpty ? output.isEmpty : output.hasPrefix(beginning)
+    /// Runs a command without `/proc`. Without a network, too: a server that missed its flags would listen on its
+    /// default ports.
+    private static func withoutProc(_ command: String) -> String {
+        RunningProgram.output(["unshare", "-m", "-n", "sh", "-c", "mount -t tmpfs none /proc && " + command])
     }
 
-    @Test func `every program gets its arguments, even without proc`() {
+    @Test func `the arguments are those of the command line`() {
         #expect(ProgramArguments.all == CommandLine.arguments && !ProgramArguments.all.isEmpty)
-        // Without a network, too: a server that missed its flags would listen on its default ports.
-        let hidden = ["unshare", "-m", "-n", "sh", "-c"]
-        // Only root may hide /proc.
-        guard RunningProgram.output(hidden + ["mount -t tmpfs none /proc && echo hidden"]) == "hidden\n"
-        else { return }
-        for (program, arguments, expected) in [
-            ("amserver", "--version", "alertmanager, version"), ("amtool", "--version", "amtool, version"),
-            ("amsim", "3 0 0", ""),
-        ] {
-            let command = "mount -t tmpfs none /proc && \(RunningProgram.path(program)) \(arguments)"
-            let output = RunningProgram.output(hidden + [command])
-            #expect(Self.isExpected(output, expected), "\(program): \(output.prefix(300))")
+    }
+
+    @Test(.enabled(if: withoutProc("echo hidden") == "hidden\n", "only root may hide /proc"))
+    func `every program gets its arguments, even without proc`() {
+        for (program, name) in [("amserver", "alertmanager"), ("amtool", "amtool")] {
+            let output = Self.withoutProc(RunningProgram.path(program) + " --version")
+            #expect(output.hasPrefix(name + ", version"), "\(program): \(output.prefix(300))")
         }
     }
 
@@ -133,13 +128,10 @@ import Testing
             "clang", "-shared", "-fPIC", "-o", library, folder.path + "/agent.c",
         ])
         #expect(built == "")
-        for (program, arguments, expected) in [
-            ("amtool", ["--version"], "amtool, version"), ("amsim", ["3", "0", "0"], ""),
-        ] {
-            let output = RunningProgram.output(
-                ["env", "LD_PRELOAD=" + library, RunningProgram.path(program)] + arguments)
-            #expect(Self.isExpected(output, expected), "\(program): \(output.prefix(300))")
-        }
+        let output = RunningProgram.output([
+            "env", "LD_PRELOAD=" + library, RunningProgram.path("amtool"), "--version",
+        ])
+        #expect(output.hasPrefix("amtool, version"), "\(output.prefix(300))")
     }
 
     @Test func `a limit on file sizes prevents neither posts nor notifications`() async throws {

@@ -27,7 +27,7 @@ import Testing
     @Test func `offsets and abbreviations match the captured zones`() throws {
         var checked = 0
         var wrong: [String] = []
-        guard case .array(let zones) = try VectorFile.json("zones/offsets.json")["zones"] else { return }
+        let zones = try #require(try VectorFile.json("zones/offsets.json")["zones"]?.array)
         for entry in zones {
             let zone = try Self.database.zone(named: text(entry["zone"]))
             guard case .array(let rows) = entry["at"] else { continue }

@@ -197,7 +197,7 @@ def main():
             os.environ[INSIDE] = "1"
             os.execvp("unshare", ["unshare", "--map-root-user", "--mount", sys.executable] + sys.argv)
         print("skipped: mounting a small file system is not allowed here")
-        return 0
+        return 77
     receiver = FakeReceiver()
     server = Server(program, CONFIGURATION % receiver.ports["http"], ["--cluster.listen-address="], folder)
     try:

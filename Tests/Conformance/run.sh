@@ -53,16 +53,19 @@ use_recipe_programs() {
 }
 
 failed=()
+skipped=()
 part() {
     local name=$1
     shift
     printf '\n== %s\n' "$name"
-    python3 "$@" || failed+=("$name")
+    # 77: it cannot run here.
+    python3 "$@" || if [ $? -eq 77 ]; then skipped+=("$name"); else failed+=("$name"); fi
 }
 
 for name in "$@"; do
     case $name in api | notify | amtool | import | stories | shadow) [ -n "$alertmanager" ] || {
         printf '\n== %s: skipped, there is no Alertmanager\n' "$name"
+        skipped+=("$name")
         continue
     } ;; esac
     case $name in
@@ -151,4 +154,9 @@ if [ ${#failed[@]} -gt 0 ]; then
     printf 'failed: %s\n' "${failed[@]}"
     exit 1
 fi
-echo "all passed"
+if [ ${#skipped[@]} -gt 0 ]; then
+    printf 'skipped: %s\n' "${skipped[@]}"
+    echo "the others passed"
+else
+    echo "all passed"
+fi

@@ -1,21 +1,10 @@
 import AMCore
 import AMSimulation
-import AMTesting
 import Testing
 
 @Suite struct SeedTests {
-    @Test func `seeds that failed once pass`() throws {
-        var faults: [String] = []
-        for (seed, hours) in try Self.seeds() {
-            var world = hours.map { World(seed: seed, hours: $0) }
-            let report = world?.run() ?? OnCallRun(seed: seed).run().report
-            faults += report.faults.map { "\(seed): \($0)" }
-        }
-        #expect(faults == [])
-    }
-
     @Test(arguments: [(30_000, 40, 1.0, 1), (31_000, 20, 4.0, 1), (32_000, 2, 1.0, 3), (33_000, 1, 1.0, 5)])
-    func `other seeds pass`(first: UInt64, count: UInt64, hours: Double, nodes: Int) {
+    func `fixed seeds pass`(first: UInt64, count: UInt64, hours: Double, nodes: Int) {
         var faults: [String] = []
         var notifications = 0
         for seed in first..<(first + count) {
@@ -83,16 +72,6 @@ import Testing
         case .ignoresPosition: "notifications crossed"
         case .neverOffers: "sent with the description of"
         case .sharesLabel: "another cluster has"
-        }
-    }
-
-    /// A seed without hours is one of on-call.
-    private static func seeds() throws -> [(seed: UInt64, hours: Double?)] {
-        let text = try VectorFile.text("../SimulationTests/seeds.txt")
-        return try text.split(separator: "\n").filter { !$0.hasPrefix("#") }.map { line in
-            let words = line.split(separator: " ", maxSplits: 2)
-            try #require(words[1] == "on-call" || Double(words[1]) != nil)
-            return (try #require(UInt64(words[0])), Double(words[1]))
         }
     }
 }

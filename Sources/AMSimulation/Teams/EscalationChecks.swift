@@ -246,7 +246,7 @@ struct EscalationChecks {
         guard let returned else { return false }
         return group.firings.contains { firing in
             let trueStart = World.moment(firing.span.lowerBound + 0.001)
-            return firing.doubted.covers(returned..<message.flushSecond)
+            return firing.lapsed.covers(returned..<message.flushSecond)
                 && firing.alert(in: message).map { $0.startsAt > trueStart } ?? true
         }
     }

@@ -14,7 +14,7 @@ struct PagedGroup {
         /// When all senders agree that it fires.
         var undisputed = RangeSet<Double>()
         /// From when one sender calls it resolved by mistake until the other has repeated it.
-        var doubted = RangeSet<Double>()
+        var lapsed = RangeSet<Double>()
         /// From when somebody who got it in a message has pressed a link; nil: nobody has.
         var acknowledgedFrom: Double?
         var surelyHeld = RangeSet<Double>()
@@ -59,14 +59,14 @@ struct PagedGroup {
             of: alerts.filter { $0.labels["alertname"] == name && $0.labels["team"] ?? "" == team.label })
         presses = run.record.presses.filter { isOurs($0.message) }
         extensions = run.record.extensions.filter { isOurs($0.message) }
-        for (alert, doubts) in zip(plan.timelines, plan.doubts)
+        for (alert, lapses) in zip(plan.timelines, plan.lapses)
         where alert.labels["alertname"] == name && alert.labels["team"] ?? "" == team.label {
             for period in alert.firing {
                 var firing = Firing(
                     fingerprint: Fingerprint(of: alert.labels),
                     name: "instance \(alert.labels["instance"] ?? "")",
                     span: period.lowerBound..<period.upperBound)
-                follow(&firing, doubts: doubts)
+                follow(&firing, lapses: lapses)
                 firings.append(firing)
             }
         }
@@ -103,21 +103,21 @@ struct PagedGroup {
         return second + raceWindow + 1 + (isMissed ? plan.troubles.cluster.pushPullInterval : 0)
     }
 
-    private func follow(_ firing: inout Firing, doubts: [Double]) {
+    private func follow(_ firing: inout Firing, lapses: [Double]) {
         let (begin, end) = (firing.span.lowerBound, firing.span.upperBound)
         let lag = plan.troubles.lag
         var disputed = upsets
-        // The late sender may repeat the last end. After a doubt, it posts a later start than the other.
+        // The late sender may repeat the last end. After a lapse, it posts a later start than the other.
         if lag > 0 { disputed.insert(contentsOf: begin..<posted(after: begin + lag)) }
-        for doubt in doubts {
-            var repeated = doubt + TeamsPlan.doubt + Prometheus.resend
+        for lapse in lapses {
+            var repeated = lapse + TeamsPlan.lapse + Prometheus.resend
             // A node that restarts may miss the first sender's repeat.
-            if restarts.contains(where: { $0.span.overlaps(doubt..<repeated) }) {
+            if restarts.contains(where: { $0.span.overlaps(lapse..<repeated) }) {
                 repeated += Prometheus.resend
             }
-            firing.doubted.insert(contentsOf: doubt..<posted(after: repeated))
+            firing.lapsed.insert(contentsOf: lapse..<posted(after: repeated))
         }
-        disputed.formUnion(firing.doubted)
+        disputed.formUnion(firing.lapsed)
         firing.undisputed = RangeSet(firing.span).subtracting(disputed)
         firing.surelyFree = firing.undisputed
         let possiblyFiring = RangeSet(begin..<posted(after: end + lag))

@@ -25,7 +25,7 @@ final class TeamsFeature: Feature {
             let (route, steps) = (team.route, team.route.escalation.map { "\($0.receiver) \($0.after)" })
             return "\(team.name) has wait \(route.groupWait), interval \(route.groupInterval), "
                 + "repeat \(route.repeatInterval), steps \(steps)"
-        } + zip(plan.timelines, plan.doubts).filter { !$1.isEmpty }.map { "\($0.labels) is doubted at \($1)" }
+        } + zip(plan.timelines, plan.lapses).filter { !$1.isEmpty }.map { "\($0.labels) lapses at \($1)" }
     }
 
     func settings(generation: Int) -> Settings { plan.configurations[generation] }

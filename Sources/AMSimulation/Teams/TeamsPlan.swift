@@ -5,13 +5,13 @@ internal import AMText
 struct TeamsPlan {
     static let alertNames = ["Down", "Full"]
     /// For how long the second sender wrongly takes an alert for resolved.
-    static let doubt = 15.0
+    static let lapse = 15.0
 
     let troubles: TroublePlan
     let teams: [Team]
     private(set) var timelines: [Workload.AlertTimeline] = []
     /// For each of `timelines`, when the second sender wrongly takes it for resolved.
-    private(set) var doubts: [[Double]] = []
+    private(set) var lapses: [[Double]] = []
     private(set) var outages: [Outage] = []
     private(set) var mutes: [(alert: LabelSet, span: Range<Double>)] = []
     /// By generation.
@@ -28,11 +28,11 @@ struct TeamsPlan {
     }
 
     var secondTimelines: [Workload.AlertTimeline] {
-        zip(timelines, doubts).map { alert, doubts in
+        zip(timelines, lapses).map { alert, lapses in
             let periods = alert.firing.flatMap { period in
                 let (begin, end) = (period.lowerBound + troubles.lag, period.upperBound + troubles.lag)
-                guard let doubt = doubts.first(where: period.contains) else { return [begin...end] }
-                return [begin...doubt, (doubt + Self.doubt)...end]
+                guard let lapse = lapses.first(where: period.contains) else { return [begin...end] }
+                return [begin...lapse, (lapse + Self.lapse)...end]
             }
             return Workload.AlertTimeline(labels: alert.labels, firing: periods)
         }
@@ -43,7 +43,7 @@ struct TeamsPlan {
             for instance in 0...random.next() % 3 {
                 var labels: LabelSet = ["alertname": name, "instance": "\(instance)"]
                 if !team.label.isEmpty { labels = LabelSet(labels.labels + [Label("team", team.label)]) }
-                var (periods, doubted): ([ClosedRange<Double>], [Double]) = ([], [])
+                var (periods, lapsed): ([ClosedRange<Double>], [Double]) = ([], [])
                 var at = random.draw(30..<700)
                 while at < TroublePlan.phases.over - 100 {
                     let end = min(
@@ -51,12 +51,12 @@ struct TeamsPlan {
                         TroublePlan.phases.over)
                     periods.append(at...end)
                     if troubles.switches.contains(.senders), random.chance(0.5) {
-                        doubted.append(random.draw(at + 25..<end - 30))
+                        lapsed.append(random.draw(at + 25..<end - 30))
                     }
                     at = end + random.draw(60..<400)
                 }
                 timelines.append(Workload.AlertTimeline(labels: labels, firing: periods))
-                doubts.append(doubted)
+                lapses.append(lapsed)
                 if troubles.switches.contains(.silences), random.chance(0.4) {
                     let begin = random.draw(30..<1_500)
                     mutes.append((labels, begin..<begin + random.draw(60..<700)))

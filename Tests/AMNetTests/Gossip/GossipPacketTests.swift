@@ -25,11 +25,9 @@ import Testing
             ])
     }
 
-    @Test func `packets and streams work over IPv6 if the machine has it`() throws {
-        let both = (try? TestGossipNode(host: "::1")).flatMap { a in
-            (try? TestGossipNode(host: "::1")).map { (a, $0) }
-        }
-        guard let (a, b) = both else { return }
+    @Test(.enabled(if: (try? TestGossipNode(host: "::1")) != nil, "the machine has no IPv6"))
+    func `packets and streams work over IPv6`() throws {
+        let (a, b) = (try TestGossipNode(host: "::1"), try TestGossipNode(host: "::1"))
         a.transport.perform(.send(to: b.transport.boundEndpoint, [7]))
         let packet = b.next()
         a.transport.perform(Sample.dial(1, Sample.ping(5), to: b.transport.boundEndpoint))
