@@ -11,6 +11,6 @@ if [ "${1:-}" != --check ]; then
     scripts/swift.sh debug build --product amserver >/dev/null
     scripts/swift.sh debug build --product amtool >/dev/null
 fi
-python3 scripts/manual "$@" .build/debug
+python3 scripts/manual "$@" .build-debug/debug
 python3 scripts/include_examples.py "$@"
 python3 Tests/Manual/config_schema.py --quiet

@@ -4,7 +4,8 @@
 set -eu
 cd "$(dirname "$0")/.."
 export AM_FUZZ=1 AM_TESTS=amfuzz
-swift build --scratch-path .build-fuzz --product amfuzz
+scripts/check-swift.sh
+swift build --build-system native --scratch-path .build-fuzz --product amfuzz
 fuzz=.build-fuzz/debug/amfuzz
 # The sanitizer reports crashes. Swift's own backtrace would wait for input from the pipe.
 export SWIFT_BACKTRACE=enable=no

@@ -8,10 +8,7 @@ packages=(
     zlib1g-dev pkg-config tzdata ca-certificates librdkafka1 "$@"
 )
 
-if ! command -v swift >/dev/null; then
-    echo "setup: swift is not on the PATH. Swift 6.3 or newer is needed: https://www.swift.org/install" >&2
-    exit 1
-fi
+"$(dirname "$0")/check-swift.sh" || exit 1
 
 if ! command -v dpkg-query >/dev/null; then
     echo "setup: this is not Debian or Ubuntu, so nothing was installed. The build needs the headers of" >&2
@@ -36,7 +33,7 @@ if [ "$(id -u)" -ne 0 ]; then
     as_root=(sudo)
 fi
 
-# apt-get fails while another one runs, so scripts that run side by side take a lock on this file.
+# Scripts that run side by side take a lock on this file. Any other apt is awaited for ten minutes.
 exec 9<"${BASH_SOURCE[0]}"
 flock 9
 
@@ -44,11 +41,11 @@ echo "setup: installing ${missing[*]}"
 export DEBIAN_FRONTEND=noninteractive
 install() {
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        "${missing[@]}" </dev/null >/dev/null
+        -o DPkg::Lock::Timeout=600 "${missing[@]}" </dev/null >/dev/null
 }
 # Package lists may be missing (in containers) or old. They are fetched if the first attempt fails.
 if ! install 2>/dev/null; then
-    { "${as_root[@]}" apt-get update </dev/null >/dev/null && install; } || {
+    { "$(dirname "$0")/apt-update.sh" "${as_root[@]}" && install; } || {
         echo "setup: apt-get could not install: ${missing[*]}" >&2
         echo "  To see the error, run: apt-get update && apt-get install ${missing[*]}" >&2
         exit 1

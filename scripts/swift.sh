@@ -7,10 +7,12 @@ cd "$(dirname "$0")/.."
 kind=$1
 command=$2
 shift 2
+scripts/check-swift.sh
 
 # Debug information slows a build down. AM_DEBUG_INFO=1 keeps it, for a debugger.
 # The index has to stay: SwiftPM builds no test program without it.
-options=(-Xswiftc -use-ld=lld)
+# Later versions of Swift have another build system by default, whose folders the scripts do not know.
+options=(-Xswiftc -use-ld=lld --build-system native)
 [ "${AM_DEBUG_INFO:-}" = 1 ] || options+=(-debug-info-format none)
 
 # The arguments are those of precompile-headers.sh. Its result fits no sanitizer or further option of clang.
@@ -23,7 +25,11 @@ precompile_headers() {
 }
 
 case $kind in
-debug) precompile_headers .build -O0 ;;
+debug)
+    # An editor builds in .build, with other options.
+    options+=(--scratch-path .build-debug)
+    precompile_headers .build-debug -O0
+    ;;
 engine)
     # The engine, its tests and amsim, optimised: they simulate days.
     export AM_TESTS=AMGossipTests,AMCoreTests,SimulationTests,amsim

@@ -40,7 +40,7 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: |
-            .build
+            .build-debug
             .build-release
             .build-sim
           key: build-${{ runner.arch }}-${{ hashFiles('Package.swift', 'scripts/swift.sh') }}-${{ github.sha }}
@@ -50,5 +50,5 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: logs-${{ runner.arch }}
-          path: .build/logs
+          path: .build-logs
           include-hidden-files: true

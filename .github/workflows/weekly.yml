@@ -100,6 +100,20 @@ jobs:
           ASAN_OPTIONS: detect_leaks=0
         run: scripts/swift.sh engine test --sanitize=address --no-parallel
 
+  newest-swift:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container: swift:bookworm
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends curl make python3 zstd
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: make test
+      - if: ${{ !cancelled() }}
+        run: make release
+
   recipes:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

@@ -14,12 +14,12 @@ need_packages() {
     done
     [ ${#missing[@]} -eq 0 ] && return
     echo "installing ${missing[*]}" >&2
-    local apt=(apt-get -qq)
-    [ "$(id -u)" = 0 ] || apt=(sudo "${apt[@]}")
+    local as_root=()
+    [ "$(id -u)" = 0 ] || as_root=(sudo)
     # The same lock as in scripts/setup.sh.
-    apt=(flock "$root/scripts/setup.sh" "${apt[@]}")
-    "${apt[@]}" update >&2
-    DEBIAN_FRONTEND=noninteractive "${apt[@]}" install --yes --no-install-recommends "${missing[@]}" >&2
+    flock "$root/scripts/setup.sh" "$root/scripts/apt-update.sh" "${as_root[@]}"
+    DEBIAN_FRONTEND=noninteractive flock "$root/scripts/setup.sh" "${as_root[@]}" apt-get -qq install --yes \
+        --no-install-recommends -o DPkg::Lock::Timeout=600 "${missing[@]}" >&2
 }
 
 # Builds products like a release. Arguments: their names.

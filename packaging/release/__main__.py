@@ -24,6 +24,8 @@ def archive_files(contents: Contents) -> Tree:
         **{f"man/{name}": page for name, page in contents.man_pages.items()},
         **{f"completions/amtool.{shell}": script for shell, script in contents.completions.items()},
         **contents.manual,
+        "OVERVIEW.md": contents.manual["README.md"],
+        "README.md": read("packaging/archive-readme.txt"),
         **contents.notices(contents.linked),
     }
 
