@@ -61,12 +61,12 @@ extension Flush {
 
     /// The stage that keeps a group from being reported as resolved while the senders have their time, if another
     /// node or program may know of a firing alert of which this one has not heard.
-    mutating func waitForSenders(_ i: Int, mayHavePeers: Bool, _ tables: Tables) -> StageResult {
+    mutating func waitForSenders(_ i: Int, hasPeers: Bool, _ tables: Tables) -> StageResult {
         let (hearing, delivery) = (tables.hearing, deliveries[i])
         // Without `send_resolved`, an entry goes on listing the alerts whose ends this node has heard.
         guard delivery.reason == .allAlertsResolved, !hearing.isTrusted(at: startedAt.wall),
             let entry = tables.notificationLog[logKey(of: i)],
-            hearing.latest.contains(entry.timestamp) || mayHavePeers && delivery.integration.sendResolved
+            hearing.latest.contains(entry.timestamp) || hasPeers && delivery.integration.sendResolved
         else { return .pass }
         let all = alerts(of: i)
         let heard = all.filter { !hearing.latest.follows(endOf: $0.times) }.map(\.hash)

@@ -3,6 +3,9 @@ internal import AMText
 /// The stages at which a flush waits for the other nodes of the cluster, and what happens when it
 /// continues.
 extension Alertmanager {
+    /// Those that it has yet to reach count too.
+    var hasPeers: Bool { cluster.map { $0.peers.count > 1 || !$0.settings.peers.isEmpty } ?? false }
+
     /// Holds a flush until the cluster has settled and, after a standstill, the node has caught up. Before
     /// that it does not know which notifications the others sent.
     func waitForCluster(_ flush: inout Flush) -> StageResult {

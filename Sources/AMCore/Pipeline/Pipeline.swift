@@ -48,7 +48,7 @@ enum Pipeline {
     static let perIntegration = [
         IntegrationStage { $0.waitForPosition(&$1, $2) },
         IntegrationStage { $0.deduplicate(&$1, $2) },
-        IntegrationStage { $1.waitForSenders($2, mayHavePeers: $0.cluster != nil, $0.tables) },
+        IntegrationStage { $1.waitForSenders($2, hasPeers: $0.hasPeers, $0.tables) },
         IntegrationStage { $0.dropIfLeftToOtherRoute($1, $2) },
         IntegrationStage { $0.pauseBetweenNotices(&$1, $2) },
         IntegrationStage { $0.waitForPositionOfStep($1, $2) },

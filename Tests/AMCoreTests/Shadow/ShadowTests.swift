@@ -119,6 +119,8 @@ import Testing
         #expect(scene.cluster.sent.last == "32 c + -A")
         let before = scene.cluster.sent.count
         scene.promote()
+        // Its peers may know of a later incident, so it waits until the sender repeats the end.
+        scene.resolve("A", at: [shadow])
         scene.run(to: 90)
         #expect(scene.cluster.sent[before...].map { $0.drop { $0 != "+" } } == ["+ -A"])
     }

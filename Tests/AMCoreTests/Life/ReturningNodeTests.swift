@@ -2,8 +2,21 @@ import AMCore
 import AMText
 import Testing
 
-/// A node that returns empty notifies before the senders have repeated all alerts of a group.
-@Suite struct EmptyNodeTests {
+/// A node that has returned notifies before the senders have repeated all alerts of a group.
+@Suite struct ReturningNodeTests {
+    @Test func `a node that only listens for peers reports a stored end without waiting for the senders`() {
+        var scene = ClusterScene(.simple(wait: 2, interval: 10, repeatAfter: 10_000), count: 0)
+        scene.add(peers: [])
+        scene.run(to: 20)
+        scene.post(["alertname": "A"], until: 1000, to: [0])
+        scene.run(to: 25)
+        scene.post(["alertname": "A"], until: 25, to: [0])
+        scene.run(to: 28)
+        scene.restart(0)
+        scene.run(to: 60)
+        #expect(scene.sent.map { $0.drop { $0 != "+" } } == ["+A -", "+ -A"])
+    }
+
     @Test func `the end of an alert that its notifications have left out is still reported`() {
         var scene = ClusterScene(.simple(wait: 2, interval: 10, repeatAfter: 10_000), count: 2)
         func post(_ instance: String, until end: Double) {
