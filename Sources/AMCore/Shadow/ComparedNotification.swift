@@ -68,12 +68,14 @@ struct ComparedNotification: Sendable {
 
     /// A new group waits for `group_wait`. Half of it is left for the delays of its senders.
     mutating func estimateFlush(_ known: KnownAlerts, _ tables: Tables) {
-        guard previous?.firing.isEmpty != false,
+        guard beginsGroup,
             let oldest = firing.compactMap({ known.start(of: $0, tables) }).min()
         else { return }
         let waited = oldest + GoDuration(nanoseconds: timing.groupWait.nanoseconds / 2)
         flushedAfter = min(max(flushedAfter, waited), time)
     }
+
+    var beginsGroup: Bool { previous?.firing.isEmpty != false }
 
     /// Whether it is the first of a group that is new on both sides, and ours still waits for `group_wait`.
     func precedesFirstFlush(_ known: KnownAlerts, _ tables: Tables) -> Bool {
@@ -93,7 +95,7 @@ struct ComparedNotification: Sendable {
         let begin = time - (timing.groupInterval - timing.tolerance)
         var (count, later) = (0, self)
         for one in earlier.reversed() where one.side == side {
-            guard one.time > begin, later.previous?.firing.isEmpty == false else { break }
+            guard one.time > begin, !later.beginsGroup else { break }
             (count, later) = (count + 1, one)
         }
         return count >= max(1, timing.peers)

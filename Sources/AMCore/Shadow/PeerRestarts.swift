@@ -16,6 +16,8 @@ struct PeerRestarts: Sendable {
     func explain(_ cause: ShadowDifference.Cause, of one: ComparedNotification, senderGrace: GoDuration)
         -> Bool
     {
+        // Even a node without a past waits for `group_wait`.
+        if cause == .slowerTimers, one.beginsGroup { return false }
         let window = one.timing.window
         if let reloadedAt, one.side == .peers, cause == .muted || cause == .slowerTimers,
             (one.time - reloadedAt).magnitude <= one.timing.waiting

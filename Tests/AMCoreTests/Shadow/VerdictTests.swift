@@ -38,8 +38,11 @@ import Testing
         #expect(scene.view?.warnings == [])
     }
 
-    @Test func `a longer group_wait does not excuse the page that it loses`() {
+    @Test(arguments: [false, true]) func `a longer group_wait does not excuse the page that it loses`(
+        nodeJoins: Bool
+    ) {
         var scene = ShadowScene(shadow: ShadowScene.settings { $0.groupWait = .seconds(60) })
+        if nodeJoins { scene.cluster.add(peers: members) }
         scene.fire("Brief")
         scene.run(to: 28)
         scene.resolve("Brief")
