@@ -162,7 +162,7 @@ struct MuteChecks {
         let span = (before.second - site.world.raceWindow)...at
         let hasEvent =
             group.changeTimes.contains(where: span.contains)
-            || plan.wasUnderWay(earlierOf: before, group.messages[index])
+            || plan.wasUnderWay(before)
         require(
             hasEvent || sent.reason == .firstNotification && before.notification.reason != sent.reason,
             "notified twice", group, at: at)

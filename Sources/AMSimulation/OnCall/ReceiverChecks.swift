@@ -68,7 +68,7 @@ struct ReceiverChecks {
         let (end, decided) = (period.upperBound + plan.lag, message.flushSecond)
         if decided < end + plan.race + 0.1 { return false }
         let missing = plan.troubles.filter {
-            $0.kind != .brokenDisk && plan.knownUntil(after: $0) < end + 1
+            $0.kind != .brokenDisk && $0.knownUntil < end + 1
                 && period.upperBound < $0.span.upperBound + TroublePlan.joining
         }
         guard !missing.isEmpty || plan.unknown.contains(end) else { return true }
@@ -84,7 +84,7 @@ struct ReceiverChecks {
         // The last post that the node got says for how long the alert fires.
         if decided < end + Prometheus.alertLife { return false }
         return !missing.contains { stop in
-            let knownUntil = plan.knownUntil(after: stop)
+            let knownUntil = stop.knownUntil
             // If a sender resolved it by mistake and began it anew, it is owed a page again.
             let isOwed = earlier.last { stop.backupAt == nil || $0.second < knownUntil - 1 }.map {
                 guard $0.flushSecond < period.upperBound, let told = truth.alert(in: $0) else { return false }
@@ -105,7 +105,7 @@ struct ReceiverChecks {
         // A node that has missed the start still owes the end before it, until the sender repeats the alert.
         var known = firing.lowerBound + plan.race + 0.1
         for trouble in plan.troubles
-        where trouble.kind != .brokenDisk && plan.knownUntil(after: trouble) < known + 1
+        where trouble.kind != .brokenDisk && trouble.knownUntil < known + 1
             && firing.lowerBound < trouble.span.upperBound + TroublePlan.joining
         {
             known = max(known, trouble.span.upperBound + Prometheus.resend + 1)

@@ -39,26 +39,14 @@ extension TroublePlan {
         return 0..<(hasWrongClocks ? .infinity : Self.phases.calm + 200 + Self.recovery)
     }
 
-    /// Up to when a node has heard the senders when it returns. A backup is as old as the node's last write.
-    func knownUntil(after trouble: Trouble) -> Double {
-        guard let backupAt = trouble.backupAt else { return trouble.span.lowerBound }
-        let down = troubles.first {
-            $0.kind != .partition && $0.machine == trouble.machine && $0.span.contains(backupAt)
-        }
-        return down?.span.lowerBound ?? backupAt
-    }
-
     /// When a node may lack what was sent, acknowledged or silenced. A backup loses that for good, unless a
     /// peer has it.
     var forgetful: RangeSet<Double> {
         var times = RangeSet(unknown)
         for trouble in troubles {
             let (start, end) = (trouble.span.lowerBound, trouble.span.upperBound + Self.recovery)
-            if let backupAt = trouble.backupAt {
-                let absent = troubles.count {
-                    $0.kind == .absence && $0.machine != trouble.machine && $0.span.overlaps(backupAt..<start)
-                }
-                times.insert(contentsOf: start..<(cluster.nodes - absent > 1 ? end : .infinity))
+            if trouble.backupAt != nil {
+                times.insert(contentsOf: start..<(cluster.nodes > 1 ? end : .infinity))
             } else if trouble.kind == .partition || trouble.kind == .standstill && cluster.nodes > 1 {
                 times.insert(contentsOf: start - race - 1..<end)
             }
@@ -111,7 +99,7 @@ extension TroublePlan {
     {
         var times = others
         for trouble in troubles where trouble.missesEnds {
-            let (from, back) = (knownUntil(after: trouble), trouble.span.upperBound)
+            let (from, back) = (trouble.knownUntil, trouble.span.upperBound)
             for timeline in timelines {
                 guard let last = timeline.firing.last(where: { $0.lowerBound < back }),
                     from - 1 < last.upperBound,
@@ -154,36 +142,20 @@ extension TroublePlan {
             }
     }
 
-    /// Whether the node of a message gave it up, stopped or was paused before it could record it or tell the others.
+    /// Whether the node of a message gave it up, or stopped before it could record it or tell the others.
     func wasUnderWay(_ message: ReceivedNotification) -> Bool {
         !message.isAnswered
             || restarts.contains {
                 $0.machine == message.machine && abs($0.span.lowerBound - message.second) < race + 0.3
             }
-            || troubles.contains {
-                $0.kind == .standstill && $0.machine == message.machine
-                    && abs($0.span.lowerBound - message.second) < 0.3
-            }
-    }
-
-    /// Whether the one of two messages that left first was under way. An attempt that its node has given up may
-    /// arrive after the next.
-    func wasUnderWay(earlierOf first: ReceivedNotification, _ second: ReceivedNotification) -> Bool {
-        wasUnderWay(first) || second.flushSecond < first.flushSecond && !second.isAnswered
     }
 
     /// Whether the nodes may have lost the log entry of a message, and so do not know that its end is owed.
     func mayForget(_ message: ReceivedNotification) -> Bool {
-        // An Alertmanager keeps an entry for two repeat intervals.
-        let expiry = message.second + 2 * message.notification.repeatInterval.inSeconds
-        let isLeftToOriginal =
-            original != nil && ours.count == 1
-            && troubles.contains { $0.isEmpty && $0.machine != original && expiry < $0.span.upperBound + 1 }
-        return isLeftToOriginal || wasUnderWay(message)
-            || forgetful.touches(from: message.second, to: .infinity)
+        wasUnderWay(message) || forgetful.touches(from: message.second, to: .infinity)
     }
 
-    /// Whether two nodes sent at once because they were out of their order: a node restarted or came back, the
+    /// Whether two nodes sent at once because they were out of their order: a node restarted, the
     /// old name of a killed one was declared dead, or a service failed.
     /// - Parameter dueSince: From when the nodes may have been waiting to send.
     func mayCross(
@@ -196,7 +168,6 @@ extension TroublePlan {
             || restarts.contains {
                 time.overlaps($0.span.lowerBound..<$0.span.upperBound + Self.joining + cluster.peerTimeout)
             }
-            || troubles.contains { $0.kind == .absence && time.contains($0.span.upperBound) }
     }
 
     /// How many nodes the nodes may count at some moment of a time. A node that was killed and comes back

@@ -27,6 +27,8 @@ struct TroublePlan {
         var backupAt: Double?
 
         var endsProcess: Bool { [.restart, .absence, .stop].contains(kind) }
+        /// Up to when its node has heard the senders when it returns.
+        var knownUntil: Double { backupAt ?? span.lowerBound }
         /// Whether Prometheus may stop repeating an end before the node has heard it.
         var missesEnds: Bool {
             backupAt != nil

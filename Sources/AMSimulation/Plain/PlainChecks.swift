@@ -40,7 +40,7 @@ struct PlainChecks {
         }
         guard content(first) == content(second),
             second.second - first.second < feature.route.repeatInterval.inSeconds - 1,
-            !plan.wasUnderWay(earlierOf: first, second),
+            !plan.wasUnderWay(first),
             !plan.forgetful.touches(from: first.second, to: second.second),
             first.machine == second.machine || second.second - first.second > plan.race
         else { return }
