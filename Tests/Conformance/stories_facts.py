@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
-from stories_script import SOURCE, UNCONFIRMED, Settings
+from stories_script import RESEND_INTERVAL, SOURCE, UNCONFIRMED, Settings
 
 # After a crash, a server cannot tell whether an alert was repeated in its last seconds.
 UNWRITTEN = 3.0
@@ -101,7 +101,17 @@ class Facts:
             if post.request.begin < gap.end and gap.begin < remembered + UNWRITTEN:
                 remembered = max(remembered, gap.end + UNCONFIRMED)
         if remembered > post.expires.end:
-            yield State.UNCONFIRMED, Span(post.expires.begin, remembered)
+            # A kill may have cost this post, and the one before it.
+            is_unwritten = any(0 < time - post.request.begin < UNWRITTEN for time in self.kills)
+            yield State.UNCONFIRMED, Span(post.expires.begin - is_unwritten * 2 * RESEND_INTERVAL, remembered)
+
+    def last_written(self, alert: str, moment: float) -> set[str | None]:
+        """The descriptions that an alert may have if nobody has posted it since a kill."""
+        posted = [post.request.end for post in self.posts[alert] if not post.is_lost]
+        return {
+            text for kill in self.kills if kill < moment and not any(kill < time < moment for time in posted)
+            for _, text in self.possibilities(alert, Span(kill - UNWRITTEN, kill))
+        }
 
     def states(self, alert: str, span: Span) -> set[State]:
         return {state for state, _ in self.possibilities(alert, span)}

@@ -135,7 +135,8 @@ class Judge:
             if not descriptions:
                 yield "resolved, but it fires" if is_resolved else "firing, but it is resolved", alert
             elif description not in descriptions:
-                yield "outdated description", alert
+                was_lost = description in self.facts.last_written(alert, flush.begin)
+                yield "outdated description" + (" after a kill" if was_lost else ""), alert
             if self.facts.muting(alert, flush) == {True}:
                 yield "sent, but it is muted", alert
 
