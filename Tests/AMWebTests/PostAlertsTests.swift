@@ -19,7 +19,8 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
     @Test(arguments: 1...4) func `escapes are read as in any other JSON`(seed: Int) throws {
         var random = TestRandom(seed: UInt64(seed))
         let common = [
-            #"\u0026"#, #"\u003C"#, #"\u007f"#, #"\n"#, #"\""#, #"\\"#, #"\/"#, "a", "sixteen letters.",
+            #"\u0026"#, #"\u003C"#, #"\u007f"#, #"\n"#, #"\""#, #"\\"#, #"\/"#, "a", "sixteen letters.", "内存",
+            "😀",
         ]
         let pieces = seed == 1 ? common + [#"\u0080"#, #"\u0126"#, #"\t"#, #"\ud800"#, "é"] : common
         let members = [1, 2, 3, 20, 3000, 5, 3000, 9000, 7].enumerated().map { number, length in
@@ -31,6 +32,22 @@ private let file = "route: {receiver: all, group_wait: 1h}\nreceivers: [{name: a
         #expect(server.answer(HTTPRequest("POST", "/api/v2/alerts", json: body)).status == 200)
         let listed = try JSONValue(parsing: bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts"))))
         #expect(try listed.array?.first?["annotations"] == JSONValue(parsing: Array(annotations.utf8)))
+    }
+
+    @Test(
+        arguments: [[0xE5, 0x86], [0x80], [0xC0, 0xAF], [0xED, 0xA0, 0x80], [0xF4, 0x90, 0x80, 0x80]]
+            as [[UInt8]])
+    func `bytes that are no UTF-8 are replaced as in any other JSON`(broken: [UInt8]) throws {
+        let annotations =
+            Array(#"{"a":"é"#.utf8) + broken + Array(#"","b":"内"#.utf8) + broken + Array(#"存"}"#.utf8)
+        var request = HTTPRequest("POST", "/api/v2/alerts", json: "")
+        request.body = Array(#"[{"labels":{"a":"b"},"annotations":"#.utf8) + annotations + Array("}]".utf8)
+        var server = try TestServer(file: file)
+        #expect(server.answer(request).status == 200)
+        let listed = bytes(server.answer(HTTPRequest("GET", "/api/v2/alerts")))
+        #expect(String(validating: listed, as: UTF8.self) != nil)
+        #expect(
+            try JSONValue(parsing: listed).array?.first?["annotations"] == JSONValue(parsing: annotations))
     }
 
     @Test func `malformed bodies get their errors`() throws {
