@@ -313,7 +313,8 @@ def escalate(node: Client) -> None:
     target = ESCALATE + "team%3Ddb"
     node.post(target, {"createdBy": "on-call"})
     node.send("POST", ESCALATE + "team%3Dweb", 409, {"createdBy": "on-call"})
-    for status, body in ((400, "{}"), (413, " " * (1 << 20) + "{}"), (422, "")):
+    node.send("POST", OWN + "alerts/escalate", 400, {})
+    for status, body in ((413, " " * (1 << 20) + "{}"), (422, "")):
         node.send("POST", target, status, body)
     node.send("POST", target, 415, "{}", Content_Type="text/plain")
 
