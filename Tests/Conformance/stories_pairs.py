@@ -36,6 +36,8 @@ class PairJudge:
         settled = next((span for span in self.judge.steady_spans if span.end > new.time + LAG), None)
         if new.is_repeat or not settled or (earlier and self.judge.may_be_unrecorded(earlier[-1])):
             return
+        if self.is_just_before_a_stop(new):
+            return
         since = earlier[-1].time - LAG if earlier else -math.inf
         near = [one for one in theirs if since < one.time < settled.end + RESEND_INTERVAL]
         if any(self.says_the_same(one, new) for one in near):
@@ -74,6 +76,11 @@ class PairJudge:
                 ):
                     yield f"late {what}", alert
                     break
+
+    def is_just_before_a_stop(self, new: Notification) -> bool:
+        """Whether the servers stopped before Alertmanager's flush of the same state had to come."""
+        flush = self.facts.settings[0][1].group_interval
+        return any(new.time <= outage.begin < new.time + flush + LAG for outage in self.facts.outages)
 
     @staticmethod
     def says_the_same(one: Notification, other: Notification) -> bool:
