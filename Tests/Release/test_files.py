@@ -82,7 +82,15 @@ class Files(Case):
         self.assertEqual([link for link in links if not (page.parent / link).exists()], [])
 
     def test_the_scripts_pass_their_linters(self) -> None:
-        names = ("apt-update", "check-swift", "link-options", "precompile-headers", "release", "setup", "swift")
+        names = (
+            "apt-update",
+            "check-swift",
+            "link-options",
+            "precompile-headers",
+            "release",
+            "setup",
+            "swift",
+        )
         scripts = [f"scripts/{name}.sh" for name in names]
         run("shellcheck", *scripts, *ROOT.glob("Tests/Release/*.sh"), *ROOT.glob("packaging/debian/p*"))
         folders = ["packaging/release", "Tests/Release"]
