@@ -18,6 +18,8 @@ FLAPPING = [(kind, f"pod-{number}") for kind in ("DiskFull", "Latency", "Errors"
 # These are muted at times, or send no resolved notification. If one of them fired anew, only AMServer would
 # page, so each has a new pod.
 UNIQUE = ("Maintenance", "PodNotReady", "JobFailed")
+# For this long after a peer's start, a notification that it did not send stands apart.
+AFTER_START = 135 + 3 * WINDOW
 
 
 class Trial:
@@ -25,6 +27,7 @@ class Trial:
         self.site, self.seconds, self.dice = site, seconds, random.Random(seed)
         self.firing = site.endpoints.firing
         self.pods = (f"pod-{number}" for number in itertools.count(100))
+        self.restarted_at = 0.0
 
     def change_something(self) -> None:
         roll = self.dice.random()
@@ -127,6 +130,7 @@ def reports_no_difference_through_silences_a_reload_and_a_restart(trial: Trial) 
     trial.change_for(min(30, trial.seconds / 9))
     for name in ("trial-0", "control-0"):
         site.start_member(name)
+    trial.restarted_at = time.monotonic()
     trial.change_for(trial.seconds / 3)
     time.sleep(WINDOW)
     eventually("all is judged", lambda: site.result()["pending"] == 0)
@@ -154,6 +158,7 @@ def leaves_the_receivers_what_they_get_without_it(trial: Trial) -> None:
 
 
 def reports_a_changed_route(trial: Trial) -> None:
+    time.sleep(max(0, trial.restarted_at + AFTER_START - time.monotonic()))
     trial.configure_shadow("  routes:\n", "  routes:\n  - {matchers: [alertname=Backup], receiver: chat}\n")
     found = trial.provoke("Backup", lambda new: len(new) >= 3)
     assert {(one["kind"], one["receiver"]) for one in found} == {
