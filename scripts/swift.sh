@@ -29,6 +29,11 @@ debug)
     # An editor builds in .build, with other options.
     options+=(--scratch-path .build-debug)
     precompile_headers .build-debug -O0
+    # One compiler process for each module takes a quarter less CPU time, but any change recompiles its module.
+    # Without -num-threads, the compiler would write one object file where SwiftPM expects one for each source file.
+    if [ "${AM_WHOLE_MODULES:-}" = 1 ]; then
+        options+=(-Xswiftc -wmo -Xswiftc -disable-batch-mode -Xswiftc -num-threads -Xswiftc 1)
+    fi
     ;;
 release)
     # The programs do not contain the path of the checkout, and the linker can drop unused functions of C code.
