@@ -24,11 +24,12 @@ struct AllowanceTests {
         Workload.AlertTimeline(labels: labels, firing: firing)
     }
 
-    private static func message(at second: Double, by machine: Int = 0, isResolved: Bool = false)
-        -> ReceivedNotification
-    {
+    private static func message(
+        at second: Double, by machine: Int = 0, isResolved: Bool = false,
+        about labels: LabelSet = Self.labels, since start: Double = 100
+    ) -> ReceivedNotification {
         let times = AlertTimes(
-            startsAt: World.moment(100), endsAt: World.moment(second), updatedAt: World.moment(second))
+            startsAt: World.moment(start), endsAt: World.moment(second), updatedAt: World.moment(second))
         let alert = NotifiedAlert(
             fingerprint: Fingerprint(of: labels), labels: labels, annotations: [:], generatorURL: "",
             times: times,
@@ -132,6 +133,31 @@ struct AllowanceTests {
         #expect(
             Self.finds("nobody was paged", in: messages, about: Self.timeline(100...4_000), Self.plan())
                 == isFault)
+    }
+
+    /// Equal messages of one node that arrive a tenth of a second apart. Attempts are numbered as they were sent.
+    @Test(arguments: [
+        (arrivals: [1, 2], cancelled: 1, isFault: false), ([2, 1], 1, false), ([1, 2], 2, true),
+        ([2, 1], 0, true), ([2, 1, 3], 1, true),
+    ])
+    func `a cancelled attempt excuses one repetition, whichever arrives first`(
+        arrivals: [Int], cancelled: Int, isFault: Bool
+    ) {
+        let plan = Self.plan()
+        let feature = PlainFeature(plan, random: SeededRandom(seed: 1))
+        let workload = Workload(feature.settings(generation: 0), stories: feature.timelines)
+        var world = World(Plan(seconds: plan.end, cluster: plan.cluster, workload: workload))
+        world.notifications = arrivals.enumerated().map { position, number in
+            var message = Self.message(at: 110)
+            message.second += Double(position) / 10
+            message.notification.id = DeliveryID(number: UInt64(number))
+            message.notification.receiver = PlainFeature.receiver
+            message.isAnswered = number != cancelled
+            return message
+        }
+        let site = Site(plan, world: world)
+        defer { site.close() }
+        #expect(feature.faults(in: site).contains { $0.contains("notified twice") } == isFault)
     }
 
     // MARK: Single allowances

@@ -166,7 +166,7 @@ struct MuteChecks {
         let span = (before.second - site.world.raceWindow)...at
         let hasEvent =
             group.changeTimes.contains(where: span.contains)
-            || plan.wasUnderWay(before)
+            || plan.wasInterrupted(before, group.messages[index])
         require(
             hasEvent || sent.reason == .firstNotification && before.notification.reason != sent.reason,
             "notified twice", group, at: at)

@@ -190,6 +190,13 @@ extension TroublePlan {
             }
     }
 
+    /// Whether the earlier attempt of two messages was interrupted, so that it had to be repeated. A request that
+    /// is cancelled at the deadline of its flush may arrive after that of the next flush.
+    /// - Parameter first: The one that arrived first.
+    func wasInterrupted(_ first: ReceivedNotification, _ second: ReceivedNotification) -> Bool {
+        wasUnderWay(first) || second.wasOvertaken(by: first)
+    }
+
     /// From a message until its group has had the time to be reported as resolved.
     /// - Parameter timelines: The alerts of its route.
     func incident(of message: ReceivedNotification, among timelines: [Workload.AlertTimeline]) -> Range<

@@ -76,7 +76,7 @@ struct OverrideChecks {
             }
             guard let before = pages[..<i].last(where: { $0.notification.receiver == sent.receiver }),
                 at - before.second > raceWindow || before.machine == pages[i].machine,
-                !plan.troubles.wasUnderWay(before)
+                !plan.troubles.wasInterrupted(before, pages[i])
             else { return nil }
             let since = (before.second - raceWindow)...at
             let hasNewShift = receivers.contains {

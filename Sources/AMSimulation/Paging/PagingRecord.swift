@@ -22,7 +22,7 @@ struct PagingRecord {
     /// of their order.
     func mayRepeat(_ first: ReceivedNotification, _ second: ReceivedNotification, dueAt: Double) -> Bool {
         let outages = plan.outages.filter { $0.receivers.contains(first.notification.receiver) }
-        return troubles.wasUnderWay(first)
+        return troubles.wasInterrupted(first, second)
             || troubles.mayCross(first, second, dueSince: min(dueAt, first.second) - 1, outages: outages)
     }
 }

@@ -21,9 +21,12 @@ struct PlainChecks {
         messages = feature.own(site.world.notifications).filter { $0.notification.integration.index == 0 }
         var lastOfGroup: [String: ReceivedNotification] = [:]
         for message in messages {
-            if let before = lastOfGroup.updateValue(message, forKey: message.notification.groupKey) {
+            if let before = lastOfGroup[message.notification.groupKey] {
                 checkOnce(before, message)
+                // It has been repeated already, and so excuses no further message.
+                if message.wasOvertaken(by: before) { continue }
             }
+            lastOfGroup[message.notification.groupKey] = message
         }
         for timeline in feature.timelines {
             let truth = AlertTruth(timeline, second: timeline, in: site)
@@ -40,7 +43,7 @@ struct PlainChecks {
         }
         guard content(first) == content(second),
             second.second - first.second < feature.route.repeatInterval.inSeconds - 1,
-            !plan.wasUnderWay(first),
+            !plan.wasInterrupted(first, second),
             !plan.forgetful.touches(from: first.second, to: second.second),
             first.machine == second.machine || second.second - first.second > plan.race
         else { return }

@@ -260,7 +260,7 @@ struct EscalationChecks {
         let span = from..<max(from + 0.1, second.flushSecond - step.after.inSeconds + 0.1)
         guard surelyCounted.covers(span), !group.upsets.touches(from: from, to: second.second) else { return }
         if step.condition == .failed, hasRecovered(in: from...second.second) { return }
-        let wasLost = group.plan.troubles.wasUnderWay(first)
+        let wasLost = group.plan.troubles.wasInterrupted(first, second)
         // A reload that replaces the group cancels the attempt, whose answer then counts for nothing.
         let wasCancelled =
             first.machine == second.machine

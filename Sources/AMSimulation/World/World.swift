@@ -325,6 +325,12 @@ package struct ReceivedNotification: Sendable {
         notification.parts.map { ReceivedNotification(second: second, machine: machine, notification: $0) }
     }
 
+    /// Whether its node gave it up and then sent `other`, which reached the receiver first.
+    func wasOvertaken(by other: ReceivedNotification) -> Bool {
+        !isAnswered && machine == other.machine && notification.id < other.notification.id
+            && notification.flushedAt <= other.notification.flushedAt
+    }
+
     /// When its flush began. Unit: seconds of the run.
     var flushSecond: Double { (notification.flushedAt - World.start).inSeconds }
 }
