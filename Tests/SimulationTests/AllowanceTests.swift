@@ -160,6 +160,30 @@ struct AllowanceTests {
         #expect(feature.faults(in: site).contains { $0.contains("notified twice") } == isFault)
     }
 
+    /// A heartbeat is missing for 10 seconds, and the second node waits 15. Times count from the missed deadline.
+    @Test(arguments: [
+        (flush: 5.0, arrival: 20.0, isPagedByPeer: false, isFault: false), (5, 23, false, true),
+        (16, 31, false, true), (-2, 15.1, false, true), (5, 20, true, true),
+    ])
+    func `a page after a beat is excused only if it is the first and has waited for its position`(
+        flush: Double, arrival: Double, isPagedByPeer: Bool, isFault: Bool
+    ) {
+        let plan = HeartbeatPlan(Self.plan(nodes: 2), random: SeededRandom(seed: 1))
+        let heartbeat = plan.heartbeats[0]
+        let deadline = heartbeat.timeout.inSeconds
+        func page(flush: Double, arrival: Double, by machine: Int) -> ReceivedNotification {
+            var message = Self.message(
+                at: deadline + flush, by: machine, about: heartbeat.alertLabels, since: deadline)
+            message.second = deadline + arrival
+            return message
+        }
+        var checks = HeartbeatChecks(plan)
+        checks.beats[heartbeat.name] = [deadline + 10]
+        let earlier = isPagedByPeer ? [page(flush: 5, arrival: 5, by: 0)] : []
+        let faults = checks.faults(earlier + [page(flush: flush, arrival: arrival, by: 1)])
+        #expect(faults.contains { $0.contains("raised falsely") } == isFault)
+    }
+
     // MARK: Single allowances
 
     @Test func `random faults excuse only the beginning of a run`() {

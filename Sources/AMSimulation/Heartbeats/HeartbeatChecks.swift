@@ -10,7 +10,15 @@ struct HeartbeatChecks {
         var machine: Int
         var firing: [Fingerprint]
     }
-    private typealias Message = (second: Double, alert: NotifiedAlert)
+
+    /// The alert of a heartbeat in a notification.
+    private struct Message {
+        var received: ReceivedNotification
+        var alert: NotifiedAlert
+
+        var second: Double { received.second }
+        var start: Double { (alert.startsAt - World.start).inSeconds }
+    }
 
     /// By heartbeat: when a beat reached a node. In ascending order.
     var beats: [String: [Double]] = [:]
@@ -50,7 +58,7 @@ struct HeartbeatChecks {
             let fingerprint = Fingerprint(of: heartbeat.alertLabels)
             let messages: [Message] = notifications.flatMap { received in
                 received.notification.alerts.filter { $0.fingerprint == fingerprint }.map {
-                    (received.second, $0)
+                    Message(received: received, alert: $0)
                 }
             }
             let gaps = gaps(of: heartbeat)
@@ -71,17 +79,18 @@ struct HeartbeatChecks {
     /// Each message is true, and a firing alert starts at the deadline, whichever node sends it.
     private func untrue(_ messages: [Message], _ gaps: [Range<Double>]) -> [String] {
         messages.indices.compactMap { i -> String? in
-            let (second, alert) = messages[i]
+            let (second, alert, start) = (messages[i].second, messages[i].alert, messages[i].start)
             guard !doubtful.contains(second) else { return nil }
             if alert.isResolved {
                 let isMissing = gaps.contains {
                     $0.lowerBound + Self.gossip < second && second < $0.upperBound
                 }
-                let isOwed = i > 0 && isOwedEnd(messages[i], after: messages[i - 1], gaps)
+                let isOwed = isOwedEnd(messages[i], after: messages[..<i], gaps)
                 return isMissing && !isOwed ? "resolved while it is missing at \(second)" : nil
             }
-            guard let gap = gap(around: second, gaps) else { return "raised falsely at \(second)" }
-            let start = (alert.startsAt - World.start).inSeconds
+            guard let gap = gap(reportedBy: messages[i], after: messages[..<i], gaps) else {
+                return "raised falsely at \(second)"
+            }
             return abs(start - gap.lowerBound) > Self.precision && !doubtful.contains(gap.lowerBound)
                 ? "starts at \(start) at \(second)" : nil
         }
@@ -89,9 +98,11 @@ struct HeartbeatChecks {
 
     /// Whether a server that was alone, as soon as it is back, tells the end of the alert that is open at the
     /// receiver: a beat had ended it, and the server failed before the next flush.
-    private func isOwedEnd(_ end: Message, after open: Message, _ gaps: [Range<Double>]) -> Bool {
-        guard !open.alert.isResolved,
-            let beat = gap(around: open.second, gaps)?.upperBound,
+    private func isOwedEnd(_ end: Message, after earlier: ArraySlice<Message>, _ gaps: [Range<Double>])
+        -> Bool
+    {
+        guard let open = earlier.last, !open.alert.isResolved,
+            let beat = gap(reportedBy: open, after: earlier.dropLast(), gaps)?.upperBound,
             abs((end.alert.endsAt - World.start).inSeconds - beat) <= Self.precision
         else { return false }
         return plan.troubles.troubles.contains {
@@ -99,6 +110,23 @@ struct HeartbeatChecks {
                 && (0...HeartbeatPlan.groupInterval + Self.precision).contains($0.span.lowerBound - beat)
                 && (0...HeartbeatPlan.groupInterval).contains(end.second - $0.span.upperBound)
         }
+    }
+
+    /// The gap that a firing alert reports, or nil if there is none. As in Alertmanager, a first page is decided
+    /// when its flush begins, and a beat during the wait for the node's position does not withdraw it.
+    private func gap(reportedBy page: Message, after earlier: ArraySlice<Message>, _ gaps: [Range<Double>])
+        -> Range<Double>?
+    {
+        if let gap = gap(around: page.second, gaps) { return gap }
+        let (decided, troubles) = (page.received.flushSecond, plan.troubles)
+        guard let gap = gap(around: decided, gaps), page.second < troubles.deadline(decided) else {
+            return nil
+        }
+        let isHandled = earlier.contains {
+            abs($0.start - gap.lowerBound) <= Self.precision && $0.second < page.second - troubles.race
+                && !troubles.wasUnderWay($0.received)
+        }
+        return isHandled ? nil : gap
     }
 
     private func gap(around second: Double, _ gaps: [Range<Double>]) -> Range<Double>? {
