@@ -49,9 +49,16 @@ extension Alertmanager {
         // A Prometheus that has restarted too posts a later `startsAt`. Acknowledgements and steps know an
         // incident by its start, and would page again.
         // Scene: `a restart of sender and server together sends nothing`
-        if old.beganAt < merged.startsAt {
-            (merged.startsAt, merged.startOffset) = (old.beganAt, old.startOffset)
+        guard old.beganAt < merged.startsAt else { return }
+        // A peer was still notifying when the stored alert had expired, so it saw what happened and has the sender's
+        // start. With the old one, the nodes would disagree about which acknowledgements hold the alert.
+        // Scene: `an alert has the start of its sender if a peer has notified since it expired`
+        if let gap = tables.hearing.gap(after: old) {
+            let expiredAt = max(old.endsAt + grace, gap.begin)
+            let entries = tables.alerts[slot].groups.flatMap { tables.logEntries(of: $0) }
+            if entries.contains(where: { expiredAt < $0.timestamp && $0.timestamp <= gap.end }) { return }
         }
+        (merged.startsAt, merged.startOffset) = (old.beganAt, old.startOffset)
     }
 
     /// Resolves the unheard alerts for which a peer has sent the resolved notification while this node was

@@ -232,6 +232,24 @@ import Testing
         #expect(scene.pages(until: 3000) == [])
     }
 
+    /// The stored alert expires at 240, and the node is away from 60 to 1060.
+    @Test(arguments: [
+        (230.0, 0, 0.0), (250, 0, 700), (1050, 0, 700), (1065, 0, 0), (250, 600, 0), (850, 600, 700),
+    ])
+    func `an alert has the start of its sender if a peer has notified since it expired`(
+        notifiedAt: Double, grace: Int, start: Double
+    ) {
+        var scene = Self.paged("A")
+        scene.restart(after: 1000)
+        var options = scene.value.options
+        options.resolveGrace = .seconds(Int64(grace))
+        scene.restart(options)
+        scene.advance(to: 1070)
+        scene.turn([.log(scene.entry(at: notifiedAt, firing: "A"))])
+        scene.post(["alertname": "A"], from: 700, until: 1300)
+        #expect(scene.value.view().alerts[0]?.times.startsAt == scene.wall(start))
+    }
+
     @Test func `the steps go on when a restarted sender confirms the alert`() {
         var scene = Self.paged("A")
         scene.restart(after: 60)
