@@ -6,9 +6,11 @@ package struct GzipStream: ~Copyable {
     private let stream: UnsafeMutablePointer<z_stream>
     private var isOver = false
 
-    package init() {
+    package init() { self.init(level: 1) }
+
+    fileprivate init(level: CInt) {
         stream = .allocate(capacity: 1)
-        let code = am_gzip_init(stream, 1)
+        let code = am_gzip_init(stream, level)
         precondition(code == Z_OK, "zlib could not be readied: code \(code)")
     }
 
@@ -50,6 +52,12 @@ package struct GzipStream: ~Copyable {
 
 /// Compresses and decompresses whole byte arrays.
 package enum Gzip {
+    /// For content that is compressed once and sent often.
+    package static func compressWell(_ content: [UInt8]) -> [UInt8] {
+        var stream = GzipStream(level: 6)
+        return stream.add(content) + stream.finish()
+    }
+
     package static func compress(_ bytes: [UInt8]) -> [UInt8] {
         var stream = GzipStream()
         return stream.add(bytes) + stream.finish()

@@ -26,7 +26,7 @@ struct InterfaceFile: Sendable {
     /// A text that is kept, and so compressed only once.
     init(_ kind: String, lines: [Substring]) {
         self.init(mediaType: "text/\(kind); charset=utf-8", bytes: Array(lines.joined(separator: "\n").utf8))
-        compressed = Gzip.compress(bytes)
+        compressed = Gzip.compressWell(bytes)
     }
 
     /// The lines of an embedded file.
