@@ -10,10 +10,10 @@ info:
     Times are RFC 3339, and durations are seconds. The schemas list every field that this version sends.
     Later versions may add fields, so a client should ignore those that it does not know.
 
-    `x-right` says what an operation does: `read`, `send`, `silence` or `reload`. With `--web.access-file`
-    the caller needs this right, except for `/-/healthy`, `/-/ready` and links. `--web.read-only` refuses the
-    operations with `silence`. `x-feature` is its name in `features` of
-    `GET /api/amserver/v1/bootstrap`.
+    `x-right` says what an operation does: `read`, `send`, `page`, `silence` or `reload`. With
+    `--web.access-file` the caller needs this right, except for `/-/healthy`, `/-/ready` and links.
+    `--web.read-only` refuses the operations with `silence`, and the changes with `page`. `x-feature` is its name in
+    `features` of `GET /api/amserver/v1/bootstrap`.
 
     Not listed are the scripts, styles and icons of the web interface, and `/api/v1/`, which answers 410.
 servers:
@@ -282,6 +282,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/filter"
         - $ref: "#/components/parameters/fingerprint"
+        - $ref: "#/components/parameters/createdBy"
       responses:
         "200":
           description: What a POST would do now.
@@ -772,6 +773,178 @@ paths:
         "404": {$ref: "#/components/responses/UnknownTurns"}
         default: {$ref: "#/components/responses/NotServed"}
 
+  /api/amserver/v1/oncall/me:
+    get:
+      operationId: getOwnShifts
+      summary: List the caller's shifts over all schedules
+      description: >-
+        The caller's receiver is the one whose `user`, or else whose name, is that of the user or the token.
+        `createdBy` counts without a login, and for a token that has no receiver.
+      tags: [On-call]
+      x-right: read
+      parameters:
+        - $ref: "#/components/parameters/createdBy"
+      responses:
+        "200":
+          description: The current shifts and those of the next 90 days.
+          content: {application/json: {schema: {$ref: "#/components/schemas/OwnShifts"}}}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/oncall/swap:
+    post:
+      operationId: swapShifts
+      summary: Give each of two shifts to the member of the other
+      description: It creates both overrides or neither.
+      tags: [On-call]
+      x-right: silence
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [shifts]
+              properties:
+                shifts: {type: array, minItems: 2, maxItems: 2, items: {$ref: "#/components/schemas/SwappedShift"}}
+                comment: {type: string}
+                createdBy: {type: string, maxLength: 100, description: Required unless a user is signed in.}
+                dryRun: {type: boolean, description: Only return the result.}
+      responses:
+        "200":
+          description: The two shifts without their past, each with its new member.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [shifts, warnings]
+                properties:
+                  shifts: {type: array, items: {$ref: "#/components/schemas/SwappedShift"}}
+                  warnings: {type: array, items: {type: string}, description: For example that the backup is now the same person.}
+        "400": {$ref: "#/components/responses/BadBody"}
+        "403": {$ref: "#/components/responses/SilenceForbidden"}
+        "409":
+          description: A member does not have their shift for all of its time, or another override would win.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/pages:
+    get:
+      operationId: getPages
+      summary: List the caller's own pages that fire
+      tags: [On-call]
+      x-right: page
+      parameters:
+        - $ref: "#/components/parameters/createdBy"
+      responses:
+        "200":
+          description: The newest first, and at most 50.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [pages]
+                properties:
+                  pages: {type: array, items: {$ref: "#/components/schemas/ManualPage"}}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        default: {$ref: "#/components/responses/NotServed"}
+    post:
+      operationId: postPage
+      summary: Page whoever is on call for a schedule
+      description: >-
+        It raises the alert `ManualPage` with labels that the server derives from its routes. A request with a
+        `requestID` that the same sender has used within a day returns that page, and neither raises nor extends it.
+      tags: [On-call]
+      x-right: page
+      x-feature: pages
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [requestID, receiver, summary]
+              properties:
+                requestID: {type: string, minLength: 1, maxLength: 128, description: "Unique for each page, such as a UUID."}
+                receiver: {type: string, description: The schedule.}
+                summary: {type: string, minLength: 1, maxLength: 500, description: Line breaks become spaces.}
+                link: {type: string, maxLength: 2000, description: An HTTP or HTTPS URL.}
+                createdBy: {type: string, maxLength: 100, description: "Required without a login, and otherwise ignored."}
+      responses:
+        "200":
+          description: The page.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ManualPage"}}}
+        "400": {$ref: "#/components/responses/BadBody"}
+        "404": {$ref: "#/components/responses/UnknownSchedule"}
+        "409":
+          description: No route leads to the schedule, or the `requestID` was used for a different page.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/NotJSON"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        "429":
+          description: The sender has sent 20 pages within 10 minutes, or all senders 10,000 within a day.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/pages/preview:
+    get:
+      operationId: previewPage
+      summary: Say whom a page would wake, and what would mute or delay it
+      tags: [On-call]
+      x-right: page
+      parameters:
+        - {name: receiver, in: query, required: true, description: The schedule., schema: {type: string}}
+      responses:
+        "200":
+          description: What a page would do now.
+          content: {application/json: {schema: {$ref: "#/components/schemas/PagePreview"}}}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "404": {$ref: "#/components/responses/UnknownSchedule"}
+        "409":
+          description: No route leads to the schedule.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        default: {$ref: "#/components/responses/NotServed"}
+
+  /api/amserver/v1/pages/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getPage
+      summary: Say whether a page was delivered and acknowledged
+      description: The page of another sender needs the right `read` too.
+      tags: [On-call]
+      x-right: page
+      responses:
+        "200":
+          description: The page.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ManualPage"}}}
+        "404": {$ref: "#/components/responses/UnknownPage"}
+        default: {$ref: "#/components/responses/NotServed"}
+    delete:
+      operationId: resolvePage
+      summary: Resolve a page
+      tags: [On-call]
+      x-right: page
+      parameters:
+        - $ref: "#/components/parameters/createdBy"
+      responses:
+        "200": {description: The page is resolved.}
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "403":
+          description: >-
+            The caller has not sent it while signed in, and has neither `send` nor the right to silence it. Or the
+            server runs with `--web.read-only`.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        "404": {$ref: "#/components/responses/UnknownPage"}
+        default: {$ref: "#/components/responses/NotServed"}
+
   /api/amserver/v1/routes:
     get:
       operationId: getRoutes
@@ -1221,6 +1394,11 @@ components:
       description: A token of `--web.access-file`.
 
   parameters:
+    createdBy:
+      name: createdBy
+      in: query
+      description: The caller's name, for a client without a login. It grants no right.
+      schema: {type: string, minLength: 1, maxLength: 100}
     turnsOfReceiver:
       name: receiver
       in: query
@@ -1345,6 +1523,12 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     UnknownTurns:
       description: The configuration has no such schedule or participant.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+    UnknownSchedule:
+      description: No receiver with `on_call` has this name.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+    UnknownPage:
+      description: This node knows no such page, or the caller may not read it. Pages are kept for a day.
       content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
     LinkRefused:
       description: The signature is wrong, or the server runs with `--web.read-only`.
@@ -1888,6 +2072,94 @@ components:
               endsAt: {type: [string, "null"], format: date-time}
               unknown: {type: boolean, enum: [true], description: "The time is past and has no record, and `member` is empty."}
               override: {$ref: "#/components/schemas/TurnOverride"}
+    OwnShifts:
+      type: object
+      additionalProperties: false
+      required: [user, member, shifts]
+      properties:
+        user: {type: string, description: "The name of the user or the token, or else `createdBy`."}
+        member: {type: string, description: The caller's receiver; empty if they have none.}
+        shifts:
+          description: By their start.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [receiver, current]
+            properties:
+              receiver: {type: string, description: The schedule.}
+              startsAt: {$ref: "#/components/schemas/Time", description: Missing if it is more than 90 days ago.}
+              endsAt: {$ref: "#/components/schemas/Time", description: Missing if no handover is in sight.}
+              current: {type: boolean}
+        calendarURL: {type: string, description: "Only with `--web.ack-key-file`."}
+    SwappedShift:
+      type: object
+      required: [receiver, member, startsAt, endsAt]
+      properties:
+        receiver: {type: string, description: The schedule.}
+        member: {type: string}
+        startsAt: {$ref: "#/components/schemas/Time"}
+        endsAt: {$ref: "#/components/schemas/Time"}
+    PageOutlookMembers:
+      required: [receiver, labels, forecast, obstacles, onlyThisNode]
+      properties:
+        receiver: {type: string, description: The schedule.}
+        labels: {$ref: "#/components/schemas/Labels"}
+        forecast:
+          description: The next page of each integration, if nobody acts.
+          type: array
+          items: {$ref: "#/components/schemas/ComingPage"}
+        obstacles:
+          description: What mutes or delays the page.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [type]
+            properties:
+              type: {enum: [silence, inhibition, timeInterval, groupInterval]}
+              cause:
+                type: string
+                description: >-
+                  The names of the time intervals. With the right `read` also the author of the silence, or the name
+                  of the inhibiting alert.
+              silenceID: {$ref: "#/components/schemas/SilenceID"}
+              until: {$ref: "#/components/schemas/Time"}
+        onlyThisNode: {type: boolean, description: The node is in a cluster but shares alerts with no other node.}
+    PagePreview:
+      allOf: [{$ref: "#/components/schemas/PageOutlookMembers"}, {type: object}]
+      unevaluatedProperties: false
+    ManualPage:
+      allOf: [{$ref: "#/components/schemas/PageOutlookMembers"}, {type: object}]
+      unevaluatedProperties: false
+      required: [id, fingerprint, summary, startsAt, endsAt, state, deliveries, resolvable]
+      properties:
+        id: {type: string, description: "The value of its label `__amserver_page__`."}
+        fingerprint: {$ref: "#/components/schemas/Fingerprint"}
+        summary: {type: string}
+        link: {type: string}
+        startsAt: {$ref: "#/components/schemas/Time"}
+        endsAt: {$ref: "#/components/schemas/Time"}
+        state: {enum: [pending, failing, delivered, acknowledged, resolved]}
+        deliveries:
+          description: >-
+            For each integration, the last notification that listed the page, or the last attempt if that has failed on
+            this node. Empty once the page is resolved.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [receiver, integration, at, delivered]
+            properties:
+              receiver: {type: string}
+              integration: {type: string, description: "Such as `webhook[1]`."}
+              medium: {$ref: "#/components/schemas/Medium"}
+              at: {$ref: "#/components/schemas/Time"}
+              delivered: {type: boolean}
+              error: {type: string, description: "Only with the right `read`."}
+        acknowledgedBy: {type: string}
+        resolvedBy: {type: string}
+        resolvable: {type: boolean, description: Whether the caller may resolve it.}
     TurnOverride:
       description: The silence that gives the shift to this participant. Missing where the file decides.
       type: object
@@ -2264,7 +2536,7 @@ components:
         can:
           description: The caller's rights, without those that `--web.read-only` refuses.
           type: array
-          items: {enum: [override, read, reload, send, silence], description: "`override` is the right `bypass-policy`."}
+          items: {enum: [override, page, read, reload, send, silence], description: "`override` is the right `bypass-policy`."}
         confinedTo:
           description: Those of the caller's rights that hold only for some labels.
           type: object

@@ -7,6 +7,7 @@ extension Alertmanager {
     mutating func stayAlive() {
         let next = now.steady + options.limits.aliveInterval
         timers.add(.alive, at: next)
+        endUnconfirmedPages()
         guard tables.alerts.count > 0, next > signOfLifeDue || hasRecentTimeout else { return }
         if out.changes.allSatisfy(\.isSilence) { out.changes.append(.alive(now.wall)) }
     }

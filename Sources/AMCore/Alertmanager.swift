@@ -248,6 +248,7 @@ package struct Alertmanager: Sendable {
         case .expireSilence(let id, let request, let user, let permission):
             expireSilence(id: id, request, user: user, permission)
         case .escalate(let asked, let request): escalate(asked, request)
+        case .page(let page, let request): raise(page, request)
         case .beat(let name, let request): recordBeat(name, request)
         case .delivered(let outcome): settleAttempts(outcome)
         case .rehearsed(let notification, let failure):

@@ -21,6 +21,8 @@ package enum Input: Sendable {
         id: String, RequestID, user: String? = nil, permission: SilencePermission = .standard)
     /// Bring escalation steps forward. Answered with `done`.
     indirect case escalate(EscalationRequest, RequestID)
+    /// A person pages a schedule. The reply is `done` also if the page exists already, and `refused` at a limit.
+    indirect case page(PageRequest, RequestID)
     /// A beat for the heartbeat of this name.
     case beat(String, RequestID)
     /// An attempt to send a notification ended.

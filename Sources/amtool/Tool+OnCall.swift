@@ -205,6 +205,13 @@ extension ToolOptions {
         leaf(
             "show", "Show who is on call.",
             flags: [
+                .toggle(
+                    "me", \.showsOwnShifts,
+                    help: "Show your own shifts over all schedules, and your calendar."),
+                .string(
+                    "author", \.author,
+                    help: "With --me and no login: who you are. Default: the current user."
+                ).short("a"),
                 .string("start", \.start, help: "From this time: \(timeForms). Default: now."),
                 .string("end", \.end, help: "Until this time, at most 90 days later. Default: the start."),
                 .string(

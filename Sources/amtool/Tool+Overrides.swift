@@ -91,7 +91,7 @@ extension ToolOptions {
                 amtool oncall override phone-2 --receiver=on-call --end='2026-05-05 09:00'
                 amtool oncall override phone-3 --for=phone-1 --start=2026-05-04 -d 14d -c holiday
 
-            A swap is two overrides. `amtool silence expire ID` ends one.
+            `amtool silence expire ID` ends it.
             """,
             flags: [
                 .string("receiver", \.receiver, help: "Take the shifts of this schedule.").short("r"),

@@ -20,8 +20,14 @@ extension Tool {
                 repeated += result.repeated.count
                 mayRepeat += result.mayRepeat.count
             } catch {
-                if start > 0 { list(resolved, among: alerts) }
-                let progress = start > 0 ? "resolved \(resolved.count) of \(alerts.count), then: " : ""
+                if error.kind == .refused(status: 403), start == 0 {
+                    resolved = try await resolveOwnPages(among: alerts, client)
+                    if resolved.count == alerts.count { break }
+                }
+                if !resolved.isEmpty || start > 0 { list(resolved, among: alerts) }
+                let progress =
+                    !resolved.isEmpty || start > 0
+                    ? "resolved \(resolved.count) of \(alerts.count), then: " : ""
                 guard case .refused(let status) = error.kind else {
                     throw ToolError(progress + error.description)
                 }

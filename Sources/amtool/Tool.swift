@@ -41,7 +41,9 @@ struct Tool: Sendable {
         case "silence extend": try await extendSilences()
         case "silence preview": try await previewSilence()
         case "ack": try await acknowledge()
-        case "oncall show": try await showOnCall()
+        case "page": try await page()
+        case "oncall show":
+            if options.showsOwnShifts { try await showOwnShifts() } else { try await showOnCall() }
         case "oncall hours": try await showOnCallHours()
         case "oncall override": try await addOverride()
         case "oncall overrides": try await listOverrides()

@@ -11,7 +11,8 @@ extension ToolOptions {
         program.runsAlone = false
         program.flags = globalFlags
         program.commands = [
-            alert, silence, ack, onCall, heartbeat, historyCommand, checkConfig, cluster, config, template,
+            alert, silence, ack, onCall, page, heartbeat, historyCommand, checkConfig, cluster, config,
+            template,
             token, inbound, shadow, ping,
         ]
         return FlagSet(program, version: ProgramVersion.text(of: "amtool"), initial: ToolOptions())

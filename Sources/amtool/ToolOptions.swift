@@ -55,6 +55,15 @@ struct ToolOptions {
     var member = ""
     var month = ""
     var showsOverrides = false
+    var showsOwnShifts = false
+
+    // For manual pages.
+    var summary = ""
+    var link = ""
+    var requestID = ""
+    var pageToShow = ""
+    var pageToResolve = ""
+    var isDryRun = false
 
     var history = HistoryFlags()
 

@@ -74,7 +74,7 @@ struct AccessFileTests {
         ("to: [anyone]", "can: expected a list with at least one entry"),
         (
             "to: [anyone], can: [write]",
-            "can: expected one of send, read, silence, bypass-policy, reload, not"
+            "can: expected one of send, page, read, silence, bypass-policy, reload, not"
         ),
         ("to: [everyone], can: [read]", "to: expected anyone, signed-in,"),
         ("to: [token:a], can: [read]", "to: expected token: and a name from tokens, not \"token:a\""),

@@ -38,9 +38,31 @@ struct PagingKeysTests {
             ])
     }
 
+    @Test(arguments: [
+        ("b@example.org", "b"), ("token:b@example.org", "b"), ("c", "c"), ("token:c", "c"),
+        ("c (token:ops)", "c"), ("c (token:b@example.org)", "b"), ("b", ""), ("a", ""), ("", ""), ("()", ""),
+    ])
+    func `an author has the receiver with their user, or else with their name`(
+        author: String, receiver: String
+    ) throws {
+        let file = Self.file([
+            "name: a, on_call: [{receivers: [b]}]", "name: b, user: b@example.org", "name: c",
+        ])
+        #expect(try Loading.load(file).settings.receiver(ofAuthor: author) ?? "" == receiver)
+    }
+
     private static let refused: [(String, String)] = [
         ("name: a, webhook_configs: [{\(hook), after: 1m}]", "every integration of receiver \"a\" has after"),
         ("name: a, webhook_configs: [{\(hook)}, {\(hook), after: -1m}]", "not a valid duration"),
+        (
+            "name: a, user: b",
+            "user \"b\" is named twice: by receiver \"a\" and by receiver \"b\", which has no user"
+        ),
+        (
+            "name: a, user: x}\n- {name: c, user: x",
+            "user \"x\" is named twice: by receiver \"c\" and by receiver \"a\""
+        ),
+        ("name: a, user: x, on_call: [{receivers: [b]}]", "a receiver with on_call cannot have user"),
         ("name: a, announce: [a]", "announce needs a receiver with on_call"),
         ("name: a, on_call: [{receivers: [b]}], announce: [x]", "undefined receiver \"x\" used in announce"),
         ("name: a, on_call: [{receivers: [b]}], announce: [a]", "on-call receiver \"a\" used in announce"),

@@ -108,6 +108,74 @@ import Testing
         #expect(notification?.target == "/hook" && counts == [1, 0], "\(counts)")
     }
 
+    private static func rotation(_ receiver: TestReceiver) -> String {
+        """
+        route: {receiver: db, group_by: [alertname], group_wait: 1ms, group_interval: 1s}
+        receivers:
+        - {name: db, on_call: [{receivers: [db-1]}]}
+        - {name: db-1, webhook_configs: [{url: 'http://\(receiver.address)/', send_resolved: false}]}
+        """
+    }
+
+    @Test func `three nodes make one page of a repeated request, and all of them follow it`() async throws {
+        let receiver = try TestReceiver()
+        let file = Self.rotation(receiver)
+        let first = try Self.node("alpha", file)
+        let peers = [try await Self.address(first)]
+        let nodes = [
+            first, try Self.node("bravo", file, peers: peers), try Self.node("charlie", file, peers: peers),
+        ]
+        defer { for node in nodes { node.server.stop() } }
+        let pages = "/api/amserver/v1/pages"
+        for node in nodes {
+            try await Self.until { try await Self.names(node).count == 3 }
+            try await Self.until {
+                try await node.get(pages + "/preview?receiver=db").text.contains(#""onlyThisNode":false"#)
+            }
+        }
+        @Sendable func page(_ requestID: String, at node: TestNode) async throws -> JSONValue {
+            let body =
+                #"{"requestID":"\#(requestID)","receiver":"db","summary":"Page \#(requestID)","createdBy":"support"}"#
+            return try JSONValue(parsing: Array(try await node.send("POST", pages, body).text.utf8))
+        }
+        func allShow(_ state: String, of id: String) async throws {
+            for node in nodes {
+                try await Self.until {
+                    try await node.get("\(pages)/\(id)").text.contains(#""state":"\#(state)""#)
+                }
+            }
+        }
+        async let (one, two) = (page("1", at: nodes[1]), page("1", at: nodes[2]))
+        let ids = try await [one, two].map { $0["id"]?.string ?? "" }
+        #expect(ids[0] == ids[1])
+        try await allShow("delivered", of: ids[0])
+        let matchers = #"[{"name":"alertname","value":"ManualPage","isRegex":false}]"#
+        _ = try await nodes[2].send(
+            "POST", "/api/v2/silences",
+            #"{"matchers":\#(matchers),"startsAt":"2020-01-01T00:00:00Z","endsAt":"2099-01-01T00:00:00Z","#
+                + #""createdBy":"db-1","comment":"","annotations":{"amserver_ack":"true"}}"#)
+        try await allShow("acknowledged", of: ids[0])
+        try await allShow("delivered", of: try await page("2", at: nodes[2])["id"]?.string ?? "")
+        _ = try await nodes[0].send("DELETE", "\(pages)/\(ids[0])?createdBy=support")
+        try await allShow("resolved", of: ids[0])
+        for node in nodes { #expect(try await page("1", at: node)["state"]?.string == "resolved") }
+        var notifications: [Double] = []
+        for node in nodes {
+            notifications.append(
+                try await node.metric(#"alertmanager_notifications_total{integration="webhook"}"#) ?? 0)
+        }
+        #expect(notifications.reduce(0, +) == 2)
+    }
+
+    @Test func `a node that shares no alerts says that only it would hold a page`() async throws {
+        let node = try Self.node(
+            "alpha", Self.rotation(try TestReceiver()), flags: ["--no-cluster.share-alerts"])
+        defer { node.server.stop() }
+        #expect(
+            try await node.get("/api/amserver/v1/pages/preview?receiver=db").text.contains(
+                #""onlyThisNode":true"#))
+    }
+
     @Test func `a node that returns without state gets it from its peers, under its old name`()
         async throws
     {

@@ -50,6 +50,13 @@ import Testing
             ("time for a header section", [seconds(server.headMilliseconds)]),
             ("requests of one connection", [count(server.pipelined)]),
             ("HTTP/2: open requests", [count(server.streams)]),
+            ("the text of a page", [count(ManualPage.maxSummaryLength)]),
+            ("the link of a page", [count(ManualPage.maxLinkLength)]),
+            (
+                "pages of one sender",
+                ["\(ManualPage.maxPerWindow) in \(Int(ManualPage.window.inSeconds) / 60) minutes"]
+            ),
+            ("pages of all senders", [count(ManualPage.maxStored)]),
             ("inputs that wait", [count(engine.waitingInputs)]),
             ("lines that wait for a reader", [mebibytes(LogWriter.queueBytes)]),
             ("a file |", [mebibytes(ConfigLimits.documentBytes)]),

@@ -64,7 +64,7 @@ struct EndpointTableTests {
         #expect(route.isQueued == endpoint.isQueued)
     }
 
-    @Test func `a read-only server refuses all that changes silences, and nothing else`() throws {
+    @Test func `a read-only server refuses all that changes silences or pages, and nothing else`() throws {
         var server = try TestServer("--web.read-only", "--web.ack-key-file")
         let refused = Endpoint.all.filter { endpoint in
             let response = server.answer(Self.request(to: endpoint))
@@ -75,6 +75,8 @@ struct EndpointTableTests {
                 "POST /api/v2/silences", "DELETE /api/v2/silence/{silenceID}",
                 "GET /api/amserver/v1/alerts/escalate",
                 "POST /api/amserver/v1/alerts/escalate", "POST /api/amserver/v1/alerts/resolve",
+                "POST /api/amserver/v1/oncall/swap", "POST /api/amserver/v1/pages",
+                "DELETE /api/amserver/v1/pages/{id}",
                 "GET /ack/:token",
                 "HEAD /ack/:token", "POST /ack/:token",
             ])
@@ -101,7 +103,7 @@ struct EndpointTableTests {
         var storage = StorageReader()
         storage.history = { _ in .success(HistoryPage()) }
         full.app = WebApp(full.app.options, storage: storage)
-        let all = (always + ["history", "oncall"]).sorted()
+        let all = (always + ["history", "oncall", "pages"]).sorted()
         #expect(try full.json("bootstrap")["features"]?.array?.compactMap(\.string) == all)
     }
 

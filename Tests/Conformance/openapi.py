@@ -68,11 +68,13 @@ route:
   - {matchers: ['team=~"web|edge"'], receiver: tickets, labels: {queue: web}}
   - {matchers: [team=batch], group_by: ['...'], mute_time_intervals: [these-days]}
   - {matchers: [team=shop], receiver: robot}
+  - {matchers: [team=help], receiver: desk}
   - {matchers: [team=office], active_time_intervals: [office-hours]}
 receivers:
 - name: duty
   on_call: [{receivers: [phone-1, phone-2], start: YESTERDAY 09:00, location: Europe/Berlin}]
 - {name: backup, on_call: [{receivers: [phone-2]}]}
+- {name: desk, on_call: [{receivers: [tickets]}]}
 - name: phone-1
   webhook_configs: [{url: 'HOOK/page'}]
   twilio_configs:
@@ -295,7 +297,7 @@ def make_mistakes(node: Client) -> None:
         node.send("GET", OWN + path + "?filter=%7B%22", 400)
     for path in ("history?kind=x", "inhibitions?limit=-1", "intervals?from=soon", "oncall?end=soon"):
         node.send("GET", OWN + path, 400)
-    with_object = ("routes/test", "silences/preview", "alerts/resolve")
+    with_object = ("routes/test", "silences/preview", "alerts/resolve", "oncall/swap", "pages")
     for target in (V2 + "alerts", V2 + "silences", *(OWN + path for path in with_object)):
         node.send("POST", target, 400, "{")
         node.send("POST", target, 415, "{}", Content_Type="text/plain")
@@ -357,6 +359,47 @@ def hand_over(node: Client) -> None:
         node.send(method, calendar.replace("/calendar/", "/calendar/AAAA"), 403)
 
 
+def swap(node: Client) -> None:
+    node.get(OWN + "oncall/me?createdBy=phone-1")
+    node.send("GET", OWN + "oncall/me?createdBy=%20", 400)
+    [duty] = node.get(f"{OWN}oncall?receiver=duty&start={moment(days=8)}&end={moment(days=15)}")
+    body = {"shifts": [shift | {"receiver": "duty"} for shift in duty["shifts"]], "createdBy": "phone-1"}
+    node.post(OWN + "oncall/swap", body | {"dryRun": True})
+    node.post(OWN + "oncall/swap", body)
+    node.send("POST", OWN + "oncall/swap", 409, body)
+
+
+def page(node: Client) -> None:
+    pages = OWN + "pages"
+    body = {
+        "requestID": "1",
+        "receiver": "desk",
+        "summary": "Help",
+        "link": "http://127.0.0.1/",
+        "createdBy": "a",
+    }
+    sent = node.post(pages, body)
+    own = f"{pages}/{sent['id']}"
+    node.wait(own, lambda status: len(status["deliveries"]) == 2)
+    node.get(pages + "?createdBy=a")
+    node.post(V2 + "silences", silence("ManualPage", annotations={"amserver_ack": "true"}))
+    node.get(own)
+    node.post(V2 + "silences", silence("ManualPage"))
+    node.get(pages + "/preview?receiver=duty")
+    node.send("DELETE", own, 400)
+    node.send("DELETE", own + "?createdBy=a")
+    node.get(own)
+    node.send("GET", pages + "/x", 404)
+    node.send("DELETE", pages + "/x?createdBy=a", 404)
+    for target in (pages + "?createdBy=%20", pages + "/preview"):
+        node.send("GET", target, 400)
+    for name, status in {"chat": 404, "backup": 409}.items():
+        node.send("GET", f"{pages}/preview?receiver={name}", status)
+        node.send("POST", pages, status, body | {"requestID": "2", "receiver": name})
+    for number in range(2, 22):
+        node.send("POST", pages, 200 if number <= 20 else 429, body | {"requestID": str(number)})
+
+
 def send_inbound(node: Client) -> None:
     signed = urlsplit(node.get(OWN + "inbound-url?name=uptime")["url"]).path
     node.send("GET", OWN + "inbound-url?name=other", 404)
@@ -393,6 +436,8 @@ def be_refused(node: Client, link: str) -> None:
     Client(node.server, node.contract, {}).send("GET", V2 + "alerts", 401)
     node.send("POST", V2 + "silences", 403, silence("A"))
     node.send("DELETE", V2 + "silence/" + UNKNOWN_ID, 403)
+    node.send("DELETE", OWN + "pages/x", 403)
+    node.send("POST", OWN + "oncall/swap", 403, {})
     node.send("POST", link, 403)
     node.send("GET", OWN + "history", 503)
     for target in (V2 + "status", OWN + "status", OWN + "bootstrap"):
@@ -482,7 +527,10 @@ def play(program: str, contract: Contract, stack: ExitStack) -> None:
     trial = ("--shadow", "--shadow.warm-up=0s", "--cluster.peer=" + address)
     compare(start({}, *cluster, *trial, "--cluster.listen-address=127.0.0.1:0"))
     # A node that has started without its state does not know the alerts of the link.
-    start({}, "--cluster.listen-address=").send("POST", link, 409)
+    alone = start({}, "--cluster.listen-address=")
+    alone.send("POST", link, 409)
+    swap(alone)
+    page(alone)
     restricted = start(
         {"Authorization": "Basic " + base64.b64encode(b"reader:U*U").decode()},
         *("--cluster.listen-address=", "--web.config.file=web.yml", "--web.read-only"),

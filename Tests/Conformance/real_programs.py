@@ -58,9 +58,12 @@ class Recipient(BaseHTTPRequestHandler):
         self.server.received.append(
             (self.path, json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
         )
+        # An incoming webhook of Slack confirms with a body.
+        body = b"ok" if self.path == "/slack" else b""
         self.send_response(200)
-        self.send_header("Content-Length", "0")
+        self.send_header("Content-Length", str(len(body)))
         self.end_headers()
+        self.wfile.write(body)
 
     def log_message(self, *_: object) -> None:
         pass

@@ -91,6 +91,26 @@ def prometheus_pages_and_the_button_acknowledges(site: Site) -> None:
     assert "/ack/" not in site.machine.log("nginx")
 
 
+def one_team_pages_and_the_other_acknowledges(site: Site) -> None:
+    lead, origin = site.sign_in("lead@example.org", "platform"), {"Origin": site.url}
+    body = {
+        "requestID": "1",
+        "receiver": "on-call",
+        "summary": "Checkout cannot write.",
+        "createdBy": "posted",
+    }
+    sent = lead.post(site.url + OWN + "pages", json=body, headers=origin).json()
+    pushed = eventually("the page", lambda: site.pushed("Checkout cannot write."))[0]
+    assert "Paged by lead@example.org." in pushed["message"], pushed
+    engineer = site.sign_in(pushed["topic"] + "@example.org", "db")
+    own = engineer.get(site.url + OWN + "oncall/me").json()
+    assert own["member"] == pushed["topic"] and own["shifts"][0]["current"], own
+    matchers = [{"name": name, "value": value, "isRegex": False} for name, value in sent["labels"].items()]
+    acknowledgement = silence("db") | {"matchers": matchers, "annotations": {"amserver_ack": "true"}}
+    assert engineer.post(site.url + V2 + "silences", json=acknowledgement, headers=origin).ok
+    assert lead.get(site.url + OWN + "pages/" + sent["id"]).json()["acknowledgedBy"] == own["user"]
+
+
 def prometheus_evaluates_the_rules_and_its_watchdog_gets_outside(site: Site) -> None:
     eventually("the Watchdog", lambda: site.outside.paths_of("Watchdog"))
     client = site.machine.client()
@@ -166,6 +186,7 @@ STEPS = [
     no_client_can_name_a_user,
     the_name_for_links_serves_calendars_and_no_api,
     prometheus_pages_and_the_button_acknowledges,
+    one_team_pages_and_the_other_acknowledges,
     prometheus_evaluates_the_rules_and_its_watchdog_gets_outside,
     a_sender_with_a_wrong_token_shows_in_the_status,
     a_job_beats_with_its_token,

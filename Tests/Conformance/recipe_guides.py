@@ -157,8 +157,10 @@ def clustering(reader: Reader) -> None:
 def on_call(reader: Reader) -> None:
     twilio = Twilio("completed")
     reader.machine.write("twilio-token", AUTH_TOKEN)
+    reader.machine.write("slack-url", reader.webhooks.url + "/slack")
     reader.replacements |= {
-        "https://chat.example.org": reader.webhooks.url,
+        "on-call.yml": "alertmanager.yml",
+        "https://status.example.org": reader.url,
         "https://ack.example.org": reader.url,
         "global:\n": f"global:\n  twilio_api_url: {twilio.url}\n",
     }
@@ -180,14 +182,17 @@ def on_call(reader: Reader) -> None:
     reader.awaits("amtool alert explain DiskFull", "acknowledged by engineer-2")
     assert "replacing the disk" in reader.type(block("on-call", "Acknowledge"))
     reader.type("amtool heartbeat backup")
+    assert "engineer-1" in reader.type(block("on-call", "See your shifts"))
+    assert "Notifies engineer-2 (text message)" in reader.type(block("on-call", "Page a team"))
 
 
 def the_drill(reader: Reader) -> None:
     twilio = Twilio("completed")
     reader.machine.write("twilio-token", AUTH_TOKEN)
-    # As with the real timers, an alert without an end of its own is over before the call is due.
+    reader.machine.write("slack-url", reader.webhooks.url + "/slack")
+    # As with the real timers, an ordinary alert without an end would be over before the call is due.
     reader.replacements |= {
-        "https://chat.example.org": reader.webhooks.url,
+        "on-call.yml": "alertmanager.yml",
         "https://ack.example.org": reader.url,
         "global:\n": f"global:\n  twilio_api_url: {twilio.url}\n  resolve_timeout: 1s\n",
         "route:\n": "route:\n  group_wait: 0s\n",
@@ -198,14 +203,14 @@ def the_drill(reader: Reader) -> None:
     key, server = block("on-call", "Set up a rotation").splitlines()
     reader.type(key)
     reader.start(server, ALONE)
-    reader.type(block("on-call", "Run a drill"))
+    printed = reader.type(block("on-call", "Run a drill"))
     assert "This is a drill" in twilio.awaited("POST", "Messages").fields["Body"]
     assert "This is a drill" in twilio.awaited("POST", "Calls").fields["Twiml"]
-    eventually("the last step", lambda: reader.webhooks.paths_of("Drill") == {"/ops"})
+    eventually("the last step", lambda: "This is a drill" in str(reader.webhooks.received))
     end, history = block("on-call", "Run a drill", number=1).splitlines()
-    reader.type(end)
-    reader.awaits(history, "twilio[1]", "team/webhook[0]")
-    assert "Drill" not in reader.type("amtool alert query")
+    reader.type(end.replace("ID", re.findall(r"[0-9a-f]{16}-[0-9a-f]{16}", printed)[0]))
+    reader.awaits(history, "twilio[1]", "team/slack[0]")
+    assert "ManualPage" not in reader.type("amtool alert query")
 
 
 def teams_and_the_silence_policy(reader: Reader) -> None:

@@ -9,7 +9,8 @@ proxy:
 grants:
   - {to: [token:prometheus], can: [send, read]}   # read: for /metrics
   - {to: [token:jobs], can: [send]}
-  - {to: [group:db, group:platform], can: [read]}
+  - {to: [group:db, group:platform], can: [read, page]}
   - {to: [group:db], can: [silence], matchers: ['team=~"db|cache"']}
+  - {to: [group:db], can: [silence], matchers: ['amserver_on_call="on-call"']}   # its shifts and manual pages
   - {to: [group:platform], can: [silence, bypass-policy, reload]}
   # - {to: [anyone], can: [read]}

@@ -32,6 +32,7 @@ receivers:
       - {after: 15m, receiver: mailbox}
       - {after: 1m, if: failed, receiver: mailbox}
   - name: engineer-1
+    user: engineer-1@example.org   # as the login proxy names this person
     ntfy_configs:
       - &push
         server_url: https://ntfy.example.org
@@ -39,6 +40,7 @@ receivers:
         http_config: {authorization: {credentials_file: /etc/amserver/ntfy-token}}
         ack_button: true
   - name: engineer-2
+    user: engineer-2@example.org
     ntfy_configs: [{<<: *push, topic: engineer-2}]
   - name: mailbox
     email_configs:

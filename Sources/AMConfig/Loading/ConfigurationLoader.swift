@@ -116,6 +116,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             timeIntervals: intervals,
             receivers: references)
         settings.schedules = schedules
+        settings.receiversByUser = try document.receiversByUser()
         settings.silencePolicy = document.silencePolicy
         settings.heartbeats = document.heartbeats.map(\.heartbeat)
         let places = SourceLocations(decoding.document)

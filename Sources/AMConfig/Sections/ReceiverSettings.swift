@@ -7,6 +7,8 @@ struct ReceiverSettings: Sendable {
     var labels: [String: String] = [:]
     /// The entries of each kind. One list for each kind of the catalogue, in its order.
     var entries: [[(any IntegrationSection)?]] = []
+    /// `user`: the name under which its person signs in, or empty if that is the receiver's name.
+    var user = ""
     /// `on_call`; nil: it is an ordinary receiver.
     var rotations: [RotationSettings]?
     /// `announce`: the receivers that are told of its handovers.
@@ -36,6 +38,7 @@ struct ReceiverSettings: Sendable {
             "config.plain", zero: zero,
             fields: [
                 Field("name", \.name, .string, print: .always), Field("labels", \.labels, .map(.string)),
+                Field("user", \.user, .string).own(),
                 Field("on_call", \.rotations, .deferred(.nullableList(RotationSettings.section.type))).own(),
                 Field("announce", \.announce, .list(.string)).own(),
                 Field("remind_before", \.remindBefore, .optional(.duration)).own(),

@@ -14,6 +14,7 @@ extension Alertmanager {
         for group in tables.groups.slots.indices where tables.groups.slots[group]?.keyHash == 0 {
             tables.groups[group].keyHash = TextHash.of(tables.key(of: group))
         }
+        endUnconfirmedPages()
     }
 
     /// Call when a peer has brought a new alert. If its last post is older than a gap that the node has not written,

@@ -38,4 +38,11 @@ package struct InhibitionPlace: Sendable, Hashable {
     package var bucket: UInt32
     /// Its position in the list of its `InhibitionBucket.Kind`.
     package var position: UInt32
+
+    /// For an alert that matches a source side but must not inhibit. It is in no bucket.
+    static func inactive(side: UInt32) -> InhibitionPlace {
+        InhibitionPlace(side: side, bucket: .max, position: 0)
+    }
+
+    var isActive: Bool { bucket != .max }
 }

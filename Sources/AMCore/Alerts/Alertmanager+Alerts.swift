@@ -265,7 +265,8 @@ extension Alertmanager {
             alertLimit.isReached
                 || sharing?.isNeeded(slot, tables.alerts[slot].times, retention: options.retention) != true
                     && !onCall.countsFromEnd(of: tables.alerts[slot], tables)
-                    && !mayBeRepeated(tables.alerts.times(of: slot))
+                    && !mayBeRepeated(tables.alerts.times(of: slot)),
+            !tables.isRecentPage(slot, at: now.wall)
         else { return nil }
         return tables.alerts[slot]
     }

@@ -10,10 +10,10 @@ package enum EndAnnotation {
 }
 
 extension Tables {
-    /// Whether a resolved alert is an inbound one that has run out of `lasts`. It is not stored: every node sees it
-    /// by itself, and a late post may continue the alert.
+    /// Whether a resolved alert is an inbound one or a manual page that has run out. It is not stored: every node
+    /// sees it by itself, and a late post may continue the alert.
     func hasTimedOut(_ slot: AlertSlot, _ times: AlertTimes) -> Bool {
-        !times.isEndedBySender && origin(of: slot) != nil
+        !times.isEndedBySender && (origin(of: slot) != nil || labels.texts.isManualPage(alerts[slot].labels))
     }
 
     /// A resolved alert for the history.

@@ -21,7 +21,8 @@ package struct ResolvableAlerts: Sendable {
     /// evaluated every five.
     private static let farAway = GoDuration.minutes(25)
 
-    private var inbound: Set<Fingerprint> = []
+    /// Those of inbound webhooks, and manual pages.
+    private var postedOnce: Set<Fingerprint> = []
     private let hearing: Hearing
     private let now: Timestamp
 
@@ -29,12 +30,13 @@ package struct ResolvableAlerts: Sendable {
         (hearing, self.now) = (view.hearing, now)
         // any order, it is a set
         view.logEntries.forEach { _, entry in
-            if let alert = entry?.key.inboundAlert { inbound.insert(alert) }
+            if let alert = entry?.key.inboundAlert { postedOnce.insert(alert) }
         }
+        postedOnce.formUnion(StoredPage.all(in: view.alerts, view.labels).map(\.alert.fingerprint))
     }
 
     package func contains(_ alert: Alert) -> Bool {
-        alert.times.endsAt > now + Self.farAway || inbound.contains(alert.fingerprint)
+        alert.times.endsAt > now + Self.farAway || postedOnce.contains(alert.fingerprint)
             || hearing.life(of: alert.times, at: now) == .unconfirmed
     }
 

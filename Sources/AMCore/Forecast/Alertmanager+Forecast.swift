@@ -20,9 +20,11 @@ extension Alertmanager {
     }
 
     /// Copies a group of the view.
+    /// - Parameter isJoined: Whether an alert will join it, so that it is needed even if nothing in it fires.
     /// - Returns: Its index here, or nil if none of its alerts can page.
     mutating func load(
-        _ original: Group, watch: GroupWatch?, entries: [LogEntry], from view: AlertmanagerView
+        _ original: Group, watch: GroupWatch?, entries: [LogEntry], from view: AlertmanagerView,
+        isJoined: Bool = false
     )
         -> GroupIndex?
     {
@@ -51,7 +53,7 @@ extension Alertmanager {
             tables.groups[group].alerts.append(tables.alerts.insert(alert))
             tables.groups[group].states.append(state)
         }
-        guard hasFiring else { return nil }
+        guard hasFiring || isJoined else { return nil }
         schedule(group, in: original.dueAt - now.steady)
         if let watch { tellOnCall(.groupRestored(group, watch)) }
         return group

@@ -29,6 +29,12 @@ struct InhibitionRules {
     ) {
         alert.inhibitedAs = table.retainTargets(targets.matching(probe, labels))
         for side in sources.matching(probe, labels) {
+            // A manual page never inhibits. It still matches the side, which keeps other alerts that match both
+            // sides from inhibiting it.
+            guard !labels.texts.isManualPage(probe.run) else {
+                alert.inhibits.append(.inactive(side: side))
+                continue
+            }
             alert.inhibits.append(
                 table.add(
                     slot, side: side, targets: alert.inhibitedAs, probe.run, endsAt: alert.times.endsAt))
@@ -37,14 +43,16 @@ struct InhibitionRules {
 
     /// Updates the end of an alert that is a source.
     mutating func refresh(_ alert: borrowing Alert) {
-        for i in alert.inhibits.indices {
+        for i in alert.inhibits.indices where alert.inhibits[i].isActive {
             table.set(alert.inhibits[i], targets: alert.inhibitedAs, endsAt: alert.times.endsAt)
         }
     }
 
     /// Removes an alert.
     mutating func remove(_ alert: borrowing Alert) {
-        for i in alert.inhibits.indices { table.remove(alert.inhibits[i], targets: alert.inhibitedAs) }
+        for i in alert.inhibits.indices where alert.inhibits[i].isActive {
+            table.remove(alert.inhibits[i], targets: alert.inhibitedAs)
+        }
         table.releaseTargets(alert.inhibitedAs)
     }
 }

@@ -57,7 +57,14 @@ extension OnCall {
         for due in steps where due.dueAt <= now.wall {
             let name = due.step.receiver
             let role = Delivery.Role.step(named: name, since: due.since, dueAt: due.dueAt, due.reason)
-            wanted.append(.init(receiver: tables.recipient(name, of: route, at: now.wall), role: role))
+            let receiver = tables.recipient(name, of: route, at: now.wall)
+            // An asker who was paged before stays a recipient, and `Sparing` decides what they are sent.
+            if due.isPassedOver(for: receiver, among: steps, tables.settings),
+                !awaitsResolvedNotification(receiver, flush, tables)
+            {
+                continue
+            }
+            wanted.append(.init(receiver: receiver, role: role))
         }
         for receiver in route.recipients where awaitsResolvedNotification(receiver, flush, tables) {
             wanted.append(.init(receiver: receiver, role: .former))

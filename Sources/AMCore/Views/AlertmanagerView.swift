@@ -39,6 +39,8 @@ package final class AlertmanagerView: Sendable {
     /// The cluster; nil: the node runs alone.
     package let cluster: ClusterView?
     package let hasClusterState: Bool
+    /// Whether the node is in a cluster, and yet no other node gets the alerts that are posted to it.
+    package let keepsAlertsToItself: Bool
     /// nil: the node is no shadow.
     package let shadow: ShadowView?
 
@@ -76,6 +78,10 @@ package final class AlertmanagerView: Sendable {
         logEntryCount = tables.notificationLog.count
         self.cluster = cluster
         hasClusterState = engine.hasClusterState
+        let hasOtherNodes = cluster.map { $0.peers.count + $0.failedPeers > 1 } ?? false
+        keepsAlertsToItself =
+            cluster != nil
+            && (engine.sharing == nil || hasOtherNodes && engine.sharing?.peers.isEmpty == true)
         shadow = engine.shadow?.view
     }
 }

@@ -6,6 +6,8 @@ package struct AccessRules: Sendable {
     package enum Right: String, Sendable, CaseIterable {
         /// Posts alerts.
         case send
+        /// Pages a schedule, and resolves such a page of one's own. `send` includes it.
+        case page
         /// Changes nothing.
         case read
         /// Creates, changes or expires silences and acknowledgements. `--web.read-only` refuses it.

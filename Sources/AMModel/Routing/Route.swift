@@ -164,6 +164,8 @@ package struct Settings: Sendable {
     package var silencePolicy: SilencePolicy?
     /// In file order, with unique names.
     package var heartbeats: [Heartbeat] = []
+    /// The receiver of each user, by the bytes of the user's name.
+    package var receiversByUser: [[UInt8]: String] = [:]
     package init(
         resolveTimeout: GoDuration = .minutes(5), route: Route, inhibitRules: [InhibitRule] = [],
         timeIntervals: [NamedTimeInterval] = [], receivers: [Receiver]

@@ -52,6 +52,7 @@ enum BriefTemplates {
         {{ $text := "" }}{{ if not $summary }}{{ $text = .Annotations.summary }}{{ end -}}
         {{ if not (or $text $details) -}}
         {{ $text = or .Annotations.description .Annotations.message }}{{ end -}}
+        {{ $sender := "" }}{{ if and .Labels.__amserver_page__ (not $details) }}{{ $sender = .Annotations.description }}{{ end -}}
         {{ $labels := "" }}{{ range ((.Labels.Remove $shared).Remove $hidden).SortedPairs -}}
         {{ $isName := and $text (ge (len .Value) 10) (le (len .Value) 100) (match `^[\w.:/-]+$` .Value) -}}
         {{ if not (or (eq (printf "%.2s" .Name) "__") (and $isName (match .Value (printf "%.500s" $text)))) -}}
@@ -61,7 +62,7 @@ enum BriefTemplates {
         {{ $holder = print "Acknowledged by " .AcknowledgedBy }}{{ end -}}
         {{ with .SilencedBy }}{{ $holder = print "Silenced by " . }}{{ end -}}
         {{ $before := print $gap (serviceEscape "- ") -}}
-        {{ range list $text $labels $holder }}{{ if . -}}
+        {{ range list $text $sender $labels $holder }}{{ if . -}}
         {{ $before }}{{ template "__brief_text" . }}{{ $before = " · " }}{{ $gap = "\n" -}}
         {{ end }}{{ end -}}
         {{ end }}

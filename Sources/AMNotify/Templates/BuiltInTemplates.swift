@@ -25,10 +25,13 @@ enum BuiltInTemplates {
         {{- else if eq .Status "resolved" }}{{ template "__resolved_status" . }}
         {{- else }}{{ .Status | toUpper }}{{ if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}
         {{- end }}{{ serviceEscape "]" }} {{ "" -}}
+        {{ if and .CommonLabels.amserver_on_call (eq (print .CommonLabels.alertname) "ManualPage") -}}
+        {{ template "__manual_page_subject" . }}{{ else -}}
         {{ join " " .GroupLabels.Values | serviceEscape }} {{ "" -}}
         {{ if gt (len .CommonLabels) (len .GroupLabels) -}}
         {{ serviceEscape "(" }}{{ join " " (.CommonLabels.Remove .GroupLabels.Names).Values | serviceEscape }}
         {{- serviceEscape ")" }}
+        {{- end }}
         {{- end }}
         {{- end }}
         {{- end }}
@@ -46,6 +49,22 @@ enum BuiltInTemplates {
         {{ define "__handover_text" -}}
         {{ if eq (print .NotificationReason) "handover" }}{{ .CommonAnnotations.summary | serviceEscape }}{{ end }}
         {{- end }}
+
+        {{ define "__manual_page_subject" -}}
+        {{ print "ManualPage for " .CommonLabels.amserver_on_call | serviceEscape -}}
+        {{ with .CommonAnnotations.summary }}{{ $start := shorten 100 . }}: {{ serviceEscape $start -}}
+        {{ if ne $start . }}{{ serviceEscape "..." }}{{ end }}{{ end -}}
+        {{ end }}
+        {{ define "__manual_page" -}}
+        {{ serviceEscape .Annotations.summary }}
+        {{ serviceEscape .Annotations.description }}
+        {{- end }}
+        {{ define "__manual_pages" -}}
+        {{ if eq (print (or .CommonLabels.alertname "ManualPage")) "ManualPage" }}{{ $gap := "" -}}
+        {{ range .Alerts }}{{ if and .Labels.__amserver_page__ (eq .Status $.Status) -}}
+        {{ $gap }}{{ template "__manual_page" . }}{{ $gap = "\n\n" -}}
+        {{ end }}{{ end }}{{ end -}}
+        {{ end }}
 
         {{ define "__acknowledged_by" -}}
         {{ $names := list -}}
@@ -82,33 +101,35 @@ enum BuiltInTemplates {
         {{- end }}
 
         {{ define "__annotation_values" -}}
-        {{ if ne (print .NotificationReason) "handover" }}{{ join " " .CommonAnnotations.Values | serviceEscape }}
+        {{ $isPage := and .CommonLabels.amserver_on_call (eq (print .CommonLabels.alertname) "ManualPage") -}}
+        {{ if and (ne (print .NotificationReason) "handover") (not $isPage) -}}
+        {{ join " " .CommonAnnotations.Values | serviceEscape }}
         {{- end }}
         {{- end }}
 
         {{ define "__text_alert_list" -}}
         {{ $item := serviceEscape " - " }}{{ $is := serviceEscape " = " -}}
-        {{ range . }}Labels:
+        {{ range . }}{{ if .Labels.__amserver_page__ }}{{ template "__manual_page" . }}{{ else }}Labels:
         {{ range .Labels.SortedPairs }}{{ $item }}{{ .Name | serviceEscape }}{{ $is }}{{ .Value | serviceEscape }}
         {{ end }}Annotations:
         {{ range .Annotations.SortedPairs }}{{ $item }}{{ .Name | serviceEscape }}{{ $is }}{{ .Value | serviceEscape }}
-        {{ end }}Source: {{ .GeneratorURL | serviceEscape }}
+        {{ end }}Source: {{ .GeneratorURL | serviceEscape }}{{ end }}
         {{- with .AcknowledgedBy }}
         Acknowledged by {{ serviceEscape . }}{{ end }}
         {{- with .SilencedBy }}
         Silenced by {{ serviceEscape . }}{{ end }}
-        {{ end }}
+        {{ if .Labels.__amserver_page__ }}{{ "\n" }}{{ end }}{{ end }}
         {{- end }}
 
         {{ define "__text_alert_list_markdown" -}}
         {{ range . }}
-        Labels:
+        {{ if .Labels.__amserver_page__ }}{{ template "__manual_page" . }}{{ else }}Labels:
         {{ range .Labels.SortedPairs }}  - {{ .Name | serviceEscape }} = {{ .Value | serviceEscape }}
         {{ end }}
         Annotations:
         {{ range .Annotations.SortedPairs }}  - {{ .Name | serviceEscape }} = {{ .Value | serviceEscape }}
         {{ end }}
-        Source: {{ .GeneratorURL | serviceEscape }}
+        Source: {{ .GeneratorURL | serviceEscape }}{{ end }}
         {{- with .AcknowledgedBy }}
 
         Acknowledged by {{ serviceEscape . }}{{ end }}
@@ -172,7 +193,7 @@ enum BuiltInTemplates {
         {{ define "slack.default.pretext" }}{{ end }}
         {{ define "slack.default.iconemoji" }}{{ end }}
         {{ define "slack.default.iconurl" }}{{ end }}
-        {{ define "slack.default.text" }}{{ template "__handover_text" . }}{{ end }}
+        {{ define "slack.default.text" }}{{ template "__handover_text" . }}{{ template "__manual_pages" . }}{{ end }}
         {{ define "slack.default.footer" }}{{ end }}
 
         {{ define "mattermost.default.title" }}{{ template "__subject" . }}{{ end }}
@@ -189,7 +210,7 @@ enum BuiltInTemplates {
         {{ define "rocketchat.default.titlelink" }}{{ template "__alertmanagerURL" . }}{{ end }}
         {{ define "rocketchat.default.emoji" }}{{ end }}
         {{ define "rocketchat.default.iconurl" }}{{ end }}
-        {{ define "rocketchat.default.text" }}{{ template "__handover_text" . }}{{ end }}
+        {{ define "rocketchat.default.text" }}{{ template "__handover_text" . }}{{ template "__manual_pages" . }}{{ end }}
 
         {{ define "discord.default.content" }}{{ end }}
         {{ define "discord.default.title" }}{{ template "__subject" . }}{{ end }}

@@ -11,6 +11,7 @@ extension World {
         case .resolve(let resolution, _): "resolve \(resolution.alerts.map(\.fingerprint))"
         case .setSilence(let draft, _): "set silence \(draft.id) \(draft.matchers.map(\.value))"
         case .expireSilence(let id, _, _, _): "expire silence \(id)"
+        case .page(let page, _): "page \(page.labels)"
         case .escalate(let asked, _): "escalate to \(asked.receivers)"
         case .beat(let name, _): "beat \(name)"
         case .delivered(let outcome): "delivered \(outcome.id.number) \(outcome.result)"

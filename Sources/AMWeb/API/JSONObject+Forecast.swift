@@ -15,15 +15,19 @@ extension JSONObject {
         objects(
             "forecast",
             forecast.pages.map { page in
-                var out = Self.recipient(of: page, namingIntegration: true)
-                out.text("reason", page.reason.rawValue)
-                if let condition = page.reason.escalation { out.text("if", condition.rawValue) }
-                out.boolIfTrue("delayed", page.isDelayed)
-                out.boolIfTrue("retry", page.isRetry)
+                var out = JSONObject(page)
                 out.boolIfTrue("queued", group.waiting.contains { $0.integration == page.integration })
                 out.boolIfTrue("forOtherAlerts", alert.map { !page.alerts.contains($0) } ?? false)
                 return out
             })
+    }
+
+    init(_ page: Forecast.Page) {
+        self = Self.recipient(of: page, namingIntegration: true)
+        text("reason", page.reason.rawValue)
+        if let condition = page.reason.escalation { text("if", condition.rawValue) }
+        boolIfTrue("delayed", page.isDelayed)
+        boolIfTrue("retry", page.isRetry)
     }
 
     private static func step(_ page: Forecast.Page) -> JSONObject {

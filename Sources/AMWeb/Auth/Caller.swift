@@ -7,7 +7,9 @@ package struct Caller: Sendable {
     package var name: String?
     /// The user who replaces the posted author of a silence; nil: that author stays.
     package var author: String?
-    package var rights: Set<Access.Right> = [.send, .read, .silence, .reload]
+    /// The name of the token with which the caller has authenticated, if any.
+    var token: String?
+    package var rights: Set<Access.Right> = [.send, .page, .read, .silence, .reload]
     package var silences = SilencePermission.standard
     /// Whether the caller has only the rights that an access file gives to `anyone`.
     var isAnonymous = false
@@ -34,6 +36,7 @@ package struct Caller: Sendable {
         }
         isAnonymous = !subjects.contains(.signedIn)
         rights = Set(grants.flatMap(\.rights))
+        if rights.contains(.send) { rights.insert(.page) }
         silences = SilencePermission(scopes: scopes(of: .silence), bypassScopes: scopes(of: .bypassPolicy))
     }
 }

@@ -47,7 +47,7 @@ package struct WebGate: Sendable {
             }
         }
         var caller = Caller(identity.subjects, rules)
-        (caller.name, caller.author) = (identity.name, identity.user)
+        (caller.name, caller.author, caller.token) = (identity.name, identity.user, identity.token)
         (caller.origin, caller.proof) = (origin, identity.proof)
         guard case .user(let right) = access, !caller.rights.contains(right) else { return .allowed(caller) }
         let lack = caller.name.map { "which \($0) does not have" } ?? "and has no credentials"
@@ -115,13 +115,14 @@ package struct WebGate: Sendable {
     private struct Identity {
         var name: String?
         var user: String?
+        var token: String?
         var subjects: Set<AccessRules.Subject> = [.anyone]
         var proof = BasicAuthCache()
 
         init() {}
 
         init(token: String) {
-            name = "token:" + token
+            (name, self.token) = ("token:" + token, token)
             subjects = [.anyone, .signedIn, .token(token)]
         }
 

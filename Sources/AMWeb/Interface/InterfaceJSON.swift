@@ -79,6 +79,8 @@ struct PostedObject {
         prefix = path.map { $0 + "." } ?? ""
     }
 
+    var keys: [String] { (value.object ?? []).map { $0.0 } }
+
     /// Answers a request from its body and a view.
     static func read(
         _ request: HTTPRequest, name: String,

@@ -43,7 +43,7 @@ enum ServerStateEndpoint {
     }
 
     private static func addRights(of caller: Caller, isReadOnly: Bool, to out: inout JSONObject) {
-        let rights = caller.rights.subtracting(isReadOnly ? [.silence, .bypassPolicy] : [])
+        let rights = caller.rights.subtracting(isReadOnly ? [.page, .silence, .bypassPolicy] : [])
         out.texts("can", rights.map(\.nameInAPI).sorted())
         let all = [
             (Access.Right.silence, caller.silences.scopes), (.bypassPolicy, caller.silences.bypassScopes),

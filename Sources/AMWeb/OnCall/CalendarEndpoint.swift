@@ -20,9 +20,13 @@ enum CalendarEndpoint {
             }
             if let text = filter.unknownName(in: settings) { return .answer(Responses.problem(404, text)) }
             var out = JSONObject()
-            out.text("url", base + path + keys.token(for: filter) + suffix)
+            out.text("url", url(of: filter, base: base, keys))
             return .answer(Responses.json(200, out.body()))
         }
+    }
+
+    static func url(of filter: ShiftFilter, base: String, _ keys: AckKeys) -> String {
+        base + path + keys.token(for: filter) + suffix
     }
 
     /// GET /calendar/TOKEN.ics.

@@ -18,8 +18,9 @@ struct EscalateEndpoint {
 
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         let endpoint = try EscalateEndpoint(&call)
+        let author = call.caller.author(naming: try call.query.givenName())
         return .inspect { context in
-            endpoint.decide(by: "", seenAt: nil, context) { request in
+            endpoint.decide(by: author, seenAt: nil, context) { request in
                 var out = JSONObject()
                 out.text("shownAt", context.now.wall.rfc3339Nano())
                 out.objects("groups", request.outcomes.map(object))

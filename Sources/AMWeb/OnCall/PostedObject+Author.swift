@@ -2,15 +2,36 @@ internal import AMCore
 internal import AMText
 
 extension PostedObject {
-    /// Who resolves or escalates. A token is named beside the person whom it names, as in the history of a silence.
+    /// Who resolves, escalates or swaps.
     func author(_ caller: Caller) throws(APIError) -> String {
         if let user = caller.author { return user }
-        let longest = ButtonPress.longestName
-        let given = try member("createdBy", "a name of 1 to \(longest) characters") { value in
-            value.string.map { $0.trimmingWhiteSpace() }.flatMap {
-                1...longest ~= $0.unicodeScalars.count ? $0 : nil
-            }
-        }
-        return caller.name.map { $0 == given ? given : "\(given) (\($0))" } ?? given
+        return caller.author(naming: try givenName())
+    }
+
+    func givenName() throws(APIError) -> String {
+        try member("createdBy", Caller.expectedName) { $0.string.flatMap(Caller.validName) }
+    }
+}
+
+extension QueryParameters {
+    /// The name that a client without a login goes by, or nil if it gives none.
+    func givenName() throws(APIError) -> String? {
+        try value("createdBy", Caller.expectedName, Caller.validName)
+    }
+}
+
+extension Caller {
+    fileprivate static let expectedName = "a name of 1 to \(ButtonPress.longestName) characters"
+
+    fileprivate static func validName(_ text: String) -> String? {
+        let name = text.trimmingWhiteSpace()
+        return 1...ButtonPress.longestName ~= name.unicodeScalars.count ? name : nil
+    }
+
+    /// A token is named beside the person whom it names, as in the history of a silence.
+    /// - Returns: An empty name if the caller is unknown and gives none.
+    func author(naming given: String?) -> String {
+        guard author == nil, let given else { return name ?? "" }
+        return name.map { $0 == given ? given : "\(given) (\($0))" } ?? given
     }
 }

@@ -34,7 +34,13 @@ enum ResolveEndpoint {
             }
         }
         firing.sort { $0.fingerprint < $1.fingerprint }
-        if let foreign = firing.first(where: { !caller.silences.covers(view.labels.set($0.labels)) }) {
+        let ownPages = Set(
+            StoredPage.all(in: view.alerts, view.labels).filter(caller.isAuthenticatedSender).map(
+                \.alert.fingerprint))
+        func isAllowed(_ alert: Alert) -> Bool {
+            ownPages.contains(alert.fingerprint) || caller.silences.covers(view.labels.set(alert.labels))
+        }
+        if let foreign = firing.first(where: { !isAllowed($0) }) {
             return .answer(
                 Responses.problem(403, "your right silence does not cover the alert \(foreign.fingerprint)"))
         }

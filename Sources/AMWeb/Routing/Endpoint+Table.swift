@@ -59,6 +59,13 @@ extension Endpoint {
         Endpoint(
             .get, ownRoot + "oncall/calendar-url", access: .user(.read), feature: .calendar,
             CalendarEndpoint.url),
+        Endpoint(.get, ownRoot + "oncall/me", access: .user(.read), OwnShiftsEndpoint.get),
+        Endpoint(.post, ownRoot + "oncall/swap", access: .user(.silence), SwapEndpoint.post),
+        Endpoint(.get, ownRoot + "pages", access: .user(.page), PagesEndpoint.list),
+        Endpoint(.post, ownRoot + "pages", access: .user(.page), feature: .pages, PagesEndpoint.post),
+        Endpoint(.get, ownRoot + "pages/preview", access: .user(.page), PagesEndpoint.preview),
+        Endpoint(.get, ownRoot + "pages/{id}", access: .user(.page), PagesEndpoint.get),
+        Endpoint(.delete, ownRoot + "pages/{id}", access: .user(.page), PagesEndpoint.resolve),
         Endpoint(.get, ownRoot + "routes", access: .user(.read), feature: "routes", RoutesEndpoint.tree),
         Endpoint(.post, ownRoot + "routes/test", access: .user(.read), RoutesEndpoint.test),
         Endpoint(.get, ownRoot + "shadow", access: .user(.read), feature: .shadow, ShadowEndpoint.get),
@@ -109,5 +116,6 @@ extension Endpoint.Feature {
     }
     fileprivate static let history = Self("history") { app, _ in app.storage.history != nil }
     fileprivate static let onCall = Self("oncall") { _, view in !view.settings.schedules.isEmpty }
+    fileprivate static let pages = Self("pages") { _, view in !view.settings.schedules.isEmpty }
     fileprivate static let shadow = Self("shadow") { _, view in view.shadow != nil }
 }

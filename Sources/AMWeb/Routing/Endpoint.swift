@@ -83,6 +83,10 @@ struct Endpoint: Sendable {
         if access.right == .silence, call.options.interface.isReadOnly, path != Self.callPath {
             return .answer(readOnlyRefusal(isShadow: call.options.interface.isShadow))
         }
+        if access.right == .page, method != Method.get.rawValue, call.options.interface.isReadOnly {
+            let flag = call.options.interface.isShadow ? "a shadow (--shadow)" : "read-only (--web.read-only)"
+            return .answer(Responses.problem(403, "this server is \(flag): page at another node"))
+        }
         do throws(APIError) {
             if isOfOwnAPI, path != InboundEndpoint.postPath { try call.reader.checkQuery() }
             return try handler(&call)

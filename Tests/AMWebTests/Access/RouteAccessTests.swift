@@ -25,12 +25,14 @@ struct RouteAccessTests {
                 Person(headers: Person.proxied("lead", "admins").headers), nil
             ),
             "groups without a user": (.proxied("", "admins"), nil),
-            "old token": (.bearer("old"), [.send]),
-            "new token": (.bearer("new"), [.send]),
-            "token as the password of a user": (.basic("alice", "new"), [.send]),
+            "old token": (.bearer("old"), [.send, .page]),
+            "new token": (.bearer("new"), [.send, .page]),
+            "token as the password of a user": (.basic("alice", "new"), [.send, .page]),
             "token that reloads": (.bearer("reloader"), [.reload]),
             "token that silences": (.bearer("karma"), [.read, .silence]),
-            "token through the proxy": (Person.proxied("").with("Authorization", "bearer new"), [.send]),
+            "token through the proxy": (
+                Person.proxied("").with("Authorization", "bearer new"), [.send, .page]
+            ),
             "user with a password": (.basic("alice", "s3cret"), [.read, .silence]),
             "user without grants": (.proxied("guest", "sales"), []),
             "user with the name of a token": (.proxied("token:prometheus"), []),
@@ -246,6 +248,6 @@ struct RouteAccessTests {
         var readOnly = try AccessScene(flags: ["--web.read-only"])
         #expect(try readOnly.bootstrap(admin, "can") == #"["read","reload","send"]"#)
         var plain = try AccessScene(rules: nil)
-        #expect(try plain.bootstrap(Person(), "can") == #"["read","reload","send","silence"]"#)
+        #expect(try plain.bootstrap(Person(), "can") == #"["page","read","reload","send","silence"]"#)
     }
 }

@@ -46,7 +46,8 @@ package struct EscalationRequest: Sendable {
     package private(set) var outcomes: [Outcome] = []
     /// nil: there are outcomes.
     package private(set) var obstacle: Obstacle? = .noAlerts
-    private let receiver: String?
+    /// The receivers of the link and of the author. A step to one of them is passed over.
+    private let askers: Set<String>
     private let seenAt: Timestamp
     private let now: Timestamp
 
@@ -61,7 +62,8 @@ package struct EscalationRequest: Sendable {
         seenAt: Timestamp? = nil,
         in view: AlertmanagerView, at now: Timestamp
     ) {
-        (self.author, self.receiver, self.now) = (author, receiver, now)
+        (self.author, self.now) = (author, now)
+        askers = Set([receiver, view.settings.receiver(ofAuthor: author)].compactMap(\.self))
         self.seenAt = min(seenAt ?? now, CallKey.promiseTime(ofCallAt: now))
         var reader = StatusReader(view, at: now)
         var statusesOfHeld: [AlertSlot: AlertStatus] = [:]
@@ -133,7 +135,8 @@ package struct EscalationRequest: Sendable {
         for (group, slots) in groups {
             // The step that the author was promised may have acknowledged since. It is not the one who asks.
             let holders = slots.compactMap { statusesOfHeld[$0] }.filter { $0.acknowledgedAt <= seenAt }
-            let askers = Set(holders.compactMap(\.acknowledgedBy) + [receiver].compactMap(\.self))
+            let askers = askers.union(
+                holders.compactMap(\.acknowledgedBy).map { view.settings.receiver(ofAuthor: $0) ?? $0 })
             let progress =
                 group.runningProgress
                 ?? group.progress(of: slots, by: log[TextHash.of(group.key)] ?? [], view, at: now)
@@ -160,7 +163,7 @@ package struct EscalationRequest: Sendable {
 
     private func next(in progress: StepProgress, askers: Set<String>) -> StepProgress.Next? {
         progress.next(
-            seenAt: seenAt, askers: askers.union([receiver].compactMap(\.self)),
+            seenAt: seenAt, askers: askers.union(self.askers),
             recentFrom: now - Self.sameTime)
     }
 

@@ -62,3 +62,21 @@ extension Escalation {
         }
     }
 }
+
+extension Escalation.RunningStep {
+    /// Whether the step leads to the person who has escalated, and is due only because it precedes the step that they
+    /// asked for.
+    /// - Parameter receiver: Whom the step reaches.
+    func isPassedOver(for receiver: Receiver, among steps: [Escalation.RunningStep], _ settings: Settings)
+        -> Bool
+    {
+        guard case .escalated(let author) = reason,
+            settings.receiver(ofAuthor: author)?.sameBytes(as: receiver.name) == true
+        else { return false }
+        return steps.contains { other in
+            other.reason == reason && other.dueAt >= dueAt
+                && !settings.asSchedule(other.step.receiver).participant(at: other.dueAt).sameBytes(
+                    as: receiver.name)
+        }
+    }
+}

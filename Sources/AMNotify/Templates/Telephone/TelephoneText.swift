@@ -103,13 +103,17 @@ struct TelephoneText {
         if let lead {
             let text = texts(of: lead)
             leadTexts = Self.distinct(lead.alerts.prefix(PageSummary.mostNamed).map(text))
-            places[0] = AlertPlaces(
-                of: lead, among: kinds, pageLabels: pageLabels, known: groupLabels, isSpoken: isSpoken,
-                text: text)
+            // The labels of a manual page only serve its routing, and say nothing about what is broken.
+            if !lead.alerts[0].labels.isManualPage {
+                places[0] = AlertPlaces(
+                    of: lead, among: kinds, pageLabels: pageLabels, known: groupLabels, isSpoken: isSpoken,
+                    text: text)
+            }
             known = LabelSet(pageLabels.labels + groupLabels.labels)
         }
         var room = isSpoken ? Self.roomForPlaces.spoken : Self.roomForPlaces.written
-        for index in sections.flatMap(Self.named) where room > 0 {
+        for index in sections.flatMap(Self.named)
+        where room > 0 && !kinds[index].alerts[0].labels.isManualPage {
             let (first, headline) = (kinds[index].alerts[0], addedHeadline(at: index))
             let chosen = AlertPlaces(
                 of: kinds[index], among: kinds, pageLabels: pageLabels, known: known, isSpoken: isSpoken
@@ -143,6 +147,14 @@ struct TelephoneText {
 
     /// What the page says about each named alert of the leading kind.
     private func texts(of kind: Kind) -> (NotifiedAlert) -> String {
+        if kind.alerts[0].labels.isManualPage {
+            return { [self] in
+                words(
+                    ofPage: $0,
+                    limit: $0.fingerprint == kind.alerts[0].fingerprint
+                        ? ManualPage.maxSummaryLength : Self.longest.other)
+            }
+        }
         let common = CommonLabels.annotations(of: kind.alerts)
         let details = ["description", "message"].compactMap { common[$0] }.first { !$0.isEmpty } ?? ""
         let firstHeadline = kind.alerts[0].headline
@@ -152,6 +164,14 @@ struct TelephoneText {
         let parts = (hasOneHeadline ? [firstHeadline, details] : [firstHeadline]).map(excerpt)
         let first = line(Self.join(Self.distinct(parts)), limit: Self.longest.first)
         return { [self] in $0.headline == firstHeadline ? first : line(excerpt($0.headline)) }
+    }
+
+    /// The text of a manual page, its sender and its link.
+    private func words(ofPage page: NotifiedAlert, limit: Int) -> String {
+        Self.join([
+            line(page.headline, limit: limit),
+            line(excerpt(page.annotations["description"] ?? ""), limit: Self.longest.first),
+        ])
     }
 
     /// Their age and texts, and where they are unless that is said already.
@@ -173,8 +193,14 @@ struct TelephoneText {
 
     /// The text of the new alert for which the page is sent, if a worse one leads the page. Otherwise empty.
     private func addedHeadline(at index: Int) -> String {
-        guard index == sections.first?.first, kinds[index].isNew, lead?.isNew == false else { return "" }
-        let headline = line(excerpt(kinds[index].alerts[0].headline))
+        let first = kinds[index].alerts[0]
+        // A manual page has nothing but its text.
+        let isPage = lead != nil && first.labels.isManualPage
+        guard isPage || index == sections.first?.first && kinds[index].isNew && lead?.isNew == false else {
+            return ""
+        }
+        let headline =
+            isPage ? words(ofPage: first, limit: Self.longest.first) : line(excerpt(first.headline))
         return headline.hasSuffix(".") ? String(headline.dropLast()) : headline
     }
 

@@ -1,0 +1,132 @@
+package import AMText
+
+/// The caller's shifts over all schedules.
+public struct APIOwnShifts: Sendable, Hashable {
+    public struct Shift: Sendable, Hashable {
+        /// The schedule.
+        public var receiver: String
+        /// Nil if it is more than 90 days ago.
+        public var startsAt: APITime?
+        /// Nil if no handover is in sight.
+        public var endsAt: APITime?
+        /// Whether the caller is on call now.
+        public var isCurrent: Bool
+
+        package init(receiver: String, startsAt: APITime?, endsAt: APITime?, isCurrent: Bool) {
+            (self.receiver, self.startsAt, self.endsAt, self.isCurrent) = (
+                receiver, startsAt, endsAt, isCurrent
+            )
+        }
+    }
+
+    /// The name of the user or the token, or without a login the given name.
+    public var user: String
+    /// The caller's receiver, or empty if they have none.
+    public var member: String
+    /// The current ones and those of the next 90 days, by their start.
+    public var shifts: [Shift]
+    /// The signed URL of a calendar with these shifts, or empty without `--web.ack-key-file`.
+    public var calendarURL: String
+
+    package init(user: String, member: String, shifts: [Shift], calendarURL: String) {
+        (self.user, self.member, self.shifts, self.calendarURL) = (user, member, shifts, calendarURL)
+    }
+
+    /// In the server's JSON format.
+    package var json: JSONObject {
+        var out = JSONObject()
+        out.text("user", user)
+        out.text("member", member)
+        out.objects(
+            "shifts",
+            shifts.map { shift in
+                var out = JSONObject()
+                out.text("receiver", shift.receiver)
+                out.textIfAny("startsAt", shift.startsAt?.description ?? "")
+                out.textIfAny("endsAt", shift.endsAt?.description ?? "")
+                out.bool("current", shift.isCurrent)
+                return out
+            })
+        out.textIfAny("calendarURL", calendarURL)
+        return out
+    }
+}
+
+/// The result of a swap.
+public struct APISwap: Sendable, Hashable {
+    /// A time in which one member is on call for a schedule.
+    public struct Shift: Sendable, Hashable {
+        public var receiver: String
+        public var member: String
+        public var startsAt: APITime
+        public var endsAt: APITime
+
+        public init(receiver: String, member: String, startsAt: APITime, endsAt: APITime) {
+            (self.receiver, self.member, self.startsAt, self.endsAt) = (receiver, member, startsAt, endsAt)
+        }
+    }
+
+    /// The two shifts without their past, each with its new member.
+    public var shifts: [Shift]
+    /// Whole sentences, for example that the backup is now the same person.
+    public var warnings: [String]
+}
+
+extension Operation {
+    fileprivate static let ownShifts = Operation(
+        method: "GET", path: "/api/amserver/v1/oncall/me", name: "getOwnShifts", documented: [400],
+        isOwn: true)
+    fileprivate static let swap = Operation(
+        method: "POST", path: "/api/amserver/v1/oncall/swap", name: "swapShifts", documented: [400],
+        isOwn: true)
+}
+
+extension AlertmanagerClient {
+    /// Needs AMServer 0.6.0 or later.
+    /// - Parameter createdBy: The caller's name, which counts without a login, or if their token has no receiver.
+    public func ownShifts(createdBy: String? = nil) async throws(ClientError) -> APIOwnShifts {
+        let response = try ResponseMembers(
+            try await sendJSON(.ownShifts, parameters: createdBy.map { [("createdBy", $0)] } ?? []), place: ""
+        )
+        let shifts = try response.objects("shifts").map { (shift) throws(ClientError) in
+            APIOwnShifts.Shift(
+                receiver: try shift.text("receiver"),
+                startsAt: shift.has("startsAt") ? try shift.time("startsAt") : nil,
+                endsAt: shift.has("endsAt") ? try shift.time("endsAt") : nil,
+                isCurrent: try shift.bool("current", absent: false))
+        }
+        return APIOwnShifts(
+            user: try response.text("user"), member: try response.text("member"), shifts: shifts,
+            calendarURL: try response.text("calendarURL"))
+    }
+
+    /// Gives each of two shifts to the member of the other. The server creates both overrides or neither, and refuses
+    /// with 409 if a member does not have their shift. Needs AMServer 0.6.0 or later.
+    /// - Parameter isDryRun: Whether only to return the result.
+    public func swap(
+        _ first: APISwap.Shift, with second: APISwap.Shift, createdBy: String, comment: String = "",
+        isDryRun: Bool = false
+    )
+        async throws(ClientError) -> APISwap
+    {
+        var request = JSONObject()
+        request.objects(
+            "shifts",
+            [first, second].map {
+                JSONObject(sorting: [
+                    ("receiver", $0.receiver), ("member", $0.member), ("startsAt", $0.startsAt.description),
+                    ("endsAt", $0.endsAt.description),
+                ])
+            })
+        request.text("createdBy", createdBy)
+        request.text("comment", comment)
+        request.bool("dryRun", isDryRun)
+        let response = try ResponseMembers(try await sendJSON(.swap, body: request.body()), place: "")
+        let shifts = try response.objects("shifts").map { (shift) throws(ClientError) in
+            APISwap.Shift(
+                receiver: try shift.text("receiver"), member: try shift.text("member"),
+                startsAt: try shift.time("startsAt"), endsAt: try shift.time("endsAt"))
+        }
+        return APISwap(shifts: shifts, warnings: try response.texts("warnings"))
+    }
+}

@@ -1,0 +1,27 @@
+internal import AMText
+
+extension DocumentSettings {
+    /// The receiver of each user. One without `user` belongs to the user of its name, unless it is a schedule.
+    /// - Throws: If a user would have two receivers.
+    func receiversByUser() throws(ConfigError) -> [[UInt8]: String] {
+        var found: [[UInt8]: String] = [:]
+        for receiver in receivers where receiver.user.isEmpty && receiver.rotations == nil {
+            found[Array(receiver.name.utf8)] = receiver.name
+        }
+        for (index, receiver) in receivers.enumerated() where !receiver.user.isEmpty {
+            let path = ConfigPath().key("receivers").index(index).key("user")
+            guard receiver.rotations == nil else {
+                throw ConfigError(
+                    "a receiver with on_call cannot have user: set it on a participant", at: path)
+            }
+            if let other = found.updateValue(receiver.name, forKey: Array(receiver.user.utf8)) {
+                let cause =
+                    other == receiver.user ? ", which has no user and so counts under its own name" : ""
+                throw ConfigError(
+                    "user \(Quote.quote(receiver.user)) is named twice: by receiver \(Quote.quote(receiver.name)) "
+                        + "and by receiver \(Quote.quote(other))\(cause)", at: path)
+            }
+        }
+        return found
+    }
+}

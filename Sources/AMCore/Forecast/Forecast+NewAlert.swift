@@ -1,0 +1,93 @@
+internal import AMText
+
+extension AlertmanagerView {
+    /// The pages that an alert would cause if it were posted now and not inhibited, in the order in which they are due.
+    /// - Parameter positions: The routes that it matches.
+    func forecast(ofNew labels: LabelSet, on positions: [Int], at now: Timestamp) -> [Forecast.Page] {
+        var empty = Alertmanager(forecasting: self, at: now)
+        empty.router = Router(routes, labels: &empty.tables.labels)
+        let pages = positions.flatMap { position -> [Forecast.Page] in
+            var engine = empty
+            guard let (group, alert) = engine.add(labels, on: position, from: self) else { return [] }
+            return engine.runAhead(group, isFlushing: false).pages.filter { $0.alerts.contains(alert) }
+        }
+        return pages.sorted { $0.dueAt < $1.dueAt }
+    }
+}
+
+extension Alertmanager {
+    /// Lets a new alert join its group of one route. If the view has that group, it is copied first.
+    fileprivate mutating func add(_ labels: LabelSet, on position: Int, from view: AlertmanagerView)
+        -> (group: GroupIndex, alert: Fingerprint)?
+    {
+        let route = view.routes.entries[position]
+        let groupLabels = route.route.groupBy.groupLabels(of: labels)
+        let keyHash = TextHash.of(GroupKey.text(routeKey: route.key, labels: groupLabels))
+        let known = view.groups.indices.first { index in
+            view.groups[index].map { $0.route == position && view.labels.set($0.labels) == groupLabels }
+                == true
+        }
+        if let known, var group = view.groups[known] {
+            // This table cannot look up the view's labels, so the group needs the numbers that the new alert gets.
+            group.labels = tables.labels.retain(groupLabels)
+            _ = load(
+                group, watch: known < view.watches.endIndex ? view.watches[known] : nil,
+                entries: view.logEntries(ofGroups: [keyHash])[keyHash] ?? [], from: view, isJoined: true)
+        }
+        let run = tables.labels.retain(labels)
+        var alert = Alert(labels, as: run, startingAt: now.wall)
+        alert.routeSet = tables.routeSets.number([position])
+        alert.silences = ContiguousArray(view.silences(muting: labels, from: now.wall))
+        let slot = tables.alerts.insert(alert)
+        probe.load(run)
+        join(slot, position)
+        return tables.alerts[slot].groups.first.map { ($0, alert.fingerprint) }
+    }
+}
+
+extension Alert {
+    /// An alert without details that is not in the engine's table. It fires beyond the end of any forecast.
+    init(_ labels: LabelSet, as run: LabelRun, startingAt now: Timestamp) {
+        let body = AlertBody(labels: labels, annotations: LabelSet(), generatorURL: "")
+        var encoder = DetailsEncoder()
+        let content = body.details.withUnsafeBytes {
+            encoder.content(labels: run, details: $0, alertname: .max)
+        }
+        self.init(
+            fingerprint: body.fingerprint, content: content,
+            times: AlertTimes(startsAt: now, endsAt: now + .hours(365 * 24), updatedAt: now))
+    }
+}
+
+extension AlertmanagerView {
+    /// The active and pending silences that would mute a new alert, in ascending order. Acknowledgements hold only
+    /// older alerts.
+    func silences(muting labels: LabelSet, from now: Timestamp) -> [SilenceNumber] {
+        silences.indices.filter { number in
+            silences[number].map { now < $0.endsAt && !$0.isAcknowledgement && $0.matches(labels) } == true
+        }
+    }
+
+    /// The alert that would inhibit a new one.
+    func inhibitor(ofNew set: LabelSet, at now: Timestamp) -> AlertSlot? {
+        func sides(_ lists: [[Matcher]]) -> [UInt32] {
+            lists.indices.filter { lists[$0].allSatisfy { $0.matches(set[$0.name] ?? "") } }.map {
+                UInt32($0)
+            }
+        }
+        // No source has a value that the table lacks, and no rule compares a name that it lacks.
+        let elements = set.labels.compactMap { label -> UInt64? in
+            guard
+                let name = (0..<labels.names.count).first(where: {
+                    labels.names[$0].name.sameBytes(as: label.name)
+                })
+            else { return nil }
+            return UInt64(name) << 32 | UInt64(labels.find(value: label.value, of: UInt32(name)) ?? .max)
+        }
+        var table = inhibition
+        var alert = Alert(set, as: LabelRun(elements), startingAt: now)
+        alert.inhibitedAs = table.retainTargets(sides(table.plan.targets))
+        alert.inhibits = ContiguousArray(sides(table.plan.sources).map(InhibitionPlace.inactive))
+        return table.cause(of: alert, at: now)?.slot
+    }
+}

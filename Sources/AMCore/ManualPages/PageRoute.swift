@@ -1,0 +1,85 @@
+package import AMText
+
+/// The labels with which a manual page reaches a schedule, and the routes that it then matches.
+package struct PageRoute: Sendable {
+    package struct Unreachable: Error {
+        package let text: String
+    }
+
+    /// The max number of label sets that are tried for one route, and for all routes.
+    private static let maxAttempts = (perRoute: 200, total: 5_000)
+
+    package let labels: LabelSet
+    /// Positions in the route table.
+    let positions: [Int]
+
+    /// Derives labels from the matchers of each route to the schedule, keeps those that the router sends there, and
+    /// chooses the ones that page most reliably. The request has no influence but for the schedule's name.
+    package init(to schedule: String, pageID: String, in view: AlertmanagerView, at now: Timestamp)
+        throws(Unreachable)
+    {
+        let (entries, router) = (view.routes.entries, StandaloneRouter(view.settings))
+        let fixed: LabelSet = [
+            "alertname": ManualPage.alertname, ManualPage.idLabel: pageID, ManualPage.scheduleLabel: schedule,
+        ]
+        let positionsByID = Dictionary(zip(entries.map(\.id), entries.indices)) { first, _ in first }
+        func match(_ labels: LabelSet) -> [Int] { router.match(labels).compactMap { positionsByID[$0.id] } }
+        var paths = entries.map(\.route.matchers)
+        for (position, entry) in entries.enumerated() {
+            for child in entry.children { paths[child] = paths[position] + paths[child] }
+        }
+        let targets = entries.indices.filter { entries[$0].receiver.name.sameBytes(as: schedule) }
+        let attempts = max(1, min(Self.maxAttempts.perRoute, Self.maxAttempts.total / max(1, targets.count)))
+        let search = LabelSearch(view.routes, fixed: fixed)
+        var best: (labels: LabelSet, rank: [Int64])?
+        for target in targets {
+            guard
+                var labels = search.labels(
+                    satisfying: paths[target], attempts: attempts, where: { match($0).contains(target) })
+            else { continue }
+            // Without a severity, a page would be listed last and be pushed with a low priority.
+            let urgent = LabelSet([Label("severity", "critical")] + labels.labels)
+            if match(urgent) == match(labels) { labels = urgent }
+            let others = match(labels).map { entries[$0].receiver.name }.filter {
+                !$0.sameBytes(as: schedule)
+            }
+            let rank = Self.rank(
+                entries[target].route, paths[target], labels, others: others, view.settings, at: now)
+            if best.map({ rank.lexicographicallyPrecedes($0.rank) }) ?? true { best = (labels, rank) }
+        }
+        guard let best else {
+            let name = Quote.quote(schedule)
+            let cause =
+                !targets.isEmpty
+                ? "its routes need another alertname, or other routes take the page first"
+                : entries.contains { $0.route.addressees.contains(where: schedule.sameBytes) }
+                    ? "only escalation steps name it" : "it is the receiver of no route"
+            throw Unreachable(
+                text: "no route leads a page to \(name): \(cause). Add a route to it with the matchers "
+                    + "alertname=\"\(ManualPage.alertname)\" and \(ManualPage.scheduleLabel)=\(name)")
+        }
+        (labels, positions) = (best.labels, match(best.labels))
+    }
+
+    /// The lowest rank wins, and among equal ones the first route.
+    /// - Parameter others: The other receivers that the labels reach through `continue`.
+    private static func rank(
+        _ route: Route, _ path: [Matcher], _ labels: LabelSet, others: [String], _ settings: Settings,
+        at now: Timestamp
+    ) -> [Int64] {
+        let isMeantForPages = path.contains {
+            $0.op == .equal && ($0.name == ManualPage.scheduleLabel || $0.name == "alertname")
+        }
+        let drawbacks: [Bool] = [
+            !isMeantForPages,
+            !settings.intervals(muting: route, at: now).isEmpty,
+            others.contains { settings.schedule(named: $0) != nil },
+            !route.awaitsAcknowledgement,
+            !(route.muteTimeIntervals.isEmpty && route.activeTimeIntervals.isEmpty),
+            Severity(labels["severity"] ?? "critical") != Severity("critical"),
+        ]
+        return drawbacks.map { $0 ? 1 : 0 } + [
+            route.groupWait.nanoseconds, Int64(others.count), Int64(labels.labels.count),
+        ]
+    }
+}

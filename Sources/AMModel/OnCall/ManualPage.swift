@@ -1,0 +1,28 @@
+package import AMText
+
+/// The alert with which a person pages a schedule. It is stored and shared like any other alert.
+package enum ManualPage {
+    package static let alertname = "ManualPage"
+    /// The label that makes a page unique. An alert without it is an ordinary one, whatever its name.
+    package static let idLabel = "__amserver_page__"
+    /// Names the schedule. A grant for its overrides has the same matcher, and so covers its pages too.
+    package static let scheduleLabel = Override.receiverLabel
+
+    /// How long a page fires unless somebody resolves it, and how long its request ID is remembered.
+    package static let lifetime = GoDuration.hours(24)
+    /// Unit: Unicode scalars.
+    package static let maxSummaryLength = 500
+    /// Unit: bytes.
+    package static let maxLinkLength = 2_000
+    /// The rate limit of one sender.
+    package static let maxPerWindow = 20
+    package static let window = GoDuration.minutes(10)
+    /// The max number of pages of all senders within `lifetime`. The limits on alerts do not apply to pages.
+    package static let maxStored = 10_000
+}
+
+extension LabelSet {
+    package var isManualPage: Bool {
+        self["alertname"] == ManualPage.alertname && self[ManualPage.idLabel] != nil
+    }
+}

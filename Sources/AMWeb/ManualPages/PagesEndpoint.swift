@@ -1,0 +1,122 @@
+internal import AMBytes
+internal import AMCore
+internal import AMText
+
+/// /api/amserver/v1/pages: a person pages a schedule, follows the page and resolves it.
+enum PagesEndpoint {
+    /// The max number of pages in a list. Each needs a forecast.
+    private static let maxListed = 50
+
+    /// GET /pages/preview.
+    static func preview(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        guard let schedule = call.query.last("receiver") else { throw APIError(text: "receiver is required") }
+        let caller = call.caller
+        return .inspect { context in
+            withRoute(to: schedule, pageID: caller.pageSender(naming: nil).pageID(forRequest: ""), context) {
+                route in
+                .answer(Responses.json(200, PageWriter(context, for: caller).preview(route).body()))
+            }
+        }
+    }
+
+    /// POST /pages.
+    static func post(_ call: inout EndpointCall) -> WebAction {
+        let caller = call.caller
+        return PostedObject.act(on: call.request, name: "page") { (body, context) throws(APIError) in
+            let posted = try PostedPage(body)
+            let given = caller.name == nil ? try body.givenName() : nil
+            let (sender, writer) = (caller.pageSender(naming: given), PageWriter(context, for: caller))
+            let id = sender.pageID(forRequest: posted.requestID)
+            if let known = pages(context).first(where: { $0.id == id }) {
+                return repeated(posted, as: known, context, writer)
+            }
+            return withRoute(to: posted.schedule, pageID: id, context) { route in
+                let page = PageRequest(
+                    labels: route.labels, summary: posted.summary, link: posted.link, by: sender,
+                    named: caller.senderName(naming: given))
+                let response = Responses.json(200, writer.raised(posted, on: route).body())
+                return .input({ .page(page, $0) }) { reply in
+                    if case .refused(let text) = reply { Responses.problem(429, text) } else { response }
+                }
+            }
+        }
+    }
+
+    /// GET /pages: the caller's own pages that fire, the newest first.
+    static func list(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let (caller, given) = (call.caller, try call.query.givenName())
+        return .read { context in
+            let (sender, writer) = (caller.pageSender(naming: given), PageWriter(context, for: caller))
+            let own = pages(context).filter {
+                sender.owns($0) && !$0.alert.times.isResolved(at: context.now.wall)
+            }
+            .sorted { $0.alert.times.startsAt > $1.alert.times.startsAt }
+            var out = JSONObject()
+            // Those of all callers without credentials have one sender.
+            let isListed = !caller.isAnonymous || caller.rights.contains(.read)
+            out.objects("pages", own.prefix(isListed ? maxListed : 0).map(writer.status))
+            return Responses.json(200, out.body())
+        }
+    }
+
+    /// GET /pages/{id}.
+    static func get(_ call: inout EndpointCall) -> WebAction {
+        let (id, caller) = (call.parameter, call.caller)
+        return .read { context in
+            guard let page = pages(context).first(where: { $0.id == id }),
+                caller.rights.contains(.read) || caller.pageSender(naming: nil).owns(page)
+            else { return notFound }
+            return Responses.json(200, PageWriter(context, for: caller).status(page).body())
+        }
+    }
+
+    /// DELETE /pages/{id}.
+    static func resolve(_ call: inout EndpointCall) throws(APIError) -> WebAction {
+        let (id, caller, given) = (call.parameter, call.caller, try call.query.givenName())
+        guard caller.name != nil || given != nil else {
+            throw APIError(text: "createdBy is required without a login")
+        }
+        return .inspect { context in
+            guard let page = pages(context).first(where: { $0.id == id }) else { return .answer(notFound) }
+            guard caller.mayResolve(page, context.view) else {
+                return .answer(
+                    Responses.problem(
+                        403, "the right page allows resolving only a page that you sent while signed in"))
+            }
+            let resolution = Resolution(of: [page.alert], by: caller.senderName(naming: given))
+            return .input({ .resolve(resolution, $0) }) { $0 == .done ? Responses.empty(200) : notFound }
+        }
+    }
+
+    private static var notFound: HTTPResponse { Responses.problem(404, "this node knows no such page") }
+
+    private static func pages(_ context: ResponseContext) -> [StoredPage] {
+        StoredPage.all(in: context.view.alerts, context.view.labels)
+    }
+
+    /// Answers a request whose ID has raised a page before. That page stays as it is, also if it is resolved.
+    private static func repeated(
+        _ posted: PostedPage, as known: StoredPage, _ context: ResponseContext, _ writer: PageWriter
+    ) -> WebAction {
+        let (annotations, link) = known.alert.annotationsAndURL
+        guard annotations["summary"] == posted.summary, link == posted.link,
+            context.view.labels.value(of: ManualPage.scheduleLabel, in: known.alert.labels) == posted.schedule
+        else { return .answer(Responses.problem(409, "this requestID was used for a different page")) }
+        return .answer(Responses.json(200, writer.status(known).body()))
+    }
+
+    private static func withRoute(
+        to schedule: String, pageID: String, _ context: ResponseContext, _ act: (PageRoute) -> WebAction
+    ) -> WebAction {
+        guard context.view.settings.schedule(named: schedule) != nil else {
+            let name = Quote.quote(Truncate.runes(schedule, 200).text)
+            return .answer(
+                Responses.problem(404, "\(name) is not a schedule: no receiver with on_call has this name"))
+        }
+        do throws(PageRoute.Unreachable) {
+            return act(try PageRoute(to: schedule, pageID: pageID, in: context.view, at: context.now.wall))
+        } catch {
+            return .answer(Responses.problem(409, error.text))
+        }
+    }
+}

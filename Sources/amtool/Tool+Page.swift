@@ -1,0 +1,169 @@
+import AMBytes
+import AMClient
+import AMCore
+import AMText
+
+// `amtool page`.
+extension Tool {
+    func page() async throws(ToolError) {
+        let schedule = options.argument
+        guard [schedule, options.pageToShow, options.pageToResolve].count(where: { !$0.isEmpty }) == 1 else {
+            throw ToolError("give one of these: a schedule to page, --status=ID or --resolve=ID")
+        }
+        if schedule.isEmpty, options.isDryRun { throw ToolError("--dry-run needs a schedule") }
+        if !schedule.isEmpty, !options.isDryRun, options.summary.isEmpty {
+            throw ToolError("say what is wrong, with --summary")
+        }
+        let client = try await client()
+        let requestID = options.requestID.isEmpty ? Hex.encode(SecureRandom.bytes(16)) : options.requestID
+        do throws(ClientError) {
+            if !options.pageToShow.isEmpty {
+                write(formats.text(try await client.page(id: options.pageToShow)))
+            } else if !options.pageToResolve.isEmpty {
+                try await client.resolvePage(id: options.pageToResolve, createdBy: pageAuthor)
+            } else if options.isDryRun {
+                let outlook = try await client.previewPage(to: schedule)
+                write(options.output == .json ? OutputFormats.line(outlook.json) : formats.lines(outlook))
+            } else {
+                report(
+                    try await client.page(
+                        schedule, summary: options.summary, link: options.link, requestID: requestID,
+                        createdBy: pageAuthor))
+            }
+        } catch {
+            let isSending = !schedule.isEmpty && !options.isDryRun
+            throw ToolError(
+                Self.cause(of: error, requestID: isSending ? requestID : nil), hasBlankLine: false)
+        }
+    }
+
+    /// Resolves alerts as manual pages, for which the right `page` is enough.
+    /// - Returns: The fingerprints of those that the caller was allowed to resolve.
+    func resolveOwnPages(among alerts: [APIAlert], _ client: AlertmanagerClient) async throws(ToolError)
+        -> Set<String>
+    {
+        var resolved = Set<String>()
+        for alert in alerts {
+            guard let id = alert.labels[ManualPage.idLabel] else { continue }
+            do throws(ClientError) {
+                try await client.resolvePage(id: id, createdBy: pageAuthor)
+                resolved.insert(alert.fingerprint)
+            } catch {
+                guard error.kind == .refused(status: 403) else { throw ToolError(error.description) }
+            }
+        }
+        return resolved
+    }
+
+    /// A container may run under an ID that has no name.
+    private var pageAuthor: String { author.isEmpty ? "amtool" : author }
+
+    private func report(_ page: APIPage) {
+        if options.output == .json { return write(formats.text(page)) }
+        write(page.id + "\n")
+        warn(formats.text(page) + "Follow it with: amtool page --status=\(page.id)")
+    }
+
+    /// - Parameter requestID: That of the page that was being sent, if any.
+    private static func cause(of error: ClientError, requestID: String?) -> String {
+        guard case .refused(let status) = error.kind, status < 500 else {
+            let advice = requestID.map {
+                ". The page may have been sent; retry with --request-id=\($0) to page only once"
+            }
+            return error.description + (advice ?? "")
+        }
+        if status == 404, error.message.hasPrefix("404 page not found") {
+            return "paging needs AMServer 0.6.0 or later"
+        }
+        return (requestID == nil ? "" : "not paged: ") + error.message
+    }
+}
+
+extension OutputFormats {
+    fileprivate func text(_ page: APIPage) -> String {
+        if output == .json { return Self.line(page.json) }
+        let state =
+            switch page.state {
+            case "pending": "not delivered yet"
+            case "failing": "not delivered"
+            case "delivered": "delivered, not acknowledged yet"
+            case "acknowledged": "acknowledged by \(page.acknowledgedBy)"
+            case "resolved": page.resolvedBy.isEmpty ? "ended" : "resolved by \(page.resolvedBy)"
+            default: page.state
+            }
+        let deliveries = page.deliveries.map { delivery in
+            let medium = delivery.medium.isEmpty ? delivery.integration : delivery.medium
+            let cause = delivery.error.isEmpty ? "" : ": " + delivery.error
+            return
+                "\(delivery.isDelivered ? "Delivered to" : "Failed to reach") \(delivery.receiver) (\(medium)) at \(date(delivery.at))\(cause)"
+        }
+        let own = ["Page to \(page.outlook.receiver): \(state)."] + deliveries
+        return own.map { VisibleText.line($0) + "\n" }.joined()
+            + (["acknowledged", "resolved"].contains(page.state) ? "" : lines(page.outlook))
+    }
+
+    fileprivate func lines(_ outlook: APIPageOutlook) -> String {
+        var lines = outlook.forecast.map { page in
+            let name = page.member.isEmpty ? page.receiver : page.member
+            let unless =
+                page.condition == "failed"
+                ? ", unless it is delivered" : page.condition.isEmpty ? "" : ", unless it is acknowledged"
+            return
+                "Notifies \(name) (\(page.medium.isEmpty ? page.integration : page.medium)) at \(date(page.at))\(unless)"
+        }
+        lines += outlook.obstacles.map { "Warning: \(words($0))." }
+        if outlook.forecast.isEmpty { lines.append("Warning: as things stand, nobody will be notified.") }
+        if outlook.isOnlyOnThisNode {
+            lines.append("Warning: this node does not share alerts, so only it holds the page.")
+        }
+        return lines.map { VisibleText.line($0) + "\n" }.joined()
+    }
+
+    private func words(_ obstacle: APIPageOutlook.Obstacle) -> String {
+        let until = obstacle.until.map { " until " + date($0) } ?? ""
+        let cause = obstacle.cause
+        return switch obstacle.type {
+        case "silence": "a silence\(cause.isEmpty ? "" : " of " + cause) mutes the page\(until)"
+        case "inhibition":
+            "\(cause.isEmpty ? "another alert" : "the alert " + cause) inhibits the page while it fires"
+        case "timeInterval": "its route is muted\(until) by the time interval \(cause)"
+        case "groupInterval":
+            "it joins a group that was notified recently, and waits for group_interval\(until)"
+        default: obstacle.type + until
+        }
+    }
+}
+
+extension ToolOptions {
+    static var page: ToolCommand {
+        leaf(
+            "page",
+            """
+            Page whoever is on call for a schedule, and print the ID of the page.
+
+                amtool page db --summary='Checkout cannot write orders' --link=https://status.example.org/42
+                amtool page --status=ID
+                amtool page --resolve=ID
+
+            The page is the alert ManualPage. It escalates like any other, until somebody resolves it or for a day.
+            """,
+            flags: [
+                .string(
+                    "summary", \.summary,
+                    help: "What is wrong, in at most \(ManualPage.maxSummaryLength) characters."
+                ).short("s"),
+                .string("link", \.link, help: "An HTTP or HTTPS URL with details."),
+                .toggle("dry-run", \.isDryRun, help: "Only show who would be notified and when."),
+                .string(
+                    "request-id", \.requestID,
+                    help: "Requests with the same ID make one page. Default: a random one."),
+                .string(
+                    "status", \.pageToShow, help: "Show whether this page was delivered and acknowledged."
+                ).placeholder("ID"),
+                .string("resolve", \.pageToResolve, help: "End this page.").placeholder("ID"),
+                .string("author", \.author, help: "Without a login: who pages. Default: the current user.")
+                    .short("a"),
+            ],
+            arguments: [.one("schedule", \.argument, help: "A receiver with on_call.")])
+    }
+}

@@ -1,0 +1,201 @@
+import AMCore
+import AMText
+import Testing
+
+extension EngineScene {
+    fileprivate func pageRoute(_ requestID: String, by identity: String = "user:support") throws -> PageRoute
+    {
+        let id = PageSender(identity: identity).pageID(forRequest: requestID)
+        return try PageRoute(to: "rota", pageID: id, in: value.view(), at: now.wall)
+    }
+
+    @discardableResult
+    fileprivate mutating func page(
+        _ requestID: String, by identity: String = "user:support", at second: Double
+    ) throws -> Reply? {
+        advance(to: second)
+        let page = PageRequest(
+            labels: try pageRoute(requestID, by: identity).labels, summary: "Help", link: "",
+            by: PageSender(identity: identity), named: identity)
+        let id = request()
+        turn([.page(page, id)])
+        return replies[id]
+    }
+
+    fileprivate var storedPages: [StoredPage] { StoredPage.all(in: value.view().alerts, value.view().labels) }
+
+    fileprivate mutating func resolvePages(at second: Double) {
+        advance(to: second)
+        turn([.resolve(Resolution(of: storedPages.map(\.alert), by: "me"), request())])
+    }
+
+    fileprivate func isInhibited(_ name: String) -> Bool {
+        let view = value.view()
+        var reader = StatusReader(view, at: now.wall)
+        return view.select(AlertQuery(), at: now.wall).contains { slot in
+            view.alerts[slot].map { view.labels.set($0.labels)["alertname"] } == name
+                && reader.status(of: slot).inhibitedBy != nil
+        }
+    }
+}
+
+struct ManualPageTests {
+    private static let day: Double = 86_400
+
+    private static func matchers(_ text: String) throws -> [Matcher] {
+        try MatcherParser(dialect: .fallback).parseList(text, origin: .config).result.get()
+    }
+
+    private static func settings(inhibiting target: String? = nil) throws -> Settings {
+        var settings = Settings.onCall(
+            repeatAfter: 1_000_000, steps: [.to("backup", after: 50)], route: { $0.receiver = "rota" })
+        if let target {
+            settings.inhibitRules = [
+                InhibitRule(
+                    source: try matchers("severity=critical"), target: try matchers(target), equal: ["team"])
+            ]
+        }
+        return settings
+    }
+
+    @Test func `a page escalates, and a second one notifies while the first is acknowledged`() throws {
+        var scene = EngineScene(try Self.settings())
+        try scene.page("1", at: 0)
+        scene.acknowledge("ManualPage", 70...1_000)
+        try scene.page("2", at: 80)
+        let sent = scene.pages(until: 170, after: 0).map {
+            $0.split(separator: " ").prefix(2).joined(separator: " ")
+        }
+        #expect(sent == ["10 one", "60 backup", "160 one"])
+    }
+
+    @Test(arguments: [1, 3_600, 80_000] as [Double], [false, true])
+    func `a retry neither extends a page nor raises a resolved one`(delay: Double, isResolved: Bool) throws {
+        var scene = EngineScene(try Self.settings())
+        try scene.page("1", at: 0)
+        if isResolved { scene.resolvePages(at: 20) }
+        let before = scene.storedPages.map(\.alert.times.endsAt)
+        scene.advance(to: 20 + min(delay, 3_600))
+        scene.restart(after: 20 + delay - scene.seconds)
+        #expect(try scene.page("1", at: 20 + delay) == .done)
+        #expect(scene.storedPages.map(\.alert.times.endsAt) == before)
+    }
+
+    @Test func `the rate limit holds for each sender, also for resolved pages, and ends with its window`()
+        throws
+    {
+        var scene = EngineScene(try Self.settings())
+        for number in 0..<ManualPage.maxPerWindow { try scene.page("\(number)", at: Double(number)) }
+        scene.resolvePages(at: 30)
+        let refusal = "too many pages: the limit for one sender is 20 in 10m; try again in 1m1s"
+        #expect(try scene.page("late", at: 540) == .refused(refusal))
+        #expect(try scene.page("late", by: "token:support", at: 540) == .done)
+        #expect(try scene.page("late", at: 601) == .done)
+    }
+
+    @Test func `a page inhibits nothing, also after a restart or a reload, unlike an alert of its name`()
+        throws
+    {
+        var scene = EngineScene(try Self.settings(inhibiting: "alertname=Slow"))
+        scene.fire("Slow", at: 0)
+        try scene.page("1", at: 0)
+        #expect(!scene.isInhibited("Slow"))
+        scene.restart()
+        #expect(!scene.isInhibited("Slow"))
+        scene.turn([.reload(try Self.settings(inhibiting: "alertname=~S.*"), generation: 1)])
+        #expect(!scene.isInhibited("Slow"))
+        scene.post(["alertname": "ManualPage", "severity": "critical"])
+        #expect(scene.isInhibited("Slow"))
+    }
+
+    @Test(arguments: [
+        ("alertname=~.+", "", false), ("alertname=ManualPage", "", true),
+        ("alertname=ManualPage", "db", false),
+    ])
+    func `a page is inhibited like any alert, and its preview says so`(
+        target: String, team: String, isInhibited: Bool
+    ) throws {
+        var scene = EngineScene(try Self.settings(inhibiting: target))
+        scene.post(
+            LabelSet(
+                [Label("alertname", "Down"), Label("severity", "critical"), Label("team", team)].filter {
+                    !$0.value.isEmpty
+                }))
+        let preview = PagePreview(try scene.pageRoute("1"), in: scene.value.view(), at: scene.now.wall)
+        try scene.page("1", at: 0)
+        #expect(scene.isInhibited("ManualPage") == isInhibited)
+        #expect(preview.pages.isEmpty == isInhibited)
+    }
+
+    @Test func `a page is no beat`() throws {
+        var settings = try Self.settings()
+        settings.heartbeats = [
+            Heartbeat(
+                name: "prometheus", matchers: try Self.matchers("severity=critical"), timeout: .seconds(200))
+        ]
+        var scene = EngineScene(settings)
+        try scene.page("1", at: 150)
+        #expect(scene.pages(until: 300).contains { $0.contains("+HeartbeatMissing") })
+    }
+
+    @Test(arguments: [nil, 1_000...2_000, 86_000...86_390, 86_000...90_000] as [ClosedRange<Double>?])
+    func `a page fires for a day and then times out, whenever the server is down`(
+        downtime: ClosedRange<Double>?
+    ) throws {
+        var options = EngineOptions(dispatchAt: EngineScene.epoch.steady)
+        options.resolveGrace = .hours(2)
+        options.limits.aliveInterval = .minutes(10)
+        var settings = try Self.settings()
+        settings.route.groupInterval = .hours(1)
+        var scene = EngineScene(settings, options: options)
+        try scene.page("1", at: 0)
+        if let downtime {
+            scene.advance(to: downtime.lowerBound)
+            scene.restart(after: downtime.upperBound - downtime.lowerBound)
+            options.dispatchAt = scene.now.steady
+            scene.restart(options)
+        }
+        scene.advance(to: max(scene.seconds, Self.day - 1))
+        let life = scene.storedPages.map { scene.value.view().life(of: $0.alert.times, at: scene.now.wall) }
+        #expect(life == [scene.seconds < Self.day ? .firing : .resolved])
+        scene.advance(to: max(scene.seconds, Self.day) + 601)
+        #expect(scene.value.view().select(AlertQuery(), at: scene.now.wall).isEmpty)
+        scene.advance(to: scene.seconds + 3_600)
+        let last = scene.notifications.last?.notification.alerts.first
+        #expect(last?.annotations[EndAnnotation.cause] == "timed out")
+    }
+
+    /// What has happened before the page at second 130.
+    enum Before: CaseIterable { case nothing, firing, acknowledged, resolved, silenced, overridden }
+
+    @Test(arguments: Before.allCases)
+    func `the preview has the first notification of each receiver`(before: Before) throws {
+        var scene = EngineScene(try Self.settings())
+        if [.firing, .acknowledged, .resolved].contains(before) { scene.fire("A", at: 0) }
+        switch before {
+        case .nothing, .firing: break
+        case .acknowledged: scene.acknowledge("A", 20...10_000)
+        case .resolved: scene.resolve("A", at: 120)
+        case .silenced: scene.set(SilenceDraft("Manual.*", 0...500), at: 0)
+        case .overridden:
+            var draft = SilenceDraft("", 0...10_000, [SilenceAnnotation.override: "two"])
+            draft.matchers = [.init(name: Override.receiverLabel, value: "rota", op: .equal)]
+            scene.set(draft, at: 0)
+        }
+        scene.advance(to: 130)
+        let preview = PagePreview(try scene.pageRoute("1"), in: scene.value.view(), at: scene.now.wall)
+        try scene.page("1", at: 130)
+        scene.advance(to: 1_000)
+        var listed = Set<String>()
+        let sent = scene.notifications.filter {
+            $0.at > 130 && $0.notification.page.contains("+ManualPage")
+                && listed.insert($0.notification.receiver).inserted
+        }
+        let expected = sent.prefix(2).map { "\(Int($0.at)) \($0.notification.receiver)" }
+        let promised = preview.pages.map {
+            "\(Int(($0.dueAt - scene.wall(0)).inSeconds)) \($0.integration.receiver)"
+        }
+        #expect(promised == expected)
+        #expect(preview.obstacles.isEmpty == [.nothing, .overridden].contains(before))
+    }
+}
