@@ -75,8 +75,14 @@ static const unsigned char ui_js_actions_clipboard_js[] = {
 static const unsigned char ui_js_actions_overrides_js[] = {
 #embed "ui/js/actions/overrides.js"
 };
+static const unsigned char ui_js_actions_pages_js[] = {
+#embed "ui/js/actions/pages.js"
+};
 static const unsigned char ui_js_actions_silences_js[] = {
 #embed "ui/js/actions/silences.js"
+};
+static const unsigned char ui_js_actions_swap_js[] = {
+#embed "ui/js/actions/swap.js"
 };
 static const unsigned char ui_js_actions_write_js[] = {
 #embed "ui/js/actions/write.js"
@@ -113,6 +119,9 @@ static const unsigned char ui_js_components_lane_js[] = {
 };
 static const unsigned char ui_js_components_line_js[] = {
 #embed "ui/js/components/line.js"
+};
+static const unsigned char ui_js_components_page_status_js[] = {
+#embed "ui/js/components/page-status.js"
 };
 static const unsigned char ui_js_components_resolve_js[] = {
 #embed "ui/js/components/resolve.js"
@@ -164,6 +173,9 @@ static const unsigned char ui_js_data_load_js[] = {
 };
 static const unsigned char ui_js_data_navigation_js[] = {
 #embed "ui/js/data/navigation.js"
+};
+static const unsigned char ui_js_data_own_shifts_js[] = {
+#embed "ui/js/data/own-shifts.js"
 };
 static const unsigned char ui_js_data_preferences_js[] = {
 #embed "ui/js/data/preferences.js"
@@ -273,8 +285,14 @@ static const unsigned char ui_js_model_labels_js[] = {
 static const unsigned char ui_js_model_lines_js[] = {
 #embed "ui/js/model/lines.js"
 };
+static const unsigned char ui_js_model_manual_page_js[] = {
+#embed "ui/js/model/manual-page.js"
+};
 static const unsigned char ui_js_model_mutes_js[] = {
 #embed "ui/js/model/mutes.js"
+};
+static const unsigned char ui_js_model_own_shifts_js[] = {
+#embed "ui/js/model/own-shifts.js"
 };
 static const unsigned char ui_js_model_paging_js[] = {
 #embed "ui/js/model/paging.js"
@@ -402,6 +420,9 @@ static const unsigned char ui_js_pages_on_call_chains_js[] = {
 static const unsigned char ui_js_pages_on_call_heartbeats_js[] = {
 #embed "ui/js/pages/on-call/heartbeats.js"
 };
+static const unsigned char ui_js_pages_on_call_own_js[] = {
+#embed "ui/js/pages/on-call/own.js"
+};
 static const unsigned char ui_js_pages_on_call_page_js[] = {
 #embed "ui/js/pages/on-call/page.js"
 };
@@ -513,7 +534,9 @@ static const am_webui_file files[] = {
     {"js/actions/alerts.js", "text/javascript; charset=utf-8", ui_js_actions_alerts_js, sizeof ui_js_actions_alerts_js},
     {"js/actions/clipboard.js", "text/javascript; charset=utf-8", ui_js_actions_clipboard_js, sizeof ui_js_actions_clipboard_js},
     {"js/actions/overrides.js", "text/javascript; charset=utf-8", ui_js_actions_overrides_js, sizeof ui_js_actions_overrides_js},
+    {"js/actions/pages.js", "text/javascript; charset=utf-8", ui_js_actions_pages_js, sizeof ui_js_actions_pages_js},
     {"js/actions/silences.js", "text/javascript; charset=utf-8", ui_js_actions_silences_js, sizeof ui_js_actions_silences_js},
+    {"js/actions/swap.js", "text/javascript; charset=utf-8", ui_js_actions_swap_js, sizeof ui_js_actions_swap_js},
     {"js/actions/write.js", "text/javascript; charset=utf-8", ui_js_actions_write_js, sizeof ui_js_actions_write_js},
     {"js/components/acknowledge-all.js", "text/javascript; charset=utf-8", ui_js_components_acknowledge_all_js, sizeof ui_js_components_acknowledge_all_js},
     {"js/components/alert-buttons.js", "text/javascript; charset=utf-8", ui_js_components_alert_buttons_js, sizeof ui_js_components_alert_buttons_js},
@@ -526,6 +549,7 @@ static const am_webui_file files[] = {
     {"js/components/freshness.js", "text/javascript; charset=utf-8", ui_js_components_freshness_js, sizeof ui_js_components_freshness_js},
     {"js/components/lane.js", "text/javascript; charset=utf-8", ui_js_components_lane_js, sizeof ui_js_components_lane_js},
     {"js/components/line.js", "text/javascript; charset=utf-8", ui_js_components_line_js, sizeof ui_js_components_line_js},
+    {"js/components/page-status.js", "text/javascript; charset=utf-8", ui_js_components_page_status_js, sizeof ui_js_components_page_status_js},
     {"js/components/resolve.js", "text/javascript; charset=utf-8", ui_js_components_resolve_js, sizeof ui_js_components_resolve_js},
     {"js/components/sign-in.js", "text/javascript; charset=utf-8", ui_js_components_sign_in_js, sizeof ui_js_components_sign_in_js},
     {"js/components/signs.js", "text/javascript; charset=utf-8", ui_js_components_signs_js, sizeof ui_js_components_signs_js},
@@ -543,6 +567,7 @@ static const am_webui_file files[] = {
     {"js/data/json.js", "text/javascript; charset=utf-8", ui_js_data_json_js, sizeof ui_js_data_json_js},
     {"js/data/load.js", "text/javascript; charset=utf-8", ui_js_data_load_js, sizeof ui_js_data_load_js},
     {"js/data/navigation.js", "text/javascript; charset=utf-8", ui_js_data_navigation_js, sizeof ui_js_data_navigation_js},
+    {"js/data/own-shifts.js", "text/javascript; charset=utf-8", ui_js_data_own_shifts_js, sizeof ui_js_data_own_shifts_js},
     {"js/data/preferences.js", "text/javascript; charset=utf-8", ui_js_data_preferences_js, sizeof ui_js_data_preferences_js},
     {"js/data/query.js", "text/javascript; charset=utf-8", ui_js_data_query_js, sizeof ui_js_data_query_js},
     {"js/data/resolved.js", "text/javascript; charset=utf-8", ui_js_data_resolved_js, sizeof ui_js_data_resolved_js},
@@ -579,7 +604,9 @@ static const am_webui_file files[] = {
     {"js/model/label-order.js", "text/javascript; charset=utf-8", ui_js_model_label_order_js, sizeof ui_js_model_label_order_js},
     {"js/model/labels.js", "text/javascript; charset=utf-8", ui_js_model_labels_js, sizeof ui_js_model_labels_js},
     {"js/model/lines.js", "text/javascript; charset=utf-8", ui_js_model_lines_js, sizeof ui_js_model_lines_js},
+    {"js/model/manual-page.js", "text/javascript; charset=utf-8", ui_js_model_manual_page_js, sizeof ui_js_model_manual_page_js},
     {"js/model/mutes.js", "text/javascript; charset=utf-8", ui_js_model_mutes_js, sizeof ui_js_model_mutes_js},
+    {"js/model/own-shifts.js", "text/javascript; charset=utf-8", ui_js_model_own_shifts_js, sizeof ui_js_model_own_shifts_js},
     {"js/model/paging.js", "text/javascript; charset=utf-8", ui_js_model_paging_js, sizeof ui_js_model_paging_js},
     {"js/model/peers.js", "text/javascript; charset=utf-8", ui_js_model_peers_js, sizeof ui_js_model_peers_js},
     {"js/model/permission.js", "text/javascript; charset=utf-8", ui_js_model_permission_js, sizeof ui_js_model_permission_js},
@@ -622,6 +649,7 @@ static const am_webui_file files[] = {
     {"js/pages/history/time-range.js", "text/javascript; charset=utf-8", ui_js_pages_history_time_range_js, sizeof ui_js_pages_history_time_range_js},
     {"js/pages/on-call/chains.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_chains_js, sizeof ui_js_pages_on_call_chains_js},
     {"js/pages/on-call/heartbeats.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_heartbeats_js, sizeof ui_js_pages_on_call_heartbeats_js},
+    {"js/pages/on-call/own.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_own_js, sizeof ui_js_pages_on_call_own_js},
     {"js/pages/on-call/page.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_page_js, sizeof ui_js_pages_on_call_page_js},
     {"js/pages/on-call/schedule.js", "text/javascript; charset=utf-8", ui_js_pages_on_call_schedule_js, sizeof ui_js_pages_on_call_schedule_js},
     {"js/pages/receiver/group.js", "text/javascript; charset=utf-8", ui_js_pages_receiver_group_js, sizeof ui_js_pages_receiver_group_js},

@@ -8,7 +8,7 @@ import shutil
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, Self
 
@@ -40,6 +40,7 @@ class Deployment(contextlib.ExitStack):
         super().__init__()
         receiver = self.enter_context(Listener(Receiver))
         configuration = (SHOP / file).read_text().replace("RECEIVER/", f"{receiver.url}/")
+        configuration = configuration.replace("START", f"{datetime.now(UTC) - timedelta(days=2):%F} 09:00")
         if program == ALERTMANAGER:
             configuration = re.sub(r".*# own\n", "", configuration)
         self.prefix = prefix

@@ -62,7 +62,7 @@ interface ApiBootstrap {
   /** The request had no credentials, and an access file lets anyone read. */
   anonymous?: true;
   /** Missing with a server that knows no rights. */
-  can?: ("override" | "read" | "reload" | "send" | "silence")[];
+  can?: ("override" | "page" | "read" | "reload" | "send" | "silence")[];
   confinedTo?: Partial<Record<"silence" | "override", { matchers: ApiMatcher[] }[]>>;
   silencePolicy?: ApiSilencePolicy;
 }
@@ -233,6 +233,55 @@ interface ApiOnCall {
     endsAt: string | null;
     override?: { replaces: string };
   }[];
+}
+
+interface ApiOwnShifts {
+  user: string;
+  /** The user's receiver; empty if they have none. */
+  member: string;
+  shifts: { receiver: string; startsAt?: string; endsAt?: string }[];
+  calendarURL?: string;
+}
+
+interface ApiSwap {
+  shifts: { receiver: string; member: string; startsAt: string; endsAt: string }[];
+  warnings: string[];
+}
+
+interface ApiPageOutlook {
+  receiver: string;
+  forecast: {
+    receiver: string;
+    member?: string;
+    integration: string;
+    medium?: string;
+    at: string;
+    if?: string;
+  }[];
+  obstacles: {
+    type: "silence" | "inhibition" | "timeInterval" | "groupInterval";
+    cause?: string;
+    until?: string;
+  }[];
+  onlyThisNode: boolean;
+}
+
+interface ApiPage extends ApiPageOutlook {
+  id: string;
+  summary: string;
+  startsAt: string;
+  state: "pending" | "failing" | "delivered" | "acknowledged" | "resolved";
+  deliveries: {
+    receiver: string;
+    integration: string;
+    medium?: string;
+    at: string;
+    delivered: boolean;
+    error?: string;
+  }[];
+  acknowledgedBy?: string;
+  resolvedBy?: string;
+  resolvable: boolean;
 }
 
 interface ApiChain {

@@ -6,6 +6,7 @@ import { showToast } from "../components/toast.js";
 import { now } from "../data/clock.js";
 import { connection } from "../data/connection.js";
 import { API_V2, request } from "../data/http.js";
+import { ownShifts } from "../data/own-shifts.js";
 import { calendar } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
@@ -19,7 +20,7 @@ import { applyChanges, deleteSilence, postSilence, undoChanges } from "./write.j
 const MOST_SHIFTS = 30;
 
 /**
- * Asks who takes over, and for what time. It offers the rest of the current shift first.
+ * Asks who takes over, and for what time. It offers the user, and the first shift that is not theirs already.
  * @param {ApiOnCall} schedule from now on
  * @param {ApiOnCall[]} all their participants can stand in too
  */
@@ -34,7 +35,8 @@ export function takeOver(schedule, all) {
     const until = calendar.toField(Number.isFinite(to) ? to : start + DAY);
     Object.assign(form, { shift: index, from: calendar.toField(start), until });
   };
-  chooseShift("0");
+  const firstOfOthers = shifts.findIndex(({ member }) => member !== form.member);
+  chooseShift(String(Math.max(firstOfOthers, 0)));
   openDialog({
     title: `Take over ${schedule.receiver}`,
     action: "Take over",
@@ -81,10 +83,10 @@ export function reportAbsence(schedule, all) {
 }
 
 /**
- * Empty unless the user is signed in under one of these names: a guess would page somebody else.
+ * Empty unless the user's receiver is one of these: a guess would page somebody else.
  * @param {string[]} names
  */
-const ownName = (names) => names.find((name) => name === store.user) ?? "";
+const ownName = (names) => names.find((name) => name === (ownShifts()?.member ?? store.user)) ?? "";
 
 /**
  * @template {string} Key

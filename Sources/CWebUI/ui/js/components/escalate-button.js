@@ -50,7 +50,9 @@ function confirmEscalation(alerts) {
   const author = { name: "" };
   /** @type {EscalationPreview} */
   let preview = { text: "Finding out who is next…" };
-  previewEscalation(url).then((loaded) => {
+  previewEscalation(
+    withQuery(`${API_OWN}/alerts/escalate`, { ...query, createdBy: store.user || null }),
+  ).then((loaded) => {
     preview = loaded;
     redraw();
   });

@@ -115,6 +115,10 @@ class Store extends EventTarget {
     return this.canWrite && this.has("ack");
   }
 
+  get canPage() {
+    return this.has("pages") && Boolean(this.server.can?.includes("page"));
+  }
+
   get user() {
     return this.server.user || settings.creator;
   }

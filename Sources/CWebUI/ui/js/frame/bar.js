@@ -8,12 +8,14 @@ import { offersSignIn, signInLink, signInMenu } from "../components/sign-in.js";
 import { severitySign } from "../components/signs.js";
 import { connection } from "../data/connection.js";
 import { address, navigate } from "../data/navigation.js";
-import { toggleTheme } from "../data/preferences.js";
+import { ownShifts } from "../data/own-shifts.js";
+import { calendar, toggleTheme } from "../data/preferences.js";
 import { store } from "../data/store.js";
 import { h } from "../dom/h.js";
 import { focusOn } from "../dom/render.js";
 import { writeFilter } from "../filter/terms.js";
 import { withQuery } from "../model/address.js";
+import { dutySentence } from "../model/own-shifts.js";
 import { formatNumber } from "../text/words.js";
 import { savedViewsMenu } from "./saved-views.js";
 import { showShortcuts } from "./shortcut-list.js";
@@ -65,6 +67,7 @@ export function topBar() {
     ),
     h(
       "div.bar-end",
+      dutyBadge(),
       freshness(),
       current === "alerts" &&
         iconButton("find", "Find alerts", () => focusOn("filter"), { class: "phone-only" }),
@@ -74,6 +77,18 @@ export function topBar() {
         h("span.faint.not-phone", { title: store.permission.explanation }, "Read-only"),
       offersSignIn() && signInLink("button not-phone"),
     ),
+  );
+}
+
+function dutyBadge() {
+  const sentence = dutySentence(ownShifts(), calendar);
+  return (
+    sentence &&
+    h(
+      "a.on-duty",
+      { href: "#/on-call", title: sentence },
+      h("span", icon("oncall"), h("span", "You are on call")),
+    )
   );
 }
 

@@ -48,6 +48,38 @@ export function standInsFor(schedule, all) {
 }
 
 /**
+ * The shifts that have an end, in the schedules that the user may change; by their start.
+ * @param {ApiOnCall[]} schedules
+ */
+export function shiftsToSwap(schedules) {
+  return schedules
+    .filter((schedule) => standInsFor(schedule, schedules).length > 0)
+    .flatMap((schedule) => shiftsOf(schedule).map((shift) => ({ ...shift, receiver: schedule.receiver })))
+    .filter(({ to }) => Number.isFinite(to))
+    .sort((a, b) => Math.max(a.from, 0) - Math.max(b.from, 0));
+}
+
+/**
+ * The shifts for which one can be exchanged: those of its own schedule first, then those of the colleagues there in
+ * other schedules.
+ * @param {Shift & {receiver: string}} own
+ * @param {ApiOnCall[]} schedules
+ */
+export function swapPartners(own, schedules) {
+  const byName = new Map(schedules.map((schedule) => [schedule.receiver, schedule]));
+  /**
+   * @param {string} member
+   * @param {string} receiver
+   */
+  const mayTake = (member, receiver) => byName.get(receiver)?.standIns?.includes(member) ?? true;
+  const colleagues = schedules.filter(({ receiver }) => receiver === own.receiver).flatMap(peopleOf);
+  return shiftsToSwap(schedules)
+    .filter(({ member }) => member !== own.member && colleagues.includes(member))
+    .filter(({ member, receiver }) => mayTake(member, own.receiver) && mayTake(own.member, receiver))
+    .sort((a, b) => Number(b.receiver === own.receiver) - Number(a.receiver === own.receiver));
+}
+
+/**
  * Those that name the receiver or, without a receiver, one of its participants or stand-ins; by their start.
  * @param {ApiOnCall} schedule
  * @param {Silence[]} overrides

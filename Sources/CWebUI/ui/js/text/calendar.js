@@ -123,6 +123,32 @@ export class Calendar {
   }
 
   /**
+   * "18 January"
+   * @param {number} time
+   */
+  longDate(time) {
+    return this.#inWords(time, { day: "numeric", month: "long" });
+  }
+
+  /**
+   * "09:00" today, "Monday 09:00" within a week, otherwise "18 January 09:00".
+   * @param {number} time in the future
+   */
+  longMoment(time) {
+    const days = this.#dayNumber(time) - this.#dayNumber(this.now());
+    if (days === 0) return this.clock(time);
+    return `${days < 7 ? this.#inWords(time, { weekday: "long" }) : this.longDate(time)} ${this.clock(time)}`;
+  }
+
+  /**
+   * @param {number} time
+   * @param {Intl.DateTimeFormatOptions} parts
+   */
+  #inWords(time, parts) {
+    return new Date(this.toWall(time)).toLocaleDateString("en-GB", { ...parts, timeZone: "UTC" });
+  }
+
+  /**
    * "03:12" today, "Fri 03:12" within a week, otherwise with the date.
    * @param {number | string} when
    */

@@ -1,6 +1,7 @@
 // One alert: what is wrong, why it is quiet, who was notified, and what comes next.
 
 import { acknowledge, copyAlertMenu, restOfGroup, silenceLink } from "../../actions/alerts.js";
+import { pageAboutAlert } from "../../actions/pages.js";
 import {
   acknowledgeButton,
   linkButtons,
@@ -14,6 +15,7 @@ import { escalateButton } from "../../components/escalate-button.js";
 import { labelFilterProps } from "../../components/filter-chips.js";
 import { lane, timeScale } from "../../components/lane.js";
 import { labelWords } from "../../components/line.js";
+import { followPage } from "../../components/page-status.js";
 import { resolveButton } from "../../components/resolve.js";
 import { alertSign } from "../../components/signs.js";
 import { endingText, storySign } from "../../components/story.js";
@@ -31,6 +33,7 @@ import { comingEvents, explainGroup, pastEvents } from "../../model/explain.js";
 import { leadingGroup, membersOf, unacknowledged } from "../../model/groups.js";
 import { orderedLabels } from "../../model/labels.js";
 import { textsOf } from "../../model/lines.js";
+import { PAGE_ID_LABEL } from "../../model/manual-page.js";
 import { describeRecord } from "../../model/records.js";
 import { storiesOf } from "../../model/story.js";
 import { formatDuration } from "../../text/duration.js";
@@ -184,6 +187,7 @@ function actionButtons(alert, facts) {
     .own(members)
     .some((other) => other !== alert && other.state === "firing");
   const host = isOwn && store.silenceChoices(alert).find(({ id }) => id === "host");
+  const pageId = alert.labels[PAGE_ID_LABEL];
   return [
     commentField(alert, members),
     h(
@@ -199,6 +203,8 @@ function actionButtons(alert, facts) {
       silenceButton([alert]),
       host && button(host.label.replace("This", "Silence"), () => navigate(silenceLink([alert], "host"))),
       facts.isResolvable && resolveButton(alert),
+      store.canPage && pageId && button("Show delivery", () => followPage(pageId)),
+      store.canPage && button("Page another team", () => pageAboutAlert(alert)),
       linkButtons(alert.annotations, alert.raw.generatorURL),
     ),
     noteIfForeign(members),

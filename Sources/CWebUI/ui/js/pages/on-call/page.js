@@ -4,20 +4,24 @@ import { copyText } from "../../actions/clipboard.js";
 import { pageHead } from "../../components/content.js";
 import { button, choice, iconButton, searchField } from "../../components/controls.js";
 import { menuButton } from "../../components/dialog.js";
+import { pagePollCount } from "../../components/page-status.js";
 import { showToast } from "../../components/toast.js";
 import { now } from "../../data/clock.js";
 import { API_OWN, getJson } from "../../data/http.js";
 import { address, changeQuery, chosenInQuery } from "../../data/navigation.js";
+import { ownShifts, ownShiftsError } from "../../data/own-shifts.js";
 import { calendar, settings } from "../../data/preferences.js";
 import { Query } from "../../data/query.js";
 import { store } from "../../data/store.js";
 import { h } from "../../dom/h.js";
 import { unique } from "../../model/collections.js";
+import { ownHeadline } from "../../model/own-shifts.js";
 import { isoTime, parseTime } from "../../text/calendar.js";
 import { SECOND, WEEK } from "../../text/duration.js";
 import { listWords, messageOf, plural } from "../../text/words.js";
 import { chainList } from "./chains.js";
 import { heartbeatList } from "./heartbeats.js";
+import { identityNote, ownPagesView, ownShiftsView } from "./own.js";
 import { scheduleView } from "./schedule.js";
 
 const CALENDAR_VIEWS = { weeks: "Weeks", days: "Days" };
@@ -30,6 +34,10 @@ export class OnCallPage {
   #chains = new Query(() => getJson(`${API_OWN}/escalations`));
   /** @type {Query<number, ApiHeartbeat[]>} */
   #heartbeats = new Query(() => getJson(`${API_OWN}/heartbeats`));
+  /** @type {Query<[string, number], {pages: ApiPage[]}>} */
+  #pages = new Query(([name]) => getJson(`${API_OWN}/pages`, { createdBy: name || null }));
+  /** @type {ApiPage[]} */
+  #knownPages = [];
 
   view() {
     if (!store.has("escalations"))
@@ -41,7 +49,14 @@ export class OnCallPage {
     const heartbeats = store.has("heartbeats")
       ? (this.#heartbeats.read(Math.floor(now() / (30 * SECOND))) ?? this.#heartbeats.latest ?? [])
       : [];
-    const error = this.#shifts.error || this.#chains.error || this.#heartbeats.error;
+    const own = ownShifts();
+    const pages = this.#ownPages();
+    const error =
+      this.#shifts.error ||
+      this.#chains.error ||
+      this.#heartbeats.error ||
+      this.#pages.error ||
+      ownShiftsError();
     if (!chains || (store.has("oncall") && !shifts)) return pageHead("On call", error || "Loading…");
     const current = shifts?.current ?? [];
     const size = current.length + chains.routes.length + heartbeats.length;
@@ -50,19 +65,27 @@ export class OnCallPage {
     const isFound = (/** @type {string[]} */ words) => words.join(" ").toLowerCase().includes(text);
     const schedules = current.filter(({ receiver, members }) => isFound([receiver, ...members]));
     const parts = [
+      ...(text ? [] : [...ownPagesView(pages), ownShiftsView(own, current)]),
       ...(shifts ? schedules.map((one) => scheduleView(one, shifts, chains.routes)) : []),
       chainList(chains, current, isFound),
       heartbeatList(heartbeats.filter(({ name }) => isFound([name]))),
     ].filter(Boolean);
     return [
       pageHead(
-        onCallHeading(schedules),
-        error ? h("span.bad", error) : onCallNote(shifts?.sheet, heartbeats),
+        ownHeadline(own, calendar) || onCallHeading(schedules),
+        error ? h("span.bad", error) : [onCallNote(shifts?.sheet, heartbeats), identityNote(own)],
         shifts && calendarControls(sheet, current),
       ),
       (text || size > 8) && h("div.find-bar", searchField("Search receivers, participants and heartbeats")),
       h("div.split", h("div", parts.length > 0 ? parts : h("p.pad.soft", "Nothing has this name."))),
     ];
+  }
+
+  #ownPages() {
+    if (!store.canPage) return [];
+    const answer = this.#pages.read([store.user, this.#knownPages.length > 0 ? pagePollCount() : 0]);
+    this.#knownPages = (answer ?? this.#pages.latest)?.pages ?? this.#knownPages;
+    return this.#knownPages;
   }
 }
 

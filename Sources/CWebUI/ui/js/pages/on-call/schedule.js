@@ -1,6 +1,7 @@
 // One on-call receiver: who has its shift, its overrides, and its calendar.
 
 import { endOverride, reportAbsence, takeOver } from "../../actions/overrides.js";
+import { pageSchedule } from "../../actions/pages.js";
 import { linkedText, timeText } from "../../components/content.js";
 import { button } from "../../components/controls.js";
 import { percentOf, placeIn } from "../../components/lane.js";
@@ -51,6 +52,7 @@ export function scheduleView(schedule, { current, shown, sheet }, routes) {
       gap && h("p.no-backup", "No backup", gap.from > now() && [" from ", timeText(gap.from)], until(gap)),
       h(
         "div.actions",
+        store.canPage && button("Page", () => pageSchedule(receiver)),
         mayChange && button("Take over", () => takeOver(schedule, current)),
         mayChange && button("Away", () => reportAbsence(schedule, current)),
         h("a.button.bare", { href: withQuery("#/routes", { find: receiver }) }, "Its routes"),

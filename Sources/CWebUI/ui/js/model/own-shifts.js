@@ -1,0 +1,45 @@
+// The user's own shifts, in words.
+
+import { listWords } from "../text/words.js";
+
+/**
+ * Those that are not over, by their start.
+ * @param {ApiOwnShifts | undefined} own
+ * @param {number} time
+ * @returns {(Period & {receiver: string})[]}
+ */
+export function comingShifts(own, time) {
+  return (own?.shifts ?? [])
+    .map(({ receiver, startsAt, endsAt }) => ({
+      receiver,
+      from: startsAt ? Date.parse(startsAt) : -Infinity,
+      to: endsAt ? Date.parse(endsAt) : Infinity,
+    }))
+    .filter(({ to }) => to > time);
+}
+
+/**
+ * "You are on call for db until Monday 09:00", or empty if the user is not on call.
+ * @param {ApiOwnShifts | undefined} own
+ * @param {Calendar} calendar
+ */
+export function dutySentence(own, calendar) {
+  const current = comingShifts(own, calendar.now()).filter(({ from }) => from <= calendar.now());
+  const parts = [...Map.groupBy(current, ({ to }) => to)].map(([to, shifts]) => {
+    const until = Number.isFinite(to) ? ` until ${calendar.longMoment(to)}` : "";
+    return `for ${listWords(shifts.map(({ receiver }) => receiver))}${until}`;
+  });
+  return parts.length > 0 ? `You are on call ${parts.join(", and ")}` : "";
+}
+
+/**
+ * Empty if the user has no shift in sight.
+ * @param {ApiOwnShifts | undefined} own
+ * @param {Calendar} calendar
+ */
+export function ownHeadline(own, calendar) {
+  const [next] = comingShifts(own, calendar.now());
+  if (!next || next.from <= calendar.now()) return dutySentence(own, calendar);
+  const isToday = next.from < calendar.dayAt(calendar.now(), 1);
+  return `Your next shift begins ${isToday ? `today at ${calendar.clock(next.from)}` : `on ${calendar.longDate(next.from)}`}`;
+}
