@@ -85,7 +85,7 @@ import Testing
         #expect(
             runs.map(\.out) == [
                 "add\nexpire\nexport\nextend\nimport\npreview\nquery\nupdate",
-                "help\nalert\nsilence\nack\noncall\nheartbeat\nhistory\ncheck-config\ncluster\nconfig\ntemplate\ntoken\ninbound\nshadow\nping",
+                "help\nalert\nsilence\nack\noncall\npage\nheartbeat\nhistory\ncheck-config\ncluster\nconfig\ntemplate\ntoken\ninbound\nshadow\nping",
                 "show\ntest",
             ])
         #expect(fish.out.contains("complete --command amtool"))
