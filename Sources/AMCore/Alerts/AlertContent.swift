@@ -59,8 +59,6 @@ struct AlertContent: Sendable {
         let labels: LabelRun.Elements
         fileprivate let base: UnsafeRawBufferPointer
 
-        func prefetch() { labels.bytes.prefetch() }
-
         /// How the details become others; nil: they are the same.
         func patch(to new: UnsafeRawBufferPointer) -> DetailsPatch? {
             var details = ByteBuilder()

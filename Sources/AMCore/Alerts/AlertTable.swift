@@ -16,23 +16,9 @@ package struct AlertTable: Sendable {
         .map(AlertSlot.init(rawValue:))
     }
 
-    /// Asks the processor for the alerts that are about to be found. Returns: their likely slots.
-    func prefetch(_ fingerprints: some Collection<Fingerprint>) -> [AlertSlot] {
-        for fingerprint in fingerprints { index.wanted(hash: fingerprint.rawValue).prefetch() }
-        var found: [AlertSlot] = []
-        found.reserveCapacity(fingerprints.count)
-        for fingerprint in fingerprints {
-            guard let raw = index.find(hash: fingerprint.rawValue, { _ in true }) else { continue }
-            let slot = AlertSlot(rawValue: raw)
-            slots.prefetch(slot)
-            found.append(slot)
-        }
-        return found
-    }
-
-    /// Asks the processor for the labels and details of alerts that it has been asked for before.
-    func prefetchContents(of wanted: some Sequence<AlertSlot>) {
-        for slot in wanted { slots[taken: slot].content.unretained.prefetch() }
+    /// The number of these alerts that are in the table.
+    func count(among posted: some Sequence<PostedAlert>) -> Int {
+        posted.count { find($0.fingerprint) != nil }
     }
 
     /// The alert in a slot. Fault: if the slot is free.

@@ -5,11 +5,9 @@ extension Alertmanager {
     /// Receives the alerts of one request, or of a piece of it, in order.
     mutating func storeAlerts(_ batch: AlertBatch, _ request: RequestID) {
         let firstNewGroup = tables.groups.nextNumber
-        let known = tables.alerts.prefetch(batch.alerts.lazy.map { $0.fingerprint })
-        sharing?.prefetch(known)
-        tables.alerts.prefetchContents(of: known)
+        let known = tables.alerts.count(among: batch.alerts)
         // The event of a new alert waits for the history, and must not keep many other alerts in memory.
-        let sharesBytes = batch.isMostlyNew(knowing: known.count) && options.perAlertnameLimit == 0
+        let sharesBytes = batch.isMostlyNew(knowing: known) && options.perAlertnameLimit == 0
         let correction = sharing?.time.correction ?? .zero
         for var posted in batch.alerts {
             if correction != .zero { posted.times.move(by: correction) }

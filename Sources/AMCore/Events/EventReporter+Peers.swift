@@ -44,7 +44,6 @@ extension EventReporter {
     )
         -> [NotifiedAlert]
     {
-        tables.prefetchLabels(of: tables.groups[group].alerts)
         // The event says what the peer has sent, whatever this node knows of the alerts.
         var scratch = ByteBuilder()
         let alerts = tables.groups[group].alerts.map { slot in

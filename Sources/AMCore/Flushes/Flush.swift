@@ -69,7 +69,6 @@ struct Flush: Sendable {
         (repeatInterval, routeLabels) = (entry.route.repeatInterval, entry.route.labels)
         muteTimeIntervals = entry.route.muteTimeIntervals
         activeTimeIntervals = entry.route.activeTimeIntervals
-        tables.prefetchLabels(of: alerts)
         snapshot = [FlushAlert](AlertOrder.sorted(alerts, tables), tables, at: now.wall)
         remaining = Array(snapshot.indices)
     }
@@ -90,7 +89,6 @@ struct Flush: Sendable {
         let before = alerts(of: i)
         var handled: Set<UInt64>?
         var current: [FlushAlert]?
-        for alert in before { tables.alerts.slots.prefetch(alert.slot) }
         for (position, alert) in before.enumerated() {
             let (times, life) = (tables.alerts[alert.slot].times, tables.life(of: alert.slot, at: now))
             guard (life == .resolved) != alert.isResolved || times != alert.times else { continue }

@@ -102,34 +102,23 @@ package struct LabelTable: Sendable {
 
     /// The element of a label; adds the label if it is missing. Adds a reference.
     package mutating func retain(name: UInt32, value: UnsafeRawBufferPointer) -> UInt64 {
-        retain(name: name, value: value, hash: Self.hash(name, value))
-    }
-
-    /// The elements of the labels at the start of an `AlertBody`. Adds a reference to each.
-    mutating func retain(body: UnsafeRawBufferPointer) -> [UInt64] {
-        typealias Wanted = (name: UInt32, value: UnsafeRawBufferPointer, hash: UInt64)
-        var cursor = BodyCursor(body)
-        let count = cursor.varint() ?? 0
-        return withUnsafeTemporaryAllocation(of: Wanted.self, capacity: count) { wanted in
-            // All hashes come first, so that the waits for the index overlap.
-            for i in 0..<count {
-                guard let name = cursor.text(), let value = cursor.text() else {
-                    preconditionFailure("a body ends within its labels")
-                }
-                let id = internName(name, position: i & 63)
-                wanted.initializeElement(at: i, to: (id, value, Self.hash(id, value)))
-                index.wanted(hash: wanted[i].hash).prefetch()
-            }
-            return wanted.prefix(count).map { retain(name: $0.name, value: $0.value, hash: $0.hash) }
-        }
-    }
-
-    private mutating func retain(name: UInt32, value: UnsafeRawBufferPointer, hash: UInt64) -> UInt64 {
+        let hash = Self.hash(name, value)
         guard let known = lookUp(name, value, hash: hash) else {
             return add(name: name, value: value, hash: hash)
         }
         if texts.entries[Int(known)].retain() { live += 1 }
         return UInt64(name) << 32 | UInt64(known)
+    }
+
+    /// The elements of the labels at the start of an `AlertBody`. Adds a reference to each.
+    mutating func retain(body: UnsafeRawBufferPointer) -> [UInt64] {
+        var cursor = BodyCursor(body)
+        return (0..<(cursor.varint() ?? 0)).map { position in
+            guard let name = cursor.text(), let value = cursor.text() else {
+                preconditionFailure("a body ends within its labels")
+            }
+            return retain(name: internName(name, position: position & 63), value: value)
+        }
     }
 
     @inline(never)

@@ -16,10 +16,10 @@ package struct LabelEntry: Sendable, Packable {
 
     package var value: String { packed.read { String(decoding: $0, as: UTF8.self) } }
 
-    /// Adds a reference, which a slot is likely to follow. Returns: whether it is the only one.
+    /// Adds a reference.
+    /// - Returns: Whether it is the only one.
     @inline(always)
     mutating func retain() -> Bool {
-        slots.wanted.prefetch()
         users += 1
         return users == 1
     }

@@ -20,12 +20,6 @@ package struct TextIndex: Sendable {
         position(hash: hash, isSame).map { entries[$0].id }
     }
 
-    /// The memory that `find` will read.
-    @inline(always)
-    func wanted(hash: UInt64) -> WantedBytes {
-        WantedBytes(of: entries, offset: home(Self.tag(hash)) * MemoryLayout<Entry>.stride, count: 64)
-    }
-
     /// Adds a number that is not in the table.
     package mutating func insert(_ id: UInt32, hash: UInt64) {
         used += 1

@@ -56,12 +56,9 @@ extension AlertSharing {
     mutating func answerOffers(of message: PeerMessage, _ reader: AlertReader) {
         var reply = header()
         reply.answeredNumber = message.offerNumber
-        for piece in message.offers.prefetchedPieces {
-            prefetch(reader.alerts.prefetch(piece.lazy.map { $0.fingerprint }))
-            for offer in piece {
-                let slot = reader.alerts.find(offer.fingerprint)
-                if slot.map({ lacks(offer, $0) }) ?? true { reply.accepted.append(offer.fingerprint) }
-            }
+        for offer in message.offers {
+            let slot = reader.alerts.find(offer.fingerprint)
+            if slot.map({ lacks(offer, $0) }) ?? true { reply.accepted.append(offer.fingerprint) }
         }
         send(reply, to: [message.from])
     }

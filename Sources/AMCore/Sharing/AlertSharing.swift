@@ -160,14 +160,6 @@ struct AlertSharing: Sendable {
 
     func entry(_ slot: AlertSlot) -> SharedAlert? { slot < entries.endIndex ? entries[slot] : nil }
 
-    /// Asks the processor for the entries of some alerts.
-    func prefetch(_ slots: [AlertSlot]) {
-        for slot in slots where slot < entries.endIndex { entries.prefetch(slot) }
-        for slot in slots where slot < entries.endIndex && entries[slot] != nil {
-            WantedBytes(of: entries[taken: slot].registers.all, offset: -24, count: 128).prefetch()
-        }
-    }
-
     /// When an alert counts as resolved in a notification. It changes with `begin` and `handle`.
     ///
     /// A client may post to any node, and the others receive the refresh from that node. So the end that this

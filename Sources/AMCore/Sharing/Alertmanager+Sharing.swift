@@ -25,11 +25,7 @@ extension Alertmanager {
             pass(.share(data, alerts: message.records.count, to: names, isCompact: isCompact))
         case .sendWhenWritten(let messages, let name): pending.add(.share(messages, to: name))
         case .merge(let records, let origins):
-            for piece in records.prefetchedPieces {
-                let known = tables.alerts.prefetch(piece.lazy.map { $0.fingerprint })
-                sharing?.prefetch(known)
-                for record in piece { merge(record, origins: origins) }
-            }
+            for record in records { merge(record, origins: origins) }
         case .log(let line): log(line)
         }
     }

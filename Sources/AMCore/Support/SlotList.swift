@@ -23,11 +23,6 @@ package struct SlotList<Element: CompactIndex>: Sendable, Hashable, RandomAccess
         return index == 0 ? first : rest[index - 1]
     }
 
-    /// The count, which `append` will need.
-    var wanted: WantedBytes {
-        @inline(always) get { WantedBytes(of: rest, offset: -24, count: 16) }
-    }
-
     package mutating func append(_ element: Element) {
         if isTaken {
             rest.append(element)

@@ -40,13 +40,9 @@ package struct UnpackedAlerts: ~Copyable {
     package init(_ slots: ArraySlice<AlertSlot>, of view: borrowing AlertmanagerView, known: [LabelID]) {
         let taken = slots.prefix(Self.most.alerts)
         let (alerts, table) = (view.alerts, view.labels)
-        for slot in taken { alerts.prefetch(slot) }
         var heads = taken.map { Head(alerts[taken: $0], slot: $0) }
         let contents = taken.map { alerts[taken: $0].content.unretained }
-        for content in contents { content.prefetch() }
         var labels = Self.labels(of: contents, known: known, table)
-        for label in labels where !label.isKnown { table.entries[Int(label.id)].packed.unretained.prefetch() }
-        for slot in slots[taken.endIndex...].prefix(Self.most.alerts) { alerts.prefetch(slot) }
         var texts = ByteBuilder(capacity: 512 * taken.count)
         let count = labels.withUnsafeMutableBufferPointer { Self.append(contents, $0, table, to: &texts) }
         extendLifetime(alerts)
@@ -64,7 +60,6 @@ package struct UnpackedAlerts: ~Copyable {
                 for element in content.labels {
                     let id = LabelID(truncatingIfNeeded: element)
                     let isKnown = known[Int(id) & (known.count &- 1)] == id
-                    if !isKnown { table.entries.prefetch(Int(id)) }
                     labels.initializeElement(at: count, to: Label(id: id, isKnown: isKnown))
                     count &+= 1
                 }
