@@ -19,10 +19,6 @@ struct Tables: Sendable {
     /// Set by alert sharing.
     var endRule = EndRule()
     var hearing: Hearing
-    /// Makes the compiler pass the tables by address, and with them the engine, which has 7 kB. Swift copies any
-    /// other struct before a mutating method calls one that only reads, also if it is noncopyable. A closure
-    /// that captures the engine still copies it: keep those out of code that runs for each alert.
-    private let passedByAddress: (any Sendable)? = nil
 
     func life(of slot: AlertSlot, at moment: Timestamp) -> Life {
         hearing.life(of: alerts[slot].times, endRule, at: moment)

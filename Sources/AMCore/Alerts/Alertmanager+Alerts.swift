@@ -135,7 +135,7 @@ extension Alertmanager {
             times = effective
         }
         let joins = setTimes(slot, times)
-        if mayBeFirstPost(times, after: old) {
+        if tables.hearing.mayBeFirstPost(times, after: old, at: now.wall) {
             for group in tables.alerts[slot].groups {
                 restartTimerAtFirstPost(of: slot, startsAt: posted.times.startsAt, in: group)
             }

@@ -36,14 +36,6 @@ extension Alertmanager {
         writeGroup(group)
     }
 
-    /// Whether a post of a stored alert can be the first post of one of its groups. Most posts cannot, and so need
-    /// not read their groups. During the grace period, a peer's copy may have updated the times before the post.
-    func mayBeFirstPost(_ times: AlertTimes, after old: AlertTimes) -> Bool {
-        guard old.updatedAt > tables.hearing.resumedAt else { return true }
-        return !times.isResolved(at: now.wall)
-            && (old.isResolved(at: now.wall) || tables.hearing.awaitsSenders(at: now.wall))
-    }
-
     /// Call when a flush has ended. If only restored, unconfirmed or resolved alerts are left, Alertmanager has no
     /// such group now, and would give the next alert `group_wait`.
     mutating func awaitFirstPostIfDrained(_ group: GroupIndex) {
@@ -101,5 +93,14 @@ extension Tables {
     /// start, and is not unconfirmed.
     func isKnownWithoutJournal(_ slot: AlertSlot, at now: Timestamp) -> Bool {
         hearing.startedAt <= alerts.times(of: slot).updatedAt && life(of: slot, at: now) != .unconfirmed
+    }
+}
+
+extension Hearing {
+    /// Whether a post of a stored alert can be the first post of one of its groups. Most posts cannot, and so need
+    /// not read their groups. During the grace period, a peer's copy may have updated the times before the post.
+    func mayBeFirstPost(_ times: AlertTimes, after old: AlertTimes, at now: Timestamp) -> Bool {
+        guard old.updatedAt > resumedAt else { return true }
+        return !times.isResolved(at: now) && (old.isResolved(at: now) || awaitsSenders(at: now))
     }
 }
