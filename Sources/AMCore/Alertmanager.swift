@@ -154,6 +154,7 @@ package struct Alertmanager: Sendable {
         endTurn(durableUpTo: durableUpTo)
         out.wakeAt = earliest(isStopping ? nil : standstill.readsUntil ?? ownWakeAt, cluster?.wakeAt)
         out.spans = tracer.takeEnded()
+        out.hasClusterState = hasClusterState
         standstill.end(wakeAt: out.wakeAt)
         let turn = out
         out = Turn()

@@ -126,6 +126,8 @@ package struct Turn: Sendable {
     package var shadowResult: ShadowResult?
     /// The ID of the installation, if it has changed. The next start needs it.
     package var installation: UInt64?
+    /// `Alertmanager.hasClusterState` after the turn. Asking the engine from another module would copy it.
+    package var hasClusterState = true
     /// When to call the next turn at the latest; replaces the time that an earlier turn returned. nil: when
     /// there is input.
     package var wakeAt: SteadyTime?

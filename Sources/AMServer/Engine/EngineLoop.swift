@@ -58,14 +58,15 @@ final class EngineLoop {
         patience.advance(to: written.turn, at: written.at)
         let all = patience.review(at: start.steady).map { [.diskLag($0)] + inputs } ?? inputs
         let turn = value.turn(all, at: start, durableUpTo: durableUpTo)
-        engine.views.turnEnded(generation: value.generation, hasClusterState: value.hasClusterState) {
-            value.bareView()
+        if engine.views.turnEnded(generation: value.generation, hasClusterState: turn.hasClusterState) {
+            engine.views.replaceBareView(value.bareView(), generation: value.generation)
         }
         let tookPart = inputs.contains { $0.isUnfinishedPost }
         let now = SystemClock.steady()
         deadline.advance(to: durableUpTo, at: now)
         patience.submit(turn, at: now)
-        if value.journalFailure != nil {
+        let hasJournalFailed = value.journalFailure != nil
+        if hasJournalFailed {
             deadline.cancel()
             patience.advance(to: .max, at: now)
         }
@@ -85,7 +86,7 @@ final class EngineLoop {
         if let id = turn.installation { engine.installation.save(id) }
         for batch in turn.events { engine.events.submit(batch) }
         for effect in turn.effects { perform(effect) }
-        unwrittenParts.removeAll { $0 <= durableUpTo || value.journalFailure != nil }
+        unwrittenParts.removeAll { $0 <= durableUpTo || hasJournalFailed }
         if tookPart, !turn.changes.isEmpty { unwrittenParts.append(turn.number) }
         engine.inbox.finishTurn()
         let packets = inputs.count { $0.isPacket }

@@ -41,15 +41,17 @@ final class ViewPublisher: Sendable {
 /// For the engine loop.
 extension ViewPublisher {
     /// Forgets the view from before a turn. Call this before any reply of the turn is sent.
-    func turnEnded(generation: Int, hasClusterState: Bool, bareView: () -> AlertmanagerView) {
+    /// - Returns: Whether the bare view is outdated, so that the caller must replace it.
+    func turnEnded(generation: Int, hasClusterState: Bool) -> Bool {
         state.withLock { state in
             // While an old view is kept, each table that is written exists in memory twice.
             state.current = nil
-            guard state.generation != generation || state.bareView.hasClusterState != hasClusterState else {
-                return
-            }
-            (state.bareView, state.generation) = (bareView(), generation)
+            return state.generation != generation || state.bareView.hasClusterState != hasClusterState
         }
+    }
+
+    func replaceBareView(_ view: AlertmanagerView, generation: Int) {
+        state.withLock { ($0.bareView, $0.generation) = (view, generation) }
     }
 
     /// Whether readers wait for a view.
