@@ -83,6 +83,18 @@ import Testing
         #expect(faults.isEmpty, "\(faults.prefix(9))")
     }
 
+    @Test func `a reader that may not decompress pauses only at compressed streams, and can continue`() throws
+    {
+        for vector in try Self.streams() {
+            let message = try #require(try Self.read(vector))
+            var (compressed, plain) = (Self.reader(vector), StreamReader.dialling())
+            #expect(try compressed.add(vector.bytes, decompresses: false) == nil, "\(vector.name)")
+            #expect(compressed.isAtCompressedMessage, "\(vector.name)")
+            #expect(try compressed.add([]) == message, "\(vector.name)")
+            #expect(try plain.add(message.plain(.v2), decompresses: false) == message, "\(vector.name)")
+        }
+    }
+
     @Test func `a stream of another cluster is refused at its label`() throws {
         var wrong: [GossipVector] = []
         for vector in try Self.streams() where vector.isRequest {

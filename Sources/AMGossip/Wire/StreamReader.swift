@@ -49,14 +49,21 @@ package struct StreamReader: Sendable {
         return !bytes.isEmpty
     }
 
-    /// Adds the next bytes. Returns: the message, once it is complete.
-    /// A message may have up to `GossipLimits.stream` bytes.
-    /// Throws: `WireError`; the reader cannot be used after that.
-    package mutating func add(_ piece: some Collection<UInt8>) throws(WireError) -> StreamMessage? {
+    /// Whether the next step is to decompress the message.
+    package var isAtCompressedMessage: Bool { if case .packed = stage { true } else { false } }
+
+    /// Adds the next bytes. A message may have up to `GossipLimits.stream` bytes.
+    /// - Parameter decompresses: If false, reading pauses at a compressed message, until a call with true.
+    /// - Returns: The message, once it is complete.
+    /// - Throws: `WireError`; the reader cannot be used after that.
+    package mutating func add(_ piece: some Collection<UInt8>, decompresses: Bool = true) throws(WireError)
+        -> StreamMessage?
+    {
         if case .done = stage { return nil }
         guard piece.count <= GossipLimits.stream - bytes.count else { throw .tooLong }
         bytes.append(contentsOf: piece)
         while at < bytes.count || isStageWithoutBytes {
+            if isAtCompressedMessage, !decompresses { return nil }
             switch try step() {
             case .again: continue
             case .more:

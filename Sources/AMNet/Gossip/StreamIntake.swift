@@ -3,7 +3,8 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// Decodes the one message of a stream on the coder threads, because decompressing a whole state takes time.
+/// Decodes the one message of a stream. A compressed one goes to the coder threads, because decompressing a whole
+/// state takes time. For a plain one, changing threads would cost more than the decoding.
 /// Confined to the stream's event loop.
 final class StreamIntake {
     /// The result of decoding the bytes so far.
@@ -14,15 +15,17 @@ final class StreamIntake {
         case unreadable(WireError)
     }
 
-    /// The reader, used by one coder thread at a time.
+    /// The reader, used by the event loop or by one coder thread at a time.
     private final class LockedReader: Sendable {
         private let reader: Mutex<StreamReader>
         init(_ reader: StreamReader) { self.reader = Mutex(reader) }
 
-        func add(_ bytes: [UInt8]) -> Result<StreamMessage?, WireError> {
+        var isAtCompressedMessage: Bool { reader.withLock { $0.isAtCompressedMessage } }
+
+        func add(_ bytes: [UInt8], decompresses: Bool) -> Result<StreamMessage?, WireError> {
             reader.withLock { reader in
                 do throws(WireError) {
-                    return .success(try reader.add(bytes))
+                    return .success(try reader.add(bytes, decompresses: decompresses))
                 } catch {
                     return .failure(error)
                 }
@@ -61,7 +64,7 @@ final class StreamIntake {
         held = 0
     }
 
-    /// Whether bytes wait for a coder or are being decoded.
+    /// Whether bytes wait for `work` or are being decoded.
     var isWorking: Bool { isBusy || !pending.isEmpty }
 
     /// Adds received bytes; false if the memory budget is exhausted.
@@ -77,17 +80,19 @@ final class StreamIntake {
         return true
     }
 
-    /// Decodes the waiting bytes. `then` is called once on the event loop, but not if nothing waits or
-    /// decoding is in progress already.
+    /// Decodes the waiting bytes. `then` is called once on the event loop, for a plain message before this method
+    /// returns. It is not called if nothing waits or decoding is in progress already.
     func work(then: @escaping (Outcome) -> Void) {
         guard !isBusy, !isOver, !pending.isEmpty else { return }
+        let plain = lockedReader.add(exchange(&pending, with: []), decompresses: false)
+        guard case .success(nil) = plain, lockedReader.isAtCompressedMessage else {
+            return decoded(plain, then)
+        }
         isBusy = true
-        let bytes = pending
-        pending = []
         let lockedReader = lockedReader
         let bound = NIOLoopBound((intake: self, then: then), eventLoop: eventLoop)
         shared.coders.submit { _ in
-            let result = lockedReader.add(bytes)
+            let result = lockedReader.add([], decompresses: true)
             bound.eventLoop.execute { bound.value.intake.decoded(result, bound.value.then) }
         }
     }
