@@ -160,12 +160,14 @@ extension AlertSharing {
         }
         let wasUnknown = entry.registers.isEmpty
         var isNew = false
+        var isFromFirstNode = false
         for given in record.registers {
             guard let register = receive(given, origins: numbers), entry.registers.put(register, origins)
             else {
                 continue
             }
             isNew = true
+            if rank > 0, origins.name(register.origin) == peers.first { isFromFirstNode = true }
             if register.origin != OriginTable.own {
                 entry.refreshes = entry.refreshes &+ (entry.refreshes == .max ? 0 : 1)
             }
@@ -179,8 +181,9 @@ extension AlertSharing {
         let effective = entry.registers.effective(pending: entry.pending, origins)
         let isAdopted = effective.map { mergeDetails(of: record, newest: $0.details, into: &entry) } ?? false
         entry.settle(origins, makesOffers: makesOffers)
-        // A new alert that reached all nodes has to be announced by only one of them.
-        let isAnnounced = makesOffers && wasUnknown && entry.isQueued && firesForPeers(entry)
+        // In a storm, a new alert stays queued for longer than its announcement is checked.
+        let isAnnouncement = isFromFirstNode && (announcements.confirm(slot) || wasUnknown)
+        let isAnnounced = makesOffers && isAnnouncement && entry.isQueued && peersKnowState(of: entry)
         if isAnnounced { (entry.isQueued, entry.isChanged) = (false, false) }
         entries[slot] = entry
         if isAnnounced, let effective {
@@ -198,12 +201,14 @@ extension AlertSharing {
         return SharedAlertChange(times: effective.times, details: isAdopted ? record.body?.details : nil)
     }
 
-    /// Whether the others know that an alert fires, and since when, without the last post to this node.
-    private func firesForPeers(_ entry: borrowing SharedAlert) -> Bool {
+    /// Whether the others know the start of an alert, and its end or that it fires, without the last post to this
+    /// node.
+    private func peersKnowState(of entry: borrowing SharedAlert) -> Bool {
         guard let own = entry.pending?.times,
             let shared = entry.registers.effective(pending: nil, origins)?.times
         else { return false }
-        return min(own.endsAt, shared.endsAt) > now.wall && shared.startsAt <= own.startsAt
+        let hasSameEnd = own.endsAt == shared.endsAt || min(own.endsAt, shared.endsAt) > now.wall
+        return hasSameEnd && shared.startsAt <= own.startsAt
     }
 
     /// Whether the others have another start of a firing alert, by which they decide what acknowledgements hold.

@@ -35,6 +35,7 @@ extension AlertSharing {
         let late = offers.takeUnanswered(at: now.steady)
         offer(late.slots, to: peers.filter(late.peers.contains))
         offer(offers.endRound(), to: peers)
+        for name in offers.owedAnswers.keys.sorted() { sendWithOwedAnswer(header(), to: name) }
         if !offers.isEmpty { scheduleOffers() }
     }
 
@@ -48,11 +49,18 @@ extension AlertSharing {
             var message = header()
             message.offers = part.map { entries[taken: $0].offer }
             message.offerNumber = offers.expect(names, toAnswer: part, by: now.steady + limits.offerRepeat)
-            send(message, to: names)
+            for name in names { sendWithOwedAnswer(message, to: name) }
         }
     }
 
-    /// Asks for those of the offered details that this node lacks.
+    private mutating func sendWithOwedAnswer(_ message: PeerMessage, to name: NodeName) {
+        var message = message
+        message.answeredNumber = offers.owedAnswers.removeValue(forKey: name) ?? 0
+        send(message, to: [name])
+    }
+
+    /// Asks for those of the offered details that this node lacks. If it lacks none, the answer is not urgent, and
+    /// leaves in one message with this node's next offers.
     mutating func answerOffers(of message: PeerMessage, _ reader: AlertReader) {
         var reply = header()
         reply.answeredNumber = message.offerNumber
@@ -60,13 +68,18 @@ extension AlertSharing {
             let slot = reader.alerts.find(offer.fingerprint)
             if slot.map({ lacks(offer, $0) }) ?? true { reply.accepted.append(offer.fingerprint) }
         }
-        send(reply, to: [message.from])
+        guard reply.accepted.isEmpty else { return send(reply, to: [message.from]) }
+        // A message can carry only one answer.
+        if offers.owedAnswers[message.from] != nil { sendWithOwedAnswer(header(), to: message.from) }
+        offers.owedAnswers[message.from] = message.offerNumber
+        scheduleOffers()
     }
 
     private mutating func lacks(_ offer: PeerMessage.Offer, _ slot: AlertSlot) -> Bool {
         guard slot < entries.endIndex, entries[slot]?.isWithheld == false else { return true }
         let stamp = HybridStamp(wall: offer.postedAt)
         if entries[taken: slot].details == offer.details {
+            guard entries[taken: slot].detailsAt < stamp else { return false }
             let hadNewest = entries[taken: slot].hasNewestDetails
             entries[taken: slot].confirmDetails(at: min(stamp, presentStamp))
             if !hadNewest { entries[taken: slot].settle(origins, makesOffers: makesOffers) }

@@ -47,8 +47,8 @@ extension AlertSharing {
         return effective
     }
 
-    /// Sends a post to the others: at once if it changes the state of the alert, otherwise when they need its
-    /// details or the refresh.
+    /// Sends a post to the others: as an announcement if it changes the state of the alert, otherwise when they
+    /// need its details or the refresh.
     mutating func sendSoon(_ slot: AlertSlot, until end: Timestamp, isNews: Bool, hasNewDetails: Bool = false)
     {
         guard !peers.isEmpty else { return }
@@ -56,13 +56,12 @@ extension AlertSharing {
         sendRefresh(slot, until: end, isNews: isNews || hasNewDetails && !makesOffers)
     }
 
-    /// Sends this node's register: at once if it is news, otherwise when the others need it.
+    /// Sends this node's register: as an announcement if it is news, otherwise when the others need it.
     mutating func sendRefresh(_ slot: AlertSlot, until end: Timestamp, isNews: Bool) {
         guard isNews else { return refresh(slot, until: end, hasWaited: false) }
         // A peer may have dropped an alert that fires again.
         if end > now.wall { entries[slot]?.needsBody = true }
-        queue(slot, asNews: true)
-        scheduleBatch()
+        announce(slot)
     }
 
     /// Adds an alert to the next batch. Without peers its last post counts as sent, so that the next peer gets
@@ -89,18 +88,18 @@ extension AlertSharing {
         // No wait if the alert ends earlier than the others know.
         let longest = end < shared ? .zero : left - limits.shortestLead
         let untilHalf = left - (end - shared)
-        let patience = min(untilHalf + limits.delayPerRank * rank, longest)
+        // With new details even the first node waits: a peer that the sender has not reached yet would fetch
+        // them with its next comparison.
+        let waitsForSender = makesOffers && entries[taken: slot].hasUnsharedDetails
+        let stagger = limits.delayPerRank * (waitsForSender ? rank + 1 : rank)
+        // If the post itself makes the refresh due, it does so on all nodes, so they count from the post.
+        let patience = min((hasWaited ? untilHalf : max(untilHalf, .zero)) + stagger, longest)
         if patience > limits.sweepSpacing {
             // An earlier post has planned it for later, because it gained less time.
             let isOvertaken = untilHalf <= limits.sweepSpacing
             if isOvertaken || !entries[taken: slot].isDelayed { delay(slot, by: patience) }
             return
         }
-        // If the post itself makes the refresh due, it does so on all nodes. With new details even the first
-        // one waits: a peer that the sender has not reached yet would fetch them with its next comparison.
-        let waitsForSender = makesOffers && entries[taken: slot].hasUnsharedDetails
-        let wait = min(limits.delayPerRank * (waitsForSender ? rank + 1 : rank), longest)
-        if !hasWaited, wait > limits.sweepSpacing { return delay(slot, by: wait) }
         queue(slot, asNews: false)
         scheduleBatch()
     }

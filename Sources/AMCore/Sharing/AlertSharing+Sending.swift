@@ -75,6 +75,7 @@ extension AlertSharing {
     /// because the others continue without it, and then the goodbye.
     mutating func sendAllAndLeave(_ reader: AlertReader) {
         guard !peers.isEmpty else { return }
+        releaseAllAnnouncements()
         queueDetails(of: offers.takeAll())
         queueDelayed()
         while !outbox.isEmpty {

@@ -5,10 +5,10 @@ import AMText
 /// Shares alerts with the other AMServer nodes, as a value that takes input and returns actions: for each
 /// alert it keeps what is known from which node, and what still has to be sent.
 ///
-/// Alerts posted to this node go into its own register. New and resolved alerts are sent at once, new details
-/// when a peer asks for them, and a refresh when the `endsAt` that the others know comes near. Comparing digests
-/// finds what was lost on the way. The times of an alert result from all registers. So nodes that know the
-/// same show the same, and an alert ends when the freshest copy among them has ended.
+/// Alerts posted to this node go into its own register. New and resolved alerts are announced when they are on
+/// disk, new details are sent when a peer asks for them, and a refresh when the `endsAt` that the others know comes
+/// near. Comparing digests finds what was lost on the way. The times of an alert result from all registers. So
+/// nodes that know the same show the same, and an alert ends when the freshest copy among them has ended.
 struct AlertSharing: Sendable {
     let own: NodeName
     let limits: SharingLimits
@@ -47,6 +47,7 @@ struct AlertSharing: Sendable {
     var delayed: [Int64: ContiguousArray<AlertSlot>] = [:]
     /// The earliest of these seconds.
     var firstDelayed: Int64?
+    var announcements = Announcements()
     var offers = OfferQueue()
     /// When the last batch was sent.
     var sentAt: SteadyTime?
@@ -116,8 +117,9 @@ struct AlertSharing: Sendable {
             mergeAndAnswer(message, reader, isLate: isLate)
         case .compare: compareWithAnyPeer(using: &random)
         case .wake:
-            if let sendAt, sendAt <= now.steady { sendBatch(reader) }
+            reviewAnnouncements()
             if let delayedCheckAt, delayedCheckAt <= now.steady { sendDelayed(reader) }
+            if let sendAt, sendAt <= now.steady { sendBatch(reader) }
             if let offerAt, offerAt <= now.steady { sendOffers() }
             if let compareAt, compareAt <= now.steady { sendDigests() }
             if heartbeatAt <= now.steady {
@@ -134,7 +136,8 @@ struct AlertSharing: Sendable {
 
     /// When the next timer is due.
     var wakeAt: SteadyTime {
-        let next = earliest(earliest(sendAt, offerAt), earliest(delayedCheckAt, compareAt))
+        let nextBatch = earliest(sendAt, earliest(announcements.nextDeadline, delayedCheckAt))
+        let next = earliest(nextBatch, earliest(offerAt, compareAt))
         return min(heartbeatAt, next ?? heartbeatAt)
     }
 

@@ -26,6 +26,7 @@ extension Alertmanager {
         case .sendWhenWritten(let messages, let name): pending.add(.share(messages, to: name))
         case .merge(let records, let origins):
             for record in records { merge(record, origins: origins) }
+            sharing?.reviewAnnouncements()
         case .log(let line): log(line)
         }
     }

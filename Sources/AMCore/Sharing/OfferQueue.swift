@@ -21,6 +21,8 @@ struct OfferQueue: Sendable {
     private var overdue = SlotSet()
     private var unanswered: [Unanswered] = []
     private var lastNumber: UInt64 = 0
+    /// The numbers of peers' offers that this node answers at the end of the round, because it needs none of them.
+    var owedAnswers: [NodeName: UInt64] = [:]
 
     var isEmpty: Bool { unanswered.isEmpty && current.isEmpty && previous.isEmpty && overdue.isEmpty }
 

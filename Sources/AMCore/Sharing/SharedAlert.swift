@@ -31,7 +31,7 @@ struct SharedAlert: Sendable {
     var needsBody = true
     /// Whether a sender posted the details to this node.
     private(set) var wasPosted = false
-    /// Whether it is in the next batch, and whether that contains a change or only a refresh.
+    /// Whether it is in the next batch or its announcement waits, and whether it has a change or only a refresh.
     var isQueued = false
     var isChanged = false
     /// Whether it has a refresh that can wait.

@@ -14,6 +14,9 @@ package struct SharingLimits: Sendable {
     /// The largest number of batches that wait for the disk. Further changes wait until one of them is
     /// written.
     package var waitingBatches: UInt64 = 256
+    /// How long a node may wait for the first one to announce an alert. It exceeds `batchInterval`, for which the
+    /// first node may have to wait.
+    package var announcementWait: GoDuration = .milliseconds(150)
     /// A refresh is sent at least this long before the `endsAt` that the others know.
     package var shortestLead: GoDuration = .seconds(2)
     /// If all nodes have the same refresh, how long each waits for the one before it to send it.

@@ -1,0 +1,58 @@
+import AMText
+
+/// Finds out whether a node can leave the announcement of new and resolved alerts to the first node.
+///
+/// Senders usually post to every node, and then one announcement is enough. So a node checks for each post with
+/// such alerts whether the first node announces them too, and keeps a score. It waits for the first node only
+/// while the score is at its maximum.
+struct Announcements: Sendable {
+    private static let maxScore = 16
+    /// What a post costs that the first node did not announce in time, while a duplicate gains 1. Behind a load
+    /// balancer, two senders in step make up to half of the posts duplicates, and the score must still fall.
+    private static let missPenalty = 2
+
+    /// The announcements that are being checked, oldest first.
+    private var checks: ArraySlice<(slot: AlertSlot, deadline: SteadyTime)> = []
+    /// The alerts among them that the first node has not announced yet.
+    private var awaited = SlotSet()
+    private var score = 0
+    /// The deadline that the alerts of the last scored post have in common.
+    private var lastScored: SteadyTime?
+
+    var waitsForFirstNode: Bool { score == Self.maxScore }
+
+    var nextDeadline: SteadyTime? { checks.first?.deadline }
+
+    mutating func expect(_ slot: AlertSlot, by deadline: SteadyTime) {
+        checks.append((slot, deadline))
+        awaited.insert(slot)
+    }
+
+    /// Records that the first node has sent an alert.
+    /// - Returns: Whether that was expected.
+    mutating func confirm(_ slot: AlertSlot) -> Bool {
+        defer { awaited.remove(slot) }
+        return awaited.contains(slot)
+    }
+
+    /// Ends the oldest checks that are confirmed, or all checks if a deadline has passed.
+    /// - Returns: The alerts of the checks that have ended.
+    mutating func takeEnded(at now: SteadyTime) -> [AlertSlot] {
+        var ended: [AlertSlot] = []
+        while let (slot, deadline) = checks.first, !awaited.contains(slot) {
+            if deadline != lastScored { (score, lastScored) = (min(score + 1, Self.maxScore), deadline) }
+            ended.append(checks.removeFirst().slot)
+        }
+        guard let nextDeadline else { return ended + takeAll() }
+        guard nextDeadline <= now else { return ended }
+        score = max(score - Self.missPenalty, 0)
+        return ended + takeAll()
+    }
+
+    /// Ends all checks.
+    /// - Returns: Their alerts.
+    mutating func takeAll() -> [AlertSlot] {
+        defer { (checks, awaited) = ([], SlotSet()) }
+        return checks.map(\.slot)
+    }
+}
