@@ -4,8 +4,10 @@ package import AMText
 package struct ClientLimits: Sendable {
     /// Requests in progress to one host, which their owners divide; see `FairQueue`.
     package var perHost = 64
-    /// How long a request waits for that share before it starts beyond it.
-    package var patience = GoDuration.milliseconds(250)
+    /// How long a request waits for that share before it starts beyond it. A quick host responds to the
+    /// engine's 256 attempts in this time, so it needs no further connections. With a longer wait, a host that
+    /// responds in 0.1 s would get only 640 requests a second.
+    package var patience = GoDuration.milliseconds(50)
     /// Requests in progress to all hosts. A quarter of them are kept for owners with nothing under way.
     package var total = 2_048
     /// TLS handshakes at a time with one host, and with all hosts; see `HandshakeQueue`.

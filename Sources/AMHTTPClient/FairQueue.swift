@@ -69,7 +69,7 @@ package final class FairQueue<Item> {
     private let total: Int
     private let perHost: Int
     private let mostWaiting: Int
-    package let patience: GoDuration
+    private let patience: GoDuration
     private let hungAfter: GoDuration
     package let probeInterval = GoDuration.seconds(1)
     private var lanes: [Key: Lane] = [:]

@@ -22,11 +22,40 @@ import Testing
     @Test func `requests wait for their share only briefly, and other owners keep theirs`() {
         let queue = FairQueue<String>(total: 2_048, perHost: 64)
         #expect(hang(1_000, "tickets", at: "gateway", in: queue) == 64)
-        #expect(queue.dueAt == at(250) && queue.overdue(at: at(249)).isEmpty)
-        #expect(queue.overdue(at: at(250)).count == 936 && queue.dueAt == nil)
+        #expect(queue.dueAt == at(50) && queue.overdue(at: at(49)).isEmpty)
+        #expect(queue.overdue(at: at(50)).count == 936 && queue.dueAt == nil)
         hang(5_000, "tickets", at: "gateway", in: queue)
         while let due = queue.dueAt { _ = queue.overdue(at: due) }
         #expect(queue.running == 1_365 && hang(100, "pager", at: "other", in: queue) == 64)
+    }
+
+    /// Plays a burst of as many requests as the engine allows, to a host that responds after `milliseconds`.
+    /// - Returns: When the last request starts, and the most that are in progress at a time.
+    private func burst(respondingAfter milliseconds: Int) -> (lastStart: Int, peak: Int) {
+        let limits = ClientLimits()
+        let queue = FairQueue<Int>(total: limits.total, perHost: limits.perHost, patience: limits.patience)
+        let tickets = (0..<256).compactMap { queue.add($0, owner: "team", host: "gateway", at: at(0)) }
+        var started: [[Int]] = []
+        var peak = 0
+        while queue.waiting > 0 {
+            let now = started.count
+            if now >= milliseconds {
+                for number in started[now - milliseconds] { queue.remove(tickets[number]) }
+            }
+            started.append(Array(AnyIterator { queue.next(at: at(now)) }) + queue.overdue(at: at(now)))
+            peak = max(peak, queue.running)
+        }
+        return (started.count - 1, peak)
+    }
+
+    @Test(arguments: [1, 20, 60, 100, 200, 5_000])
+    func `a burst has left after 50 ms, whatever the response time of its host`(milliseconds: Int) {
+        #expect(burst(respondingAfter: milliseconds).lastStart <= 50)
+    }
+
+    @Test(arguments: [1, 5, 15])
+    func `a burst to a quick host stays within the share`(milliseconds: Int) {
+        #expect(burst(respondingAfter: milliseconds).peak == 64)
     }
 
     @Test func `behind thousands that hang the newest starts within a second, and the next with its answer`()
@@ -34,11 +63,11 @@ import Testing
     {
         let queue = FairQueue<String>(total: 2_048, perHost: 64)
         hang(3_000, "pager", at: "gateway", in: queue)
-        #expect(queue.overdue(at: at(250)).count == 961)
+        #expect(queue.overdue(at: at(50)).count == 961)
         let tickets = ["a", "b"].map { queue.add($0, owner: "pager", host: "gateway", at: at(900)) }
-        #expect(queue.dueAt == at(1_250) && queue.overdue(at: at(1_250)) == ["b"])
+        #expect(queue.dueAt == at(1_050) && queue.overdue(at: at(1_050)) == ["b"])
         queue.remove(try #require(tickets[1]))
-        #expect(queue.overdue(at: at(1_260)) == ["a"])
+        #expect(queue.overdue(at: at(1_060)) == ["a"])
     }
 
     /// Plays a queue in which nothing is answered. Returns what started, and what was given up.

@@ -31,10 +31,17 @@ final class ConnectionSlots: Sendable {
         }
     }
 
+    /// How long a mail waits for its server's share before it starts beyond it. This is longer than for HTTP,
+    /// because a mail takes several round trips, and mail servers limit the connections of a client.
+    static let patience: GoDuration = .milliseconds(250)
+
     private let state: Mutex<State>
 
     init(total: Int, perHost: Int, hungAfter: GoDuration = ClientLimits().hungAfter) {
-        state = Mutex(State(queue: FairQueue(total: total, perHost: perHost, hungAfter: hungAfter)))
+        state = Mutex(
+            State(
+                queue: FairQueue(
+                    total: total, perHost: perHost, patience: Self.patience, hungAfter: hungAfter)))
     }
 
     var open: Int { state.withLock { $0.queue.running } }
@@ -49,7 +56,7 @@ final class ConnectionSlots: Sendable {
         }
         for promise in promises { promise.fulfil(()) }
         // The queue has no timer. Each task looks again when it is overdue, and then whenever a probe may start.
-        var pause = state.withLock { $0.queue.patience }
+        var pause: GoDuration = Self.patience
         while await slot.granted.value(until: min(end, SystemClock.steady() + pause)) == nil {
             guard SystemClock.steady() < end, !Task.isCancelled else {
                 leave(slot)
