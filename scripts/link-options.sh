@@ -18,6 +18,12 @@ echo -znow
 # packaging/release gives it a value that does not depend on the paths of the build.
 echo --build-id=sha1
 
+# The code that every server runs lies together, so that the rest is not resident; see order_code.py. A listed symbol
+# may be missing, as most are in amtool. The name of the copy makes swift build link again after a change.
+order=$PWD/.build-release/objects/code-order-$(cksum <packaging/code-order.txt | cut -d' ' -f1).txt
+install -D -m 644 packaging/code-order.txt "$order"
+printf '%s\n' "--symbol-ordering-file=$order" --no-warn-symbol-ordering
+
 # Compiles a file of packaging/ and prints the object, whose name makes swift build link again after a change.
 add_object() {
     local object
