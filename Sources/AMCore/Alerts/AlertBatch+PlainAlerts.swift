@@ -15,33 +15,24 @@ extension AlertBatch {
 extension AlertBatchBuilder {
     /// Adds a complete alert.
     package mutating func add(_ alert: PlainAlert) {
-        // One buffer contains all texts of the alert, so that they stay in place until `endAlert`.
-        var bytes: [UInt8] = []
-        var ends: [Int] = []
-        func append(_ text: String) {
-            bytes.append(contentsOf: text.utf8)
-            ends.append(bytes.count)
+        add(
+            alert, startsAt: alert.startsAt.map { PostedTime($0) },
+            endsAt: alert.endsAt.map { PostedTime($0) })
+    }
+
+    /// Adds a complete alert with these times instead of its own.
+    package mutating func add(_ alert: PlainAlert, startsAt: PostedTime?, endsAt: PostedTime?) {
+        var texts: [UInt8] = []
+        func append(_ text: String) -> Range<Int> {
+            let start = texts.count
+            texts += text.utf8
+            return start..<texts.count
         }
-        for label in alert.labels.labels + alert.annotations.labels {
-            append(label.name)
-            append(label.value)
+        for pair in alert.labels.labels { label(name: append(pair.name), value: append(pair.value)) }
+        for pair in alert.annotations.labels {
+            annotation(name: append(pair.name), value: append(pair.value))
         }
-        append(alert.generatorURL)
-        bytes.withUnsafeBytes { all in
-            func piece(_ index: Int) -> UnsafeRawBufferPointer {
-                UnsafeRawBufferPointer(rebasing: all[(index == 0 ? 0 : ends[index - 1])..<ends[index]])
-            }
-            let labelCount = alert.labels.labels.count
-            for i in 0..<(ends.count / 2) {
-                if i < labelCount {
-                    label(name: piece(2 * i), value: piece(2 * i + 1))
-                } else {
-                    annotation(name: piece(2 * i), value: piece(2 * i + 1))
-                }
-            }
-            endAlert(
-                startsAt: alert.startsAt.map { PostedTime($0) }, endsAt: alert.endsAt.map { PostedTime($0) },
-                generatorURL: piece(ends.count - 1))
-        }
+        let url = append(alert.generatorURL)
+        endAlert(startsAt: startsAt, endsAt: endsAt, generatorURL: url, in: texts.span)
     }
 }

@@ -12,64 +12,74 @@ package struct PostedTime: Sendable, Hashable {
 }
 
 /// Builds an `AlertBatch` from the names and values of a request without an allocation for each alert: it
-/// keeps pointers to them and copies them into one arena when their alert is complete.
+/// keeps their ranges in a buffer of the caller, and copies them into one arena when their alert is complete.
 ///
-/// For each alert, add labels and annotations in any order, then call `endAlert`. All bytes must be valid
-/// UTF-8 and must stay in place until then. Source: api/v2/api.go postAlertsHandler, alert/alert.go Validate.
+/// For each alert, add labels and annotations in any order, then call `endAlert` with that buffer. All strings
+/// must be valid UTF-8. Source: api/v2/api.go postAlertsHandler, alert/alert.go Validate.
 package struct AlertBatchBuilder: ~Copyable {
-    /// A name and its value, still in the caller's memory.
+    /// The ranges of a name and its value in the caller's buffer.
     private struct Entry {
-        var name: UnsafeRawBufferPointer
-        var value: UnsafeRawBufferPointer
+        var name: Range<Int>
+        var value: Range<Int>
+
+        /// Compares the names, as `compareBytes` does.
+        @inline(always)
+        func compare(to other: Entry, in texts: Span<UInt8>) -> Int {
+            compareBytes(texts.extracting(name), texts.extracting(other.name))
+        }
     }
 
     /// The labels or the annotations of the current alert.
     private struct Entries {
         var all: [Entry] = []
-        /// Whether each name sorts after the one before it, as most clients send them.
-        var isSorted = true
         /// Whether some value is empty.
         var hasEmpty = false
 
         @inline(always)
         mutating func add(_ entry: Entry) {
-            if !all.isEmpty, compareBytes(all[all.count &- 1].name, entry.name) >= 0 { isSorted = false }
             if entry.value.isEmpty { hasEmpty = true }
             all.append(entry)
         }
 
         mutating func clear() {
             all.removeAll(keepingCapacity: true)
-            isSorted = true
             hasEmpty = false
         }
 
         /// Appends them as a list in the format of `AlertBody`.
-        func append(to out: inout ByteBuilder) {
+        func append(from texts: Span<UInt8>, to out: inout ByteBuilder) {
             out.append(varint: all.count)
             for entry in all {
-                out.append(text: entry.name)
-                out.append(text: entry.value)
+                out.append(text: texts.extracting(entry.name))
+                out.append(text: texts.extracting(entry.value))
             }
         }
 
+        /// Whether each name sorts after the one before it, as most clients send them.
+        private func isSorted(in texts: Span<UInt8>) -> Bool {
+            for index in all.indices.dropFirst() where all[index - 1].compare(to: all[index], in: texts) >= 0
+            {
+                return false
+            }
+            return true
+        }
+
         /// Sorts by name, and keeps the last of repeated names.
-        mutating func sortUnique() {
-            guard !isSorted else { return }
+        mutating func sortUnique(in texts: Span<UInt8>) {
+            guard !isSorted(in: texts) else { return }
             let order = all.indices.sorted { a, b in
-                let order = compareBytes(all[a].name, all[b].name)
+                let order = all[a].compare(to: all[b], in: texts)
                 return order == 0 ? a < b : order < 0
             }
             var unique: [Entry] = []
             unique.reserveCapacity(order.count)
             for index in order {
-                if let last = unique.last, compareBytes(last.name, all[index].name) == 0 {
+                if let last = unique.last, last.compare(to: all[index], in: texts) == 0 {
                     unique.removeLast()
                 }
                 unique.append(all[index])
             }
             all = unique
-            isSorted = true
         }
 
         /// Drops the entry with an empty name, unless it is the only one. Returns: whether it dropped one.
@@ -117,12 +127,12 @@ package struct AlertBatchBuilder: ~Copyable {
     package var count: Int { drafts.count }
 
     /// Adds a label to the current alert; an empty value removes the label.
-    package mutating func label(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
+    package mutating func label(name: Range<Int>, value: Range<Int>) {
         labels.add(Entry(name: name, value: value))
     }
 
     /// Adds an annotation to the current alert.
-    package mutating func annotation(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
+    package mutating func annotation(name: Range<Int>, value: Range<Int>) {
         annotations.add(Entry(name: name, value: value))
     }
 
@@ -131,27 +141,28 @@ package struct AlertBatchBuilder: ~Copyable {
     package mutating func clearAnnotations() { annotations.clear() }
 
     /// Completes the current alert. A time that is nil or Go's zero time counts as unset.
+    /// - Parameter texts: The buffer to which the ranges of the alert refer.
     package mutating func endAlert(
-        startsAt: PostedTime?, endsAt: PostedTime?, generatorURL: UnsafeRawBufferPointer
+        startsAt: PostedTime?, endsAt: PostedTime?, generatorURL: Range<Int>, in texts: Span<UInt8>
     ) {
-        labels.sortUnique()
+        labels.sortUnique(in: texts)
         if labels.hasEmpty { labels.all.removeAll { $0.value.isEmpty } }
-        annotations.sortUnique()
-        dropNameless()
+        annotations.sortUnique(in: texts)
+        dropNameless(in: texts)
         var draft = Draft(
             fingerprint: Fingerprint(rawValue: 0),
             startsAt: startsAt.flatMap { $0.moment.isZero ? nil : $0 },
             endsAt: endsAt.flatMap { $0.moment.isZero ? nil : $0 },
             bodyStart: arena.count, bodyEnd: arena.count, detailsOffset: 0, fault: -1)
-        if let text = fault() {
+        if let text = fault(in: texts) {
             draft.fault = faults.count
             faults.append(text)
         } else {
-            draft.fingerprint = fingerprint()
-            labels.append(to: &arena)
+            draft.fingerprint = fingerprint(in: texts)
+            labels.append(from: texts, to: &arena)
             draft.detailsOffset = arena.count - draft.bodyStart
-            annotations.append(to: &arena)
-            arena.append(text: generatorURL)
+            annotations.append(from: texts, to: &arena)
+            arena.append(text: texts.extracting(generatorURL))
             draft.bodyEnd = arena.count
         }
         drafts.append(draft)
@@ -214,41 +225,46 @@ package struct AlertBatchBuilder: ~Copyable {
 // Validity and identity of the current alert.
 extension AlertBatchBuilder {
     /// Drops the label and the annotation with an empty name, each unless it is the only one.
-    private mutating func dropNameless() {
+    private mutating func dropNameless(in texts: Span<UInt8>) {
         let count = (labels.dropNameless() ? 1 : 0) + (annotations.dropNameless() ? 1 : 0)
         guard count > 0 else { return }
         if nameless.count == 0 {
-            let name = labels.all.first { $0.name.elementsEqual("alertname".utf8) }
-            nameless.alertname = name.map { String(decoding: $0.value, as: UTF8.self) } ?? ""
+            let name = labels.all.first { String(decoding: texts.extracting($0.name)) == "alertname" }
+            nameless.alertname = name.map { String(decoding: texts.extracting($0.value)) } ?? ""
         }
         nameless.count += count
     }
 
     /// The error of the current alert, its times aside; nil: it is valid.
-    private func fault() -> String? {
+    private func fault(in texts: Span<UInt8>) -> String? {
         if labels.all.isEmpty { return "at least one label pair required" }
-        if let name = invalidName(labels.all) { return "invalid label set: invalid name " + name }
-        if let name = invalidName(annotations.all) { return "invalid annotations: invalid name " + name }
-        return nil
-    }
-
-    /// The first invalid label name, quoted.
-    private func invalidName(_ entries: [Entry]) -> String? {
-        // In UTF-8 only the empty name is invalid, and it comes first.
-        for entry in entries.prefix(dialect == .classic ? .max : 1) where !isValid(entry.name) {
-            return Quote.quote(String(decoding: entry.name, as: UTF8.self))
+        if let name = invalidName(labels.all, in: texts) { return "invalid label set: invalid name " + name }
+        if let name = invalidName(annotations.all, in: texts) {
+            return "invalid annotations: invalid name " + name
         }
         return nil
     }
 
-    private func isValid(_ name: UnsafeRawBufferPointer) -> Bool {
-        guard dialect == .classic else { return !name.isEmpty }
-        return dialect.isValidLabelName(String(decoding: name, as: UTF8.self))
+    /// The first invalid label name, quoted.
+    private func invalidName(_ entries: [Entry], in texts: Span<UInt8>) -> String? {
+        // In UTF-8 only the empty name is invalid, and it comes first.
+        for entry in entries.prefix(dialect == .classic ? .max : 1)
+        where !isValid(texts.extracting(entry.name)) {
+            return Quote.quote(String(decoding: texts.extracting(entry.name)))
+        }
+        return nil
     }
 
-    private func fingerprint() -> Fingerprint {
+    private func isValid(_ name: Span<UInt8>) -> Bool {
+        guard dialect == .classic else { return !name.isEmpty }
+        return dialect.isValidLabelName(String(decoding: name))
+    }
+
+    private func fingerprint(in texts: Span<UInt8>) -> Fingerprint {
         var hash = FNV1a()
-        for entry in labels.all { hash.feed(name: entry.name, value: entry.value) }
+        for entry in labels.all {
+            hash.feed(name: texts.extracting(entry.name), value: texts.extracting(entry.value))
+        }
         return Fingerprint(rawValue: hash.value)
     }
 }

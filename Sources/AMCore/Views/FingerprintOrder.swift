@@ -13,7 +13,7 @@ struct FingerprintOrder {
     /// The slots in order.
     func slots(of view: AlertmanagerView) -> [AlertSlot] {
         let shift = keys.count.leadingZeroBitCount + 1
-        var ends = [UInt32](repeating: 0, count: 1 << max(0, 64 - shift) + 1)
+        var ends: [UInt32] = Array(repeating: 0, count: 1 << max(0, 64 - shift) + 1)
         for key in keys { ends[Int(key >> shift) + 1] += 1 }
         for i in ends.indices.dropFirst() { ends[i] += ends[i - 1] }
         var sorted = keys

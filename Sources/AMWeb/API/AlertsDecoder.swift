@@ -55,15 +55,17 @@ enum SchemaFault: Sendable, Equatable {
 /// Reads the body of POST /alerts in one pass, straight into an `AlertBatchBuilder`.
 ///
 /// Keys are matched as in Go's encoding/json: in any case, of repeated ones the last counts, unknown ones are
-/// skipped. Strings without escapes stay where they are in the body; only others are decoded into a buffer.
+/// skipped. A text that is not JSON, or not a list, is rejected as a whole; an error in one alert rejects only
+/// that. Values of unknown keys may be nested 1000 deep.
 ///
-/// A text that is not JSON, or not a list, is rejected as a whole; an error in one alert rejects only that.
-/// Values of unknown keys may be nested 1000 deep.
+/// Each method gets the body as a parameter, because a type needs an experimental feature to store a `Span`.
 struct AlertsDecoder: ~Copyable {
-    private let base: UnsafeRawPointer
-    private let count: Int
+    typealias Body = Span<UInt8>
+
+    /// The position in the body.
     private var at = 0
-    private var decoded = DecodedTexts()
+    /// The decoded strings of the current alert, which are passed around as ranges.
+    private var texts = ByteBuilder()
     /// The last generator URL that was found valid. The alerts of one rule arrive together and share it.
     private var validURL: [UInt8] = []
     /// They also share their end, and often their start.
@@ -81,14 +83,14 @@ struct AlertsDecoder: ~Copyable {
         var hasLabels = false
         var startsAt: PostedTime?
         var endsAt: PostedTime?
-        var generatorURL = UnsafeRawBufferPointer(start: nil, count: 0)
+        var generatorURL: Range<Int> = 0..<0
         /// The first value that cannot be read.
         var fault: BodyFault?
     }
 
-    /// A time and its place in the body.
+    /// A time and its range in the body.
     private struct ReadTime {
-        var json = UnsafeRawBufferPointer(start: nil, count: 0)
+        var json: Range<Int> = 0..<0
         var value: PostedTime?
     }
 
@@ -100,62 +102,46 @@ struct AlertsDecoder: ~Copyable {
         + #"EndsAt strfmt.DateTime "json:\"endsAt,omitempty\""; "#
         + #"StartsAt strfmt.DateTime "json:\"startsAt,omitempty\"" }"#
 
-    /// - Parameter body: Must outlive the decoder, and must not be empty.
-    init(_ body: UnsafeRawBufferPointer) {
-        guard let base = body.baseAddress else { preconditionFailure("an empty body has nothing to decode") }
-        self.base = base
-        count = body.count
-    }
-
     /// Reads the body. Returns false if it is only white space.
-    mutating func decode(into builder: inout AlertBatchBuilder) throws(BodyFault) -> Bool {
-        skipSpace()
-        guard at < count else { return false }
-        switch byte {
-        case UInt8(ascii: "["): try list(into: &builder)
-        case UInt8(ascii: "n"): try skipValue()
-        default: throw BodyFault(found: try skipValue(), wanted: "models.PostableAlerts")
+    mutating func decode(_ body: Body, into builder: inout AlertBatchBuilder) throws(BodyFault) -> Bool {
+        skipSpace(body)
+        guard at < body.count else { return false }
+        switch body[at] {
+        case UInt8(ascii: "["): try list(body, into: &builder)
+        case UInt8(ascii: "n"): try skipValue(body)
+        default: throw BodyFault(found: try skipValue(body), wanted: "models.PostableAlerts")
         }
         return true
     }
 
-    private mutating func list(into builder: inout AlertBatchBuilder) throws(BodyFault) {
+    private mutating func list(_ body: Body, into builder: inout AlertBatchBuilder) throws(BodyFault) {
         at += 1
-        skipSpace()
-        if at < count, byte == UInt8(ascii: "]") { return }
+        if try peek(body) == UInt8(ascii: "]") { return }
         while true {
-            skipSpace()
-            guard at < count else { throw Self.end }
-            if byte == UInt8(ascii: "{") {
-                try alert(into: &builder)
+            if try peek(body) == UInt8(ascii: "{") {
+                try alert(body, into: &builder)
             } else {
-                reject(BodyFault(found: try skipValue(), wanted: Self.elementType), into: &builder)
+                reject(BodyFault(found: try skipValue(body), wanted: Self.elementType), into: &builder)
             }
-            skipSpace()
-            guard at < count else { throw Self.end }
-            let next = byte
+            let next = try peek(body)
             at += 1
             if next == UInt8(ascii: "]") { return }
             guard next == UInt8(ascii: ",") else { throw Self.unexpected(next, "after array element") }
         }
     }
 
-    private mutating func alert(into builder: inout AlertBatchBuilder) throws(BodyFault) {
-        at += 1
+    private mutating func alert(_ body: Body, into builder: inout AlertBatchBuilder) throws(BodyFault) {
         var current = Current()
-        skipSpace()
-        if at < count, byte == UInt8(ascii: "}") {
-            at += 1
-        } else {
-            while true {
-                let key = try key()
-                if let field = Self.field(key) {
-                    try member(field, &current, into: &builder)
+        texts.removeAll()
+        if try openObject(body) {
+            repeat {
+                let key = try key(body)
+                if let field = texts.withSpan({ Self.field($0.extracting(key)) }) {
+                    try member(field, body, &current, into: &builder)
                 } else {
-                    try skipValue()
+                    try skipValue(body)
                 }
-                if try isLastMember() { break }
-            }
+            } while try !isLastMember(body)
         }
         if let fault = current.fault {
             reject(fault, into: &builder)
@@ -163,10 +149,12 @@ struct AlertsDecoder: ~Copyable {
             schemaFault = schemaFault ?? fault
             builder.endInvalidAlert(because: fault.text)
         } else {
-            builder.endAlert(
-                startsAt: current.startsAt, endsAt: current.endsAt, generatorURL: current.generatorURL)
+            texts.withSpan {
+                builder.endAlert(
+                    startsAt: current.startsAt, endsAt: current.endsAt, generatorURL: current.generatorURL,
+                    in: $0)
+            }
         }
-        decoded.forget()
     }
 
     /// Rejects the current alert, which has a value that cannot be read.
@@ -176,68 +164,67 @@ struct AlertsDecoder: ~Copyable {
     }
 
     private mutating func findSchemaFault(of current: Current, index: Int) -> SchemaFault? {
-        let url = current.generatorURL
-        if !url.isEmpty, !validURL.withUnsafeBytes({ $0.sameBytes(as: url) }) {
-            guard URIFormat.isValid(url) else {
-                let value = String(decoding: url, as: UTF8.self)
-                return .format(path: "\(index).generatorURL", type: "uri", value: value)
+        let range = current.generatorURL
+        if !range.isEmpty, texts.withSpan({ compareBytes($0.extracting(range), validURL.span) }) != 0 {
+            let url = text(in: range)
+            let bytes = Array(url.utf8)
+            guard URIFormat.isValid(bytes) else {
+                return .format(path: "\(index).generatorURL", type: "uri", value: url)
             }
-            validURL = Array(url)
+            validURL = bytes
         }
         return current.hasLabels ? nil : .required(path: "\(index).labels")
     }
 
+    private func text(in range: Range<Int>) -> String {
+        texts.withSpan { String(decoding: $0.extracting(range)) }
+    }
+
     private mutating func member(
-        _ field: Field, _ current: inout Current, into builder: inout AlertBatchBuilder
+        _ field: Field, _ body: Body, _ current: inout Current, into builder: inout AlertBatchBuilder
     ) throws(BodyFault) {
-        skipSpace()
-        guard at < count else { throw Self.end }
-        let isNull = byte == UInt8(ascii: "n")
+        let isNull = try peek(body) == UInt8(ascii: "n")
+        if isNull { try skipValue(body) }
         switch field {
-        case .labels, .annotations:
-            if isNull {
-                try skipValue()
-                if field == .labels { builder.clearLabels() } else { builder.clearAnnotations() }
-            } else {
-                try map(field, &current, into: &builder)
-            }
-            if field == .labels { current.hasLabels = !isNull }
+        case .labels:
+            if isNull { builder.clearLabels() } else { try map(field, body, &current, into: &builder) }
+            current.hasLabels = !isNull
+        case .annotations:
+            if isNull { builder.clearAnnotations() } else { try map(field, body, &current, into: &builder) }
         case .startsAt:
-            if isNull {
-                try skipValue()
-                return
-            }
-            lastStart = try time(&current, after: lastStart)
+            if isNull { return }
+            lastStart = try time(body, &current, after: lastStart)
             current.startsAt = lastStart.value
         case .endsAt:
-            if isNull {
-                try skipValue()
-                return
-            }
-            lastEnd = try time(&current, after: lastEnd)
+            if isNull { return }
+            lastEnd = try time(body, &current, after: lastEnd)
             current.endsAt = lastEnd.value
         case .generatorURL:
-            if isNull { try skipValue() } else { current.generatorURL = try text(&current) }
+            if isNull { return }
+            current.generatorURL = try stringValue(body, &current)
         }
     }
 
     /// A string that is decoded by itself. Any other value is a fault of the alert, and gives an empty text.
-    private mutating func text(_ current: inout Current) throws(BodyFault) -> UnsafeRawBufferPointer {
-        if byte == UInt8(ascii: "\"") { return try string() }
-        let fault = BodyFault(found: try skipValue(), wanted: "string")
+    private mutating func stringValue(_ body: Body, _ current: inout Current) throws(BodyFault) -> Range<Int>
+    {
+        if body[at] == UInt8(ascii: "\"") { return try string(body) }
+        let fault = BodyFault(found: try skipValue(body), wanted: "string")
         current.fault = current.fault ?? fault
-        return UnsafeRawBufferPointer(start: nil, count: 0)
+        return 0..<0
     }
 
     /// Reads a time of the API.
-    private mutating func time(_ current: inout Current, after last: ReadTime) throws(BodyFault) -> ReadTime {
+    private mutating func time(
+        _ body: Body, _ current: inout Current, after last: ReadTime
+    ) throws(BodyFault) -> ReadTime {
         let start = at
-        let text = try text(&current)
+        let range = try stringValue(body, &current)
         if current.fault != nil { return ReadTime() }
-        let json = UnsafeRawBufferPointer(start: base + start, count: at - start)
-        if json.sameBytes(as: last.json) { return last }
+        let json = start..<at
+        if compareBytes(body.extracting(json), body.extracting(last.json)) == 0 { return last }
         do throws(TimeError) {
-            let parsed = try Timestamp.parseAPI(text)
+            let parsed = try Timestamp.parseAPI(text(in: range))
             let time = PostedTime(parsed.moment, offset: Int16(clamping: parsed.offsetSeconds / 60))
             return ReadTime(json: json, value: time)
         } catch {
@@ -248,33 +235,26 @@ struct AlertsDecoder: ~Copyable {
 
     /// Reads labels or annotations; null counts as an empty value.
     private mutating func map(
-        _ field: Field, _ current: inout Current, into builder: inout AlertBatchBuilder
+        _ field: Field, _ body: Body, _ current: inout Current, into builder: inout AlertBatchBuilder
     ) throws(BodyFault) {
         // Alertmanager reads annotations into a type without a name.
         let place = field == .labels ? "Alert.labels" : ".annotations"
-        guard byte == UInt8(ascii: "{") else {
-            let fault = BodyFault(found: try skipValue(), at: place, wanted: "models.LabelSet")
+        guard body[at] == UInt8(ascii: "{") else {
+            let fault = BodyFault(found: try skipValue(body), at: place, wanted: "models.LabelSet")
             current.fault = current.fault ?? fault
             return
         }
-        at += 1
-        skipSpace()
-        if at < count, byte == UInt8(ascii: "}") {
-            at += 1
-            return
-        }
-        while true {
-            let name = try key()
-            skipSpace()
-            guard at < count else { throw Self.end }
-            var value = UnsafeRawBufferPointer(start: nil, count: 0)
-            if byte == UInt8(ascii: "\"") {
-                value = try string()
+        guard try openObject(body) else { return }
+        repeat {
+            let name = try key(body)
+            var value = 0..<0
+            if try peek(body) == UInt8(ascii: "\"") {
+                value = try string(body)
             } else {
-                let found = try skipValue()
+                let found = try skipValue(body)
                 if found != .null, current.fault == nil {
-                    let key = String(decoding: name, as: UTF8.self)
-                    current.fault = BodyFault(found: found, at: "\(place).\(key)", wanted: "string")
+                    current.fault = BodyFault(
+                        found: found, at: "\(place).\(text(in: name))", wanted: "string")
                 }
             }
             if field == .labels {
@@ -282,8 +262,7 @@ struct AlertsDecoder: ~Copyable {
             } else {
                 builder.annotation(name: name, value: value)
             }
-            if try isLastMember() { return }
-        }
+        } while try !isLastMember(body)
     }
 }
 
@@ -296,101 +275,120 @@ extension AlertsDecoder {
         return BodyFault(text: "invalid character '\(character)' \(context)")
     }
 
-    private var byte: UInt8 {
-        @inline(always) get { base.load(fromByteOffset: at, as: UInt8.self) }
-    }
-
     @inline(always)
-    private mutating func skipSpace() {
-        while at < count {
-            let byte = byte
+    private mutating func skipSpace(_ body: Body) {
+        while at < body.count {
+            let byte = body[at]
             guard byte <= 0x20 else { return }
             guard byte == 0x20 || byte == 0x0A || byte == 0x0D || byte == 0x09 else { return }
             at += 1
         }
     }
 
+    /// Skips white space, and returns the next byte without consuming it.
+    @inline(always)
+    private mutating func peek(_ body: Body) throws(BodyFault) -> UInt8 {
+        skipSpace(body)
+        guard at < body.count else { throw Self.end }
+        return body[at]
+    }
+
+    /// Reads the opening brace of an object, and the closing one too if the object is empty.
+    /// - Returns: Whether the object has members.
+    @inline(always)
+    private mutating func openObject(_ body: Body) throws(BodyFault) -> Bool {
+        at += 1
+        guard try peek(body) == UInt8(ascii: "}") else { return true }
+        at += 1
+        return false
+    }
+
     /// Reads a key and its colon.
     @inline(always)
-    private mutating func key() throws(BodyFault) -> UnsafeRawBufferPointer {
-        skipSpace()
-        guard at < count else { throw Self.end }
-        guard byte == UInt8(ascii: "\"") else {
-            throw Self.unexpected(byte, "looking for beginning of object key string")
+    private mutating func key(_ body: Body) throws(BodyFault) -> Range<Int> {
+        let first = try peek(body)
+        guard first == UInt8(ascii: "\"") else {
+            throw Self.unexpected(first, "looking for beginning of object key string")
         }
-        let key = try string()
-        skipSpace()
-        guard at < count else { throw Self.end }
-        guard byte == UInt8(ascii: ":") else { throw Self.unexpected(byte, "after object key") }
+        let key = try string(body)
+        let next = try peek(body)
+        guard next == UInt8(ascii: ":") else { throw Self.unexpected(next, "after object key") }
         at += 1
         return key
     }
 
     /// Reads the comma or brace after a member.
     @inline(always)
-    private mutating func isLastMember() throws(BodyFault) -> Bool {
-        skipSpace()
-        guard at < count else { throw Self.end }
-        let next = byte
+    private mutating func isLastMember(_ body: Body) throws(BodyFault) -> Bool {
+        let next = try peek(body)
         at += 1
         if next == UInt8(ascii: "}") { return true }
         guard next == UInt8(ascii: ",") else { throw Self.unexpected(next, "after object key:value pair") }
         return false
     }
 
-    /// Reads a string and decodes it; its bytes stay valid until the alert ends.
+    /// Decodes a string into `texts`. The loop handles common escapes, such as the `\u0026` for `&` in each
+    /// generator URL of Prometheus.
     @inline(always)
-    private mutating func string() throws(BodyFault) -> UnsafeRawBufferPointer {
-        let start = at + 1
-        let end = endOfPlainText(from: start)
-        guard end < count, base.load(fromByteOffset: end, as: UInt8.self) == UInt8(ascii: "\"") else {
-            if let text = escapedText() { return text }
-            return try unusualString()
+    private mutating func string(_ body: Body) throws(BodyFault) -> Range<Int> {
+        let start = texts.count
+        var from = at + 1
+        while true {
+            let end = Self.endOfPlainText(body, from: from)
+            guard end < body.count else { return try unusualString(body) }
+            texts.append(contentsOf: body.extracting(from..<end))
+            if body[end] == UInt8(ascii: "\"") {
+                at = end + 1
+                return start..<texts.count
+            }
+            guard let escape = Self.asciiEscape(body.extracting(end..<body.count)) else {
+                return try unusualString(body)
+            }
+            texts.append(escape.byte)
+            from = end + escape.length
         }
-        at = end + 1
-        return UnsafeRawBufferPointer(start: base + start, count: end - start)
     }
 
-    /// The position of the next quote, backslash, control character or byte that is no UTF-8, or the end.
+    /// The position of the next quote, backslash, control character or invalid UTF-8, or the end.
     @inline(always)
-    private func endOfPlainText(from start: Int) -> Int {
-        let end = endOfPlainASCII(from: start)
-        return end < count && base.load(fromByteOffset: end, as: UInt8.self) >= 0x80
-            ? endOfPlainUnicode(from: end) : end
+    private static func endOfPlainText(_ body: Body, from start: Int) -> Int {
+        let end = endOfPlainASCII(body, from: start)
+        return end < body.count && body[end] >= 0x80 ? endOfPlainUnicode(body, from: end) : end
     }
 
     @inline(never)
-    private func endOfPlainUnicode(from start: Int) -> Int {
-        var i = start
-        while let length = Self.lengthBeyondASCII(UnsafeRawBufferPointer(start: base + i, count: count - i)) {
-            i = endOfPlainASCII(from: i + length)
+    private static func endOfPlainUnicode(_ body: Body, from start: Int) -> Int {
+        var from = start
+        while from < body.count, body[from] >= 0x80 {
+            var end = from + 1
+            while end < body.count, body[end] >= 0x80 { end += 1 }
+            do {
+                _ = try UTF8Span(validating: body.extracting(from..<end))
+            } catch {
+                return from
+            }
+            from = endOfPlainASCII(body, from: end)
         }
-        return i
-    }
-
-    /// The length of the character that a text begins with; nil: that is ASCII, or no valid UTF-8.
-    @inline(always)
-    private static func lengthBeyondASCII(_ text: UnsafeRawBufferPointer) -> Int? {
-        guard let first = text.first, first >= 0x80 else { return nil }
-        var (parser, bytes) = (Unicode.UTF8.ForwardParser(), text.makeIterator())
-        guard case .valid(let scalar) = parser.parseScalar(from: &bytes) else { return nil }
-        return scalar.count
+        return from
     }
 
     @inline(always)
-    private func endOfPlainASCII(from start: Int) -> Int {
+    private static func endOfPlainASCII(_ body: Body, from start: Int) -> Int {
         var i = start
-        while i &+ Block.scalarCount <= count {
-            let block = base.loadUnaligned(fromByteOffset: i, as: Block.self)
+        while i + Block.scalarCount <= body.count {
+            // The optimiser makes one load of this.
+            let bytes = body.extracting(i..<i + Block.scalarCount)
+            var block = Block()
+            for lane in 0..<Block.scalarCount { block[lane] = bytes[lane] }
             let controlsAndUnicode = (block &- Block(repeating: 0x20)) .>= Block(repeating: 0x60)
             let special =
                 controlsAndUnicode .| (block .== Block(repeating: 0x22)) .| (block .== Block(repeating: 0x5C))
             let found = unsafeBitCast(special, to: UInt128.self).littleEndian
-            if found != 0 { return i &+ found.trailingZeroBitCount / 8 }
-            i &+= Block.scalarCount
+            if found != 0 { return i + found.trailingZeroBitCount / 8 }
+            i += Block.scalarCount
         }
-        while i < count {
-            let byte = base.load(fromByteOffset: i, as: UInt8.self)
+        while i < body.count {
+            let byte = body[i]
             if byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") || byte < 0x20 || byte >= 0x80 {
                 break
             }
@@ -399,32 +397,8 @@ extension AlertsDecoder {
         return i
     }
 
-    /// A string with common escapes, such as each generator URL of Prometheus, whose `&` is `\u0026`.
-    /// Returns: nil for any other string, and then reads nothing.
-    @inline(never)
-    private mutating func escapedText() -> UnsafeRawBufferPointer? {
-        let room = decoded.room()
-        var (i, length) = (at + 1, 0)
-        while true {
-            let end = endOfPlainText(from: i)
-            guard end < count, end - i < room.count - length else { return nil }
-            UnsafeMutableRawBufferPointer(rebasing: room[length...])
-                .copyMemory(from: UnsafeRawBufferPointer(start: base + i, count: end - i))
-            length += end - i
-            let rest = UnsafeRawBufferPointer(start: base + end, count: count - end)
-            if rest[0] == UInt8(ascii: "\"") {
-                at = end + 1
-                return decoded.keepRoom(length)
-            }
-            guard let escape = Self.asciiEscape(rest) else { return nil }
-            room[length] = escape.byte
-            (i, length) = (end + escape.length, length + 1)
-        }
-    }
-
     /// The escape that a text begins with, if it is a common one for a character of ASCII.
-    @inline(always)
-    private static func asciiEscape(_ text: UnsafeRawBufferPointer) -> (byte: UInt8, length: Int)? {
+    private static func asciiEscape(_ text: Span<UInt8>) -> (byte: UInt8, length: Int)? {
         guard text.count >= 6, text[0] == UInt8(ascii: "\\") else { return nil }
         switch text[1] {
         case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): return (text[1], 2)
@@ -436,74 +410,61 @@ extension AlertsDecoder {
         }
     }
 
-    /// A string with rare escapes or errors.
+    /// Decodes a string with rare escapes or errors, from its opening quote.
     @inline(never)
-    private mutating func unusualString() throws(BodyFault) -> UnsafeRawBufferPointer {
-        let rest = UnsafeRawBufferPointer(start: base + at, count: count - at)
+    private mutating func unusualString(_ body: Body) throws(BodyFault) -> Range<Int> {
         var text: [UInt8] = []
-        var length = 0
-        let from = at
-        do throws(JSONError) {
-            try rest.withMemoryRebound(to: UInt8.self) { (bytes) throws(JSONError) in
-                var reader = JSONReader(bytes)
-                let slice = try reader.string()
-                reader.append(slice, to: &text)
-                length = reader.position
-            }
-        } catch {
-            throw BodyFault(error)
+        try readValue(body) { (reader) throws(JSONError) in
+            let slice = try reader.string()
+            reader.append(slice, to: &text)
         }
-        at = from + length
-        return decoded.keep(text)
+        texts.append(text)
+        return texts.count - text.count..<texts.count
     }
 
     /// Skips a value and returns its kind.
     @inline(never)
     @discardableResult
-    private mutating func skipValue() throws(BodyFault) -> JSONReader.Kind {
+    private mutating func skipValue(_ body: Body) throws(BodyFault) -> JSONReader.Kind {
         var kind = JSONReader.Kind.null
-        let rest = UnsafeRawBufferPointer(start: base + at, count: count - at)
-        var length = 0
+        try readValue(body) { (reader) throws(JSONError) in
+            kind = try reader.kind()
+            try reader.skip()
+        }
+        return kind
+    }
+
+    /// Leaves the next value to the general `JSONReader`, and moves past what it has read.
+    private mutating func readValue(
+        _ body: Body, _ read: (inout JSONReader) throws(JSONError) -> Void
+    ) throws(BodyFault) {
+        let rest = body.extracting(at..<body.count)
         do throws(JSONError) {
-            try rest.withMemoryRebound(to: UInt8.self) { (bytes) throws(JSONError) in
+            at += try rest.withUnsafeBufferPointer { (bytes) throws(JSONError) -> Int in
                 var reader = JSONReader(bytes)
-                kind = try reader.kind()
-                try reader.skip()
-                length = reader.position
+                try read(&reader)
+                return reader.position
             }
         } catch {
             throw BodyFault(error)
         }
-        at += length
-        return kind
     }
 
-    /// The field of a key, as Go's encoding/json matches it: ASCII letters in any case.
-    @inline(always)
-    private static func field(_ key: UnsafeRawBufferPointer) -> Field? {
-        switch key.count {
-        case 6:
-            if JSONKey.matches(key, "labels") { return .labels }
-            return JSONKey.matches(key, "endsAt") ? .endsAt : nil
-        case 8: return JSONKey.matches(key, "startsAt") ? .startsAt : nil
-        case 11: return JSONKey.matches(key, "annotations") ? .annotations : nil
-        case 12: return JSONKey.matches(key, "generatorURL") ? .generatorURL : nil
-        default: return nil
-        }
+    /// The field of a key, as Go's encoding/json matches it.
+    private static func field(_ key: Span<UInt8>) -> Field? {
+        if matches(key, "labels") { return .labels }
+        if matches(key, "annotations") { return .annotations }
+        if matches(key, "startsAt") { return .startsAt }
+        if matches(key, "endsAt") { return .endsAt }
+        return matches(key, "generatorURL") ? .generatorURL : nil
     }
-}
 
-/// Matches keys of JSON objects.
-enum JSONKey {
-    /// Whether a key has the letters of a field's name, in any case.
+    /// Whether a key equals a name of ASCII letters, in any case.
     @inline(always)
-    static func matches(_ key: UnsafeRawBufferPointer, _ name: StaticString) -> Bool {
-        guard key.count == name.utf8CodeUnitCount else { return false }
-        for i in 0..<key.count {
-            let a = key[i]
-            let b = name.utf8Start[i]
-            if a != b, a | 0x20 != b | 0x20 || (a | 0x20) < 0x61 || (a | 0x20) > 0x7A { return false }
-        }
+    private static func matches(_ key: Span<UInt8>, _ name: String) -> Bool {
+        guard key.count == name.utf8.count else { return false }
+        let letters = name.utf8.span
+        for i in letters.indices where key[i] | 0x20 != letters[i] | 0x20 { return false }
         return true
     }
 }

@@ -16,13 +16,11 @@ enum PostAlerts {
         var builder = AlertBatchBuilder(dialect: options.dialect, expectedBytes: body.count)
         let problem: HTTPResponse?
         do throws(BodyFault) {
-            problem = try body.withUnsafeBufferPointer { (bytes) throws(BodyFault) -> HTTPResponse? in
-                var decoder = AlertsDecoder(UnsafeRawBufferPointer(bytes))
-                guard try decoder.decode(into: &builder) else {
-                    return Responses.schema(.required(path: "alerts"))
-                }
-                return Self.problem(decoder, count: builder.count)
+            var decoder = AlertsDecoder()
+            guard try decoder.decode(body.span, into: &builder) else {
+                return .answer(Responses.schema(.required(path: "alerts")))
             }
+            problem = Self.problem(decoder, count: builder.count)
         } catch {
             return .answer(RequestBody.unreadable("alerts", error))
         }

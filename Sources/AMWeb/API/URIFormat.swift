@@ -5,9 +5,9 @@ internal import AMText
 enum URIFormat {
     /// Whether a text could stand in a request line: a scheme or a leading slash, a parsable authority, valid
     /// escapes. The part after `#` is ignored.
-    static func isValid(_ text: UnsafeRawBufferPointer) -> Bool {
-        guard let end = fragmentStart(text) else { return false }
-        var rest = text[..<end]
+    static func isValid(_ text: [UInt8]) -> Bool {
+        guard !text.contains(where: { $0 < 0x20 || $0 == 0x7F }) else { return false }
+        var rest = text.prefix { $0 != UInt8(ascii: "#") }
         if rest.isEmpty { return false }
         if rest.count == 1, rest.first == UInt8(ascii: "*") { return true }
         guard let schemeEnd = schemeEnd(rest) else { return false }
@@ -25,30 +25,7 @@ enum URIFormat {
         return hasValidEscapes(rest)
     }
 
-    private typealias Piece = Slice<UnsafeRawBufferPointer>
-
-    /// Where the fragment begins, or the end; nil: there is a control character. Checks eight bytes at once.
-    private static func fragmentStart(_ text: UnsafeRawBufferPointer) -> Int? {
-        let ones: UInt64 = 0x0101_0101_0101_0101
-        var start = text.count
-        var i = 0
-        while i + 8 <= text.count {
-            let word = text.loadUnaligned(fromByteOffset: i, as: UInt64.self)
-            let mark = word ^ (ones &* 0x23)
-            let delete = word ^ (ones &* 0x7F)
-            let found =
-                ((mark &- ones) & ~mark) | ((delete &- ones) & ~delete) | ((word &- ones &* 0x20) & ~word)
-            if found & 0x8080_8080_8080_8080 != 0 { break }
-            i += 8
-        }
-        while i < text.count {
-            let byte = text[i]
-            if byte < 0x20 || byte == 0x7F { return nil }
-            if byte == UInt8(ascii: "#") { start = min(start, i) }
-            i += 1
-        }
-        return start
-    }
+    private typealias Piece = ArraySlice<UInt8>
 
     /// Where the text after the scheme's colon begins; the start: there is no scheme; nil: it is empty.
     private static func schemeEnd(_ text: Piece) -> Int? {
@@ -114,9 +91,7 @@ enum URIFormat {
     }
 
     private static func hasValidEscapes(_ text: Piece) -> Bool {
-        let all = text.base
         var i = text.startIndex
-        while i < text.endIndex, all[i] != UInt8(ascii: "%") { i += 1 }
         while i < text.endIndex {
             if text[i] == UInt8(ascii: "%") {
                 guard i + 2 < text.endIndex, hexDigit(text[i + 1]) != nil, hexDigit(text[i + 2]) != nil

@@ -52,19 +52,15 @@ import Testing
     @Test func `a body has sorted labels, and the last value of repeated ones`() {
         var builder = AlertBatchBuilder(dialect: .fallback)
         let text: [UInt8] = Array("zbyaxb2".utf8)
-        text.withUnsafeBytes { raw in
-            func piece(_ at: Int) -> UnsafeRawBufferPointer {
-                UnsafeRawBufferPointer(rebasing: raw[at..<at + 1])
-            }
-            // z=b, y=a, b=x, b=2, and z again with an empty value, which removes it.
-            builder.label(name: piece(0), value: piece(1))
-            builder.label(name: piece(2), value: piece(3))
-            builder.label(name: piece(5), value: piece(4))
-            builder.label(name: piece(5), value: piece(6))
-            builder.label(name: piece(0), value: UnsafeRawBufferPointer(start: nil, count: 0))
-            builder.annotation(name: piece(1), value: UnsafeRawBufferPointer(start: nil, count: 0))
-            builder.endAlert(startsAt: nil, endsAt: nil, generatorURL: piece(6))
-        }
+        func piece(_ at: Int) -> Range<Int> { at..<at + 1 }
+        // z=b, y=a, b=x, b=2, and z again with an empty value, which removes it.
+        builder.label(name: piece(0), value: piece(1))
+        builder.label(name: piece(2), value: piece(3))
+        builder.label(name: piece(5), value: piece(4))
+        builder.label(name: piece(5), value: piece(6))
+        builder.label(name: piece(0), value: 0..<0)
+        builder.annotation(name: piece(1), value: 0..<0)
+        builder.endAlert(startsAt: nil, endsAt: nil, generatorURL: piece(6), in: text.span)
         let batch = builder.finish(now: Self.now, localOffset: 60, resolveTimeout: .minutes(1))
         let labels: LabelSet = ["b": "2", "y": "a"]
         let body = AlertBody(labels: labels, annotations: ["b": ""], generatorURL: "2")

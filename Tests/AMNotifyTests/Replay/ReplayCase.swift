@@ -118,7 +118,9 @@ struct ReplayCase {
                 return PostedTime(parsed.moment, offset: Int16(parsed.offsetSeconds / 60))
             }
             let source = alert["generatorURL"]?.string ?? ""
-            builder.add(labels("labels"), labels("annotations"), times[0], times[1], source)
+            let plain = PlainAlert(
+                labels: labels("labels"), annotations: labels("annotations"), generatorURL: source)
+            builder.add(plain, startsAt: times[0], endsAt: times[1])
         }
         let batch = builder.finish(
             now: now.wall, localOffset: 0, resolveTimeout: value.settings.resolveTimeout)
@@ -173,32 +175,5 @@ struct ReplayCase {
             id: notification.id, result: ending.result, seconds: delay.inSeconds,
             retryAfter: ending.retryAfter)
         pending.append((now.steady + delay, outcome))
-    }
-}
-
-extension AlertBatchBuilder {
-    /// A whole alert with the offsets of its times.
-    fileprivate mutating func add(
-        _ labels: LabelSet, _ annotations: LabelSet, _ startsAt: PostedTime?, _ endsAt: PostedTime?,
-        _ source: String
-    ) {
-        let all = labels.labels.count
-        let texts = (labels.labels + annotations.labels).flatMap { [$0.name, $0.value] } + [source]
-        let bytes = texts.flatMap { Array($0.utf8) }
-        var ends: [Int] = []
-        for text in texts { ends.append((ends.last ?? 0) + text.utf8.count) }
-        bytes.withUnsafeBytes { raw in
-            func piece(_ i: Int) -> UnsafeRawBufferPointer {
-                UnsafeRawBufferPointer(rebasing: raw[(i == 0 ? 0 : ends[i - 1])..<ends[i]])
-            }
-            for i in 0..<(texts.count / 2) {
-                if i < all {
-                    label(name: piece(2 * i), value: piece(2 * i + 1))
-                } else {
-                    annotation(name: piece(2 * i), value: piece(2 * i + 1))
-                }
-            }
-            endAlert(startsAt: startsAt, endsAt: endsAt, generatorURL: piece(texts.count - 1))
-        }
     }
 }
