@@ -61,7 +61,8 @@ extension Tracer {
             describeMuting(
                 in: &stage, flush, before: before, isBySilences: reason == .silence, tables, at: now)
         } else {
-            stage.attributes["alerting.route.id"] = .text(tables.route(of: flush.group).id)
+            stage.attributes["alerting.route.id"] = .text(
+                tables.routes.id(at: tables.groups[flush.group].route))
             stage.attributes["alerting.group.key"] = .text(flush.groupKey)
             let event = reason == .muteTimeInterval ? "muted the alerts" : "not active, removing all alerts"
             if flush.remaining.isEmpty { stage.addEvent("\(name) \(event)") }

@@ -118,32 +118,32 @@ enum ClassicMatcherParser {
     }
 
     private static func split(_ input: String) -> [String] {
-        var scalars = Substring(input).unicodeScalars
-        if scalars.first == "{" { scalars.removeFirst() }
-        if scalars.last == "}" { scalars.removeLast() }
+        var bytes = Array(input.utf8)[...]
+        if bytes.first == UInt8(ascii: "{") { bytes.removeFirst() }
+        if bytes.last == UInt8(ascii: "}") { bytes.removeLast() }
         var parts: [String] = []
-        var part = String.UnicodeScalarView()
+        var start = bytes.startIndex
         var isInsideQuotes = false
         var isEscaped = false
-        for scalar in scalars {
-            switch scalar {
-            case "," where !isInsideQuotes:
-                parts.append(String(part))
-                part = String.UnicodeScalarView()
-                continue
-            case ",": break
-            case "\"":
+        for at in bytes.indices {
+            switch bytes[at] {
+            case UInt8(ascii: ",") where !isInsideQuotes:
+                parts.append(String(decoding: bytes[start..<at], as: UTF8.self))
+                start = at + 1
+            case UInt8(ascii: ","): break
+            case UInt8(ascii: "\""):
                 if !isEscaped { isInsideQuotes.toggle() }
                 isEscaped = false
-            case "\\": isEscaped.toggle()
+            case UInt8(ascii: "\\"): isEscaped.toggle()
             default: isEscaped = false
             }
-            part.append(scalar)
         }
         // Only the last part loses white space of every kind, and only it may be missing.
-        let rest = part.drop(while: MatcherLexer.isSpace)
-        if let last = rest.lastIndex(where: { !MatcherLexer.isSpace($0) }) {
-            parts.append(String(Substring(rest[...last])))
+        let rest = String(decoding: bytes[start...], as: UTF8.self).unicodeScalars
+        if let first = rest.firstIndex(where: { !MatcherLexer.isSpace($0) }),
+            let last = rest.lastIndex(where: { !MatcherLexer.isSpace($0) })
+        {
+            parts.append(String(Substring(rest[first...last])))
         }
         return parts
     }

@@ -6,28 +6,43 @@ extension Matcher: CustomStringConvertible {
     /// literals.
     /// Source: pkg/labels/matcher.go Matcher.String.
     package var description: String {
-        if name.unicodeScalars.contains(where: MatcherLexer.isReserved) {
-            return Quote.quote(name) + op.text + Quote.quote(value)
-        }
-        return name + op.text + "\"" + Self.escaped(value) + "\""
+        var out: [UInt8] = []
+        appendText(to: &out)
+        return String(decoding: out, as: UTF8.self)
     }
 
-    private static func escaped(_ value: String) -> String {
-        var out = ""
-        for scalar in value.unicodeScalars {
-            switch scalar {
-            case "\\": out += "\\\\"
-            case "\n": out += "\\n"
-            case "\"": out += "\\\""
-            default: out.unicodeScalars.append(scalar)
+    fileprivate func appendText(to out: inout [UInt8]) {
+        if name.unicodeScalars.contains(where: MatcherLexer.isReserved) {
+            out += (Quote.quote(name) + op.text + Quote.quote(value)).utf8
+            return
+        }
+        out += name.utf8
+        out += op.text.utf8
+        out.append(UInt8(ascii: "\""))
+        for byte in value.utf8 {
+            switch byte {
+            case UInt8(ascii: "\\"): out += #"\\"#.utf8
+            case UInt8(ascii: "\n"): out += #"\n"#.utf8
+            case UInt8(ascii: "\""): out += #"\""#.utf8
+            default: out.append(byte)
             }
         }
-        return out
+        out.append(UInt8(ascii: "\""))
     }
 }
 
 extension Sequence<Matcher> {
     /// The printed list `{m1,m2}`, without spaces; `{}` when empty.
     /// Source: pkg/labels/matcher.go Matchers.String.
-    package var listText: String { "{" + map(\.description).joined(separator: ",") + "}" }
+    package var listText: String {
+        var out: [UInt8] = []
+        out.reserveCapacity(128)
+        out.append(UInt8(ascii: "{"))
+        for matcher in self {
+            if out.count > 1 { out.append(UInt8(ascii: ",")) }
+            matcher.appendText(to: &out)
+        }
+        out.append(UInt8(ascii: "}"))
+        return String(decoding: out, as: UTF8.self)
+    }
 }

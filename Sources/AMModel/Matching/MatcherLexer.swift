@@ -1,3 +1,5 @@
+import AMText
+
 /// Splits the input of the UTF-8 parser into tokens. Positions are counted in Unicode scalars from 0, which
 /// are the columns of the error texts.
 /// Source: matcher/parse/lexer.go.
@@ -18,7 +20,10 @@ struct MatcherLexer {
     private(set) var column = 0
 
     init(_ input: String) {
-        self.input = Array(input.unicodeScalars)
+        var scalars: [Unicode.Scalar] = []
+        scalars.reserveCapacity(input.utf8.count)
+        for scalar in input.unicodeScalars { scalars.append(scalar) }
+        self.input = scalars
     }
 
     /// Whether a scalar ends an unquoted text: white space, and the characters of the grammar.
@@ -67,9 +72,10 @@ struct MatcherLexer {
     }
 
     private func text(_ start: Int, _ end: Int) -> String {
-        var view = String.UnicodeScalarView()
-        view.append(contentsOf: input[start..<end])
-        return String(view)
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(end - start)
+        for at in start..<end { GoUTF8.append(input[at].value, to: &bytes) }
+        return String(decoding: bytes, as: UTF8.self)
     }
 
     private func scanOperator(_ at: Int) throws(MatcherError) -> Token {

@@ -8,8 +8,8 @@ package struct RouteTable: Sendable {
         package var route: Route
         /// The key of the route in group keys.
         package var key: String
-        /// Unique within the tree.
-        package var id: String
+        /// The position of its parent and its index among the parent's children, or nil for the root.
+        var parent: (position: Int, index: Int)?
         /// Identifies the route across configurations: its key, receiver and grouping, and its number among
         /// routes that share these.
         package var identity: String
@@ -56,8 +56,9 @@ package struct RouteTable: Sendable {
     /// The table of a configuration's routing tree. Fault: if the receiver of a route does not exist.
     package init(_ settings: Settings) {
         let receivers = Dictionary(settings.receivers.map { (ByteKey($0.name), $0) }) { first, _ in first }
-        var seen: [ByteKey: Int] = [:]
-        add(settings.route, parent: nil, position: 0, receivers: receivers, seen: &seen)
+        var seen = [ByteKey: Int](minimumCapacity: settings.route.children.count + 1)
+        entries.reserveCapacity(settings.route.children.count + 1)
+        add(settings.route, parent: nil, receivers: receivers, seen: &seen)
         addRecipients(settings, receivers)
         compareRoutesWithEqualKeys(settings)
         receiverNames = Set(receivers.keys)
@@ -67,6 +68,7 @@ package struct RouteTable: Sendable {
         func participants(_ name: String) -> [ByteKey] {
             (settings.schedule(named: name)?.participantsAndStandIns ?? [name]).map(ByteKey.init)
         }
+        guard entries.contains(where: \.keepsTime) else { return }
         let byKey = Dictionary(grouping: entries.indices) { ByteKey(entries[$0].key) }
         // any order, each route is in one list
         for alike in byKey.values where alike.count > 1 {
@@ -87,30 +89,38 @@ package struct RouteTable: Sendable {
     }
 
     private mutating func addRecipients(_ settings: Settings, _ receivers: [ByteKey: Receiver]) {
-        for (i, entry) in entries.enumerated() {
-            var names = entry.route.receiverNames(settings.schedules)
-            for name in entry.route.addressees.flatMap({
-                settings.schedule(named: $0)?.overrides.map(\.standIn) ?? []
-            })
-            where !names.contains(where: name.sameBytes) {
-                names.append(name)
+        for i in entries.indices {
+            var names = entries[i].route.receiverNames(settings.schedules)
+            if !settings.schedules.isEmpty {
+                let overrides = entries[i].route.addressees.flatMap {
+                    settings.schedule(named: $0)?.overrides ?? []
+                }
+                for name in overrides.map(\.standIn) where !names.contains(where: name.sameBytes) {
+                    names.append(name)
+                }
             }
             entries[i].recipients = names.compactMap { receivers[ByteKey($0)] }
             entries[i].hasDelays = entries[i].recipients.contains {
                 $0.integrations.contains { $0.after > .zero }
             }
             entries[i].usesOnCall =
-                entries[i].recipients.count > 1 || entries[i].hasDelays || entry.route.notifyWhenUnmuted
-                || entry.receiver.integrations.contains {
+                entries[i].recipients.count > 1 || entries[i].hasDelays || entries[i].route.notifyWhenUnmuted
+                || entries[i].receiver.integrations.contains {
                     $0.notifyAcknowledged || $0.notifySilenced || $0.notifyResolvedWhenMuted
                 }
         }
     }
 
+    /// The id of the route at a position, which is unique within the tree.
+    package func id(at position: Int) -> String {
+        GroupKey.routeID(
+            parent: entries[position].parent.map { (id(at: $0.position), $0.index) },
+            matchers: entries[position].route.matchers)
+    }
+
     /// The positions of the routes by identity.
     package var positions: [ByteKey: Int] {
-        Dictionary(
-            entries.enumerated().map { (ByteKey($1.identity), $0) }, uniquingKeysWith: { first, _ in first })
+        Dictionary(entries.indices.map { (ByteKey(entries[$0].identity), $0) }) { first, _ in first }
     }
 
     /// Whether both trees route every alert to the same receivers and groups.
@@ -125,21 +135,19 @@ package struct RouteTable: Sendable {
 
     @discardableResult
     private mutating func add(
-        _ route: Route, parent: Int?, position: Int, receivers: [ByteKey: Receiver],
+        _ route: Route, parent: (position: Int, index: Int)?, receivers: [ByteKey: Receiver],
         seen: inout [ByteKey: Int]
     ) -> Int {
         guard let receiver = receivers[ByteKey(route.receiver)] else {
             preconditionFailure("a route names the receiver \(route.receiver), which the configuration lacks")
         }
-        let key = GroupKey.routeKey(parent: parent.map { entries[$0].key }, matchers: route.matchers)
-        let id = GroupKey.routeID(
-            parent: parent.map { (id: entries[$0].id, index: position) }, matchers: route.matchers)
+        let key = GroupKey.routeKey(parent: parent.map { entries[$0.position].key }, matchers: route.matchers)
         let grouping =
             switch route.groupBy {
             case .all: "..."
             case .names(let names): names.sorted().map { Quote.quote($0) }.joined(separator: ",")
             }
-        let base = "\(key)|\(Quote.quote(route.receiver))|\(grouping)"
+        let base = [key, Quote.quote(route.receiver), grouping].joined(separator: "|")
         let nth = seen[ByteKey(base), default: 0]
         seen[ByteKey(base)] = nth + 1
         var bare = route
@@ -147,9 +155,10 @@ package struct RouteTable: Sendable {
         let at = entries.count
         entries.append(
             Entry(
-                route: bare, key: key, id: id, identity: "\(base)|\(nth)", children: [], receiver: receiver))
+                route: bare, key: key, parent: parent, identity: base + "|\(nth)", children: [],
+                receiver: receiver))
         for (i, child) in route.children.enumerated() {
-            let c = add(child, parent: at, position: i, receivers: receivers, seen: &seen)
+            let c = add(child, parent: (at, i), receivers: receivers, seen: &seen)
             entries[at].children.append(c)
         }
         return at

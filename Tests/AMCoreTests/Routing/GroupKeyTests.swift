@@ -89,6 +89,19 @@ import Testing
         #expect(wrong == [])
     }
 
+    @Test func `a table gives each route its id`() throws {
+        var (root, child, leaf) = (Route(receiver: "r"), Route(receiver: "r"), Route(receiver: "r"))
+        child.matchers = try matchers("team=\"db\"")
+        leaf.matchers = try matchers("sev=\"x\"")
+        root.children = [child, child]
+        root.children[1].children = [leaf]
+        let table = RouteTable(Settings(route: root, receivers: [Receiver(name: "r")]))
+        #expect(
+            table.entries.indices.map(table.id) == [
+                "{}", #"{}/{team="db"}/0"#, #"{}/{team="db"}/1"#, #"{}/{team="db"}/1/{sev="x"}/0"#,
+            ])
+    }
+
     @Test func `route ids count siblings, so that equal siblings differ`() throws {
         let list = try matchers("team=\"db\"")
         let root = GroupKey.routeID(parent: nil, matchers: [])
