@@ -6,6 +6,7 @@ import AMStore
 import AMSystem
 import AMText
 import AMWeb
+import Synchronization
 
 /// What an engine has once: its configuration, its storage, and all that carries its inputs and effects. The
 /// value `Alertmanager` itself belongs to the `EngineLoop`.
@@ -116,10 +117,7 @@ final class RunningEngine: Sendable {
             spans.use(configuration.collector)
             let generation = configurations.add(configuration)
             inbox.submit(.alertLimit(services.options.alertLimitNow))
-            for part in 0..<Input.reloadParts {
-                inbox.submitAndWait(
-                    .prepareReload(configuration.settings, generation: generation, part: part))
-            }
+            prepareRoutes(of: configuration.settings, generation: generation)
             inbox.submitAndWait(.reload(configuration.settings, generation: generation))
             // Tokens that were issued for an earlier configuration may not be valid for this one.
             services.clients?.http.forgetTokens()
@@ -131,6 +129,17 @@ final class RunningEngine: Sendable {
             configurations.loadFailed(error.text)
             events.note(.failed, by: users)
             return .failed(error.text)
+        }
+    }
+
+    /// Lets the engine match its alerts with the new routes, a part in each turn. The engine prepares nothing
+    /// for few alerts, so the remaining turns are skipped once a view shows that there are few.
+    private func prepareRoutes(of settings: Settings, generation: Int) {
+        let hasFewAlerts = Atomic(false)
+        views.read { hasFewAlerts.store($0.alertCount <= Limits().slice, ordering: .relaxed) }
+        for part in 0..<Input.reloadParts {
+            if hasFewAlerts.load(ordering: .relaxed) { return }
+            inbox.submitAndWait(.prepareReload(settings, generation: generation, part: part))
         }
     }
 
