@@ -1,12 +1,11 @@
-internal import AMModel
 package import AMText
 
 /// One entry of a receiver's `…_configs`: the settings of one integration, as a value.
 ///
 /// A section is decoded from the file. It inherits from `global` and is checked again. Its paths are joined
 /// with the folder of the file. It is completed if a route uses its receiver, and printed as a part of the
-/// shown configuration.
-package protocol IntegrationSection: Sendable {
+/// shown configuration. A reload compares hashes to find the entries that have changed.
+package protocol IntegrationSection: Sendable, Hashable {
     /// The integration's name in keys (`NAME_configs`), metrics and log lines.
     static var kind: String { get }
     /// The name of an entry's type in error texts, e.g. `webhook.WebhookConfig`.
@@ -78,24 +77,22 @@ extension IntegrationSection {
 
 /// One kind of integration: how its entries are decoded, and how an integration is created from them.
 package final class IntegrationKind<Integration: Sendable>: Sendable {
-    typealias Maker = @Sendable (IntegrationResources) throws(ConfigError) -> Integration
-
     package let name: String
     let isOwn: Bool
     /// The keys of an entry. In the order of printing.
     package let keys: @Sendable () -> [String]
-    let list: FieldType<[(any IntegrationSection)?]>
+    let list: FieldType<[(any ReceiverEntry)?]>
     let nullError: String?
     /// The kind's keys of `global`.
     let globalFields: [Field<GlobalSettings>]
     let checkGlobal: @Sendable (GlobalSettings) throws(ConfigError) -> Void
     /// The value that a null entry counts as.
-    let empty: @Sendable () -> any IntegrationSection
-    let print: @Sendable (any IntegrationSection) -> YAMLOutput
-    /// The function that creates the integration of an entry; nil for entries of other kinds.
-    let maker: @Sendable (any IntegrationSection) -> Maker?
-    /// The engine's reference to an entry, by its index.
-    let reference: @Sendable (any IntegrationSection, Int) -> IntegrationRef
+    let empty: @Sendable () -> any ReceiverEntry
+    /// `IntegrationRef.settingsHash` of an entry. It reads no file, because one that hangs must not block a
+    /// reload. A token file counts by its name: a token that rotates is no reason to cancel a request.
+    let settingsHash: @Sendable (any ReceiverEntry) -> UInt64?
+    /// Creates the integration of an entry.
+    let make: @Sendable (any ReceiverEntry, IntegrationResources) throws(ConfigError) -> Integration
 
     /// - Parameter make: Creates the integration of an entry, at each load; may read files and throw.
     package init<Entry: IntegrationSection>(
@@ -111,57 +108,30 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
         checkGlobal = { (global) throws(ConfigError) in try Entry.check(global) }
         let declared = LazyValue { Self.declared(Entry.self) }
         empty = { declared.value.entry.zero }
-        print = { declared.value.entry.print($0) }
-        maker = { section in
-            guard section is Written else { return nil }
-            // It holds the entry of the document: one of its own type would be a copy.
-            return { (resources) throws(ConfigError) in
-                guard let written = section as? Written else { preconditionFailure("The kind was checked.") }
-                // `test-receiver` also makes the integrations of receivers that no route uses.
-                var entry = written.base
-                entry.completeForUse()
-                return try make(entry, resources)
-            }
-        }
-        reference = { section, index in
-            guard let written = section as? Written else { preconditionFailure("an entry has another kind") }
-            var reference = IntegrationRef(
-                kind: Entry.kind, index: index, sendResolved: section.sendResolved,
-                notifyMissed: written.notifyMissed)
-            reference.notifyAcknowledged = written.notifyAcknowledged
-            reference.notifySilenced = written.notifySilenced
-            reference.notifyResolvedWhenMuted = written.notifyResolvedWhenMuted
-            reference.notifyHandover = written.notifyHandover
-            reference.medium = section.medium
-            reference.after = written.after
-            reference.ackDuration = section.ackDuration
-            reference.timeout = written.timeout
-            reference.pause = written.pause ?? section.defaultPause
-            guard reference.pause > .zero else { return reference }
-            func hash(_ text: String) -> UInt64 {
-                var digest = ContentDigest()
-                digest.add(text)
-                return digest.value
-            }
-            (reference.destination, reference.sender) = (
-                section.destination.map(hash), section.sender.map(hash)
-            )
-            reference.priority = section.queuePriority
-            return reference
+        settingsHash = { declared.value.hasURLFile($0) ? nil : UInt64(truncatingIfNeeded: $0.hashValue) }
+        self.make = { (section, resources) throws(ConfigError) in
+            guard var written = section as? Written else { preconditionFailure("an entry has another kind") }
+            // `test-receiver` also makes the integrations of receivers that no route uses.
+            written.completeForUse()
+            return try make(written.base, resources)
         }
         list = .deferred(declared.value.list)
     }
 
     /// The keys of a kind, as the type of one entry and of a list of entries.
     private struct Declared: Sendable {
-        var entry: FieldType<any IntegrationSection>
-        var list: FieldType<[(any IntegrationSection)?]>
+        var entry: FieldType<any ReceiverEntry>
+        var list: FieldType<[(any ReceiverEntry)?]>
+        /// Whether an entry reads its URL from a file.
+        var hasURLFile: @Sendable (any ReceiverEntry) -> Bool
     }
 
     private static func declared<Entry: IntegrationSection>(_ type: Entry.Type) -> Declared {
         typealias Written = SharedKeys<Entry>
-        let entry = Written.section.type
-        let erased = FieldType<any IntegrationSection>(
+        let section = Written.section
+        let entry = section.type
+        let urlFiles = section.fields.filter { $0.key.hasSuffix("url_file") }
+        let erased = FieldType<any ReceiverEntry>(
             name: entry.name, zero: entry.zero, isEmpty: { _ in false },
             print: { section in (section as? Written).map(entry.print) ?? .null },
             decode: { (index, value, decoding) throws(ConfigError) in
@@ -174,7 +144,11 @@ package final class IntegrationKind<Integration: Sendable>: Sendable {
         let walked = erased.walked { (section, texts) in
             if let written = section as? Written { walk?(written, &texts) }
         }
-        return Declared(entry: walked, list: .list(.optional(walked), named: "[]*" + Entry.typeName))
+        return Declared(entry: walked, list: .list(.optional(walked), named: "[]*" + Entry.typeName)) {
+            section in
+            guard !urlFiles.isEmpty, let written = section as? Written else { return false }
+            return urlFiles.contains { !$0.isEmpty(written) }
+        }
     }
 }
 

@@ -25,6 +25,18 @@ import Testing
         ("webhook_configs: [{url: 'http://far/'}]", "http_config: {proxy_url: 'http://WORD/'}", true),
         ("slack_configs: [{channel: c}]", "slack_api_url: 'http://far/WORD'", true),
         ("email_configs: [{to: a@example.org, from: b@example.org}]", "smtp_smarthost: 'WORD:25'", true),
+        ("email_configs: [{to: a@b, from: a@b, smarthost: 'far:25', headers: {X: WORD}}]", "", true),
+        (
+            "email_configs: [{to: a@b, from: a@b, smarthost: 'far:25', headers: {A: a, B: b, C: c}}]", "",
+            false
+        ),
+        (
+            "webhook_configs: [{url: 'http://far/', http_config: {authorization: {credentials: WORD}}}]", "",
+            true
+        ),
+        ("slack_configs: [{api_url_file: address}]", "", true),
+        ("dingtalk_configs: [{webhook_url_file: address}]", "", true),
+        ("dingtalk_configs: [{webhook_url: 'http://far/WORD'}]", "", true),
         ("pagerduty_configs: [{routing_key: WORD}]", "", true),
         ("pagerduty_configs: [{routing_key_file: key}]", "", false),
         ("webhook_configs: [{url: 'http://far/'}, {url: 'http://WORD/'}]", "", false),

@@ -1,3 +1,5 @@
+internal import AMModel
+
 /// A template in a configuration, with its path.
 package struct ConfiguredTemplate: Sendable, Hashable {
     /// How a template is executed.
@@ -24,12 +26,17 @@ package struct ConfiguredTemplates: Sendable {
     private var path: ConfigPath
     /// The engine that an outer field asks for, in place of the one of the type.
     private var engine: ConfiguredTemplate.Engine?
+    /// Whether texts without a `{`, such as most mail addresses, are collected too.
+    private let includesPlainText: Bool
 
-    init(at path: ConfigPath = ConfigPath()) { self.path = path }
+    init(at path: ConfigPath, includingPlainText: Bool) {
+        self.path = path
+        includesPlainText = includingPlainText
+    }
 
     /// Adds a template at the current path; an empty text is ignored.
     package mutating func add(_ text: String, _ engine: ConfiguredTemplate.Engine, isSecret: Bool = false) {
-        guard !text.isEmpty else { return }
+        guard !text.isEmpty, includesPlainText || text.containsBytes(of: "{") else { return }
         found.append(
             ConfiguredTemplate(path: path, text: text, engine: self.engine ?? engine, isSecret: isSecret))
     }

@@ -67,6 +67,11 @@ package final class Decoding {
 
     package func node(_ index: Int32) -> YAMLNode { document.nodes[Int(index)] }
 
+    /// The children of a node, or nil if the node is of another kind.
+    func children(of index: Int32, _ kind: YAMLNode.Kind) -> [Int32]? {
+        document.nodes[Int(index)].kind == kind ? document.nodes[Int(index)].children : nil
+    }
+
     /// Decodes a node into a value. False: a type error was recorded.
     /// Throws: the first error about an invalid value.
     @_semantics("optimize.sil.specialize.generic.never")
@@ -74,10 +79,9 @@ package final class Decoding {
         _ index: Int32, into value: inout Value, as type: FieldType<Value>
     ) throws(ConfigError) -> Bool {
         try count()
-        let node = node(index)
-        if node.kind == .alias {
-            guard followed.insert(index).inserted, let target = node.children.first else {
-                throw .yaml("anchor '\(node.value)' value contains itself")
+        if let targets = children(of: index, .alias) {
+            guard followed.insert(index).inserted, let target = targets.first else {
+                throw .yaml("anchor '\(node(index).value)' value contains itself")
             }
             aliasDepth += 1
             defer {
@@ -86,8 +90,8 @@ package final class Decoding {
             }
             return try decode(target, into: &value, as: type)
         }
-        if node.isNull {
-            _ = try YAMLScalar(node)
+        if document.nodes[Int(index)].isNull {
+            _ = try YAMLScalar(node(index))
             value = type.zero
             return true
         }
@@ -187,17 +191,17 @@ package struct YAMLScalarTag: Sendable {
 
 // Mappings and merges.
 extension Decoding {
-    /// Visits the pairs of a mapping; `merge` decodes a mapping that is merged in here.
+    /// Visits the children of a mapping in pairs; `merge` decodes a mapping that is merged in here.
     func pairs(
-        of node: YAMLNode, merge: (Int32) throws(ConfigError) -> Void,
+        in children: [Int32], merge: (Int32) throws(ConfigError) -> Void,
         pair: (_ key: Int32, _ value: Int32) throws(ConfigError) -> Void
     ) throws(ConfigError) {
         var index = 0
-        while index + 1 < node.children.count {
-            let key = node.children[index]
-            let value = node.children[index + 1]
+        while index + 1 < children.count {
+            let key = children[index]
+            let value = children[index + 1]
             index += 2
-            if self.node(key).isMergeKey {
+            if document.nodes[Int(key)].isMergeKey {
                 try self.merge(value, merge)
             } else {
                 try pair(key, value)
@@ -234,15 +238,20 @@ extension Decoding {
 }
 
 extension YAMLNode {
+    // Both are inlined, because a call would copy the node.
     var isNull: Bool {
-        guard kind == .scalar else { return false }
-        if tag.isEmpty { return isImplicit && (value.isEmpty || value == "~" || value == "null") }
-        return tag == YAMLScalar.longPrefix + "null"
+        @inline(always) get {
+            guard kind == .scalar else { return false }
+            if tag.isEmpty { return isImplicit && (value.isEmpty || value == "~" || value == "null") }
+            return tag == YAMLScalar.longPrefix + "null"
+        }
     }
 
     /// Whether the node is the merge key, `<<`.
     var isMergeKey: Bool {
-        kind == .scalar && value == "<<" && (isImplicit || tag == YAMLScalar.longPrefix + "merge")
+        @inline(always) get {
+            kind == .scalar && value == "<<" && (isImplicit || tag == YAMLScalar.longPrefix + "merge")
+        }
     }
 }
 

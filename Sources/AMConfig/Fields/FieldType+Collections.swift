@@ -8,9 +8,9 @@ extension FieldType {
             name: "*" + type.name, zero: nil, isEmpty: { $0 == nil },
             print: { $0.map(type.print) ?? .null },
             decode: { (index, value, decoding) throws(ConfigError) in
-                var wrapped = value ?? type.zero
+                var wrapped = value.take() ?? type.zero
                 let good = try type.decode(index, &wrapped, decoding)
-                value = wrapped
+                value = consume wrapped
                 return good
             }
         ).walked(type.lifted { value, texts, walk in if let value { walk(value, &texts) } })
@@ -25,19 +25,19 @@ extension FieldType {
         return FieldType(
             name: name, zero: [], isEmpty: { $0.isEmpty }, print: { .list($0.map(type.print)) },
             decode: { (index, value, decoding) throws(ConfigError) in
-                let node = decoding.node(index)
-                switch node.kind {
-                case .sequence:
-                    var elements: [Element] = []
-                    elements.reserveCapacity(node.children.count)
-                    for child in node.children {
-                        var element = type.zero
-                        if try decoding.decode(child, into: &element, as: type) { elements.append(element) }
-                    }
-                    value = elements
-                    return true
-                default: return try decoding.acceptLateNull(node, &value, zero: [], into: name)
+                guard let children = decoding.children(of: index, .sequence) else {
+                    return try decoding.acceptLateNull(decoding.node(index), &value, zero: [], into: name)
                 }
+                var elements: [Element] = []
+                elements.reserveCapacity(children.count)
+                for child in children {
+                    var element = type.zero
+                    if try decoding.decode(child, into: &element, as: type) {
+                        elements.append(consume element)
+                    }
+                }
+                value = elements
+                return true
             }
         ).walked(
             type.lifted { elements, texts, walk in
@@ -70,7 +70,7 @@ extension FieldType {
     }
 
     /// A mapping with free keys. Keys are unique; values that are merged in count as set.
-    @_semantics("optimize.sil.specialize.generic.never")
+    /// It may be specialised: there are few types of elements, and generic code sorts a dictionary slowly.
     package static func map<Element: Sendable>(
         _ type: FieldType<Element>, key: FieldType<String> = .string, named name: String? = nil
     ) -> FieldType where Value == [String: Element] {
@@ -79,11 +79,10 @@ extension FieldType {
             name: name, zero: [:], isEmpty: { $0.isEmpty },
             print: { YAMLOutput.map($0.mapValues(type.print)) },
             decode: { (index, value, decoding) throws(ConfigError) in
-                let node = decoding.node(index)
-                guard node.kind == .mapping else {
-                    return try decoding.acceptLateNull(node, &value, zero: [:], into: name)
+                guard let children = decoding.children(of: index, .mapping) else {
+                    return try decoding.acceptLateNull(decoding.node(index), &value, zero: [:], into: name)
                 }
-                try decoding.pairs(of: node) { (merged) throws(ConfigError) in
+                try decoding.pairs(in: children) { (merged) throws(ConfigError) in
                     _ = try decoding.decode(merged, into: &value, as: map(type, key: key, named: name))
                 } pair: { (keyIndex, valueIndex) throws(ConfigError) in
                     var name = ""
@@ -103,6 +102,11 @@ extension FieldType {
                 }
             })
     }
+}
+
+extension FieldType where Value == [String: String] {
+    /// A mapping of strings. This overload gives other modules the specialised code.
+    package static func map(_ type: FieldType<String>) -> FieldType { map(type, key: .string) }
 }
 
 extension Decoding {

@@ -9,8 +9,7 @@ extension FieldType {
         deferred(type, zero: nil, printedZero: .null) { $0 == nil }
     }
 
-    /// The same as `type`, which is a list.
-    @_semantics("optimize.sil.specialize.generic.never")
+    /// The same as `type`, which is a list. It may be specialised: only this module uses it.
     static func deferred<Element>(_ type: @autoclosure @escaping @Sendable () -> FieldType) -> FieldType
     where Value == [Element] {
         deferred(type, zero: [], printedZero: .list([])) { $0.isEmpty }

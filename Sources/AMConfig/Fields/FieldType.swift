@@ -1,7 +1,7 @@
 /// How values of one type are decoded, tested for emptiness and printed.
 ///
 /// `FieldType`, `Field` and `Section` are classes, because closures capture them: as structs they would be
-/// copied whole. Their generic functions forbid specialising, since copies for each type of value make the
+/// copied whole. Most of their generic functions forbid specialising, since copies for each type of value make the
 /// module compile much more slowly.
 package final class FieldType<Value: Sendable>: Sendable {
     /// Decodes a node that is neither an alias nor null into a value. False: a type error was recorded.
@@ -70,7 +70,7 @@ package final class FieldType<Value: Sendable>: Sendable {
     }
 
     /// A scalar type. `convert` returns nil for a scalar of the wrong type.
-    @_semantics("optimize.sil.specialize.generic.never")
+    /// It may be specialised: there are few such types, and each key of a file is decoded by one.
     static func scalar(
         _ name: String, zero: Value, isEmpty: @escaping @Sendable (Value) -> Bool,
         print: @escaping @Sendable (Value) -> YAMLOutput,
@@ -78,10 +78,11 @@ package final class FieldType<Value: Sendable>: Sendable {
     ) -> FieldType {
         FieldType(name: name, zero: zero, isEmpty: isEmpty, print: print) {
             (index, value, decoding) throws(ConfigError) in
-            let node = decoding.node(index)
+            // A variable would copy the whole node.
+            var node: YAMLNode { @inline(always) get { decoding.document.nodes[Int(index)] } }
             guard node.kind == .scalar else { return decoding.addTypeMismatch(node, into: name) }
             let scalar = try YAMLScalar(node)
-            if scalar == .null {
+            if case .null = scalar {
                 value = zero
                 return true
             }

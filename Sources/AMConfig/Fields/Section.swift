@@ -19,8 +19,8 @@ package final class Section<Value: Sendable>: Sendable {
     private let check: Check?
     /// Whether the section decodes itself as a whole, with its own defaults and check.
     private let isWhole: Bool
-    /// If it extends a section: how many fields that has, and what collects their templates from one copy.
-    private let base: (count: Int, templates: FieldType<Value>.TemplateWalk?)
+    /// Collects the templates of a value, or nil if no field has any.
+    private let templateWalk: FieldType<Value>.TemplateWalk?
 
     /// A section that starts from `defaults` (nil: from the existing value) and ends with `check`.
     @_semantics("optimize.sil.specialize.generic.never")
@@ -36,11 +36,23 @@ package final class Section<Value: Sendable>: Sendable {
         Section(typeName, zero, nil, fields, nil, isWhole: false)
     }
 
+    /// - Parameter base: If it extends a section: how many fields that has, and what collects their templates
+    ///   from one copy.
     private init(
         _ typeName: String, _ zero: Value, _ defaults: Value?, _ fields: [Field<Value>], _ check: Check?,
         isWhole: Bool, base: (count: Int, templates: FieldType<Value>.TemplateWalk?) = (0, nil)
     ) {
-        self.base = base
+        precondition(fields.count <= UInt128.bitWidth, "A section has a bit for each of its fields.")
+        var walk = base.templates
+        for field in fields.dropFirst(base.count) {
+            guard let next = field.templates else { continue }
+            // A chain of closures: generic code needs longer to loop over an array than most walks take.
+            walk = { [earlier = walk] value, texts in
+                earlier?(value, &texts)
+                next(value, &texts)
+            }
+        }
+        templateWalk = walk
         self.typeName = typeName
         self.zero = zero
         self.defaults = defaults
@@ -70,7 +82,7 @@ package final class Section<Value: Sendable>: Sendable {
         return Section<Outer>(
             typeName, zero, outerDefaults, fields.map { Field<Outer>($0, in: path) } + more,
             { (outer, decoding) throws(ConfigError) in try check?(&outer[keyPath: path], decoding) },
-            isWhole: isWhole, base: (fields.count, { self.walkTemplates($0[keyPath: path], &$1) }))
+            isWhole: isWhole, base: (fields.count, { self.templateWalk?($0[keyPath: path], &$1) }))
     }
 
     /// The section as a field type.
@@ -99,21 +111,21 @@ package final class Section<Value: Sendable>: Sendable {
     private func decodeFields(
         _ index: Int32, _ value: inout Value, _ decoding: Decoding
     ) throws(ConfigError) -> Bool {
-        let node = decoding.node(index)
-        guard node.kind == .mapping else {
-            return try decoding.acceptLateNull(node, &value, zero: zero, into: typeName)
+        guard let children = decoding.children(of: index, .mapping) else {
+            return try decoding.acceptLateNull(decoding.node(index), &value, zero: zero, into: typeName)
         }
         try decoding.within(keys) { () throws(ConfigError) in
-            try decodePairs(of: node, &value, decoding)
+            try decodePairs(in: children, &value, decoding)
         }
         return true
     }
 
     private func decodePairs(
-        of node: YAMLNode, _ value: inout Value, _ decoding: Decoding
+        in children: [Int32], _ value: inout Value, _ decoding: Decoding
     ) throws(ConfigError) {
-        var isSet = [Bool](repeating: false, count: fields.count)
-        try decoding.pairs(of: node) { (merged) throws(ConfigError) in
+        // One bit for each field.
+        var isSet: UInt128 = 0
+        try decoding.pairs(in: children) { (merged) throws(ConfigError) in
             let merging = FieldType<Value>(
                 name: self.typeName, zero: zero, isEmpty: isEmpty, print: print, decode: decodeFields)
             _ = try decoding.decode(merged, into: &value, as: merging)
@@ -123,34 +135,23 @@ package final class Section<Value: Sendable>: Sendable {
             guard let position = self.index[name] else {
                 return decoding.addUnknownKey(name, at: decoding.node(key), in: typeName)
             }
-            guard !isSet[position] else {
+            guard isSet >> position & 1 == 0 else {
                 return decoding.addRepeatedKey(name, at: decoding.node(key), in: typeName)
             }
-            isSet[position] = true
-            if fields[position].isOwn { decoding.noteOwnKey(name, at: decoding.node(key), in: typeName) }
-            try fields[position].decode(child, &value, decoding)
-        }
-    }
-
-    /// Collects the templates of a value; nil: no field has any.
-    private var templateWalk: FieldType<Value>.TemplateWalk? {
-        guard fields.contains(where: { $0.templates != nil }) else { return nil }
-        return { self.walkTemplates($0, &$1) }
-    }
-
-    private func walkTemplates(_ value: Value, _ texts: inout ConfiguredTemplates) {
-        base.templates?(value, &texts)
-        for place in base.count..<keys.count {
-            guard let walk = fields[place].templates else { continue }
-            texts.below(.key(keys[place])) { walk(value, &$0) }
+            isSet |= 1 << position
+            let field = fields[position]
+            if field.isOwn { decoding.noteOwnKey(name, at: decoding.node(key), in: typeName) }
+            try field.decode(child, &value, decoding)
         }
     }
 
     /// The templates of a value. In the order of the fields, with paths that begin with `path`.
     @_semantics("optimize.sil.specialize.generic.never")
-    package func templates(of value: Value, at path: ConfigPath = ConfigPath()) -> [ConfiguredTemplate] {
-        var texts = ConfiguredTemplates(at: path)
-        walkTemplates(value, &texts)
+    package func templates(
+        of value: Value, at path: ConfigPath = ConfigPath(), includingPlainText: Bool = true
+    ) -> [ConfiguredTemplate] {
+        var texts = ConfiguredTemplates(at: path, includingPlainText: includingPlainText)
+        templateWalk?(value, &texts)
         return texts.found
     }
 
@@ -207,7 +208,7 @@ package final class Field<Owner: Sendable>: Sendable {
     let decode: @Sendable (Int32, inout Owner, Decoding) throws(ConfigError) -> Void
     let isEmpty: @Sendable (Owner) -> Bool
     let print: @Sendable (Owner) -> YAMLOutput
-    /// Collects the templates of the field; nil: it has none.
+    /// Collects the templates of the field, below its key; nil: it has none.
     let templates: FieldType<Owner>.TemplateWalk?
 
     /// A field that is stored in a property.
@@ -238,7 +239,7 @@ package final class Field<Owner: Sendable>: Sendable {
         self.decode = decode
         isEmpty = { type.isEmpty(read($0)) }
         print = { type.print(read($0)) }
-        templates = type.lifted { $2(read($0), &$1) }
+        templates = type.lifted { owner, texts, walk in texts.below(.key(key)) { walk(read(owner), &$0) } }
     }
 
     private init(_ field: Field, isOwn: Bool, templates: FieldType<Owner>.TemplateWalk?) {
@@ -268,6 +269,13 @@ package final class Field<Owner: Sendable>: Sendable {
         return Field(self, isOwn: isOwn) { owner, texts in
             texts.executed(by: engine(owner)) { walk(owner, &$0) }
         }
+    }
+
+    /// The same field, which is searched for templates only if `isSet` returns true.
+    @_semantics("optimize.sil.specialize.generic.never")
+    func walked(if isSet: @escaping @Sendable (Owner) -> Bool) -> Field {
+        guard let walk = templates else { return self }
+        return Field(self, isOwn: isOwn) { owner, texts in if isSet(owner) { walk(owner, &texts) } }
     }
 
     /// A field of a nested value, as a field of the section.

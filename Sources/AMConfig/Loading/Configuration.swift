@@ -53,10 +53,8 @@ package struct ConfiguredReceiver<Integration: Sendable>: Sendable {
         package let reference: IntegrationRef
         /// Creates the integration.
         let make: @Sendable (IntegrationResources) throws(ConfigError) -> Integration
-        let printed: @Sendable () -> YAMLOutput
-
-        /// `IntegrationRef.settingsHash`.
-        package var settingsHash: UInt64? { SettingsHash(printed()).value }
+        /// Computes `IntegrationRef.settingsHash`.
+        package let settingsHash: @Sendable () -> UInt64?
     }
 
     /// An integration that is ready to send notifications.
@@ -93,7 +91,7 @@ extension Configuration {
     /// Source: app/reloader.go.
     package func routeWarnings(retention: GoDuration) -> [LogLine] {
         var lines: [LogLine] = []
-        Self.walk(settings.route, parentKey: nil) { route, key in
+        Self.walk(settings.route, parentKey: { nil }) { route, key in
             if route.repeatInterval > retention {
                 lines.append(
                     LogLine(
@@ -105,7 +103,7 @@ extension Configuration {
                         component: "configuration",
                         [
                             LogField("repeat_interval", .duration(route.repeatInterval)),
-                            LogField("retention", .duration(retention)), LogField("route", key),
+                            LogField("retention", .duration(retention)), LogField("route", key()),
                         ]))
             }
             if route.repeatInterval < route.groupInterval {
@@ -120,15 +118,19 @@ extension Configuration {
                         [
                             LogField("repeat_interval", .duration(route.repeatInterval)),
                             LogField("group_interval", .duration(route.groupInterval)),
-                            LogField("route", key),
+                            LogField("route", key()),
                         ]))
             }
         }
         return lines
     }
 
-    private static func walk(_ route: Route, parentKey: String?, _ visit: (Route, String) -> Void) {
-        let key = GroupKey.routeKey(parent: parentKey, matchers: route.matchers)
+    /// Visits each route with a function that builds its key, which few visits need.
+    private static func walk(
+        _ route: Route, parentKey: @escaping () -> String?, _ visit: (Route, () -> String) -> Void
+    ) {
+        let key = { [matchers = route.matchers] in GroupKey.routeKey(parent: parentKey(), matchers: matchers)
+        }
         visit(route, key)
         for child in route.children { walk(child, parentKey: key, visit) }
     }

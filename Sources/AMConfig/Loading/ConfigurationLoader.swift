@@ -133,8 +133,10 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
             written: WrittenConfiguration(
                 document: document, places: places, sources: sources,
                 ownKeys: decoding.ownKeys,
-                templates: LazyValue { [section, document] in section.templates(of: document) },
-                print: { [section] in section.print($0) }))
+                templates: LazyValue { [section, document] in
+                    section.templates(of: document, includingPlainText: false)
+                },
+                section: section))
     }
 
     /// A receiver as the engine sees it.
@@ -142,7 +144,7 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         Receiver(
             name: written.name,
             labels: LabelSet(written.labels.filter { $0.key != "name" }.map { Label($0.key, $0.value) }),
-            integrations: written.references(catalogue, in: catalogue.building))
+            integrations: written.references(in: catalogue.building))
     }
 
     /// The text of the document. Its receivers, which are most of a large one, are printed one at a time.
@@ -170,10 +172,12 @@ package struct ConfigurationLoader<Integration: Sendable>: Sendable {
         for place in catalogue.building where !receiver.entries[place].isEmpty {
             let kind = catalogue.kinds[place]
             for (index, section) in receiver.entries[place].enumerated() {
-                guard let section, let make = kind.maker(section) else { continue }
-                let reference = kind.reference(section, index)
+                guard let section else { continue }
                 entries.append(
-                    ConfiguredReceiver.Entry(reference: reference, make: make) { kind.print(section) })
+                    ConfiguredReceiver.Entry(
+                        reference: section.reference(index: index),
+                        make: { (resources) throws(ConfigError) in try kind.make(section, resources) },
+                        settingsHash: { kind.settingsHash(section) }))
             }
         }
         return ConfiguredReceiver(name: receiver.name, integrations: entries)

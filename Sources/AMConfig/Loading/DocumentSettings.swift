@@ -68,7 +68,7 @@ struct DocumentSettings: Sendable {
         var names: Set<String> = []
         for index in receivers.indices {
             let name = receivers[index].name
-            let path = ConfigPath().key("receivers").index(index)
+            var path: ConfigPath { ConfigPath().key("receivers").index(index) }
             guard names.insert(name).inserted else {
                 throw ConfigError(
                     "notification config name \(Quote.quote(name)) is not unique", at: path.key("name"))
@@ -99,12 +99,12 @@ struct DocumentSettings: Sendable {
 
     /// Runs a check of a value; its errors get the path of the value.
     static func within<Value>(
-        _ path: ConfigPath, _ body: () throws(ConfigError) -> Value
+        _ path: @autoclosure () -> ConfigPath, _ body: () throws(ConfigError) -> Value
     ) throws(ConfigError) -> Value {
         do throws(ConfigError) {
             return try body()
         } catch {
-            throw error.within(path)
+            throw error.within(path())
         }
     }
 

@@ -5,7 +5,8 @@ extension ConfigReview {
     /// about its own entries. Equal notes are reported once.
     mutating func reviewEntries() {
         var notes: Set<String> = []
-        for (entry, path) in written.placedEntries {
+        for placed in written.placedEntries {
+            let (entry, path) = (placed.entry, placed.path)
             if type(of: entry).opensIncidents && !entry.sendResolved {
                 add(
                     .warning, "incident-never-closed", at: path.key("send_resolved"),
@@ -22,8 +23,10 @@ extension ConfigReview {
     mutating func reviewEntriesOnServer() {
         let server = ServerFacts(
             longestSilence: settings.silencePolicy?.maxDuration, linkBase: options.linkBase)
-        for (entry, path) in written.placedEntries {
-            add(server.problems(ofAckDuration: entry.ackDuration) + entry.problems(on: server), below: path)
+        for placed in written.placedEntries {
+            let findings =
+                server.problems(ofAckDuration: placed.entry.ackDuration) + placed.entry.problems(on: server)
+            if !findings.isEmpty { add(findings, below: placed.path) }
         }
     }
 
@@ -36,15 +39,30 @@ extension ConfigReview {
     }
 }
 
+/// An entry of a receiver with its position in the file.
+private struct PlacedEntry {
+    var entry: any ReceiverEntry
+    var receiver: Int
+    var index: Int
+
+    var path: ConfigPath {
+        ConfigPath([
+            .key("receivers"), .index(receiver), .key(type(of: entry).kind + "_configs"), .index(index),
+        ])
+    }
+}
+
 extension WrittenConfiguration {
-    fileprivate var placedEntries: [(entry: any IntegrationSection, path: ConfigPath)] {
-        document.receivers.enumerated().flatMap { place, receiver in
-            receiver.entries.flatMap { $0.enumerated() }.compactMap { index, entry in
-                guard let entry else { return nil }
-                let list = ConfigPath().key("receivers").index(place).key(type(of: entry).kind + "_configs")
-                return (entry, list.index(index))
+    fileprivate var placedEntries: [PlacedEntry] {
+        var all: [PlacedEntry] = []
+        for (place, receiver) in document.receivers.enumerated() {
+            for kind in receiver.entries.indices where !receiver.entries[kind].isEmpty {
+                for case (let index, let entry?) in receiver.entries[kind].enumerated() {
+                    all.append(PlacedEntry(entry: entry, receiver: place, index: index))
+                }
             }
         }
+        return all
     }
 }
 
@@ -52,8 +70,8 @@ extension Configuration {
     /// The entries of one kind of integration, with their inherited settings and their paths.
     package func entries<Entry: IntegrationSection>(of kind: Entry.Type) -> [(entry: Entry, path: ConfigPath)]
     {
-        written.placedEntries.compactMap { entry, path in
-            (entry as? SharedKeys<Entry>).map { ($0.base, path) }
+        written.placedEntries.compactMap { placed in
+            (placed.entry as? SharedKeys<Entry>).map { ($0.base, placed.path) }
         }
     }
 }

@@ -5,7 +5,7 @@ extension ConfigReview {
     /// Finds secrets in the configuration that could stand in files of their own.
     mutating func reviewSecrets() {
         var found: [(path: ConfigPath, key: String)] = []
-        written.print(written.document).eachField { entry, path in
+        written.section.print(written.document).eachField { entry, path in
             guard entry.hasFileTwin, case .secret = entry.value else { return }
             found.append((path, entry.key))
         }
@@ -58,7 +58,7 @@ extension WrittenConfiguration {
     /// The settings that end in `_file`, where they are written.
     fileprivate var namedFiles: [(path: ConfigPath, file: String)] {
         var named: [(path: ConfigPath, file: String)] = []
-        self.print(document).eachField { entry, path in
+        section.print(document).eachField { entry, path in
             guard entry.key.hasSuffix("_file"), case .text(let file) = entry.value, !file.isEmpty else {
                 return
             }

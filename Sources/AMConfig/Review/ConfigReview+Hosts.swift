@@ -4,10 +4,12 @@ internal import AMText
 extension ConfigReview {
     /// Finds servers whose host name is not ASCII. Nothing converts it to Punycode, so every connection fails.
     mutating func reviewHostNames() {
-        DocumentWalk(written.places.document).eachValue { path, node in
-            // A host in a URL may be percent-encoded.
-            guard node.value.utf8.contains(where: { $0 >= 0x80 || $0 == UInt8(ascii: "%") }),
-                Self.namesServer(path), let host = Self.constantHost(in: node.value),
+        let document = written.places.document
+        guard document.nodes.indices.contains(where: { Self.mayBeBeyondASCII(document.nodes[$0].value) })
+        else { return }
+        DocumentWalk(document).eachValue { path, node in
+            guard Self.mayBeBeyondASCII(node.value), Self.namesServer(path),
+                let host = Self.constantHost(in: node.value),
                 host.utf8.contains(where: { $0 >= 0x80 })
             else { return }
             add(
@@ -15,6 +17,13 @@ extension ConfigReview {
                 "the host name in \(path) has characters outside ASCII, so no connection to it can be made",
                 suggestion: "Write the name in its xn-- form, which the command idn2 prints.")
         }
+    }
+
+    /// A host in a URL may be percent-encoded.
+    private static func mayBeBeyondASCII(_ value: String) -> Bool {
+        let bytes = value.utf8.span
+        for at in bytes.indices where bytes[at] >= 0x80 || bytes[at] == UInt8(ascii: "%") { return true }
+        return false
     }
 
     /// The settings of an integration or an output that name its server.

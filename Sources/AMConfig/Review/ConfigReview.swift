@@ -75,8 +75,11 @@ extension Configuration {
             + values.map { OwnInput(kind: .variable, place: $0) }
     }
 
-    /// All templates with their paths, inherited ones and defaults included.
+    /// The templates that contain a `{`, with their paths, inherited ones and defaults included.
     package var templateTexts: [ConfiguredTemplate] { written.templates.value }
+
+    /// The same, and also the templates that are plain text.
+    package var allTemplateTexts: [ConfiguredTemplate] { written.section.templates(of: written.document) }
 
     /// Where the values of the configuration are in its file.
     package var places: SourceLocations { written.places }

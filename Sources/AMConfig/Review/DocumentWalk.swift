@@ -19,22 +19,22 @@ struct DocumentWalk {
     }
 
     private func walk(_ index: Int32, _ path: inout ConfigPath, _ visit: Visit) {
-        let node = document.nodes[Int(index)]
-        switch node.kind {
+        let children = document.nodes[Int(index)].children
+        switch document.nodes[Int(index)].kind {
         case .alias: break
-        case .scalar: visit(path, node, false)
+        case .scalar: visit(path, document.nodes[Int(index)], false)
         case .sequence:
-            for (position, child) in node.children.enumerated() {
+            for (position, child) in children.enumerated() {
                 path.append(.index(position))
                 walk(child, &path, visit)
                 path.removeLast()
             }
         case .mapping:
-            for position in stride(from: 0, to: node.children.count - 1, by: 2) {
-                let key = document.nodes[Int(node.children[position])]
-                path.append(.key(key.value))
-                if key.kind == .scalar { visit(path, key, true) }
-                walk(node.children[position + 1], &path, visit)
+            for position in stride(from: 0, to: children.count - 1, by: 2) {
+                let key = Int(children[position])
+                path.append(.key(document.nodes[key].value))
+                if document.nodes[key].kind == .scalar { visit(path, document.nodes[key], true) }
+                walk(children[position + 1], &path, visit)
                 path.removeLast()
             }
         }

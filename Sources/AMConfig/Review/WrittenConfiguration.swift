@@ -11,10 +11,9 @@ struct WrittenConfiguration: Sendable {
     var folderProblems: [ReviewFinding] = []
     /// The keys that Alertmanager does not know.
     let ownKeys: [OwnKey]
-    /// All templates of the sections.
+    /// The templates of the sections, except those that are plain text.
     let templates: LazyValue<[ConfiguredTemplate]>
-    /// The printed sections.
-    let print: @Sendable (DocumentSettings) -> YAMLOutput
+    let section: Section<DocumentSettings>
 
     var files: [ConfigSources.File] { sources.all }
 }

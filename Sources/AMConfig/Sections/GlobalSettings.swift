@@ -4,8 +4,8 @@ internal import AMText
 package struct GlobalSettings: Sendable {
     var resolveTimeout = GoDuration.zero
     package var http: HTTPClientSettings?
-    /// The values of the integrations' keys that are set, by the name of the key.
-    private var values: [String: any Sendable] = [:]
+    /// The values of the integrations' keys that are set, by the identity of the key.
+    private var values: [ObjectIdentifier: any Sendable] = [:]
     /// Whether keys that are not set have their defaults.
     private var hasDefaults = false
 
@@ -21,10 +21,12 @@ package struct GlobalSettings: Sendable {
     /// The value of an integration's key, or its default.
     package subscript<Value>(_ key: GlobalKey<Value>) -> Value {
         get {
-            guard let value = values[key.name] else { return hasDefaults ? key.standard : key.type.zero }
-            return value as? Value ?? key.type.zero
+            guard let value = values[ObjectIdentifier(key)] else {
+                return hasDefaults ? key.standard : key.type.zero
+            }
+            return key.cast(value)
         }
-        set { values.updateValue(newValue, forKey: key.name) }
+        set { values.updateValue(newValue, forKey: ObjectIdentifier(key)) }
     }
 
     /// The rule for every secret that may also be in a file: an entry that sets either key inherits neither.
@@ -41,22 +43,24 @@ package struct GlobalSettings: Sendable {
     /// relative to the working directory.
     mutating func resolvePaths(in folder: String) {
         http?.resolvePaths(in: folder)
-        for (name, value) in values {
+        for (key, value) in values {
             guard var login = value as? OAuth2Settings else { continue }
             login.resolvePaths(in: folder)
-            values[name] = login
+            values[key] = login
         }
     }
 }
 
-/// A key of `global` that belongs to one kind of integration.
-package struct GlobalKey<Value: Sendable>: Sendable, Hashable {
+/// A key of `global` that belongs to one kind of integration. Each key is declared once.
+package final class GlobalKey<Value: Sendable>: Sendable, Hashable {
     let name: String
     let type: FieldType<Value>
     let standard: Value
 
     /// A key that is empty by default.
-    package init(_ name: String, _ type: FieldType<Value>) { self.init(name, type, default: type.zero) }
+    package convenience init(_ name: String, _ type: FieldType<Value>) {
+        self.init(name, type, default: type.zero)
+    }
 
     package init(_ name: String, _ type: FieldType<Value>, default standard: Value) {
         self.name = name
@@ -64,8 +68,12 @@ package struct GlobalKey<Value: Sendable>: Sendable, Hashable {
         self.standard = standard
     }
 
-    package static func == (a: GlobalKey, b: GlobalKey) -> Bool { a.name == b.name }
-    package func hash(into hasher: inout Hasher) { hasher.combine(name) }
+    /// Not inlined, so that reading a key that is not set does not look up the metadata of `Value?`.
+    @inline(never)
+    fileprivate func cast(_ value: any Sendable) -> Value { value as? Value ?? type.zero }
+
+    package static func == (a: GlobalKey, b: GlobalKey) -> Bool { a === b }
+    package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
 }
 
 extension Field where Owner == GlobalSettings {

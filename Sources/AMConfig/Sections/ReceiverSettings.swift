@@ -6,7 +6,7 @@ struct ReceiverSettings: Sendable {
     var name = ""
     var labels: [String: String] = [:]
     /// The entries of each kind. One list for each kind of the catalogue, in its order.
-    var entries: [[(any IntegrationSection)?]] = []
+    var entries: [[(any ReceiverEntry)?]] = []
     /// `user`: the name under which its person signs in, or empty if that is the receiver's name.
     var user = ""
     /// `on_call`; nil: it is an ordinary receiver.
@@ -32,7 +32,7 @@ struct ReceiverSettings: Sendable {
             } decode: { (index, receiver, decoding) throws(ConfigError) in
                 _ = try decoding.decode(index, into: &receiver.entries[place], as: kind.list)
             }
-            return kind.isOwn ? field.own() : field
+            return (kind.isOwn ? field.own() : field).walked { !$0.entries[place].isEmpty }
         }
         return Section(
             "config.plain", zero: zero,
@@ -74,28 +74,26 @@ struct ReceiverSettings: Sendable {
                 }
             }
         }
-        try checkDelays(catalogue)
+        try checkDelays()
     }
 
     /// The entries as the engine sees them.
     /// - Parameter order: Indices of the catalogue's kinds.
-    func references<Integration>(_ catalogue: IntegrationCatalogue<Integration>, in order: [Int])
-        -> [IntegrationRef]
-    {
+    func references(in order: [Int]) -> [IntegrationRef] {
         var all: [IntegrationRef] = []
-        for place in order {
+        for place in order where !entries[place].isEmpty {
             for (index, entry) in entries[place].enumerated() {
-                if let entry { all.append(catalogue.kinds[place].reference(entry, index)) }
+                if let entry { all.append(entry.reference(index: index)) }
             }
         }
         return all
     }
 
     /// Refuses a receiver that would notify nobody at once. The time of `after` is counted from that.
-    private func checkDelays<Integration>(_ catalogue: IntegrationCatalogue<Integration>) throws(ConfigError)
-    {
-        let all = references(catalogue, in: Array(entries.indices))
-        guard let first = all.first, all.allSatisfy({ $0.after > .zero }) else { return }
+    private func checkDelays() throws(ConfigError) {
+        guard !entries.contains(where: { $0.contains { ($0?.after ?? .zero) <= .zero } }),
+            let first = references(in: Array(entries.indices)).first
+        else { return }
         throw ConfigError(
             "every integration of receiver \(Quote.quote(name)) has after: at least one must notify at once",
             at: ConfigPath().key(first.kind + "_configs").index(0).key("after"))
@@ -105,11 +103,7 @@ struct ReceiverSettings: Sendable {
         _ kind: IntegrationKind<Integration>, entry index: Int, of place: Int,
         from global: inout GlobalSettings
     ) throws(ConfigError) {
-        if var entry = entries[place][index] {
-            try entry.inherit(from: &global)
-            entries[place][index] = entry
-            return
-        }
+        if try entries[place][index]?.inherit(from: &global) != nil { return }
         if let text = kind.nullError { throw ConfigError(text) }
         var empty = kind.empty()
         try empty.inherit(from: &global)

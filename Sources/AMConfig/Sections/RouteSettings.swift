@@ -130,6 +130,7 @@ extension RouteSettings {
     /// Rejects undefined time intervals; children are checked before their parents.
     func checkTimeIntervals(_ names: Set<String>) throws(ConfigError) {
         try eachChild { (child) throws(ConfigError) in try child?.checkTimeIntervals(names) }
+        if activeTimeIntervals.isEmpty && muteTimeIntervals.isEmpty { return }
         for (key, list) in [
             ("active_time_intervals", activeTimeIntervals), ("mute_time_intervals", muteTimeIntervals),
         ] {

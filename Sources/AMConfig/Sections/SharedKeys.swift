@@ -1,4 +1,13 @@
+internal import AMModel
 internal import AMText
+
+/// An entry of a receiver, of any kind, with its `SharedKeys`.
+protocol ReceiverEntry: IntegrationSection {
+    var after: GoDuration { get }
+    /// The entry as the engine sees it.
+    /// - Parameter index: Its position among the receiver's entries of its kind.
+    func reference(index: Int) -> IntegrationRef
+}
 
 /// An entry of a receiver with the keys that every kind of integration has in AMServer and Alertmanager does
 /// not know. They are declared once, so that no kind mentions them.
@@ -88,5 +97,31 @@ extension SharedKeys: IntegrationSection {
                 + "the service may refuse messages when many groups fire",
             suggestion: "Remove `pause`, unless the service has raised its limit for you.")
         return base.review() + [finding]
+    }
+}
+
+extension SharedKeys: ReceiverEntry {
+    func reference(index: Int) -> IntegrationRef {
+        var reference = IntegrationRef(
+            kind: Base.kind, index: index, sendResolved: sendResolved, notifyMissed: notifyMissed)
+        reference.notifyAcknowledged = notifyAcknowledged
+        reference.notifySilenced = notifySilenced
+        reference.notifyResolvedWhenMuted = notifyResolvedWhenMuted
+        reference.notifyHandover = notifyHandover
+        reference.medium = medium
+        reference.after = after
+        reference.ackDuration = ackDuration
+        reference.timeout = timeout
+        reference.pause = pause ?? defaultPause
+        guard reference.pause > .zero else { return reference }
+        func hash(_ text: String) -> UInt64 {
+            var digest = ContentDigest()
+            digest.add(text)
+            return digest.value
+        }
+        reference.destination = destination.map(hash)
+        reference.sender = sender.map(hash)
+        reference.priority = queuePriority
+        return reference
     }
 }

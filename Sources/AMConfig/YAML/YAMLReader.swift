@@ -3,24 +3,28 @@ internal import CYAML
 
 /// Reads the first document of a YAML stream by libyaml's events.
 /// Source: yaml.v2 decode.go (parser) for the error texts and the meaning of their line numbers.
-final class YAMLReader {
+struct YAMLReader: ~Copyable {
     private let parser: UnsafeMutablePointer<yaml_parser_t>
     private var nodes: [YAMLNode] = []
     private var anchors: [String: Int32] = [:]
     /// The open collections, outermost first.
     private var open: [Open] = []
+    /// The children of the open collections, in the same order.
+    private var children: [Int32] = []
 
     private struct Open {
         var node: Int32
-        var children: [Int32] = []
+        /// Where its children begin in `children`.
+        var start: Int
     }
 
     private init() throws(ConfigError) {
-        parser = .allocate(capacity: 1)
+        let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
         guard yaml_parser_initialize(parser) == 1 else {
             parser.deallocate()
             throw .yaml("out of memory")
         }
+        self.parser = parser
     }
 
     deinit {
@@ -37,7 +41,9 @@ final class YAMLReader {
             throw .yaml("document is longer than \(ConfigLimits.documentBytes) bytes")
         }
         let bytes = FileText.unmarked(bytes)
-        let reader = try YAMLReader()
+        var reader = try YAMLReader()
+        // Few files have a node for each six bytes, and capacity that is not used costs no memory.
+        reader.nodes.reserveCapacity(min(bytes.count / 6, ConfigLimits.nodes))
         let result = bytes.withUnsafeBufferPointer { buffer -> Result<YAMLDocument, ConfigError> in
             // libyaml needs an address even for no bytes at all.
             var nothing: UInt8 = 0x0A
@@ -71,7 +77,7 @@ final class YAMLReader {
         }
     }
 
-    private func readDocument(skipsEmpty: Bool) throws(ConfigError) {
+    private mutating func readDocument(skipsEmpty: Bool) throws(ConfigError) {
         while true {
             var event = yaml_event_t()
             guard yaml_parser_parse(parser, &event) == 1 else { throw problem() }
@@ -94,7 +100,7 @@ final class YAMLReader {
         }
     }
 
-    private func scalar(_ event: yaml_event_t) throws(ConfigError) {
+    private mutating func scalar(_ event: yaml_event_t) throws(ConfigError) {
         let scalar = event.data.scalar
         guard scalar.length <= ConfigLimits.scalarBytes else {
             throw .yaml(
@@ -109,7 +115,7 @@ final class YAMLReader {
             anchor: scalar.anchor)
     }
 
-    private func alias(_ event: yaml_event_t) throws(ConfigError) {
+    private mutating func alias(_ event: yaml_event_t) throws(ConfigError) {
         let name = Self.text(event.data.alias.anchor)
         guard let target = anchors[name] else {
             var error = ConfigError.yaml("unknown anchor '\(name)' referenced")
@@ -124,7 +130,7 @@ final class YAMLReader {
             anchor: nil)
     }
 
-    private func begin(
+    private mutating func begin(
         _ kind: YAMLNode.Kind, _ event: yaml_event_t, tag: UnsafePointer<UInt8>?,
         anchor: UnsafePointer<UInt8>?
     ) throws(ConfigError) {
@@ -136,23 +142,26 @@ final class YAMLReader {
                 kind: kind, isImplicit: true, line: Self.number(event.start_mark.line),
                 column: Self.number(event.start_mark.column), tag: Self.text(tag), value: "", children: []),
             anchor: anchor)
-        open.append(Open(node: index))
+        open.append(Open(node: index, start: children.count))
     }
 
-    private func end() {
+    private mutating func end() {
         guard let closed = open.popLast() else { return }
-        nodes[Int(closed.node)].children = closed.children
+        nodes[Int(closed.node)].children = Array(children[closed.start...])
+        children.removeLast(children.count - closed.start)
     }
 
     @discardableResult
-    private func add(_ node: YAMLNode, anchor: UnsafePointer<UInt8>?) throws(ConfigError) -> Int32 {
+    private mutating func add(_ node: consuming YAMLNode, anchor: UnsafePointer<UInt8>?) throws(ConfigError)
+        -> Int32
+    {
         guard nodes.count < ConfigLimits.nodes else {
             throw .yaml("document has more than \(ConfigLimits.nodes) values")
         }
         let index = Int32(nodes.count)
         nodes.append(node)
         if let anchor { anchors[Self.text(anchor)] = index }
-        if !open.isEmpty { open[open.count - 1].children.append(index) }
+        if !open.isEmpty { children.append(index) }
         return index
     }
 

@@ -42,29 +42,32 @@ extension YAMLScalar {
     /// The type of a scalar node by its tag or, when plain, by its text (YAML 1.1).
     /// Throws: Alertmanager's text for a tag that does not fit.
     /// Source: yaml.v2 resolve.go, decode.go (scalar).
+    @inline(always)
     init(_ node: YAMLNode) throws(ConfigError) {
-        if node.tag.isEmpty && node.isExpanded {
-            self = YAMLScalar(expanded: node.value)
-            return
-        }
-        if node.tag.isEmpty {
+        if !node.tag.isEmpty {
+            try self.init(node.value, tagged: node.tag)
+        } else if node.isExpanded {
+            self.init(expanded: node.value)
+        } else {
             self = node.isImplicit ? YAMLScalar(plain: node.value) : .string
-            return
         }
-        let tag = Self.short(node.tag)
+    }
+
+    private init(_ text: String, tagged longTag: String) throws(ConfigError) {
+        let tag = Self.short(longTag)
         switch tag {
         case "!!str": self = .string
-        case "!!binary": self = .binary(try Self.decodeBinary(node.value))
+        case "!!binary": self = .binary(try Self.decodeBinary(text))
         case "!!bool", "!!int", "!!float", "!!null", "!!timestamp":
-            let found = YAMLScalar(plain: node.value, triesTimestamp: tag == "!!timestamp")
+            let found = YAMLScalar(plain: text, triesTimestamp: tag == "!!timestamp")
             if found.tag == tag {
                 self = found
             } else if tag == "!!float", case .int(let number) = found {
                 self = .float(Double(number))
             } else {
-                throw .yaml("cannot decode \(found.tag) `\(node.value)` as a \(tag)")
+                throw .yaml("cannot decode \(found.tag) `\(text)` as a \(tag)")
             }
-        default: self = .other(tag: node.tag)
+        default: self = .other(tag: longTag)
         }
     }
 
@@ -81,19 +84,22 @@ extension YAMLScalar {
         case UInt8(ascii: "y"), UInt8(ascii: "Y"), UInt8(ascii: "n"), UInt8(ascii: "N"), UInt8(ascii: "t"),
             UInt8(ascii: "T"), UInt8(ascii: "f"), UInt8(ascii: "F"), UInt8(ascii: "o"), UInt8(ascii: "O"),
             UInt8(ascii: "~"):
-            self = text.utf8.count > 5 ? .string : Self.word(text)
+            self = text.utf8.count > 5 ? .string : Self.words[text] ?? .string
         default: self = .string
         }
     }
 
-    private static func word(_ text: String) -> YAMLScalar {
-        switch text {
-        case "y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON": .bool(true)
-        case "n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF": .bool(false)
-        case "~", "null", "Null", "NULL": .null
-        default: .string
+    /// The plain words that are no strings.
+    private static let words: [String: YAMLScalar] = {
+        var words: [String: YAMLScalar] = ["~": .null, "null": .null, "Null": .null, "NULL": .null]
+        for word in ["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"] {
+            words[word] = .bool(true)
         }
-    }
+        for word in ["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"] {
+            words[word] = .bool(false)
+        }
+        return words
+    }()
 
     private static func dotted(_ text: String) -> YAMLScalar {
         switch text {

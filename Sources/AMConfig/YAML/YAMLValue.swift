@@ -140,8 +140,7 @@ private struct YAMLTable {
     private var seen: Set<YAMLValue> = []
 
     mutating func fill(from index: Int32, _ decoding: Decoding) throws(ConfigError) {
-        let node = decoding.node(index)
-        try decoding.pairs(of: node) { (merged) throws(ConfigError) in
+        try decoding.pairs(in: decoding.node(index).children) { (merged) throws(ConfigError) in
             try merge(merged, decoding)
         } pair: { (keyIndex, valueIndex) throws(ConfigError) in
             var key = YAMLValue.null

@@ -3,7 +3,7 @@ package import AMModel
 import AMText
 
 /// The keys of an entry whose messages can have a button that acknowledges.
-struct AckButtonKeys: Sendable {
+struct AckButtonKeys: Sendable, Hashable {
     /// Whether to offer a [button that acknowledges](on-call-rules.md#buttons). Needs `--web.ack-key-file`.
     var isOn = false
     /// For how long the button acknowledges, at most `24h`. Default: `1h`.

@@ -1,4 +1,5 @@
 package import AMConfig
+internal import AMModel
 internal import AMText
 
 // Entries that load, although nobody gets what was meant.
@@ -16,12 +17,12 @@ extension EmailSection {
                     "no mail can be sent: \(cause)",
                     suggestion: suggestion))
         }
-        if !from.contains("{{"), case .failure(let failure) = Email.parseSender(from) {
+        if !from.containsBytes(of: "{{"), case .failure(let failure) = Email.parseSender(from) {
             report(
                 "from", "\(Quote.quote(from)): \(failure.text)",
                 #"Write one address, as in alerts@example.org or '"[PROD] Alerts" <alerts@example.org>'."#)
         }
-        if !to.contains("{{"), case .failure(let failure) = Email.parseRecipients(to) {
+        if !to.containsBytes(of: "{{"), case .failure(let failure) = Email.parseRecipients(to) {
             report(
                 "to", "\(Quote.quote(to)): \(failure.text)",
                 "Separate addresses with commas, as in a@example.org, b@example.org.")
@@ -47,7 +48,7 @@ extension EmailSection {
                     "Put its addresses into `to`, and set the header To to what should be seen."))
         }
         let copied = headers["Cc"] ?? ""
-        if !copied.isEmpty, !(to + copied).contains("{{"),
+        if !copied.isEmpty, !(to + copied).containsBytes(of: "{{"),
             !Self.addresses(in: copied).isSubset(of: Self.addresses(in: to))
         {
             findings.append(
@@ -74,7 +75,7 @@ extension NtfySection {
                     "server_url ends with a topic: its subscribers get raw JSON, without priority and button",
                     suggestion: "Leave the topic out of server_url."))
         }
-        if !priority.isBlank, !priority.contains("{{"),
+        if !priority.isBlank, !priority.containsBytes(of: "{{"),
             Ntfy.priority(named: priority.trimmingWhiteSpace()) == nil
         {
             findings.append(
@@ -89,7 +90,7 @@ extension NtfySection {
 
 extension MatrixSection {
     func problems(on server: ServerFacts) -> [ReviewFinding] {
-        guard !mentions.contains("{{"),
+        guard !mentions.containsBytes(of: "{{"),
             let id = mentions.commaSeparated.first(where: { !Matrix.canMention($0) })
         else { return [] }
         return [

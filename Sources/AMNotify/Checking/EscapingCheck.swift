@@ -21,7 +21,7 @@ package struct EscapingCheck {
         var known: [[String]: Bool] = [:]
         let findings = configuration.templateTexts.compactMap { template -> ReviewFinding? in
             let steps = template.path.steps
-            guard steps.count == 5, steps[2] == .key("webhook_configs"), template.text.contains("{{")
+            guard steps.count == 5, steps[2] == .key("webhook_configs"), template.text.containsBytes(of: "{{")
             else { return nil }
             func holds(_ key: String, _ isBroken: (String) -> Bool) -> Bool {
                 guard steps[4] == .key(key) else { return false }

@@ -93,7 +93,7 @@ struct OwnNameCheck {
         of configuration: Configuration<Integration>
     ) -> [(text: String, place: SourceLocation)] {
         let places = configuration.places
-        let templates = configuration.templateTexts.filter { $0.text.utf8.contains(UInt8(ascii: "{")) }
+        let templates = configuration.templateTexts
         // A text may stand elsewhere than its path says: in `global`, or in a mail header with another spelling.
         let elsewhere = places.paths(ofTexts: Set(templates.map(\.text)))
         return templates.compactMap { template in

@@ -13,7 +13,7 @@ struct PayloadCheck {
     func findings(_ configuration: Configuration<any Integration>) -> [ReviewFinding] {
         // Many receivers have the same payload.
         var known: [String: (ReviewFinding.Severity, String)?] = [:]
-        return configuration.templateTexts.compactMap { template in
+        return configuration.allTemplateTexts.compactMap { template in
             let steps = template.path.steps
             // The keys of a payload are templates too, but always texts.
             guard steps.count > 4, steps[2] == .key("webhook_configs"), steps[4] == .key("payload"),

@@ -76,7 +76,7 @@ package struct TemplateCheck: Sendable {
         // Most receivers use the same few texts.
         var known: [Key: Result?] = [:]
         var faults: [Fault] = []
-        for template in configuration.templateTexts where template.text.utf8.contains(UInt8(ascii: "{")) {
+        for template in configuration.templateTexts {
             let key = Key(text: template.text, engine: template.engine)
             let result: Result?
             if let before = known[key] {

@@ -1,4 +1,5 @@
 internal import AMBytes
+package import AMConfig
 package import AMModel
 package import AMText
 internal import Synchronization
@@ -38,7 +39,7 @@ package enum DeliveryAttempt {
     ///   secrets that the attempt reads elsewhere.
     package static func make(
         _ notification: Notification, by integration: any Integration, over context: IntegrationContext,
-        hiding secrets: SecretRedactor = SecretRedactor(hiding: [])
+        hiding secrets: LazyValue<SecretRedactor> = LazyValue { SecretRedactor(hiding: []) }
     ) async -> Ending {
         let timeout = AttemptTimeout(of: notification, over: context)
         var observed = context

@@ -24,7 +24,8 @@ package final class LoadedConfiguration: Sendable {
     package let inboundWebhooks: [String: InboundWebhook]
     private let integrations: [IntegrationID: any Integration]
     private let labels: RouteLabels
-    private let redactor: SecretRedactor
+    /// Built when the first error or log line of a notification needs it.
+    private let redactor: LazyValue<SecretRedactor>
     private let offersLinks: Bool
 
     /// Creates the integrations of some receivers; nil: of those that a route names.
@@ -49,14 +50,14 @@ package final class LoadedConfiguration: Sendable {
         size = configuration.source.count
         statusWarnings = problems.map(\.sentence) + configuration.statusWarnings
         labels = RouteLabels(of: settings.route, templates: resources.templates)
-        redactor = SecretRedactor(tracesOf: configuration.secrets)
+        redactor = LazyValue { [secrets = configuration.secrets] in SecretRedactor(tracesOf: secrets) }
         let wanted = receivers ?? Set(configuration.usedReceivers)
-        var integrations: [IntegrationID: any Integration] = [:]
+        var integrations = [IntegrationID: any Integration](minimumCapacity: wanted.count)
         var ackSources = AckSources()
         for (position, receiver) in configuration.receivers.enumerated() where wanted.contains(receiver.name)
         {
             for (index, entry) in receiver.integrations.enumerated() {
-                settings.receivers[position].integrations[index].settingsHash = entry.settingsHash
+                settings.receivers[position].integrations[index].settingsHash = entry.settingsHash()
             }
             do throws(ConfigError) {
                 for ready in try receiver.build(resources) {

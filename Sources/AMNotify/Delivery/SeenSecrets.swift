@@ -14,11 +14,11 @@ final class SeenSecrets: Sendable {
     }
 
     private let content = Mutex(Content())
-    private let known: SecretRedactor
+    private let known: LazyValue<SecretRedactor>
     private let readFile: @Sendable (String) async -> Result<[UInt8], TextFailure>
 
     /// - Parameter known: Hides the secrets that are known before the attempt.
-    init(_ known: SecretRedactor, over context: borrowing IntegrationContext) {
+    init(_ known: LazyValue<SecretRedactor>, over context: borrowing IntegrationContext) {
         self.known = known
         readFile = context.readFile
     }
@@ -94,7 +94,7 @@ final class SeenSecrets: Sendable {
     private var redactor: SecretRedactor {
         let content = content.withLock { $0 }
         let texts = content.texts + content.requests.flatMap(Self.secrets)
-        let whole = known.hiding(SecretRedactor.traces(of: texts))
+        let whole = known.value.hiding(SecretRedactor.traces(of: texts))
         // Short parts are hidden only where their own URL was called: elsewhere they are plain words.
         let secretURLs = content.requests.map(\.url).filter { whole.hide($0).hasPrefix(SecretRedactor.mask) }
         return whole.hiding(secretURLs.flatMap(SecretURL.traces))

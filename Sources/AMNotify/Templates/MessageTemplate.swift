@@ -1,4 +1,5 @@
 package import AMConfig
+internal import AMModel
 package import AMTemplate
 package import AMText
 
@@ -28,7 +29,7 @@ package struct MessageTemplate: Sendable {
     ) {
         self.source = source
         self.engine = engine
-        let isPlain = engine == .text && !source.utf8.contains(UInt8(ascii: "{"))
+        let isPlain = engine == .text && !source.containsBytes(of: "{")
         compiled = source.isEmpty || isPlain ? nil : compile(source, engine)
     }
 

@@ -66,7 +66,7 @@ final class MockChat: Sendable {
         context.machine.now = { [self] in state.withLock { $0.now } }
         let ending = await DeliveryAttempt.make(
             notification, by: integration, over: context,
-            hiding: SecretRedactor(tracesOf: configuration.secrets))
+            hiding: LazyValue { [secrets = configuration.secrets] in SecretRedactor(tracesOf: secrets) })
         guard case .failed(let text, let retry, let reason) = ending.result else {
             return ending.unreached == nil ? "delivered" : "partial"
         }

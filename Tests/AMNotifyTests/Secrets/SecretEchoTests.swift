@@ -120,7 +120,7 @@ import Testing
         context.mail = MailConnector(hostname: "h", zone: .utc) { _ in .success(EchoingMail()) }
         let ending = await DeliveryAttempt.make(
             OneAttempt.notification(ready.reference, isResolved: false), by: ready.integration, over: context,
-            hiding: SecretRedactor(tracesOf: configuration.secrets))
+            hiding: LazyValue { [secrets = configuration.secrets] in SecretRedactor(tracesOf: secrets) })
         return logged.withLock { $0 } + ["\(ending.result)"]
     }
 

@@ -1,7 +1,7 @@
 import AMConfig
 
 /// The keys that DingTalk, Feishu, WeCom, Google Chat, Matrix and ntfy have in common.
-struct ChatKeys: Sendable {
+struct ChatKeys: Sendable, Hashable {
     /// Whether to send a notification when alerts are resolved.
     var sendResolved = true
     /// How the HTTP client connects and authenticates. Default: `http_config` of `global`.
@@ -20,7 +20,7 @@ struct ChatKeys: Sendable {
 }
 
 /// The address of a robot in a group of a chat.
-struct RobotKeys: Sendable {
+struct RobotKeys: Sendable, Hashable {
     /// The URL of the robot, as the service shows it. Required, unless `webhook_url_file` is set.
     var webhookURL: WebURL?
     /// A file that contains the URL. It is read at each attempt.

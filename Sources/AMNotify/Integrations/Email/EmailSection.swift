@@ -73,6 +73,8 @@ extension EmailSection: IntegrationSection {
     package static let typeName = "config.EmailConfig"
     package static var globalFields: [Field<GlobalSettings>] { Global.fields }
 
+    private static let defaultSubject = BuiltIn.call("email.default.subject")
+
     private static var standard: EmailSection {
         var section = EmailSection()
         section.html = BuiltIn.call("email.default.html")
@@ -144,10 +146,8 @@ extension EmailSection: IntegrationSection {
             }
             smarthost = other
         }
-        if from.isEmpty {
-            if global[Global.from].isEmpty { throw ConfigError("no global SMTP from set") }
-            from = global[Global.from]
-        }
+        if from.isEmpty { from = global[Global.from] }
+        if from.isEmpty { throw ConfigError("no global SMTP from set") }
         if hello.isEmpty { hello = global[Global.hello] }
         if authUsername.isEmpty { authUsername = global[Global.authUsername] }
         global.supply(
@@ -167,10 +167,10 @@ extension EmailSection: IntegrationSection {
     package mutating func resolvePaths(in folder: String) { authXOAuth2?.resolvePaths(in: folder) }
 
     package mutating func completeForUse() {
-        let usual = [
-            "Subject": BuiltIn.call("email.default.subject"), "To": to, "From": from,
-        ]
-        headers.merge(usual) { given, _ in given }
+        if headers.isEmpty { headers.reserveCapacity(3) }
+        if headers["Subject"] == nil { headers["Subject"] = Self.defaultSubject }
+        if headers["To"] == nil { headers["To"] = to }
+        if headers["From"] == nil { headers["From"] = from }
     }
 }
 

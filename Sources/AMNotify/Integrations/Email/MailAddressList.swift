@@ -1,3 +1,4 @@
+internal import AMModel
 internal import AMText
 
 /// A list of mail addresses with or without display names: `Ops <ops@example.org>, b@example.org`.
@@ -168,15 +169,14 @@ extension MailAddressList {
     }
 
     private mutating func atom(isStrict: Bool) throws(Corruption) -> String {
-        let start = rest
-        while let (scalar, length) = try scalar("address"), Self.standsInAtom(scalar) {
-            rest.removeFirst(length)
-        }
-        guard rest.count < start.count else { throw Corruption("invalid string") }
-        let atom = String(decoding: start.prefix(start.count - rest.count), as: UTF8.self)
+        // Each byte of a character beyond ASCII may stand in an atom, as the character may.
+        let bytes = rest.prefix { Self.standsInAtom(Unicode.Scalar($0)) }
+        guard !bytes.isEmpty else { throw Corruption("invalid string") }
+        rest = rest[bytes.endIndex...]
+        let atom = String(decoding: bytes, as: UTF8.self)
         if isStrict {
             if atom.hasPrefix(".") { throw Corruption("leading dot in atom") }
-            if atom.contains("..") { throw Corruption("double dot in atom") }
+            if atom.containsBytes(of: "..") { throw Corruption("double dot in atom") }
             if atom.hasSuffix(".") { throw Corruption("trailing dot in atom") }
         }
         return atom

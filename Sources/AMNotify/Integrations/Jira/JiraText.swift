@@ -1,7 +1,7 @@
 internal import AMConfig
 
 /// A text of an issue, and whether later notifications update it.
-package struct JiraText: Sendable {
+package struct JiraText: Sendable, Hashable {
     /// The text, a template.
     package var template = ""
     /// Whether later notifications update it in an issue that exists. Default: `true`.

@@ -1,7 +1,7 @@
 internal import AMConfig
 
 /// An attachment of a Mattermost message. All texts are templates.
-package struct MattermostAttachment: Sendable {
+package struct MattermostAttachment: Sendable, Hashable {
     /// The plain text for clients that cannot show attachments.
     package var fallback = ""
     /// The color of the line beside the attachment.
@@ -57,7 +57,7 @@ package struct MattermostAttachment: Sendable {
 }
 
 /// A field of an attachment.
-package struct MattermostField: Sendable {
+package struct MattermostField: Sendable, Hashable {
     /// The title. Required.
     package var title = ""
     /// The text. Required.
@@ -80,7 +80,7 @@ package struct MattermostField: Sendable {
 }
 
 /// The parts of a message besides its text.
-package struct MattermostProps: Sendable {
+package struct MattermostProps: Sendable, Hashable {
     /// The text of the card in the side bar, in Markdown.
     package var card = ""
 
@@ -90,7 +90,7 @@ package struct MattermostProps: Sendable {
 }
 
 /// The priority of a message.
-package struct MattermostPriority: Sendable {
+package struct MattermostPriority: Sendable, Hashable {
     /// `urgent`, `important` or `standard`.
     package var priority = ""
     /// Whether readers are asked to acknowledge the message.

@@ -22,7 +22,7 @@ package struct PushoverReceipts: Sendable {
     let base: String
     let token: SecretKey
     @Indirect var client: HTTPClientOptions
-    var secrets = SecretRedactor(hiding: [])
+    var secrets = LazyValue { SecretRedactor(hiding: []) }
 
     package func send(_ request: ReceiptRequest, over context: IntegrationContext) async -> Answer {
         let seen = SeenSecrets(secrets, over: context)

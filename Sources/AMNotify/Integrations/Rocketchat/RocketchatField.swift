@@ -1,7 +1,7 @@
 internal import AMConfig
 
 /// A field of a message to Rocket.Chat.
-package struct RocketchatField: Sendable {
+package struct RocketchatField: Sendable, Hashable {
     /// Whether it may stand beside another field. Default: `short_fields`.
     package var isShort: Bool?
     /// The title.
@@ -20,7 +20,7 @@ package struct RocketchatField: Sendable {
 }
 
 /// A button below a message to Rocket.Chat.
-package struct RocketchatAction: Sendable {
+package struct RocketchatAction: Sendable, Hashable {
     /// Has no effect: all actions are buttons.
     package var type = ""
     /// The label.
