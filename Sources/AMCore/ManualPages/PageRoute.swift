@@ -22,8 +22,7 @@ package struct PageRoute: Sendable {
         let fixed: LabelSet = [
             "alertname": ManualPage.alertname, ManualPage.idLabel: pageID, ManualPage.scheduleLabel: schedule,
         ]
-        let positionsByID = Dictionary(zip(entries.map(\.id), entries.indices)) { first, _ in first }
-        func match(_ labels: LabelSet) -> [Int] { router.match(labels).compactMap { positionsByID[$0.id] } }
+        let match = router.positions(matching:)
         var paths = entries.map(\.route.matchers)
         for (position, entry) in entries.enumerated() {
             for child in entry.children { paths[child] = paths[position] + paths[child] }

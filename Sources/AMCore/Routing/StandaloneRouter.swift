@@ -16,8 +16,13 @@ package final class StandaloneRouter {
 
     /// The routes whose groups an alert with these labels joins, in the order of the tree.
     package func match(_ set: LabelSet) -> [RouteTable.Entry] {
+        positions(matching: set).map { routes.entries[$0] }
+    }
+
+    /// The same routes, as positions in the `RouteTable` of the settings.
+    func positions(matching set: LabelSet) -> [Int] {
         // The server drops a label such as `team=""` from a posted alert, and the router relies on that.
         probe.load(labels.retain(LabelSet(set.labels.filter { !$0.value.isEmpty })))
-        return router.match(probe, labels).map { routes.entries[$0] }
+        return router.match(probe, labels)
     }
 }
