@@ -23,7 +23,7 @@ extension OnCall {
         var marks = marks(of: flush, tables)
         addSilences(to: &marks, of: flush, tables)
         inheritOpenAlerts(own, flush, marks, tables)
-        var recipients = recipients(of: flush, own: own, tables)
+        var recipients = recipients(of: flush, own: own, marks, tables)
         if marks.contains(where: \.isEscalated), let escalation = watches[group]?.escalation {
             let targets = escalation.targets(on: tables.route(of: group), tables, at: now.wall)
             for i in recipients.indices {
@@ -50,7 +50,9 @@ extension OnCall {
         }
     }
 
-    private func recipients(of flush: Flush, own: Receiver, _ tables: Tables) -> [FlushPlan.Recipient] {
+    private func recipients(of flush: Flush, own: Receiver, _ marks: [AlertMarks], _ tables: Tables)
+        -> [FlushPlan.Recipient]
+    {
         let route = tables.route(of: flush.group)
         var wanted = [FlushPlan.Recipient(receiver: own, role: .own)]
         let steps = watches[flush.group]?.escalation.running(of: route.route, tables.settings) ?? []
@@ -58,9 +60,9 @@ extension OnCall {
             let name = due.step.receiver
             let role = Delivery.Role.step(named: name, since: due.since, dueAt: due.dueAt, due.reason)
             let receiver = tables.recipient(name, of: route, at: now.wall)
-            // An asker who was paged before stays a recipient, and `Sparing` decides what they are sent.
+            // The asker is passed over only for what they could see when they asked.
             if due.isPassedOver(for: receiver, among: steps, tables.settings),
-                !awaitsResolvedNotification(receiver, flush, tables)
+                !hasNews(since: due.dueAt, in: flush, marks)
             {
                 continue
             }
@@ -75,6 +77,18 @@ extension OnCall {
         var listed = Set<ByteKey>()
         return wanted.filter { listed.insert(ByteKey($0.receiver.name)).inserted }.map {
             FlushPlan.Recipient(receiver: $0.receiver, role: $0.role, due: due)
+        }
+    }
+
+    /// Whether an alert that nobody holds has begun since then, or its acknowledgement has ended.
+    private func hasNews(since moment: Timestamp, in flush: Flush, _ marks: [AlertMarks]) -> Bool {
+        zip(flush.snapshot, marks).contains { alert, marks in
+            guard alert.mayPage, !marks.muting.isSilenced, marks.muting.acknowledgedBy == nil else {
+                return false
+            }
+            return [alert.times.beganAt, marks.freedAt, marks.sparesUntil].contains {
+                moment < $0 && $0 <= now.wall
+            }
         }
     }
 

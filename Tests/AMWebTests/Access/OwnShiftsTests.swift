@@ -101,4 +101,37 @@ struct OwnShiftsTests {
         _ = scene.ask(asker, "POST", path, "{}")
         #expect(scene.deliver(for: .seconds(3)) == ["db-lead"])
     }
+
+    @Test func `escalating passes over a backup who is working on another alert of the group`() throws {
+        var scene = try Scene()
+        let path = "alerts/escalate?filter=team=db"
+        scene.fire("first")
+        scene.deliver(for: .seconds(2))
+        _ = scene.ask(Scene.dba, "POST", path, "{}")
+        #expect(scene.deliver(for: .seconds(3)) == ["db-2"])
+        _ = try scene.access.silence(Scene.backup, "team=db", #","annotations":{"amserver_ack":"true"}"#)
+        scene.deliver(for: .seconds(20))
+        scene.fire("second")
+        #expect(scene.deliver(for: .minutes(5)).contains("db-1"))
+        scene.deliver(for: .seconds(1))
+        _ = scene.ask(Scene.backup, "POST", path, "{}")
+        #expect(scene.deliver(for: .seconds(3)) == ["db-lead"])
+    }
+
+    @Test func `a backup who was passed over is paged for an alert that begins afterwards`() throws {
+        var scene = try Scene()
+        scene.fire("first")
+        scene.deliver(for: .seconds(2))
+        _ = scene.ask(Scene.backup, "POST", "alerts/escalate?filter=team=db", "{}")
+        #expect(scene.deliver(for: .seconds(3)) == ["db-lead"])
+        scene.fire("second")
+        #expect(scene.deliver(for: .minutes(5)).sorted() == ["db-1", "db-2", "db-lead"])
+    }
+}
+
+extension TeamsScene {
+    fileprivate mutating func fire(_ disk: String) {
+        let alerts = #"[{"labels":{"alertname":"Disk","team":"db","disk":"\#(disk)"}}]"#
+        _ = access.ask(Self.admin, "POST", "/api/v2/alerts", alerts)
+    }
 }
