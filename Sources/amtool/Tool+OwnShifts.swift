@@ -11,7 +11,9 @@ extension Tool {
         let own = readsFile ? ownShifts(in: try await settings()) : try await ownShiftsOfServer()
         guard !own.member.isEmpty else {
             let name = Quote.quote(own.user)
-            throw ToolError("no receiver belongs to \(name): set user: \(name) on yours", hasBlankLine: false)
+            throw ToolError(
+                "no receiver belongs to \(name): give your receiver's user as --author, or set user: \(name) on it",
+                hasBlankLine: false)
         }
         write(formats.text(own), isPainted: true)
     }

@@ -13,7 +13,10 @@ route:
   routes:
     # A service outside calls the team when this stops arriving, for example because AMServer is down.
     - {matchers: [alertname="Watchdog"], receiver: outside, group_interval: 1m, repeat_interval: 2m}
-    - {matchers: [severity="critical"], receiver: on-call}
+    - matchers: [severity="critical"]
+      receiver: on-call
+      # A page that a person sends leaves at once, in a message of its own.
+      routes: [{matchers: [alertname="ManualPage"], group_by: ['...'], group_wait: 0s}]
 
 heartbeats:
   - name: prometheus

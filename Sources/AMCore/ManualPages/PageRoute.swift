@@ -54,7 +54,8 @@ package struct PageRoute: Sendable {
                 : entries.contains { $0.route.addressees.contains(where: schedule.sameBytes) }
                     ? "only escalation steps name it" : "it is the receiver of no route"
             throw Unreachable(
-                text: "no route leads a page to \(name): \(cause). Add a route to it with the matchers "
+                text:
+                    "no route leads a page to \(name): \(cause). Add a route to it with its team's matchers, "
                     + "alertname=\"\(ManualPage.alertname)\" and \(ManualPage.scheduleLabel)=\(name)")
         }
         (labels, positions) = (best.labels, match(best.labels))

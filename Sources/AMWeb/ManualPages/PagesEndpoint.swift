@@ -79,9 +79,9 @@ enum PagesEndpoint {
         return .inspect { context in
             guard let page = pages(context).first(where: { $0.id == id }) else { return .answer(notFound) }
             guard caller.mayResolve(page, context.view) else {
-                return .answer(
-                    Responses.problem(
-                        403, "the right page allows resolving only a page that you sent while signed in"))
+                let text =
+                    "you may resolve only a page that you sent while signed in, or one that you may silence"
+                return .answer(Responses.problem(403, text))
             }
             let resolution = Resolution(of: [page.alert], by: caller.senderName(naming: given))
             return .input({ .resolve(resolution, $0) }) { $0 == .done ? Responses.empty(200) : notFound }
