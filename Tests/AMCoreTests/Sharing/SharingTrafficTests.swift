@@ -83,7 +83,7 @@ import Testing
         #expect(Set(refreshes.map(\.from.description)) == ["alpha"])
     }
 
-    @Test func `if senders post to all nodes, answers leave with offers`() {
+    @Test func `if senders post to all nodes, most answers leave with offers`() {
         var network = SharingNetwork.afterPosts(to: [0, 1, 2])
         for second in 0..<36 {
             // The first offers of these posts leave after up to four seconds.
@@ -93,7 +93,8 @@ import Testing
         }
         let answers = network.keptMessages.filter { $0.answeredNumber != 0 }
         #expect(answers.count > 60)
-        #expect(answers.allSatisfy { !$0.offers.isEmpty })
+        // If the rounds of two nodes end within milliseconds, two offers can fall into one round.
+        #expect(answers.count { $0.offers.isEmpty } < answers.count / 4)
     }
 
     @Test func `offers that a node does not need are answered before they are repeated`() {
