@@ -13,6 +13,11 @@ package struct Secret: Sendable, Hashable {
 
     package init(_ text: String = "") { revealed = text }
 
+    /// Compares bytes, because a server tells apart two Unicode spellings of one password.
+    package static func == (a: Secret, b: Secret) -> Bool { a.revealed.utf8.elementsEqual(b.revealed.utf8) }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(Array(revealed.utf8)) }
+
     /// A value as the configuration has it. Line ends after it come from `echo` or a block of YAML, and are
     /// no part of any secret.
     init(configured text: String) { revealed = Self.withoutLineEnds(text) }

@@ -48,4 +48,20 @@ import Testing
         let (old, new) = (try hash(entries, global, word: "old"), try hash(entries, global, word: "new"))
         #expect((new == nil || old != new) == differs)
     }
+
+    @Test(arguments: [
+        ("a: x, b: {c: 1, d: 2}", "b: {d: 2, c: 1}, a: x", false), ("a: x, b: y", "a: y, b: x", true),
+        ("a: 1", "a: '1'", true), ("a: 1", "a: true", true), ("a: [x, z]", "a: [z, x]", true),
+    ])
+    func `the hash follows the values of a payload, and not the order of its keys`(
+        old: String, new: String, differs: Bool
+    ) throws {
+        let entries = "webhook_configs: [{url: 'http://far/', payload: {WORD}}]"
+        #expect(try (hash(entries, "", word: old) != hash(entries, "", word: new)) == differs)
+    }
+
+    @Test func `another Unicode spelling of a secret changes the hash`() throws {
+        let entries = "pagerduty_configs: [{routing_key: WORD}]"
+        #expect(try hash(entries, "", word: "e\u{301}") != hash(entries, "", word: "\u{E9}"))
+    }
 }

@@ -33,6 +33,20 @@ package indirect enum YAMLValue: Sendable, Hashable {
 extension YAMLValue {
     package var isNull: Bool { self == .null }
 
+    /// The order of a mapping's keys does not count, so that reordering them does not make a reload cancel requests.
+    package func hash(into hasher: inout Hasher) {
+        switch self {
+        case .null: hasher.combine(UInt16.zero)
+        case .bool(let value): hasher.combine(value)
+        case .int(let value): hasher.combine(value)
+        case .uint(let value): hasher.combine(value)
+        case .float(let value): hasher.combine(value)
+        case .text(let text): hasher.combine(text)
+        case .list(let values): hasher.combine(values)
+        case .map(let pairs): hasher.combine(pairs.map(\.hashValue).sorted())
+        }
+    }
+
     package var printed: YAMLOutput {
         switch self {
         case .null: .null
