@@ -91,7 +91,7 @@ extension Configuration {
     /// Source: app/reloader.go.
     package func routeWarnings(retention: GoDuration) -> [LogLine] {
         var lines: [LogLine] = []
-        Self.walk(settings.route, parentKey: { nil }) { route, key in
+        Self.walk(settings.route, parentKey: nil) { route, key in
             if route.repeatInterval > retention {
                 lines.append(
                     LogLine(
@@ -127,11 +127,11 @@ extension Configuration {
 
     /// Visits each route with a function that builds its key, which few visits need.
     private static func walk(
-        _ route: Route, parentKey: @escaping () -> String?, _ visit: (Route, () -> String) -> Void
+        _ route: Route, parentKey: LazyValue<String>?, _ visit: (Route, () -> String) -> Void
     ) {
-        let key = { [matchers = route.matchers] in GroupKey.routeKey(parent: parentKey(), matchers: matchers)
-        }
-        visit(route, key)
+        let matchers: [Matcher] = route.matchers
+        let key = LazyValue<String> { GroupKey.routeKey(parent: parentKey?.value, matchers: matchers) }
+        visit(route) { key.value }
         for child in route.children { walk(child, parentKey: key, visit) }
     }
 }
