@@ -21,6 +21,7 @@ import mesh_exchange
 import mesh_keys as keys
 import mesh_on_call
 import mesh_scenes as scenes
+import mesh_sharing
 import mesh_worlds as worlds
 from mesh_network import Skip
 from server_process import TestError
@@ -35,6 +36,7 @@ PLAN = [
     ("company", worlds.company, ["AAO", "AOO", "OAA"], False),
     ("files", scenes.files, ["AOA", "OAO"], False),
     ("balancer", worlds.balancer, ["OOO"], False),
+    ("announcers", mesh_sharing.announcers, ["OOO"], False),
     ("tls", worlds.tls, ["OAO", "AOA", "OOO"], False),
     ("split", worlds.split, ["OOO", "OAA", "AOO"], False),
     ("keys", keys.keys, ["OAA", "AOA"], False),
@@ -49,7 +51,7 @@ PLAN = [
     ("late", worlds.late, ["OOO", "AAO", "OOA"], True),
 ]
 # The mixes of --baseline. Scenes that Alertmanager cannot pass have none.
-ALONE = {"rolling": ["AAAA"], "exchange": ["AA"], "balancer": [], "on-call": []}
+ALONE = {"rolling": ["AAAA"], "exchange": ["AA"], "balancer": [], "announcers": [], "on-call": []}
 
 
 class Run:
