@@ -1,4 +1,5 @@
 import AMCore
+import AMGossip
 import AMTesting
 import AMText
 import Testing
