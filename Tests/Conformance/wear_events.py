@@ -138,6 +138,10 @@ class Notifications(Events):
     tenth = 100
     answers = "200"
 
+    def prepare(self) -> None:
+        """The warm-up has a whole burst under way at once, so that no later burst needs more connections."""
+        self.receiver.awaited = self.tenth
+
     def happen(self) -> None:
         names = self.names()
         labels = [{"service": name, "answers": self.answers} for name in names]

@@ -50,6 +50,8 @@ class Receiver(ThreadingHTTPServer):
         self.changed = threading.Condition()
         # By the label `service`, and `firing` or `resolved`.
         self.attempts: Counter[tuple[str, str]] = Counter()
+        # No request gets a response until this many more have arrived.
+        self.awaited = 0
         in_background(self.serve_forever)
 
     def expect(self, services: list[str], status: str, attempts: int = 1) -> None:
@@ -69,6 +71,9 @@ class ReceiverHandler(BaseHTTPRequestHandler):
         answers = labels.get("answers", "200").split() if message["status"] == "firing" else ["200"]
         key = labels.get("service", ""), message["status"]
         with self.server.changed:
+            if self.server.awaited > 0:
+                self.server.awaited -= 1
+                assert self.server.changed.wait_for(lambda: self.server.awaited == 0, PATIENCE)
             status = answers[min(self.server.attempts[key], len(answers) - 1)]
             self.wfile.write(f"HTTP/1.1 {status} -\r\nContent-Length: 0\r\n\r\n".encode())
             self.server.attempts[key] += 1
