@@ -29,7 +29,9 @@ debug)
     # An editor builds in .build, with other options.
     options+=(--scratch-path .build-debug)
     precompile_headers .build-debug -O0
-    # One compiler process for each module takes a quarter less CPU time, but any change recompiles its module.
+    # The compiler's checks of its own intermediate code take a fifth of the time. The release build keeps them.
+    options+=(-Xswiftc -Xfrontend -Xswiftc -sil-verify-none)
+    # One compiler process for each module takes less CPU time, but any change recompiles its module.
     # Without -num-threads, the compiler would write one object file where SwiftPM expects one for each source file.
     if [ "${AM_WHOLE_MODULES:-}" = 1 ]; then
         options+=(-Xswiftc -wmo -Xswiftc -disable-batch-mode -Xswiftc -num-threads -Xswiftc 1)

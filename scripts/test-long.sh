@@ -1,6 +1,5 @@
 #!/bin/bash
 # The tests that are tagged as long, and the simulation batches. They link the engine of the release build.
-#   test-long.sh [--build-only]
 # The last line is "N passed, N failed". The exit status is 0 only if something passed and nothing failed.
 set -u -o pipefail
 cd "$(dirname "$0")/.."
@@ -27,10 +26,6 @@ run_long_tests() {
     fi
 }
 
-if [ "${1:-}" = --build-only ]; then
-    build
-    exit
-fi
 if [ -n "${ONLY:-}${FILTER:-}" ]; then
     echo "test-long: ONLY and FILTER are options of make test, where FILTER also selects long tests" >&2
     exit 2
