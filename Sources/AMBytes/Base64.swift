@@ -3,9 +3,9 @@
 package struct Base64: Sendable {
     /// Text that is not valid Base64.
     package struct Corruption: Error, Sendable, Equatable {
-        /// The position of the first byte that does not fit.
+        /// The offset of the first invalid byte.
         package let offset: Int
-        /// Go's error text.
+        /// Go's error message.
         package var text: String { "illegal base64 data at input byte \(offset)" }
     }
 
@@ -46,9 +46,9 @@ package struct Base64: Sendable {
         return String(decoding: out, as: UTF8.self)
     }
 
-    /// The part of the Base64 encoding of a longer text that is certain when that text contains this one: one
-    /// string for each of the three possible alignments. Parts of fewer than 8 characters are left out,
-    /// because they match too much.
+    /// Returns substrings that reveal `text` inside any longer Base64-encoded data: one for each of the three
+    /// possible byte alignments. Substrings shorter than 8 characters are omitted, because they would cause
+    /// false matches.
     package func certainParts(of text: String) -> [String] {
         (0..<3).compactMap { offset in
             let bytes = [UInt8](repeating: 0, count: offset) + Array(text.utf8)
@@ -61,7 +61,7 @@ package struct Base64: Sendable {
     }
 
     /// Decodes text and ignores line breaks in it.
-    /// Throws: `Corruption` with the position that Go's encoding/base64 reports.
+    /// - Throws: `Corruption` with the position that Go's encoding/base64 reports.
     package func decode(_ text: String) throws(Corruption) -> [UInt8] {
         let source = Array(text.utf8)
         var out: [UInt8] = []

@@ -4,7 +4,7 @@ internal import CCrypt
 package enum Bcrypt {
     /// Text that is not a bcrypt hash.
     package struct InvalidHash: Error, Sendable, Equatable {
-        /// Go's error text, e.g. `crypto/bcrypt: hashedSecret too short to be a bcrypted password`.
+        /// Go's error message, e.g. `crypto/bcrypt: hashedSecret too short to be a bcrypted password`.
         package let text: String
 
         init(_ text: String) { self.text = text }
@@ -14,9 +14,9 @@ package enum Bcrypt {
     private static let letters = Array(
         "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789".utf8)
 
-    /// The cost of a hash. Also serves as the check that the text is a hash: only version, cost and length
-    /// are checked.
-    /// Throws: `InvalidHash`. Source: Go bcrypt.Cost.
+    /// Returns the cost of a hash. Also used to validate a hash, but checks only its version, cost and
+    /// length.
+    /// Source: Go bcrypt.Cost.
     @discardableResult
     package static func cost(ofHash hash: String) throws(InvalidHash) -> Int {
         try parts(of: Array(hash.utf8)).cost

@@ -29,7 +29,7 @@ package enum Digest {
         hmac(EVP_sha256(), 32, key, message)
     }
 
-    /// HMAC with MD5 (16 bytes), for the challenges of mail servers.
+    /// HMAC with MD5 (16 bytes), for SMTP authentication with CRAM-MD5.
     /// Source: RFC 2104, RFC 2195.
     package static func hmacMD5(key: [UInt8], message: [UInt8]) -> [UInt8] {
         hmac(EVP_md5(), 16, key, message)
@@ -40,8 +40,8 @@ package enum Digest {
     ) -> [UInt8] {
         var out = [UInt8](repeating: 0, count: length)
         var count: UInt32 = 0
-        // An empty array may have no address, and libcrypto reuses the previous key when the key has no
-        // address.
+        // An empty array may be passed as a null pointer, which libcrypto takes to mean "reuse the previous
+        // key".
         let padded = key.isEmpty ? [0] : key
         let made = HMAC(algorithm, padded, Int32(clamping: key.count), message, message.count, &out, &count)
         precondition(made != nil && count == length, "libcrypto computes HMAC with MD5 and SHA-256")

@@ -10,11 +10,11 @@ package enum GossipFrame: Sendable, Hashable {
 
     /// The only version that exists.
     static let version = "v0.1.0"
-    /// The maximum number of bytes in a frame, without its length. The limit is AMServer's own: a packet is
-    /// never longer than a datagram.
+    /// The maximum size of a frame in bytes, excluding the length prefix. The limit is specific to AMServer:
+    /// a packet is never longer than a datagram.
     package static let longest = 1 << 17
 
-    /// The frame with its length.
+    /// The encoded frame, including the length prefix.
     /// Fields with default values are left out, so a stream's frame is always the same 12 bytes.
     package var encoded: [UInt8] {
         var out = ProtobufWriter()
@@ -65,9 +65,8 @@ package struct GossipFrameReader: Sendable {
     /// The bytes after the frames that were read: after `.stream`, the beginning of the stream.
     package var rest: ArraySlice<UInt8> { bytes[at...] }
 
-    /// The next frame, or nil if it is not complete yet.
-    /// A frame may have `GossipFrame.longest` bytes.
-    /// Throws: `GossipFrameError`.
+    /// Returns the next frame, or nil if it is not complete yet.
+    /// - Throws: `GossipFrameError` if the frame is invalid or has more than `GossipFrame.longest` bytes.
     package mutating func next() throws(GossipFrameError) -> GossipFrame? {
         guard bytes.count - at >= 4 else { return nil }
         let count = (0..<4).reduce(0) { $0 | Int(bytes[at + $1]) << (8 * $1) }

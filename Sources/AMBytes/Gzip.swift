@@ -19,10 +19,12 @@ package struct GzipStream: ~Copyable {
         stream.deallocate()
     }
 
-    /// Adds content. Returns: the compressed bytes that are ready, possibly none.
+    /// Adds content.
+    /// - Returns: The compressed bytes that are ready, possibly none.
     package mutating func add(_ content: [UInt8]) -> [UInt8] { run(content, Z_NO_FLUSH) }
 
-    /// Ends the content. Returns: the remaining compressed bytes.
+    /// Ends the content.
+    /// - Returns: The remaining compressed bytes.
     package mutating func finish() -> [UInt8] {
         precondition(!isOver, "a gzip stream was ended twice")
         isOver = true
@@ -52,7 +54,7 @@ package struct GzipStream: ~Copyable {
 
 /// Compresses and decompresses whole byte arrays.
 package enum Gzip {
-    /// For content that is compressed once and sent often.
+    /// Compresses at a higher level, for content that is compressed once and sent often.
     package static func compressWell(_ content: [UInt8]) -> [UInt8] {
         var stream = GzipStream(level: 6)
         return stream.add(content) + stream.finish()

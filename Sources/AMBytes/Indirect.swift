@@ -1,5 +1,6 @@
-/// Keeps a large value that seldom changes in an allocation of its own. A copy of its owner then counts one
-/// reference instead of one for each text, list and closure of the value, for which threads would contend.
+/// Stores a large, rarely changed value on the heap. Copying the enclosing struct then retains one reference
+/// instead of one for each string, array and closure in the value. This reduces contention between threads on
+/// reference counts.
 @propertyWrapper @usableFromInline
 package struct Indirect<Value: Sendable>: Sendable {
     @usableFromInline final class Storage: Sendable {

@@ -16,7 +16,6 @@ package enum LZW {
 
     /// Decompresses bytes and ignores those after the end code.
     /// The result has at most `limit` bytes.
-    /// Throws: `LZWError`.
     package static func decompress(
         _ bytes: ArraySlice<UInt8>, limit: Int
     ) throws(LZWError) -> [UInt8] {
@@ -106,7 +105,8 @@ private struct LZWEncoder {
         }
     }
 
-    /// Counts a written code. Returns: whether the table was cleared.
+    /// Counts a written code.
+    /// - Returns: Whether the table was cleared.
     private mutating func count() -> Bool {
         counter += 1
         if counter == limit {
@@ -141,7 +141,8 @@ private struct LZWEncoder {
         current = code
     }
 
-    /// Ends the stream. Returns: the length of the output.
+    /// Ends the stream.
+    /// - Returns: The length of the output.
     mutating func finish() -> Int {
         if current >= 0 {
             put(current)

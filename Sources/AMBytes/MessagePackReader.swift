@@ -14,8 +14,8 @@ package struct MessagePackReader: Sendable {
     /// The bytes that have not been read yet.
     package var rest: ArraySlice<UInt8> { bytes[offset...] }
 
-    /// Reads the head of a map. Returns: the number of pairs that follow; 0 also for nil.
-    /// Throws: `MessagePackError`.
+    /// Reads the head of a map.
+    /// - Returns: The number of pairs that follow; 0 also for nil.
     package mutating func map() throws(MessagePackError) -> Int {
         let start = offset
         let marker = try byte()
@@ -28,9 +28,7 @@ package struct MessagePackReader: Sendable {
         }
     }
 
-    /// Reads a string or byte string; nil for the value nil.
-    /// It may have up to `limit` bytes.
-    /// Throws: `MessagePackError`.
+    /// Reads a string or byte string of at most `limit` bytes. Returns nil for MessagePack's nil.
     package mutating func raw(limit: Int) throws(MessagePackError) -> ArraySlice<UInt8>? {
         let start = offset
         let marker = try byte()
@@ -43,7 +41,7 @@ package struct MessagePackReader: Sendable {
         case 0xC6, 0xDB: length = try number(4, from: start)
         default: throw unexpected(marker, start)
         }
-        // The limit comes first: a length above it is an error, even if not all bytes have arrived.
+        // The limit is checked first, so that an oversized value is rejected before all of its bytes arrive.
         guard length <= UInt64(max(0, limit)) else { throw back(.tooLong, start) }
         guard length <= UInt64(bytes.endIndex - offset) else { throw back(.truncated, start) }
         let first = offset
@@ -52,7 +50,6 @@ package struct MessagePackReader: Sendable {
     }
 
     /// Reads an integer from 0 to `most`; nil counts as 0.
-    /// Throws: `MessagePackError`.
     package mutating func unsigned(_ most: UInt64) throws(MessagePackError) -> UInt64 {
         let start = offset
         let value: UInt64
@@ -65,7 +62,6 @@ package struct MessagePackReader: Sendable {
     }
 
     /// Reads a boolean; nil counts as false. Like Go's codec, accepts 0 and 1 as well.
-    /// Throws: `MessagePackError`.
     package mutating func bool() throws(MessagePackError) -> Bool {
         let start = offset
         let marker = try byte()
@@ -76,13 +72,12 @@ package struct MessagePackReader: Sendable {
         }
     }
 
-    /// Skips one value of any type with everything in it.
-    /// The value has at most `limit` bytes.
-    /// Throws: `MessagePackError`, also for 0xC1, the marker that is never used.
+    /// Skips one value of any type, including nested values. It may have at most `limit` bytes.
+    /// - Throws: `MessagePackError`, also for 0xC1, the marker that is never used.
     package mutating func skip(limit: Int) throws(MessagePackError) {
         let start = offset
-        // The number of values left to skip. Each takes at least one byte, so a false count ends with the
-        // bytes.
+        // The number of values left to skip. Each has at least one byte, so even a forged count cannot keep
+        // the loop running beyond the end of the input.
         var left: UInt64 = 1
         while left > 0 {
             left -= 1

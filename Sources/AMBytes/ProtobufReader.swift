@@ -10,7 +10,7 @@ package struct ProtobufReader: Sendable {
         package let raw: ArraySlice<UInt8>
 
         /// The value as a string; nil if the field has another type.
-        /// Throws: `ProtobufError.badText` for a string that is not UTF-8, which proto3 forbids.
+        /// - Throws: `ProtobufError.badText` for a string that is not UTF-8, which proto3 forbids.
         package func text() throws(ProtobufError) -> String? {
             guard case .bytes(let bytes) = value else { return nil }
             guard let text = String(validating: bytes, as: UTF8.self) else {
@@ -34,7 +34,7 @@ package struct ProtobufReader: Sendable {
         case fixed32(UInt32)
     }
 
-    /// A value whose bytes are given by their indices. Unlike a slice, it counts no reference.
+    /// Like `Value`, but with index ranges instead of slices, which avoids reference counting.
     package enum Place: Sendable {
         case varint(UInt64)
         case fixed64(UInt64)
@@ -60,7 +60,6 @@ package struct ProtobufReader: Sendable {
     package var isAtEnd: Bool { at >= end }
 
     /// The next field; nil at the end.
-    /// Throws: `ProtobufError`.
     package mutating func next() throws(ProtobufError) -> Field? {
         let start = at
         guard let (number, place) = try nextPlace() else { return nil }
@@ -75,7 +74,7 @@ package struct ProtobufReader: Sendable {
         return Field(number: number, value: value, raw: bytes[start..<at])
     }
 
-    /// As `next`, for messages with many small fields.
+    /// A faster variant of `next` that creates no slices, for messages with many small fields.
     package mutating func nextPlace() throws(ProtobufError) -> (number: Int, value: Place)? {
         if isAtEnd { return nil }
         let start = at
@@ -90,20 +89,21 @@ package struct ProtobufReader: Sendable {
         }
     }
 
-    /// The bytes of a place.
+    /// The bytes in a range that `nextPlace` returned.
     package subscript(range: Range<Int>) -> ArraySlice<UInt8> { bytes[range] }
 
-    /// Goes on within the nested message that `nextPlace` has just returned. Returns: what `leave` needs.
+    /// Restricts the reader to the nested message that `nextPlace` has just returned.
+    /// - Returns: The rest of the outer message, to pass to `leave`.
     package mutating func enter(_ range: Range<Int>) -> Range<Int> {
         defer { (at, end) = (range.lowerBound, range.upperBound) }
         return at..<end
     }
 
-    /// Goes on after a nested message.
+    /// Resumes reading the outer message after a nested one.
     package mutating func leave(_ rest: Range<Int>) { (at, end) = (rest.lowerBound, rest.upperBound) }
 
     /// Reads a varint.
-    /// Throws: `ProtobufError` if it is incomplete or has more than 64 bits.
+    /// - Throws: `ProtobufError` if it is incomplete or has more than 64 bits.
     package mutating func varint() throws(ProtobufError) -> UInt64 {
         let start = at
         var value: UInt64 = 0
@@ -119,8 +119,8 @@ package struct ProtobufReader: Sendable {
         throw ProtobufError(.numberTooLong, at: start)
     }
 
-    /// Reads a length and the bytes it counts, e.g. one record of a stream of messages.
-    /// Throws: `ProtobufError` if there are fewer bytes.
+    /// Reads a length-prefixed byte sequence, e.g. one record of a stream of messages.
+    /// - Throws: `ProtobufError` if there are fewer bytes.
     package mutating func delimited() throws(ProtobufError) -> ArraySlice<UInt8> {
         bytes[try delimitedRange()]
     }
@@ -135,7 +135,6 @@ package struct ProtobufReader: Sendable {
     }
 
     /// The numbers of a packed list.
-    /// Throws: `ProtobufError`.
     package static func packed(_ bytes: ArraySlice<UInt8>) throws(ProtobufError) -> [UInt64] {
         var reader = ProtobufReader(bytes)
         var numbers: [UInt64] = []

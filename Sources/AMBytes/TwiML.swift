@@ -1,15 +1,15 @@
-/// What Twilio says in a call, and where it posts the key that somebody presses meanwhile.
+/// Instructions for a Twilio voice call: the text to speak, and the URL to which Twilio posts a key press.
 /// Source: Twilio, "TwiML for Programmable Voice", Say and Gather.
 package struct TwiML: Sendable {
     package static let contentType = "application/xml; charset=utf-8"
 
     package var text: String
-    /// How often the text is said.
+    /// How many times the text is spoken.
     package var times = 1
-    /// Empty: the account's default.
+    /// Empty for the account's default.
     package var language = ""
     package var voice = ""
-    /// The URL that gets the key; nil: the call ends after the text.
+    /// The URL that receives the key press, or nil to end the call after the text.
     package var action: String?
 
     package init(saying text: String) { self.text = text }

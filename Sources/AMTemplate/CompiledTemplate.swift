@@ -3,7 +3,7 @@ package import AMText
 /// A template that is ready for rendering, or the reason why it cannot be rendered.
 package struct CompiledTemplate: Sendable {
     private enum Content: Sendable {
-        /// An empty text, which needs no rendering.
+        /// The source is empty, so there is nothing to render.
         case empty
         case image(LinkedTemplates)
         indirect case failure(TemplateError, undefinedReferences: [String])
@@ -22,7 +22,7 @@ package struct CompiledTemplate: Sendable {
 
     static let empty = CompiledTemplate()
 
-    /// The names of undefined templates that it calls, directly or through others. Sorted by bytes.
+    /// The names of undefined templates that this template calls, directly or indirectly. Sorted bytewise.
     package var undefinedReferences: [String] {
         switch content {
         case .empty: []
@@ -31,21 +31,21 @@ package struct CompiledTemplate: Sendable {
         }
     }
 
-    /// Why it cannot be rendered; nil if it can.
+    /// Why the template cannot be rendered, or nil if it can.
     package var failure: TemplateError? {
         guard case .failure(let error, _) = content else { return nil }
         return error
     }
 
     /// The names of templates that are called without an argument, directly or through others, although they
-    /// read their data. Sorted by bytes.
+    /// read their data. Sorted bytewise.
     package var calledWithoutData: [String] {
         guard case .image(let image) = content else { return [] }
         return image.calledWithoutData
     }
 
     /// Renders the template. `now` returns `moment`, because the engine does not read a clock.
-    /// Throws: Go's error text; the output is discarded.
+    /// - Throws: Go's error message; the output is discarded.
     package func render(
         _ data: TemplateValue, at moment: Timestamp, limits: RenderLimits = .standard,
         attachment: AnyObject? = nil
@@ -54,9 +54,9 @@ package struct CompiledTemplate: Sendable {
         return try render(data, within: context)
     }
 
-    /// Renders the template within a function that another rendering calls, and shares the limits of that
-    /// rendering.
-    /// - Parameter root: The value of `$`; nil: the data.
+    /// Renders the template from inside a function that another rendering has called. Both renderings share
+    /// their limits.
+    /// - Parameter root: The value of `$`, or nil to use `data`.
     package func render(
         _ data: TemplateValue, root: TemplateValue? = nil, within context: RenderContext
     ) throws(TemplateError) -> TemplateText {

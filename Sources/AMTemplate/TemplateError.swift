@@ -1,4 +1,4 @@
-/// Why a template is invalid or could not be rendered, with Go's error text.
+/// Why a template is invalid or could not be rendered, with Go's error message.
 package struct TemplateError: Error, Hashable, Sendable {
     /// When the error occurred.
     package enum Stage: Hashable, Sendable {

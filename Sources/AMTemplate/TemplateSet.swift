@@ -21,17 +21,17 @@ package struct TemplateSet: Sendable {
         self.functions = FunctionTable.builtins.merging(functions)
     }
 
-    /// Adds the definitions of a text, and the text itself as the template `name`.
+    /// Adds the templates that a source defines, and its top level as the template `name`.
     ///
     /// A definition with an empty body does not replace an earlier one that has a body.
-    /// Throws: the syntax error.
     /// Source: Go text/template Template.Parse, AddParseTree.
+    /// - Throws: The syntax error.
     package mutating func parse(_ text: String, name: String) throws(TemplateError) {
         try add(Array(text.utf8), TemplateText(name), shownAs: name)
     }
 
-    /// Adds the definitions of a built-in text, whose name errors do not show.
-    /// Throws: the syntax error.
+    /// Adds the templates of a built-in source. Errors do not show its name.
+    /// - Throws: The syntax error.
     package mutating func parse(builtIn text: String, name: String) throws(TemplateError) {
         try add(Array(text.utf8), TemplateText(name), shownAs: "")
     }
@@ -46,14 +46,14 @@ package struct TemplateSet: Sendable {
         }
     }
 
-    /// Whether a definition counts: an empty one replaces none of the set.
+    /// Whether to add a definition. An empty one does not replace a template that is already in the set.
     func accepts(_ tree: TemplateTree) -> Bool { !tree.isEmpty || trees[tree.name] == nil }
 
-    /// Sorted by bytes.
+    /// Sorted bytewise.
     package var definedNames: [String] { trees.keys.sorted().map(\.string) }
 
-    /// Compiles a single text that may call the templates of the set. Its own definitions replace those of
-    /// the set for this text alone. `TemplateLinker` compiles many texts.
+    /// Compiles a single source that may call the set's templates. Templates that it defines override the
+    /// set's templates for this source only. Use `TemplateLinker` to compile many sources.
     package func compile(_ source: String, as engine: Engine) -> CompiledTemplate {
         var linker = TemplateLinker(self)
         return linker.compile(source, as: engine)

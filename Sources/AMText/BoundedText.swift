@@ -1,11 +1,12 @@
-// Template functions stop building a text soon after it passes the limit, so that a small template cannot use
-// much memory. The caller sees from the length that the text is incomplete, as with `GoFormat`.
+// Template functions stop building a string soon after it exceeds the limit, so that a small template cannot
+// use much memory. As with `GoFormat`, a result that is longer than the limit may be incomplete.
 
 extension [UInt8] {
     /// How many bytes are rewritten between two checks of the length.
     private static var piece: Int { 4096 }
 
-    /// Appends bytes, but only one of those beyond the limit. Returns: false if some were left out.
+    /// Appends bytes, but stops at the first byte beyond `limit`, so that the length shows the overflow.
+    /// - Returns: Whether all bytes fit within the limit.
     package mutating func append(
         _ bytes: some RandomAccessCollection<UInt8>, limit: Int
     ) -> Bool {
@@ -18,8 +19,8 @@ extension [UInt8] {
         return false
     }
 
-    /// Appends what `rewrite` makes of the bytes, which it is handed in pieces that part no character; none
-    /// any more once the limit is passed.
+    /// Transforms the bytes with `rewrite` and appends the result, in chunks that never split a character.
+    /// Stops once the length exceeds `limit`.
     package mutating func append(
         piecesOf bytes: UnsafeBufferPointer<UInt8>, limit: Int,
         _ rewrite: (UnsafeBufferPointer<UInt8>, inout [UInt8]) -> Void

@@ -1,4 +1,4 @@
-/// How many typing errors separate two words.
+/// The number of typing errors between two words (restricted Damerau-Levenshtein distance).
 package enum EditDistance {
     /// Words that are longer than this are not compared.
     private static let longest = 200

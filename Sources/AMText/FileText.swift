@@ -1,4 +1,4 @@
-/// Decodes text files as editors and shells save them: in any Unicode encoding, with any line ends.
+/// Decodes text files as editors and shells save them: in any Unicode encoding, with any line endings.
 package enum FileText {
     /// Why a file cannot be read without guessing its encoding.
     package struct InvalidEncoding: Error, Sendable, Equatable {
@@ -51,7 +51,7 @@ package enum FileText {
     }
 
     /// The text as UTF-8 without a byte-order mark, with a line feed at the end of each line.
-    /// Throws: if the file is damaged, compressed or in an old code page.
+    /// - Throws: An error if the file is damaged, compressed or in an old code page.
     package static func lines(_ bytes: [UInt8]) throws(InvalidEncoding) -> [UInt8] {
         if bytes.starts(with: [0x1F, 0x8B]) {
             throw InvalidEncoding(line: nil, text: "the file is compressed with gzip; unpack it first")
@@ -69,7 +69,8 @@ package enum FileText {
         return text
     }
 
-    /// Like `lines`, but reads text that is not Unicode as Windows-1252. In this case `doubt` says why.
+    /// Like `lines`, but falls back to Windows-1252 for bytes that are not UTF-8. `doubt` is the error that
+    /// `lines` would have thrown.
     package static func guessedLines(_ bytes: [UInt8]) -> (text: [UInt8], doubt: InvalidEncoding?) {
         do throws(InvalidEncoding) {
             return (try lines(bytes), nil)
@@ -98,7 +99,7 @@ package enum FileText {
                 + "perhaps Windows-1252; save it as UTF-8")
     }
 
-    /// Replaces the line ends of Windows (CR LF) and of old Macs (CR).
+    /// Replaces the line endings of Windows (CR LF) and of old Macs (CR).
     private static func withLineFeeds(_ text: [UInt8]) -> [UInt8] {
         guard text.contains(0x0D) else { return text }
         let isOldMac = !text.contains(0x0A)

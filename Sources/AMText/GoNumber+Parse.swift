@@ -1,15 +1,15 @@
 extension GoNumber {
     /// Text that is not a number.
     package struct Failure: Error, Sendable, Equatable, CustomStringConvertible {
-        /// Go's error text, e.g. `strconv.ParseFloat: parsing "x": invalid syntax`.
+        /// Go's error message, e.g. `strconv.ParseFloat: parsing "x": invalid syntax`.
         package let text: String
 
         package var description: String { text }
     }
 
     /// Parses a decimal or hexadecimal floating-point number, `inf` or `nan`.
-    /// Throws: `Failure` with Go's error text, also for a number out of range.
     /// Source: Go strconv.ParseFloat.
+    /// - Throws: `Failure` with Go's error message, also for a number out of range.
     package static func parse(_ text: String) throws(Failure) -> Double {
         var digits = text.utf8.filter { $0 != UInt8(ascii: "_") }
         let hasUnderscores = digits.count != text.utf8.count
@@ -25,7 +25,7 @@ extension GoNumber {
 
     /// Parses a number and drops its fraction, as command line flags do. A number out of range becomes the
     /// nearest integer.
-    /// Throws: `Failure` with Go's error text.
+    /// - Throws: `Failure` with Go's error message.
     package static func parseTruncated(_ text: String) throws(Failure) -> Int {
         let value = try parse(text)
         // 2⁶³, the first number out of range.

@@ -35,7 +35,8 @@ extension Quote {
         return out
     }
 
-    /// Decodes the escape whose letter is at `at`. Returns: the position after it; nil if it is not valid.
+    /// Decodes the escape whose letter is at `at`.
+    /// - Returns: The position after it; nil if it is not valid.
     private static func appendUnescaped(
         _ literal: UnsafeBufferPointer<UInt8>, at: Int, end: Int, to out: inout [UInt8]
     ) -> Int? {
@@ -72,7 +73,7 @@ extension Quote {
         return at + 1
     }
 
-    /// The value of exactly `count` digits; nil if some are missing.
+    /// Parses exactly `digits` digits, or returns nil if any are missing or invalid.
     private static func number(
         _ literal: UnsafeBufferPointer<UInt8>, from: Int, digits: Int, radix: UInt32, end: Int
     ) -> UInt32? {

@@ -3,9 +3,9 @@
 package enum SecretFileText {
     /// What surrounds the secret and is not part of it.
     package enum Padding: Sendable {
-        /// White space at both ends.
+        /// Whitespace at both ends.
         case whiteSpace
-        /// Line ends after it; blanks are part of the secret.
+        /// Line endings after it; spaces are part of the secret.
         case lineEnds
     }
 
@@ -22,7 +22,7 @@ package enum SecretFileText {
 }
 
 extension String {
-    /// The text without white space at both ends. Source: Go's strings.TrimSpace.
+    /// The text without whitespace at both ends. Source: Go's strings.TrimSpace.
     package func trimmingWhiteSpace() -> String {
         let scalars = unicodeScalars
         guard let first = scalars.firstIndex(where: { !$0.properties.isWhitespace }),

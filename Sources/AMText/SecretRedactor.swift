@@ -1,18 +1,18 @@
-/// Replaces secrets in texts that are shown, in every encoding that a request or an error may use for them.
+/// Masks secrets in output, in every encoding that a request or an error may use for them.
 package struct SecretRedactor: Sendable {
     /// The replacement for a secret.
     package static let mask = "<secret>"
 
-    /// An index of texts by their first bytes.
+    /// An index of strings by their first bytes.
     private struct Forms: Sendable {
-        /// The maximum length of a key in the index. Unit: bytes.
+        /// The maximum length of a key in the index, in bytes.
         private static let longestStart = 8
 
-        /// For each key the longest text first.
+        /// The strings by their prefix, longest first.
         private var byStart: [ArraySlice<UInt8>: [[UInt8]]] = [:]
         /// The lengths of all keys.
         private var lengths: Set<Int> = []
-        /// For each byte, whether a text begins with it.
+        /// For each byte, whether a string begins with it.
         private var isFirst = [Bool](repeating: false, count: 256)
 
         init(_ forms: Set<[UInt8]>) {
@@ -43,7 +43,7 @@ package struct SecretRedactor: Sendable {
 
     package init(hiding texts: [String]) { add(texts) }
 
-    /// A copy that hides these texts as well.
+    /// A copy that hides these strings as well.
     package func hiding(_ texts: [String]) -> SecretRedactor {
         var copy = self
         copy.add(texts)

@@ -1,5 +1,5 @@
-/// Converts texts to upper, lower and title case like Go. Texts are bytes; invalid UTF-8 is kept where Go
-/// keeps it.
+/// Converts strings to upper, lower and title case like Go. They are passed as bytes; invalid UTF-8 is kept
+/// where Go keeps it.
 package enum TitleCase {
     /// Converts each character to upper case, always to a single character; invalid bytes become U+FFFD.
     /// Source: Go strings.ToUpper.
@@ -16,7 +16,7 @@ package enum TitleCase {
     /// Converts the first letter of each word to title case and its other letters to lower case.
     /// Source: golang.org/x/text/cases Title; Unicode §3.13, with the word boundaries of UAX #29 as far as
     /// that package follows them.
-    /// `limit` bounds the result. The conversion stops soon after it. Unit: bytes.
+    /// Stops soon after the result exceeds `limit` bytes.
     package static func title(_ bytes: UnsafeBufferPointer<UInt8>, limit: Int) -> [UInt8] {
         var writer = TitleWriter(bytes: bytes)
         return writer.write(limit: limit)
@@ -62,7 +62,7 @@ package enum TitleCase {
     }
 }
 
-/// Writes a text in title case.
+/// Writes a string in title case.
 private struct TitleWriter {
     let bytes: UnsafeBufferPointer<UInt8>
     var at = 0
@@ -100,7 +100,7 @@ private struct TitleWriter {
                 continue
             }
             let isMiddle = character.role == .middle
-            // Two such characters in a row end the word.
+            // Two mid-word punctuation marks in a row end the word.
             if isAfterMiddle && isMiddle { isInWord = false }
             isAfterMiddle = isMiddle
             if !character.isCased {
@@ -126,7 +126,7 @@ private struct TitleWriter {
         let place = out.count
         out.append(contentsOf: "ς".utf8)
         var isAfterMiddle = false
-        // Up to this number of ignorable characters may be in between.
+        // Skips a limited number of case-ignorable characters to find the next letter.
         for _ in 0...30 where at < bytes.count {
             let (character, length) = next()
             guard let character, character.isIgnorable else {
@@ -146,7 +146,7 @@ private struct CasedCharacter {
     enum Role {
         /// Part of a word.
         case part
-        /// Part of a word if it is between two parts: an apostrophe, a point, a colon.
+        /// Part of a word if it is between two word characters: an apostrophe, a period, a colon.
         case middle
         /// Not part of a word.
         case boundary

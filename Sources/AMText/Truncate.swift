@@ -1,6 +1,6 @@
-/// Truncates texts to the length that a service accepts, with an ellipsis at the end.
+/// Truncates strings to the length that a service accepts, with an ellipsis at the end.
 package enum Truncate {
-    /// Truncates a text to `limit` Unicode scalars, including the final `…`, which is left out if the limit
+    /// Truncates a string to `limit` Unicode scalars, including the final `…`, which is left out if the limit
     /// is below four. Each invalid byte counts as one scalar.
     /// Source: notify/util.go TruncateInRunes.
     package static func runes(_ text: String, _ limit: Int) -> (text: String, isCut: Bool) {
@@ -16,7 +16,7 @@ package enum Truncate {
         return (String(scalars[..<cut]) + (limit > 3 ? ellipsis : ""), true)
     }
 
-    /// Truncates a text at a scalar boundary to `limit` bytes, including the three bytes of the final `…`.
+    /// Truncates a string at a scalar boundary to `limit` bytes, including the three bytes of the final `…`.
     /// The result is empty if the limit is below three.
     /// Source: notify/util.go TruncateInBytes.
     package static func bytes(_ text: String, _ limit: Int) -> (text: String, isCut: Bool) {

@@ -6,7 +6,7 @@
 package enum VisibleText {
     private enum Form { case text, line, json }
 
-    /// Makes a text safe to display.
+    /// Makes a string safe to display.
     package static func shown(_ text: String, keepsColors: Bool = false) -> String {
         var text = text
         let changed = text.withUTF8 { rewritten($0, .text, keepsColors) }
@@ -19,21 +19,21 @@ package enum VisibleText {
         bytes.withUnsafeBufferPointer { rewritten($0, .text, keepsColors) } ?? bytes
     }
 
-    /// Makes a text safe to display on one line: line breaks and tabs are shown as escapes too.
+    /// Makes a string safe to display on one line: line breaks and tabs are shown as escapes too.
     package static func line(_ text: String) -> String {
         var text = text
         let changed = text.withUTF8 { rewritten($0, .line, false) }
         return changed.map { String(decoding: $0, as: UTF8.self) } ?? text
     }
 
-    /// A JSON text with the same values, in which these characters are written as JSON escapes.
+    /// Returns equivalent JSON in which the unsafe characters are written as JSON escapes.
     package static func json(_ text: String) -> String {
         var text = text
         let changed = text.withUTF8 { rewritten($0, .json, false) }
         return changed.map { String(decoding: $0, as: UTF8.self) } ?? text
     }
 
-    /// The bytes of a JSON text with the same values, in which these characters are written as JSON escapes.
+    /// Returns equivalent JSON in which the unsafe characters are written as JSON escapes.
     package static func json(_ bytes: [UInt8]) -> [UInt8] {
         bytes.withUnsafeBufferPointer { rewritten($0, .json, false) } ?? bytes
     }
@@ -89,7 +89,7 @@ package enum VisibleText {
         switch value {
         case 0x09, 0x0A: return form != .line
         case 0x0D where form == .text: return next < bytes.count && bytes[next] == 0x0A
-        // Control characters between the values of a JSON text stay. Within strings they are escaped already.
+        // Control characters between JSON values stay. Within strings they are escaped already.
         case 0..<0x20: return form == .json
         case 0x200C, 0x200D:
             let length = next < bytes.count ? GoUTF8.sequenceLength(bytes, at: next) : 0

@@ -10,8 +10,8 @@ package struct HostPort: Sendable, Hashable {
     package let port: String
 
     /// Splits an address at its last colon.
-    /// Throws: `address X: missing port in address` and the like.
     /// Source: Go net.SplitHostPort.
+    /// - Throws: `address X: missing port in address` and the like.
     package init(_ address: String) throws(Malformed) {
         func addressError(_ reason: String) -> Malformed { Malformed(text: "address \(address): \(reason)") }
         let bytes = Array(address.utf8)

@@ -21,19 +21,19 @@ package struct IPAddress: Hashable, Sendable, CustomStringConvertible {
 
     package var isIPv4: Bool { high == 0 && low >> 32 == Self.mapped }
 
-    /// Whether it means all addresses of a machine.
+    /// Whether this is `0.0.0.0` or `::`, which stand for all addresses of a machine.
     package var isUnspecified: Bool { bytes.allSatisfy { $0 == 0 } }
 
     package var isLoopback: Bool { isIPv4 ? bytes[0] == 127 : high == 0 && low == 1 }
 
-    /// Whether both addresses are of one family and their first bits are equal.
+    /// Whether both addresses have the same family and the same prefix of `bits` bits.
     package func shares(bits: Int, with other: IPAddress) -> Bool {
         let ignored = (isIPv4 ? 32 : 128) - bits
         guard isIPv4 == other.isIPv4, ignored >= 0 else { return false }
         return (low ^ other.low) >> ignored == 0 && (high ^ other.high) >> max(ignored - 64, 0) == 0
     }
 
-    /// The bytes in messages: 4 for IPv4, 16 for IPv6.
+    /// The address in network byte order: 4 bytes for IPv4, 16 for IPv6.
     package var bytes: [UInt8] {
         var all: [UInt8] = []
         for word in [high, low] {
@@ -44,7 +44,7 @@ package struct IPAddress: Hashable, Sendable, CustomStringConvertible {
         return isIPv4 ? Array(all.suffix(4)) : all
     }
 
-    /// The usual text: dotted, or RFC 5952.
+    /// The address in dotted decimal for IPv4, or in the format of RFC 5952 for IPv6.
     package var description: String {
         if isIPv4 { return bytes.map { String($0) }.joined(separator: ".") }
         let bytes = bytes

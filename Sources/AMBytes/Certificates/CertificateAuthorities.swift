@@ -1,7 +1,7 @@
 internal import CCrypto
 
-/// The authorities that certificates are checked against. Each certificate here is a trust anchor, even if
-/// another authority issued it: an intermediate authority alone is enough, as in Go.
+/// The CAs that certificates are verified against. Each certificate here is a trust anchor, even if another
+/// CA issued it: an intermediate CA alone is enough, as in Go.
 /// Source: Go crypto/x509 Certificate.Verify; OpenSSL X509_V_FLAG_PARTIAL_CHAIN.
 package final class CertificateAuthorities: Sendable {
     // Safe: the store does not change after init, and libcrypto locks its reference counts.
@@ -13,8 +13,7 @@ package final class CertificateAuthorities: Sendable {
         case client
     }
 
-    /// Creates a store with these authorities. The certificates are in DER format. Certificates that cannot
-    /// be parsed are skipped.
+    /// Creates a store from CA certificates in DER format. Certificates that cannot be parsed are skipped.
     package init(_ certificates: [[UInt8]]) {
         guard let store = X509_STORE_new() else { preconditionFailure("libcrypto has no memory for a store") }
         self.store = store
@@ -27,7 +26,7 @@ package final class CertificateAuthorities: Sendable {
 
     deinit { X509_STORE_free(store) }
 
-    /// Why a certificate is not trusted, with Go's error text; nil if it is trusted. Does not check names.
+    /// Why a certificate is not trusted, with Go's error message; nil if it is trusted. Does not check names.
     /// - Parameter chain: The certificate, followed by the others that the peer sent. All are in DER format.
     package func problem(with chain: [[UInt8]], of role: Role) -> String? {
         defer { ERR_clear_error() }
@@ -56,8 +55,9 @@ package final class CertificateAuthorities: Sendable {
         return isValid ? nil : Self.errorText(X509_STORE_CTX_get_error(context))
     }
 
-    /// OpenSSL builds one chain, to the first anchor whose name fits, although that may have expired or have
-    /// another key. Go tries each anchor. CCurl does the same for libcurl's OpenSSL.
+    /// Retries a failed verification with each candidate trust anchor, as Go does. OpenSSL builds only one
+    /// chain, to the first anchor with a matching name, even if that anchor has expired or has a different
+    /// key. CCurl has the same workaround for libcurl's OpenSSL.
     private static func verifyWithEachAnchor(_ chain: [ParsedCertificate], after failed: OpaquePointer)
         -> Bool
     {
@@ -70,7 +70,7 @@ package final class CertificateAuthorities: Sendable {
             while let anchor = OPENSSL_sk_shift(found) { anchors.append(OpaquePointer(anchor)) }
             OPENSSL_sk_free(found)
         }
-        // The peer chooses how many names there are.
+        // Limits the attempts, because the peer controls the number of names.
         return anchors.prefix(16).contains { verify(with: $0, after: failed) }
     }
 

@@ -6,7 +6,7 @@ package enum PEMCertificates {
     private static let begin = Array("-----BEGIN CERTIFICATE-----".utf8)
     private static let end = Array("-----END CERTIFICATE-----".utf8)
 
-    /// Each certificate that can be parsed. The result is in DER format.
+    /// Returns each certificate that can be parsed, in DER format.
     package static func der(in text: [UInt8]) -> [[UInt8]] { blocks(in: text).filter(isCertificate) }
 
     /// Whether the bytes of a block are exactly one certificate. This takes most of the time of `der`.
@@ -30,7 +30,7 @@ package enum PEMCertificates {
         return found
     }
 
-    /// The certificates in PEM. The argument is in DER format.
+    /// Converts certificates from DER to PEM.
     package static func text(_ certificates: [[UInt8]]) -> [UInt8] {
         var out: [UInt8] = []
         for der in certificates {

@@ -1,9 +1,9 @@
-/// The header fields of an HTTP message, in order. Names are compared without regard to case.
+/// The header fields of an HTTP message, in order. Names are case-insensitive.
 package struct HTTPFields: Sendable, Equatable {
     /// One field as it is sent.
     package struct Field: Sendable, Equatable {
         package var name: String
-        /// The value without surrounding white space.
+        /// The value without surrounding whitespace.
         package var value: String
 
         package init(_ name: String, _ value: String) {
@@ -36,7 +36,7 @@ package struct HTTPFields: Sendable, Equatable {
 }
 
 extension String {
-    /// Whether both texts are equal, without regard to the case of ASCII letters.
+    /// Whether both strings are equal, ignoring the case of ASCII letters.
     package func equalsIgnoringASCIICase(_ other: String) -> Bool {
         guard utf8.count == other.utf8.count else { return false }
         var (a, b) = (self, other)
@@ -79,15 +79,16 @@ package struct HTTPRequest: Sendable {
 package enum HTTPBody: Sendable {
     /// The whole body, so that its length is known.
     case bytes([UInt8])
-    /// A body in pieces, so that a response of many megabytes is never in memory as a whole. The thread that
-    /// answers the request calls the closure until it returns nil, and sends each piece as a chunk. It does
-    /// not call it while the client does not read.
+    /// A streamed body, so that a response of many megabytes is never in memory as a whole. The thread that
+    /// handles the request calls the closure until it returns nil, and sends each result as a chunk. The
+    /// calls pause while the client is not reading.
     case stream(@Sendable () -> [UInt8]?)
-    /// A body without an end, such as server-sent events. The server calls the closure whenever the client
-    /// can take a piece, and releases it when the client is gone or the server stops. It must not block.
+    /// An endless body, such as server-sent events. The server calls the closure whenever the client is ready
+    /// for a chunk, and releases it when the client disconnects or the server shuts down. The closure must
+    /// not block.
     case live(@Sendable (@escaping Deliver) -> Void)
 
-    /// Takes one piece, from any thread and at any time.
+    /// A callback that sends one chunk. It may be called from any thread and at any time.
     package typealias Deliver = @Sendable ([UInt8]) -> Void
 }
 

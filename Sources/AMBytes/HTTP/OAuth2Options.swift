@@ -70,8 +70,8 @@ package struct OAuth2Options: Sendable, Hashable {
     package var tls: HTTPClientOptions.TLS
     package var proxy: HTTPClientOptions.Proxy
     package var proxyConnectHeaders: [HTTPHeaderSetting]
-    /// Whether the proxy is the one of the requests that need the token. If it does not lead to the endpoint,
-    /// the client connects to the endpoint directly.
+    /// Whether `proxy` is inherited from the requests that need the token. If the token endpoint cannot be
+    /// reached through that proxy, the client connects to it directly.
     package var sharesProxy = false
 
     /// Creates options with their own TLS and proxy settings for the endpoint.

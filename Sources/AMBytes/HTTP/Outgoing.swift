@@ -1,13 +1,13 @@
 /// How to reach a server: the settings of `http_config` as plain values for the HTTP client. Files are read
 /// again for each request, so that a rotated secret or certificate takes effect at once.
 package struct HTTPClientOptions: Sendable, Hashable {
-    /// A secret, given in place or in a file.
+    /// A secret, given inline or in a file.
     package enum Secret: Sendable, Hashable {
         case inline(String)
-        /// The path of a file with the secret; surrounding white space is removed.
+        /// The path of a file with the secret; surrounding whitespace is removed.
         case file(String)
     }
-    /// PEM text, given in place or in a file.
+    /// PEM text, given inline or in a file.
     package enum PEM: Sendable, Hashable {
         case inline(String)
         case file(String)
@@ -22,7 +22,8 @@ package struct HTTPClientOptions: Sendable, Hashable {
         package var serverName = ""
         /// Whether to skip the check of the server's certificate.
         package var insecureSkipVerify = false
-        /// The lowest and highest version, `TLS10` … `TLS13`; empty: the library's default (TLS 1.2 and up).
+        /// The minimum and maximum version, `TLS10` … `TLS13`. Empty for the library's default (TLS 1.2 and
+        /// up).
         package var minVersion = ""
         package var maxVersion = ""
         package init() {}
@@ -56,7 +57,7 @@ package struct HTTPClientOptions: Sendable, Hashable {
     package var enableHTTP2 = true
     /// For gRPC: HTTP/2 is used even without TLS, and trailers are returned among the headers.
     package var requiresHTTP2 = false
-    /// The path of a Unix socket that takes the place of the URL's host; empty: none.
+    /// The path of a Unix socket to connect to instead of the URL's host. Empty if there is none.
     package var unixSocket = ""
 
     /// The defaults of `http_config`.
@@ -66,7 +67,7 @@ package struct HTTPClientOptions: Sendable, Hashable {
 /// One header of `http_headers` or `proxy_connect_header`.
 package struct HTTPHeaderSetting: Sendable, Hashable {
     package var name: String
-    /// Its values: those given in place, secrets and files, in this order.
+    /// The header's values, in this order: inline values, secrets, files.
     package var values: [HTTPClientOptions.Secret]
     package init(name: String, values: [HTTPClientOptions.Secret]) {
         self.name = name
@@ -81,14 +82,14 @@ package struct OutgoingRequest: Sendable {
     package var headers: HTTPFields
     package var body: [UInt8]
     @Indirect package var options: HTTPClientOptions
-    /// The time limit for the request and its response. Unit: milliseconds; 0: no limit of its own.
+    /// The timeout for the request and its response, or 0 if the request sets none.
     package var timeoutMilliseconds: Int
-    /// How many bytes of the response's body are kept. The rest is read and dropped, up to a bound.
+    /// The maximum number of bytes kept of the response body. The rest is read and discarded, up to a limit.
     package var keptBodyLimit: Int
-    /// The name under which its connections are counted; empty: they are not counted.
+    /// The name under which the request's connections are counted in metrics. If empty, they are not counted.
     package var dialer = ""
-    /// Whose request it is. Owners are served round-robin, so that one whose requests hang does not delay the
-    /// others.
+    /// The key for fair scheduling. Owners are served round-robin, so an owner whose requests hang does not
+    /// delay the others.
     package var owner = ""
 
     package init(
@@ -111,10 +112,11 @@ package struct IncomingResponse: Sendable {
     package var status: Int
     package var headers: HTTPFields
     package var body: [UInt8]
-    /// Why the body is incomplete: the connection broke or the time ran out while it was read. `body` has the
-    /// bytes received until then. Nil also if the body was longer than the limit of the request.
+    /// Why the body is incomplete: the connection broke or timed out while the body was read. `body` has the
+    /// bytes received until then. A body that was only truncated to `keptBodyLimit` is not a failure.
     package var bodyFailure: TransportFailure?
-    /// Whether it answers a GET that a redirect has made of a request with a body.
+    /// Whether a redirect turned the request into a GET and dropped its body, so that this is the response to
+    /// the GET.
     package var followsDroppedBody = false
     package init(
         status: Int, headers: HTTPFields = HTTPFields(), body: [UInt8] = [],
@@ -140,8 +142,8 @@ package struct TransportFailure: Error, Sendable, Equatable {
         case connection
     }
     package var kind: Kind
-    /// The text for the log, formed as in Go where Alertmanager shows it (`Post "URL": dial tcp …: connect:
-    /// connection refused`). Never contains a password or a key.
+    /// The message for the log, in Go's format where Alertmanager shows one (`Post "URL": dial tcp …:
+    /// connect: connection refused`). Never contains a password or a key.
     package var text: String
     /// The operation on the URL as Go names it: `Post`, `Get`, `parse`; empty if the failure has no URL.
     package var operation: String
@@ -150,7 +152,7 @@ package struct TransportFailure: Error, Sendable, Equatable {
     /// Whether `cause` quotes a part of the URL.
     package var quotesURL = false
 
-    /// The text for a URL that is secret as a whole: `Post "<redacted>": CAUSE`.
+    /// The message to use if the whole URL is secret: `Post "<redacted>": CAUSE`.
     package var redactedText: String {
         var redacted = cause
         if quotesURL, let open = redacted.firstIndex(of: "\""), let close = redacted.lastIndex(of: "\""),

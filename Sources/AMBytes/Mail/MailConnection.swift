@@ -3,7 +3,7 @@ package protocol MailConnection: Sendable {
     /// Whether the connection is encrypted.
     var isEncrypted: Bool { get }
     /// The next complete reply of the server.
-    /// Throws: the cause with Go's error text, e.g. `EOF`.
+    /// - Throws: The cause with Go's error message, e.g. `EOF`.
     func reply() async throws(TransportFailure) -> MailReply
     func send(_ bytes: [UInt8]) async throws(TransportFailure)
     /// Starts TLS and returns after the handshake.
@@ -19,15 +19,15 @@ package struct MailServer: Sendable {
     package var port: String
     /// Whether to use TLS from the first byte.
     package var isImplicitTLS: Bool
-    /// How to check the server's certificate, at once or after STARTTLS.
+    /// The TLS settings, for both implicit TLS and STARTTLS.
     package var tls: HTTPClientOptions.TLS
-    /// The time limit for the whole conversation. Unit: milliseconds.
+    /// The timeout for the whole SMTP session.
     package var timeoutMilliseconds: Int
-    /// The time limit for the server's first reply, from the connection; nil: none of its own. Unit:
-    /// milliseconds.
+    /// The timeout for the server's greeting, counted from when the connection is established, or nil if only
+    /// `timeoutMilliseconds` applies.
     package var greetingMilliseconds: Int?
-    /// Whose connection it is. Owners are served round-robin, so that one whose mails hang does not delay the
-    /// others.
+    /// The key for fair scheduling. Owners are served round-robin, so an owner whose emails hang does not
+    /// delay the others.
     package var owner = ""
 
     package init(
@@ -72,7 +72,7 @@ package struct MailReplyReader: Sendable {
     package var isInside: Bool { !line.isEmpty || code != nil }
 
     /// Adds a byte and returns the reply if the byte completes it.
-    /// Throws: Go's error text if the bytes are not a reply.
+    /// - Throws: Go's error message if the bytes are not a reply.
     package mutating func take(_ byte: UInt8) throws(TransportFailure) -> MailReply? {
         guard byte == 0x0A else {
             guard line.count < Self.longestLine else {

@@ -2,8 +2,8 @@ import AMText
 
 /// Formats values like Go's package `fmt`.
 ///
-/// Formatting stops soon after the limit. The caller sees from the length that the text is incomplete. Unit
-/// of limits: bytes.
+/// Limits are in bytes. Formatting stops soon after the output exceeds the limit, so output that is longer
+/// than the limit may be incomplete.
 package enum GoFormat {
     /// Appends a value as `%v` prints it.
     package static func append(

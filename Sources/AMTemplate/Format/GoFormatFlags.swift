@@ -7,7 +7,7 @@ struct GoFormatFlags: Sendable {
     var plus = false
     /// `#`: the alternate form of the verb.
     var sharp = false
-    /// ` `: a blank in place of the plus sign; blanks between the bytes of hexadecimal text.
+    /// ` `: a space in place of the plus sign; spaces between the bytes of hexadecimal text.
     var space = false
     /// `0`: pads with zeros.
     var zero = false

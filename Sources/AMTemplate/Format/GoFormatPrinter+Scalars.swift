@@ -2,7 +2,7 @@ import AMText
 
 extension GoFormatPrinter {
     /// Pads the output since `start` to the width: on the right with the flag `-`, otherwise on the left,
-    /// with blanks or zeros.
+    /// with spaces or zeros.
     mutating func pad(from start: Int) {
         guard let width = flags.width else { return }
         let missing = width - out[start...].withUnsafeBufferPointer { GoUTF8.count($0) }

@@ -4,11 +4,11 @@ import AMText
 /// Source: Go fmt/print.go.
 struct GoFormatPrinter {
     var out: [UInt8]
-    /// The maximum size of the output. Unit: bytes.
+    /// The maximum size of the output, in bytes.
     let limit: Int
     /// Whether the output passed the limit and printing has stopped.
     private(set) var isGivenUp = false
-    /// The flags of the current directive.
+    /// The value to show in a bad-verb error such as `%!d(string=abc)`.
     var flags = GoFormatFlags()
     /// The value to name in an error about the verb.
     private var named: TemplateValue = .nothing
@@ -57,8 +57,8 @@ struct GoFormatPrinter {
         }
     }
 
-    /// Prints a value with its `String` or `GoString` method, if it has one and the verb uses it. Returns:
-    /// whether it did.
+    /// Prints a value with its `String` or `GoString` method, if it has one and the verb uses it.
+    /// - Returns: Whether it did.
     private mutating func ownText(_ value: TemplateValue, _ verb: Unicode.Scalar) -> Bool {
         if isPrintingError { return false }
         if verb == "w" {
@@ -176,7 +176,8 @@ struct GoFormatPrinter {
         list.type.element.map { $0 == .uint8 } ?? false
     }
 
-    /// Prints a list of bytes if the verb treats it differently from other lists. Returns: whether it did.
+    /// Prints a list of bytes if the verb treats it differently from other lists.
+    /// - Returns: Whether it did.
     private mutating func bytes(_ list: TemplateList, _ verb: Unicode.Scalar, depth: Int) -> Bool {
         switch verb {
         case "s", "q", "x", "X":

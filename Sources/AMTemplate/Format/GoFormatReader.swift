@@ -43,7 +43,8 @@ struct GoFormatReader {
         return flags
     }
 
-    /// Skips a byte if it is next. Returns: whether it was.
+    /// Skips a byte if it is next.
+    /// - Returns: Whether it was.
     mutating func skip(_ byte: Unicode.Scalar) -> Bool {
         guard at < format.count, format[at] == UInt8(ascii: byte) else { return false }
         at += 1

@@ -1,7 +1,7 @@
 /// Counts the open braces in the `${` of each JavaScript template literal around a position.
 ///
-/// As in Go, contexts that follow one another share the same counters until a branch takes a copy. A loop
-/// that leaves a brace open is therefore reported at a different place than one would expect.
+/// As in Go, successive contexts share the same counters until a branch copies them. So if a loop leaves a
+/// brace open, the error is reported at a different position than you might expect.
 /// Source: Go html/template context.go jsBraceDepth.
 struct BraceStack {
     private final class Counts {
@@ -16,7 +16,7 @@ struct BraceStack {
 
     var isEmpty: Bool { depth == 0 }
 
-    /// Whether it has counters, which other contexts may change.
+    /// Whether counters are allocated. Other contexts that share them may modify them.
     var hasCounters: Bool { counts != nil }
 
     /// The open braces of each literal, outermost first.

@@ -28,8 +28,8 @@ enum CSSEscape {
         return out
     }
 
-    /// Appends the character of the hexadecimal code at `from`. Returns: the position after it and after one
-    /// optional white space.
+    /// Appends the character of the hexadecimal code at `from`.
+    /// - Returns: The position after it and after one optional whitespace.
     private static func decodeCode(
         _ bytes: UnsafeBufferPointer<UInt8>, from: Int, to out: inout [UInt8]
     ) -> Int {

@@ -8,7 +8,7 @@ struct EscapeTable: Sendable {
     enum Beyond {
         /// Keeps them, and invalid UTF-8 as well.
         case kept
-        /// Escapes U+2028 and U+2029, which are line ends in JavaScript.
+        /// Escapes U+2028 and U+2029, which are line endings in JavaScript.
         case lineSeparators
         /// Writes noncharacters and invalid UTF-8 as character references.
         case references
@@ -36,8 +36,8 @@ struct EscapeTable: Sendable {
         self.replacements = replacements
     }
 
-    /// Appends the escaped bytes and stops soon after the limit. Returns: false if nothing needs an escape;
-    /// then nothing is appended.
+    /// Appends the escaped bytes and stops soon after the limit.
+    /// - Returns: `false` if nothing needs an escape; then nothing is appended.
     private func append(_ bytes: Bytes, to out: inout [UInt8], limit: Int) -> Bool {
         var start = 0
         var i = 0

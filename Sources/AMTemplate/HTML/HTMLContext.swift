@@ -1,7 +1,7 @@
 /// The parser state of a browser at one position of an HTML page.
 /// Source: Go html/template context.go.
 struct HTMLContext {
-    /// What is being parsed. The raw values appear in error texts.
+    /// What is being parsed. The raw values appear in error messages.
     enum State: String {
         /// Text between tags.
         case text = "stateText"
@@ -51,7 +51,6 @@ struct HTMLContext {
         /// After a break or continue; never rendered.
         case dead = "stateDead"
 
-        /// Whether it is a comment.
         var isComment: Bool {
             switch self {
             case .comment, .jsBlockComment, .jsLineComment, .jsOpenComment, .jsCloseComment,
@@ -168,7 +167,7 @@ extension HTMLContext {
         return copy
     }
 
-    /// The context as error texts show it.
+    /// The context as error messages show it.
     var dump: String {
         let parts = [
             state.rawValue, delimiter.rawValue, urlPart.rawValue, slash.rawValue, braceList,
@@ -257,7 +256,7 @@ extension HTMLContext.Element {
 final class HTMLFailure {
     /// The position as `NAME:LINE:COLUMN`; nil if it is not known.
     let place: String?
-    /// The line to show if there is no place; 0 for none.
+    /// The line to show if `place` is nil, or 0 to show no line.
     var line: Int
     var text: String
 
@@ -267,7 +266,7 @@ final class HTMLFailure {
         self.line = line
     }
 
-    /// The complete error text for a rendering of the template `name`.
+    /// The complete error message for a rendering of the template `name`.
     /// Source: Go html/template error.go Error.Error.
     func message(name: TemplateText) -> String {
         if let place { return "html/template:\(place): \(text)" }

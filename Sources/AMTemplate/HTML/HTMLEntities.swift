@@ -11,7 +11,7 @@ enum HTMLEntities {
         let isKnownBare: Bool
     }
 
-    /// The length of the longest name whose semicolon may be missing. Unit: bytes.
+    /// The length of the longest name whose semicolon may be missing, in bytes.
     private static let longestBare = 6
 
     private static let entities: [[UInt8]: Entity] = {
@@ -46,8 +46,8 @@ enum HTMLEntities {
         return out
     }
 
-    /// Appends the character of the numeric reference at `from`, or its `&` if it is invalid. Returns: the
-    /// position after what was read.
+    /// Appends the character of the numeric reference at `from`, or its `&` if it is invalid.
+    /// - Returns: The position after what was read.
     private static func decodeNumber(_ bytes: Bytes, from: Int, to out: inout [UInt8]) -> Int {
         var i = from + 2
         let isHex = i < bytes.count && bytes[i] | 0x20 == UInt8(ascii: "x")
@@ -78,7 +78,7 @@ enum HTMLEntities {
         return i
     }
 
-    /// The code point of a byte in Windows-1252. References to control characters mean these.
+    /// The code point of a byte in Windows-1252. HTML interprets references in the range 0x80…0x9F this way.
     private static func windowsCode(_ byte: UInt8) -> UInt32 {
         let codes: [UInt16] = [
             0x20AC, 0x81, 0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021, 0x02C6, 0x2030, 0x0160, 0x2039,
@@ -89,8 +89,8 @@ enum HTMLEntities {
         return UInt32(codes[Int(byte & 0x1F)])
     }
 
-    /// Appends the characters of the named reference at `from`, or the text unchanged. Returns: the position
-    /// after it.
+    /// Appends the characters of the named reference at `from`, or the text unchanged.
+    /// - Returns: The position after it.
     private static func decodeName(_ bytes: Bytes, from: Int, to out: inout [UInt8]) -> Int {
         var end = from + 1
         while end < bytes.count && (HTMLNames.isLetter(bytes[end]) || HTMLNames.isDigit(bytes[end])) {

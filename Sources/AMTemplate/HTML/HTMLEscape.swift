@@ -1,4 +1,4 @@
-/// The escapers that make a text safe for one kind of context. A text that needs no escape is returned
+/// The escapers that make a string safe for one kind of context. A string that needs no escape is returned
 /// unchanged.
 /// Source: Go html/template html.go.
 enum HTMLEscape {
@@ -70,7 +70,8 @@ enum HTMLEscape {
         }
     }
 
-    /// Appends the text outside tags. Returns: false if there are no tags.
+    /// Appends the text outside tags.
+    /// - Returns: `false` if there are no tags.
     private static func strip(_ bytes: Bytes, to out: inout [UInt8]) -> Bool {
         var context = HTMLContext()
         var i = 0

@@ -40,7 +40,8 @@ extension HTMLEscapePass {
         return name.hasBytes(of: "html") || name.hasBytes(of: "urlquery") ? name : nil
     }
 
-    /// The name of an escaper that the pipeline calls at a place where its result would not be safe.
+    /// Returns the name of a predefined escaper (`html` or `urlquery`) that the pipeline calls where its
+    /// result would be unsafe, or nil if there is none.
     private func misplaced(_ context: HTMLContext, _ pipeline: PipelineNode) -> String? {
         let isUnquoted = context.state == .attribute && context.delimiter == .spaceOrTagEnd
         for (i, command) in pipeline.commands.enumerated() {
@@ -80,7 +81,7 @@ extension HTMLEscapePass {
         }
     }
 
-    /// The name of the predefined escaper that does the same.
+    /// Returns the name of the equivalent predefined escaper, or `name` if there is none.
     private static func canonical(_ name: String) -> String {
         switch name {
         case "_html_template_attrescaper", "_html_template_htmlescaper", "_html_template_rcdataescaper":

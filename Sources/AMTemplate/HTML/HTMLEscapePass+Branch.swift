@@ -1,4 +1,4 @@
-/// Checks that the branches of structures end in compatible contexts.
+/// Checks that the branches of `if`, `with` and `range` end in compatible contexts.
 /// Source: Go html/template escape.go escapeBranch, join, joinRange.
 extension HTMLEscapePass {
     mutating func branch(

@@ -1,7 +1,7 @@
 /// Walks through all templates that a rendering can reach and determines the context of each action.
 ///
-/// For a template that calls itself, the walk assumes the context in which it ends. If the assumption is
-/// wrong, its results are discarded.
+/// For a recursive template, the walk guesses the context in which the template ends. If the guess is wrong,
+/// the results of that walk are discarded.
 /// Source: Go html/template escape.go escaper.
 struct HTMLEscapePass {
     /// A break or continue.
@@ -22,25 +22,27 @@ struct HTMLEscapePass {
     /// The maximum number of visited nodes. Templates that are nested in unusual ways could make the walk
     /// visit each node very often.
     static let maximumWork = 1_000_000
-    /// The maximum number of nodes visited after an error. These can only replace the error with another one.
+    /// The maximum number of nodes visited after an error. Visiting them can only replace the error with
+    /// another.
     static let maximumLostWork = 10_000
-    /// The limit on the nesting of calls whose walks are kept. A walk holds those within it once more.
+    /// The maximum call depth at which walks are cached. A cached walk duplicates the results of the walks
+    /// nested in it, so deep nesting would waste memory.
     static let maximumKeptNesting = 8
 
-    /// The definitions of the text, which replace the shared ones of its set.
+    /// The templates defined by the source being escaped. They override those in `shared`.
     private let own: [TemplateText: TemplateTree]
     private let shared: [TemplateText: TemplateTree]
     private(set) var walks: HTMLWalks
-    /// Oldest first, also those of walks that were discarded.
+    /// All template lookups, oldest first, including those made by discarded walks.
     private var lookups: [HTMLWalks.Lookup] = []
-    /// The number of calls around this position.
+    /// The current depth of template calls.
     private var nesting = 0
     private let entry: TemplateText
     /// The context in which each template ends, by its derived name.
     private var outputs: [TemplateText: HTMLContext] = [:]
     /// The rewritten templates by their derived names.
     private(set) var rewritten: [TemplateText: EscapedTree] = [:]
-    /// For each derived name the number of its last call, counted over all templates.
+    /// For each derived name, the value of `calls` when it was last called. Used to detect recursion.
     private var called: [TemplateText: Int] = [:]
     private var calls = 0
     /// The changes to undo if an assumption was wrong, oldest first.
@@ -48,7 +50,7 @@ struct HTMLEscapePass {
     private var depth = 0
     private var work = 0
     private var lostWork = 0
-    /// The text of the current nodes.
+    /// The source of the current nodes.
     var source: TemplateSource
     /// The breaks and continues of the loops around this position, innermost last.
     var loops: [[LoopExit]] = []
@@ -64,7 +66,8 @@ struct HTMLEscapePass {
         self.entry = entry
     }
 
-    /// Rewrites nodes in sequence. Returns: the context after them, and the new nodes.
+    /// Rewrites nodes in sequence.
+    /// - Returns: The context after them, and the new nodes.
     mutating func list(
         _ start: HTMLContext, _ nodes: [TemplateNode]
     ) throws(TemplateError) -> (HTMLContext, [TemplateNode]) {
@@ -123,15 +126,15 @@ struct HTMLEscapePass {
         loops[loops.count - 1].append(exit)
     }
 
-    /// A position for error texts: `NAME:LINE:COLUMN`.
+    /// A position for error messages: `NAME:LINE:COLUMN`.
     func place(_ position: Int) -> String {
         let (line, column) = source.place(of: position)
         return "\(source.name):\(line):\(column)"
     }
 
-    /// Walks through a template called in a context. Returns: the context after it, and the name of the
-    /// rewritten template.
+    /// Walks through a template called in a context.
     /// Source: Go html/template escape.go escapeTree, computeOutCtx.
+    /// - Returns: The context after it, and the name of the rewritten template.
     mutating func call(
         _ context: HTMLContext, _ name: TemplateText, position: Int
     ) throws(TemplateError) -> (HTMLContext, TemplateText) {
@@ -174,7 +177,7 @@ struct HTMLEscapePass {
     }
 
     /// Walks through the body of a template, assuming that it ends in the context in which it starts.
-    /// Returns: the context after it, and whether the assumption was right or did not matter.
+    /// - Returns: The context after it, and whether the assumption was right or did not matter.
     private mutating func body(
         _ context: HTMLContext, _ tree: TemplateTree
     ) throws(TemplateError) -> (HTMLContext, Bool) {
@@ -249,7 +252,7 @@ struct HTMLEscapePass {
 // MARK: - Walks that other texts have made
 
 extension HTMLEscapePass {
-    /// How far the pass was when a walk began.
+    /// The progress of the pass when a walk began.
     private struct Mark {
         let changes: Int
         let lookups: Int
@@ -266,8 +269,8 @@ extension HTMLEscapePass {
         return !isOwn(lookup) && output == lookup.output && output?.canBeKept != false
     }
 
-    /// Takes the result of an earlier walk that would go the same way now, within the same limits.
-    /// Returns: the context after it; nil: there is none.
+    /// Replays a cached walk if walking again would give the same result and stay within the limits.
+    /// - Returns: The context after the walk, or nil if no cached walk applies.
     private mutating func repeatWalk(of derived: TemplateText, from start: HTMLContext) -> HTMLContext? {
         guard start.canBeKept else { return nil }
         let found = walks[derived].first { walk in
@@ -283,7 +286,7 @@ extension HTMLEscapePass {
         return found.end
     }
 
-    /// Keeps the walk that has just ended, unless it met an error or a definition of the text.
+    /// Caches the walk that has just ended, unless it hit an error or used a template from `own`.
     private mutating func keepWalk(
         of derived: TemplateText, from start: HTMLContext, to end: HTMLContext, since mark: Mark
     ) {

@@ -5,9 +5,9 @@ package enum HTMLEscaper {
     /// Rewrites the templates that rendering `entry` can reach. A template that is used in several contexts
     /// is rewritten once for each, under a derived name. The entry keeps its name.
     /// - Parameters:
-    ///   - own: The definitions of a text, with `entry`. They replace the `shared` ones.
-    ///   - walks: What was found about the shared ones for other texts.
-    /// Throws: `html/template:NAME:LINE:COL: TEXT` if a template cannot be escaped.
+    ///   - own: The templates that the source defines, including `entry`. They override those in `shared`.
+    ///   - walks: The cached results for the `shared` templates, from escaping other sources.
+    /// - Throws: `html/template:NAME:LINE:COL: TEXT` if a template cannot be escaped.
     static func escape(
         _ own: [TemplateText: TemplateTree], entry: TemplateText, shared: [TemplateText: TemplateTree],
         walks: inout HTMLWalks
@@ -36,7 +36,7 @@ package enum HTMLEscaper {
     }
 
     /// The functions that `escape` appends to pipelines: `_html_template_attrescaper` and so on. The last one
-    /// joins the arguments of `html` or `urlquery` to one text.
+    /// joins the arguments of `html` or `urlquery` into one string.
     /// Source: Go html/template template.go evalArgs.
     package static let functions: [TemplateFunction] = [
         function("_html_template_htmlescaper", HTMLEscape.html),

@@ -105,7 +105,7 @@ enum HTMLNames {
         byte >= UInt8(ascii: "A") && byte <= UInt8(ascii: "Z") ? byte | 0x20 : byte
     }
 
-    /// Whether the bytes from `at` on are this lower-case word, without regard to case.
+    /// Whether the bytes from `at` on are this lower-case word, ignoring case.
     @inline(always)
     static func matches(_ bytes: Bytes, at: Int, _ word: StaticString) -> Bool {
         guard bytes.count - at >= word.utf8CodeUnitCount else { return false }
@@ -126,21 +126,21 @@ enum HTMLNames {
         isDigit(byte) || (byte | 0x20 >= UInt8(ascii: "a") && byte | 0x20 <= UInt8(ascii: "f"))
     }
 
-    /// Whether the byte is white space in HTML and CSS.
+    /// Whether the byte is whitespace in HTML and CSS.
     @inline(always)
     static func isSpace(_ byte: UInt8) -> Bool {
         byte == 0x20 || byte == 0x09 || byte == 0x0A || byte == 0x0C || byte == 0x0D
     }
 
-    /// The end of the white space from `start` on.
+    /// The end of the whitespace from `start` on.
     static func spaceEnd(_ bytes: Bytes, from start: Int) -> Int {
         var i = start
         while i < bytes.count && isSpace(bytes[i]) { i += 1 }
         return i
     }
 
-    /// Reads the name of a tag at `start`. Returns: the end of the name, `start` if there is none, and the
-    /// element.
+    /// Reads the name of a tag at `start`.
+    /// - Returns: The end of the name, `start` if there is none, and the element.
     static func tagName(_ bytes: Bytes, from start: Int) -> (end: Int, element: HTMLContext.Element) {
         guard start < bytes.count, isLetter(bytes[start]) else { return (start, .none) }
         let isPart = { (byte: UInt8) in isLetter(byte) || isDigit(byte) }
@@ -170,8 +170,8 @@ enum HTMLNames {
         }
     }
 
-    /// Reads the name of an attribute at `start`. Returns: the end of the name, and an error if it contains a
-    /// quote or `<`.
+    /// Reads the name of an attribute at `start`.
+    /// - Returns: The end of the name, and an error if it contains a quote or `<`.
     static func attributeName(_ bytes: Bytes, from start: Int) -> (end: Int, failure: HTMLFailure?) {
         for i in start..<bytes.count {
             switch Unicode.Scalar(bytes[i]) {

@@ -4,13 +4,13 @@ struct HTMLTextReader {
     typealias Bytes = UnsafeBufferPointer<UInt8>
 
     let bytes: Bytes
-    /// The last end tag that was searched for and its position, so that it is not searched for again before
-    /// that position.
+    /// The cached position of the last end tag that was searched for. It is valid until the reader passes it.
     private var known: (element: HTMLContext.Element, end: Int) = (.none, 0)
 
     init(_ bytes: Bytes) { self.bytes = bytes }
 
-    /// Reads the next piece of text from `from` on. Returns: the context after it, and its end.
+    /// Reads the next piece of text from `from` on.
+    /// - Returns: The context after it, and its end.
     mutating func step(_ context: HTMLContext, from: Int) -> (context: HTMLContext, end: Int) {
         guard context.delimiter == .none else { return valueStep(context, from) }
         let end = contentEnd(context, from)

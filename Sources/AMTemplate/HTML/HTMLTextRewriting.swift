@@ -11,7 +11,7 @@ struct HTMLTextRewriting {
 
     private init(_ bytes: Bytes) { self.bytes = bytes }
 
-    /// Returns: the context after a text, and the rewritten text if it changes.
+    /// Returns the context after `text`, and the rewritten text, or nil if the text is unchanged.
     static func rewrite(_ text: TemplateText, from start: HTMLContext) -> (HTMLContext, TemplateText?) {
         text.withBytes { bytes in
             var rewriting = HTMLTextRewriting(bytes)
@@ -73,7 +73,7 @@ struct HTMLTextRewriting {
         }
     }
 
-    /// Removes a comment. In a script or style sheet, white space replaces it to keep tokens apart.
+    /// Removes a comment. In a script or style sheet, whitespace replaces it to keep tokens apart.
     private mutating func dropComment(_ state: HTMLContext.State, to end: Int) {
         if state == .jsBlockComment {
             let dropped = written..<end
@@ -87,7 +87,7 @@ struct HTMLTextRewriting {
         written = end
     }
 
-    /// The length of the characters that open a comment. Unit: bytes.
+    /// The length of the characters that open a comment, in bytes.
     private static func openingLength(_ state: HTMLContext.State) -> Int {
         switch state {
         case .comment, .jsOpenComment: 4

@@ -80,8 +80,8 @@ extension HTMLTransition {
             if bytes[i] == UInt8(ascii: "\\") {
                 if i + 1 == bytes.count { return unfinishedEscape("CSS", bytes) }
                 next = noted(next, Bytes(rebasing: bytes[known..<i]))
-                // At first the escape counts by its first character alone. If another escape follows, the
-                // next piece decodes it completely.
+                // At first only the backslash and the next character are decoded. If another escape follows,
+                // this one is decoded in full as part of the next piece.
                 next = noted(next, Bytes(rebasing: bytes[i..<i + 2]))
                 known = i
                 i += 1

@@ -196,7 +196,7 @@ extension HTMLTransition {
         return (context, bytes.count)
     }
 
-    /// The error for a backslash at the end of a text, which has nothing to escape.
+    /// The error for a trailing backslash, which has nothing to escape.
     static func unfinishedEscape(_ language: String, _ bytes: Bytes) -> Step {
         failed("unfinished escape sequence in \(language) string: \(quoted(bytes))", bytes)
     }

@@ -4,11 +4,11 @@ import AMText
 /// Source: Go html/template transition.go; HTML living standard, "Tokenization".
 enum HTMLTransition {
     typealias Bytes = UnsafeBufferPointer<UInt8>
-    /// The context after some bytes, and their number, which is 0 only if the state changed.
+    /// The context after a step, and the number of bytes consumed, which is 0 only if the state changed.
     typealias Step = (context: HTMLContext, count: Int)
 
-    /// Reads a piece of the bytes. The caller ends them at the end of an attribute's value, and at the end of
-    /// an element that cannot contain HTML.
+    /// Consumes a prefix of `bytes`. The caller must not pass bytes beyond the end of an attribute's value,
+    /// or beyond the end of an element that cannot contain HTML.
     static func step(_ context: HTMLContext, _ bytes: Bytes) -> Step {
         switch context.state {
         case .text: text(context, bytes)
@@ -134,7 +134,7 @@ enum HTMLTransition {
         return (next, bytes.count)
     }
 
-    /// Reads the content of a `<meta>` up to `url=`, with optional white space before the `=`.
+    /// Reads the content of a `<meta>` up to `url=`, with optional whitespace before the `=`.
     private static func metaContent(_ context: HTMLContext, _ bytes: Bytes) -> Step {
         var i = 0
         while i < bytes.count {

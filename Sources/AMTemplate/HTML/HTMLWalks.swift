@@ -1,48 +1,50 @@
 /// A template that is rewritten for one context of a page.
 struct EscapedTree {
-    /// Different for each tree that is made with the same `HTMLWalks`.
+    /// An ID that is unique among the trees of one `HTMLWalks`.
     let number: Int
     let tree: TemplateTree
 }
 
 extension HTMLContext {
-    /// Whether it may serve another text. Errors and the counters of braces are changed in place.
+    /// Whether the context can be cached. Errors and brace counters cannot, because they are mutated in
+    /// place.
     var canBeKept: Bool { state != .error && !braces.hasCounters }
 }
 
-/// The walks of `HTMLEscapePass` through the templates of one set, kept for further texts that call them.
+/// A cache of the walks of `HTMLEscapePass` through the templates of one set, for other sources that call the
+/// same templates.
 ///
-/// A walk depends on the context in which it starts, and on which of the templates that it calls were walked
-/// before. Where these are the same, its result is too.
+/// The result of a walk depends only on its start context and on which of the templates that it calls were
+/// already walked.
 struct HTMLWalks {
-    /// What a walk found when it came to a call.
+    /// What a walk found when it looked up a called template.
     struct Lookup {
         let name: TemplateText
         let derived: TemplateText
-        /// The context after the call; nil: the template had not been walked in this context.
+        /// The context after the call, or nil if the template had not been walked in this context.
         let output: HTMLContext?
     }
 
-    /// A walk through one template and all that it calls.
+    /// A walk through one template and all templates that it calls.
     struct Walk {
         let start: HTMLContext
         let end: HTMLContext
-        /// The nesting at which it began.
+        /// The nesting depth at which the walk began.
         let depth: Int
         /// The number of visited nodes.
         let work: Int
-        /// The first one for each derived name.
+        /// The first lookup of each derived name.
         let lookups: [Lookup]
-        /// What it added to the pass, by derived names.
+        /// The results that the walk added to the pass, keyed by derived name.
         var outputs: [TemplateText: HTMLContext] = [:]
         var trees: [TemplateText: EscapedTree] = [:]
         var called: [TemplateText] = []
     }
 
-    /// The limit on the walks that are kept for a template in one context.
+    /// The maximum number of cached walks for one template in one context.
     private static let maximumWalks = 8
 
-    /// By derived names.
+    /// The cached walks, keyed by derived name.
     private var walks: [TemplateText: [Walk]] = [:]
     /// The number of rewritten trees.
     private(set) var treeCount = 0

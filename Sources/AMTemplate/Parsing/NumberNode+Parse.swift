@@ -70,7 +70,8 @@ extension NumberNode {
         }
     }
 
-    /// Parses a constant such as `1+2i`. Returns: the real and the imaginary part.
+    /// Parses a constant such as `1+2i`.
+    /// - Returns: The real and the imaginary part.
     private static func complex(_ text: [UInt8]) throws(Failure) -> (Double, Double) {
         var split = 1
         while split < text.count {

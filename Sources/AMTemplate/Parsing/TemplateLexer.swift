@@ -123,7 +123,8 @@ extension TemplateLexer {
 // MARK: - Text
 
 extension TemplateLexer {
-    /// Reads the text up to the next action; nil if there is none and the action has begun.
+    /// Reads the text up to the next action, or the action's opening delimiter if there is no text before
+    /// it. Returns nil if it skipped a comment instead.
     private mutating func text() -> TemplateToken? {
         guard let open = findOpening() else {
             position = bytes.count
@@ -258,7 +259,7 @@ extension TemplateLexer {
         }
     }
 
-    /// Reads white space, or the closing delimiter if a trim marker follows a single space.
+    /// Reads whitespace, or the closing delimiter if a trim marker follows a single space.
     private mutating func space() -> TemplateToken? {
         skipSpace()
         if isAt("-}}") {
@@ -310,7 +311,8 @@ extension TemplateLexer {
             ? token(.characterConstant) : fail("unterminated character constant")
     }
 
-    /// Reads up to the closing quote. Returns: false if the line or the text ends before it.
+    /// Reads up to the closing quote.
+    /// - Returns: `false` if the line or the text ends before it.
     private mutating func readConstant(until quote: UInt8) -> Bool {
         while position < bytes.count {
             let byte = bytes[position]

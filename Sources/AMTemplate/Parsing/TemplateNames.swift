@@ -1,12 +1,12 @@
-/// The names that a text defines and uses, in all of its branches.
+/// The names that a template source defines and uses, in all of its branches.
 package struct TemplateNames: Sendable {
     /// Where a value comes from, as far as the syntax shows.
     package enum Origin: Sendable, Hashable {
         /// The dot with which this template was called.
         case argument(of: String)
-        /// A field, a method or a function.
+        /// The result of a field, a method or a function.
         case result(of: String)
-        /// Such as an element of a list.
+        /// Anything else, such as an element of a list.
         case other
     }
 
@@ -16,23 +16,24 @@ package struct TemplateNames: Sendable {
         package let kind: Kind
         package let name: String
         fileprivate let subject: Value
-        /// In bytes from the start of the text.
+        /// The byte offset in the source.
         package let position: Int
     }
 
     package private(set) var defined: Set<String> = []
-    /// In the order of the text.
+    /// In source order.
     package private(set) var uses: [Use] = []
 
-    /// Each has its own origin, or is one of some others.
+    /// The data-flow graph. A value has its own origin, or may be any of its alternatives.
     private var values: [(origin: Origin?, alternatives: [Value])] = []
 
-    /// An index of `values`.
+    /// An index into `values`.
     fileprivate typealias Value = Int
     /// The variables by name. The dot is among them as `.`.
     private typealias Scope = [String: Value]
 
-    /// Throws: the syntax error.
+    /// Parses a template source and collects its names.
+    /// - Throws: The syntax error.
     package init(in text: String, functions: FunctionTable) throws(TemplateError) {
         let trees = try TemplateParser.parse(Array(text.utf8), name: "", shownAs: "", functions: functions)
         for tree in trees.values.sorted(by: { $0.name < $1.name }) {
@@ -44,8 +45,8 @@ package struct TemplateNames: Sendable {
         uses.sort { $0.position < $1.position }
     }
 
-    /// Where the value may come from that has the field, or that the template is called with.
-    /// Empty: it is a constant.
+    /// Returns the possible origins of the value whose field is accessed, or that is passed to the called
+    /// template. Empty if the value is a constant.
     package func origins(of use: Use) -> Set<Origin> {
         var (seen, open): (Set<Value>, [Value]) = ([use.subject], [use.subject])
         while let next = open.popLast() {
@@ -67,7 +68,8 @@ package struct TemplateNames: Sendable {
                 let new = value(oneOf: [result])
                 scope[name] = new
                 if !pipeline.isAssignment { declared.insert(name) }
-                // The outer variable may have either value: after this branch, and in a loop also before it.
+                // After this branch, the outer variable may have the old or the new value. In a loop, that is
+                // also true before the assignment.
                 if !declared.contains(name), let old = outer[name] { values[old].alternatives.append(new) }
             }
         }
@@ -101,7 +103,7 @@ package struct TemplateNames: Sendable {
             let arguments = Array(operands.dropFirst()) + (piped.map { [$0] } ?? [])
             switch command.arguments.first {
             case .function("or", _): piped = value(oneOf: arguments)
-            // It gives an earlier argument only if that is empty.
+            // `and` returns an earlier argument only if that argument is empty.
             case .function("and", _): piped = arguments.last
             default: piped = operands.first
             }

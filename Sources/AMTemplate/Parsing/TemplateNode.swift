@@ -15,7 +15,7 @@ package indirect enum TemplateNode: Sendable {
 }
 
 package struct TextNode: Sendable {
-    /// Unit: bytes of the source.
+    /// The byte offset in the source.
     package let position: Int
     package var text: TemplateText
 
@@ -27,9 +27,9 @@ package struct TextNode: Sendable {
 
 /// An action that prints the value of a pipeline, or sets a variable.
 package struct ActionNode: Sendable {
-    /// Unit: bytes of the source.
+    /// The byte offset in the source.
     package let position: Int
-    /// From 1.
+    /// The line number, starting at 1.
     package let line: Int
     package var pipeline: PipelineNode
 
@@ -40,9 +40,9 @@ package struct ActionNode: Sendable {
     }
 }
 
-/// A structure with a condition or a value to loop over.
+/// An `if`, `with` or `range` block.
 package struct BranchNode: Sendable {
-    /// The type of the structure; the raw value is its keyword.
+    /// The type of the block; the raw value is its keyword.
     package enum Kind: String, Sendable {
         case `if`
         /// A condition that also sets the dot.
@@ -51,9 +51,9 @@ package struct BranchNode: Sendable {
     }
 
     package let kind: Kind
-    /// Unit: bytes of the source.
+    /// The byte offset in the source.
     package let position: Int
-    /// From 1.
+    /// The line number, starting at 1.
     package let line: Int
     /// The condition, or the value to loop over.
     package var pipeline: PipelineNode
@@ -77,9 +77,9 @@ package struct BranchNode: Sendable {
 
 /// A call of a named template.
 package struct CallNode: Sendable {
-    /// The position of the name. Unit: bytes of the source.
+    /// The byte offset of the name in the source.
     package let position: Int
-    /// From 1.
+    /// The line number, starting at 1.
     package let line: Int
     package var name: TemplateText
     /// The value for the template's dot; nil if there is none.
@@ -93,11 +93,12 @@ package struct CallNode: Sendable {
     }
 }
 
-/// Commands that pass their values on to the next one, and optionally variables for the last value.
+/// A sequence of commands, each of which passes its value to the next, with optional variables that receive
+/// the result.
 package struct PipelineNode: Sendable {
-    /// Unit: bytes of the source.
+    /// The byte offset in the source.
     package let position: Int
-    /// From 1.
+    /// The line number, starting at 1.
     package let line: Int
     /// Whether the variables are assigned (`=`) and not declared (`:=`).
     package var isAssignment: Bool
@@ -119,7 +120,7 @@ package struct PipelineNode: Sendable {
 
 /// One stage of a pipeline: a value, or a function or method with its arguments.
 package struct CommandNode: Sendable {
-    /// Unit: bytes of the source.
+    /// The byte offset in the source.
     package let position: Int
     /// The operands; the first one is evaluated with the others as arguments.
     package var arguments: [OperandNode]
@@ -152,7 +153,7 @@ package indirect enum OperandNode: Sendable {
     /// `(pipeline)`.
     case pipeline(PipelineNode)
 
-    /// The position that errors show. Unit: bytes of the source.
+    /// The byte offset that errors show.
     package var position: Int {
         switch self {
         case .dot(let position), .null(let position), .bool(_, let position), .function(_, let position):
@@ -169,8 +170,7 @@ package indirect enum OperandNode: Sendable {
 
 /// Fields of the dot.
 package struct FieldNode: Sendable {
-    /// The position that errors show: that of the second field if there are several. Unit: bytes of the
-    /// source.
+    /// The byte offset that errors show. If there are several fields, it is the offset of the second one.
     package let position: Int
     /// The names without dots; at least one.
     package let names: [String]
@@ -182,7 +182,7 @@ package struct FieldNode: Sendable {
 }
 
 package struct VariableNode: Sendable {
-    /// The position that errors show. Unit: bytes of the source.
+    /// The byte offset that errors show.
     package let position: Int
     /// With its `$`.
     package let name: String
@@ -198,7 +198,7 @@ package struct VariableNode: Sendable {
 
 /// Fields of the value of a pipeline in parentheses, or of a function without arguments.
 package struct ChainNode: Sendable {
-    /// The position that errors show. Unit: bytes of the source.
+    /// The byte offset that errors show.
     package let position: Int
     /// The operand that has the fields.
     package let base: OperandNode
@@ -213,7 +213,7 @@ package struct ChainNode: Sendable {
 }
 
 package struct StringNode: Sendable {
-    /// Unit: bytes of the source.
+    /// The byte offset in the source.
     package let position: Int
     /// The literal as in the source, with its quotes.
     package let quoted: TemplateText
@@ -227,9 +227,9 @@ package struct StringNode: Sendable {
     }
 }
 
-/// A number constant, in every form that can represent it exactly enough.
+/// A numeric constant, stored in each type that can represent it. The `float` form may be rounded.
 package struct NumberNode: Sendable {
-    /// Unit: bytes of the source.
+    /// The byte offset in the source.
     package let position: Int
     /// The constant as in the source.
     package let spelling: TemplateText

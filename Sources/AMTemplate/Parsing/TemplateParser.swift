@@ -1,6 +1,6 @@
 import AMText
 
-/// Parses a text into the templates that it defines and the text itself as a template.
+/// Parses a source into syntax trees: one for each template that it defines, and one for its top level.
 /// Source: Go text/template/parse parse.go.
 struct TemplateParser {
     /// The state for one definition within the text.
@@ -34,10 +34,10 @@ struct TemplateParser {
         case terminator(Terminator)
     }
 
-    /// The maximum depth of nested structures and parentheses.
+    /// The maximum depth of nested blocks and parentheses.
     ///
-    /// Go stops at 10,000 parentheses and does not limit structures, because its stacks grow. Threads here
-    /// have stacks of fixed size, which the functions that visit a tree need as well.
+    /// Go stops at 10,000 parentheses and does not limit blocks, because its stacks grow. Threads here have
+    /// fixed-size stacks, and both the parser and the functions that visit a tree are recursive.
     static let maximumDepth = 500
 
     private let source: TemplateSource
@@ -54,8 +54,8 @@ struct TemplateParser {
         current = Definition(name: name)
     }
 
-    /// Parses a text. Returns: the templates by name, with the text itself as `name`. Errors can show another
-    /// name.
+    /// Parses a source. Errors refer to it as `shownName`.
+    /// - Returns: The templates by name. The top level of the source is stored under `name`.
     static func parse(
         _ bytes: [UInt8], name: TemplateText, shownAs shownName: String, functions: FunctionTable
     ) throws(TemplateError) -> [TemplateText: TemplateTree] {

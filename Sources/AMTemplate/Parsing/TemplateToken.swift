@@ -38,12 +38,12 @@ struct TemplateToken {
     }
 
     var kind: Kind
-    /// Unit: bytes of the source.
+    /// The byte offset in the source.
     var start: Int
-    /// The position after the token. Unit: bytes of the source.
+    /// The byte offset after the token.
     var end: Int
     /// The line of the start, from 1.
     var line: Int
-    /// The error text, for an error token.
+    /// The error message, for an error token.
     var message = ""
 }

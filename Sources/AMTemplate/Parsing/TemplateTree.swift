@@ -3,7 +3,7 @@ import AMText
 /// A named template: its nodes, and the source that contains them.
 package struct TemplateTree: Sendable {
     package var name: TemplateText
-    /// The text in which it was defined.
+    /// The source that defines the template.
     package let source: TemplateSource
     package var nodes: [TemplateNode]
 
@@ -13,20 +13,20 @@ package struct TemplateTree: Sendable {
         self.nodes = nodes
     }
 
-    /// Whether it contains only white space, so that it does not replace another definition.
+    /// Whether it contains only whitespace, so that it does not replace another definition.
     /// Source: Go text/template/parse IsEmptyTree.
     package var isEmpty: Bool {
         nodes.allSatisfy {
             guard case .text(let node) = $0 else { return false }
             return node.text.withBytes { bytes in
-                // Includes Unicode white space, like Go's bytes.TrimSpace.
+                // Includes Unicode whitespace, like Go's bytes.TrimSpace.
                 GoUTF8.string(bytes).unicodeScalars.allSatisfy { $0.properties.isWhitespace }
             }
         }
     }
 }
 
-/// A parsed text, for the positions in errors.
+/// The source of a template, kept to show line and column in errors.
 package final class TemplateSource: Sendable {
     /// The name that errors show: the base name of a file, or empty.
     package let name: String
@@ -37,7 +37,7 @@ package final class TemplateSource: Sendable {
         self.bytes = bytes
     }
 
-    /// The line, from 1, and the byte within the line, from 0, of a position.
+    /// Converts a byte offset to a 1-based line and a 0-based column in bytes.
     package func place(of position: Int) -> (line: Int, column: Int) {
         let before = bytes[..<min(max(position, 0), bytes.count)]
         let newline = UInt8(ascii: "\n")

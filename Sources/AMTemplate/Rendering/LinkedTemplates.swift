@@ -3,7 +3,7 @@ final class LinkedTemplates: Sendable {
     let programs: [TemplateProgram]
     /// For each program and each of its callees the index of the called program, or -1 if it is undefined.
     let links: [[Int32]]
-    /// The names of undefined callees. Sorted by bytes.
+    /// The names of undefined callees. Sorted bytewise.
     let undefined: [String]
 
     /// Links the programs that `entry` can reach.
@@ -32,7 +32,7 @@ final class LinkedTemplates: Sendable {
     }
 
     /// The templates that are called without an argument although they read their data. Without duplicates,
-    /// sorted by bytes.
+    /// sorted bytewise.
     var calledWithoutData: [String] {
         var names: Set<String> = []
         for (place, program) in programs.enumerated() {
@@ -47,7 +47,7 @@ final class LinkedTemplates: Sendable {
         return names.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
     }
 
-    /// The name as it is in the source, without the suffix that the escaping of HTML adds for the context.
+    /// The name as it is in the source, without the context suffix that HTML escaping adds.
     private static func written(_ name: TemplateText) -> String {
         let text = name.string
         guard let mark = text.firstRange(of: "$htmltemplate_") else { return text }

@@ -4,7 +4,7 @@ package import AMText
 package struct RenderLimits: Sendable {
     /// The number of steps of the evaluator.
     package var steps: Int
-    /// The length of the output, and of each text that is made on the way. Unit: bytes.
+    /// The maximum length of the output and of each intermediate string, in bytes.
     package var output: Int
     /// The depth of nested template calls.
     package var depth: Int
@@ -15,11 +15,11 @@ package struct RenderLimits: Sendable {
         self.depth = depth
     }
 
-    /// The total length of the texts that functions make. Unit: bytes. The limit of steps covers texts that
-    /// are passed on; this one covers long texts that are made from short ones.
+    /// The maximum total length of the strings that functions return, in bytes. The step limit bounds the
+    /// work of passing strings around; this limit bounds the expansion of short strings into long ones.
     var texts: Int { output > .max / 5 ? .max : 5 * output }
 
-    /// Enough for every message that people would read.
+    /// The default limits, high enough for any realistic message.
     /// Source: the depth is that of Go text/template exec.go maxExecDepth.
     package static let standard = RenderLimits(steps: 10_000_000, output: 64 << 20, depth: 100_000)
 }
@@ -32,16 +32,17 @@ package final class RenderContext {
     package let data: TemplateValue
     /// An object of the caller for its own functions.
     package let attachment: AnyObject?
-    /// Whether a missing field is the empty text, which in turn has no fields and no elements. Templates of
-    /// notifications follow Go instead.
+    /// Whether a missing field evaluates to the empty string, which then behaves like an empty map or list.
+    /// Notification templates follow Go's rules instead.
     let isMissingEmpty: Bool
-    /// With `isMissingEmpty`: how often templates have found a field other than an object, and have missed one.
+    /// If `isMissingEmpty` is set: how many field lookups found a value other than a map, and how many found
+    /// nothing.
     package var fields = (found: 0, missing: 0)
-    /// The output of renderings that have failed. Unit: bytes.
+    /// The number of output bytes that failed renderings have discarded.
     var discardedBytes = 0
-    /// What is left of the limits. Renderings within functions share them.
+    /// The limits, with the remaining steps. Renderings nested within functions share them.
     var limits: RenderLimits
-    /// What is left of the total length of texts. Unit: bytes.
+    /// The remaining budget for strings that functions return, in bytes.
     private var textsLeft: Int
     /// The number of nested renderings.
     var nesting = 0
@@ -66,12 +67,12 @@ extension RenderContext {
     /// The maximum depth of nested lists, because printing and freeing them uses the stack. Real values have
     /// a few levels.
     private static let maximumValueDepth = 500
-    /// The maximum size of patterns and layouts, because a parsed one takes many times its length. Unit:
-    /// bytes.
+    /// The maximum length of regular expressions and time layouts in bytes, because their parsed form needs
+    /// many times as much memory.
     private static let maximumPattern = 1 << 20
 
-    /// Checks the length of a text that is used as a pattern or layout.
-    /// Throws: if it is too long.
+    /// Checks the length of a string that is used as a pattern or layout.
+    /// - Throws: An error if it is too long.
     package static func pattern(_ text: TemplateText) throws(TemplateCallError) -> TemplateText {
         if text.count > maximumPattern {
             throw TemplateCallError("exceeded maximum size of patterns and layouts (\(maximumPattern) bytes)")
@@ -79,7 +80,7 @@ extension RenderContext {
         return text
     }
 
-    /// Whether the steps or the room for texts are used up, so that no further rendering can succeed.
+    /// Whether the budget for steps or strings is used up, so that no further rendering can succeed.
     package var isExhausted: Bool { limits.steps < 0 || textsLeft < 0 }
 
     package func takeDiscardedBytes() -> Int {
@@ -87,7 +88,8 @@ extension RenderContext {
         return discardedBytes
     }
 
-    /// Counts a field in `fields`. Returns: its value, or the empty text if it is missing.
+    /// Counts a field in `fields`.
+    /// - Returns: Its value, or the empty string if it is missing.
     package func counted(field value: TemplateValue?) -> TemplateValue {
         switch value {
         case nil, .nothing, .null: fields.missing += 1
@@ -97,10 +99,11 @@ extension RenderContext {
         return value ?? .text("")
     }
 
-    /// The maximum size of each text. Unit: bytes.
+    /// The maximum size of each string, in bytes.
     package var textLimit: Int { limits.output }
 
-    /// Counts the result of a function: its size as steps, like `charge`, and the length of its texts.
+    /// Charges the result of a function to the budgets: its size as steps, like `charge`, and for a string
+    /// also its length.
     func take(_ result: TemplateValue) throws(TemplateCallError) {
         try charge(result)
         guard case .string(let text, _) = result else { return }
@@ -111,7 +114,7 @@ extension RenderContext {
     }
 
     /// Counts the size of a value as steps, so that a small template cannot cause much work.
-    /// Throws: if the value is too large.
+    /// - Throws: An error if the value is too large.
     func charge(_ value: TemplateValue) throws(TemplateCallError) {
         if value.depth > Self.maximumValueDepth {
             throw TemplateCallError("exceeded maximum depth of values (\(Self.maximumValueDepth))")

@@ -60,7 +60,7 @@ extension FunctionTable {
     }
 
     /// Always fails, because templates have no values that can be called. The evaluator passes the operand's
-    /// source text before the arguments, for the error text.
+    /// source text before the arguments, for the error message.
     private static let call = TemplateFunction("call", TemplateParameters([.anything], variadic: .anything)) {
         arguments, _ throws(TemplateCallError) in
         let value = arguments.count > 1 ? arguments[1] : arguments[0]

@@ -21,7 +21,7 @@ struct TemplateCompiler {
     /// The visible variables, by name.
     private var scope: [(name: String, slot: Int32)] = []
     private var loops: [OpenLoop] = []
-    /// The number of enclosing constructs that may skip the code.
+    /// The number of enclosing constructs that may skip the current code: `and`, `or` and method arguments.
     private var laziness = 0
 
     private init(functions: FunctionTable) { self.functions = functions }
@@ -205,8 +205,9 @@ extension TemplateCompiler {
 // MARK: - Pipelines
 
 extension TemplateCompiler {
-    /// Pushes the value of a pipeline. Returns: the slots of its variables. A nil interface becomes "no
-    /// value", unless the caller treats both the same.
+    /// Pushes the value of a pipeline. A nil interface becomes "no value", unless the caller treats both the
+    /// same.
+    /// - Returns: The slots of the pipeline's variables.
     @discardableResult
     private mutating func pipeline(_ node: PipelineNode, isUnwrapped: Bool) -> [Int32] {
         if case .pipeline = node.commands[0].arguments[0] {
@@ -342,8 +343,8 @@ extension TemplateCompiler {
 // MARK: - Functions and arguments
 
 extension TemplateCompiler {
-    /// Pushes the result of a function, whose node was entered before. If there is a final argument, it is
-    /// the value of the previous command on the stack.
+    /// Pushes the result of a function call. The caller has already called `enter` for its node. If
+    /// `hasFinal` is set, the last argument is the value of the previous command, which is on the stack.
     private mutating func call(_ name: String, _ arguments: [OperandNode], hasFinal: Bool, site: Int32) {
         guard let function = functions[name] else {
             return fail("\(Quote.quote(name)) is not a defined function")

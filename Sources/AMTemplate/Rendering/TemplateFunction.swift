@@ -50,11 +50,11 @@ package struct TemplateMethod: Sendable {
 
     package let name: String
     package let parameters: TemplateParameters
-    /// The error text if a template cannot call the method, because its results are not one value, or a value
-    /// and an error: `function Date has 3 return values; should be 1 or 2`.
+    /// The error message if a template cannot call the method, because its results are not one value, or a
+    /// value and an error: `function Date has 3 return values; should be 1 or 2`.
     package let unavailableReason: String?
     package let call: Body
-    /// The key of the name, for `TemplateName`.
+    /// The hash of the name, to compare with `TemplateName.key`.
     let key: UInt64
 
     package init(

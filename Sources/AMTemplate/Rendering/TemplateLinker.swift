@@ -1,14 +1,14 @@
-/// Compiles texts that call the templates of one set, and keeps the results.
+/// Compiles sources that call the templates of one set, and caches the results.
 ///
-/// Equal texts share one compiled template. Texts that differ share the programs of the templates that they
-/// call, also those that are escaped for HTML.
+/// Identical sources share one compiled template. Different sources share the programs of the templates that
+/// they call, including the programs that are escaped for HTML.
 package struct TemplateLinker {
     private struct Key: Hashable {
         let source: TemplateText
         let engine: TemplateSet.Engine
     }
 
-    /// The name under which a text is compiled.
+    /// The template name given to the top level of each source.
     private static let entry: TemplateText = ""
 
     private let set: TemplateSet
@@ -17,15 +17,15 @@ package struct TemplateLinker {
     /// The programs for HTML, by the numbers of their trees.
     private var escapedPrograms: [Int: TemplateProgram] = [:]
     private lazy var htmlFunctions = set.functions.adding(HTMLEscaper.functions)
-    /// The number of programs that it has compiled.
+    /// The number of programs compiled so far.
     package private(set) var programCount = 0
 
     package init(_ set: TemplateSet) { self.set = set }
 
-    /// The number of templates that it has escaped for HTML.
+    /// The number of templates escaped for HTML so far.
     package var escapedCount: Int { walks.treeCount }
 
-    /// Compiles a text. Its own definitions replace those of the set for this text alone.
+    /// Compiles a source. Templates that it defines override the set's templates for this source only.
     package mutating func compile(_ source: String, as engine: TemplateSet.Engine) -> CompiledTemplate {
         if source.isEmpty { return .empty }
         let key = Key(source: TemplateText(source), engine: engine)

@@ -5,7 +5,7 @@ import AMText
 enum TemplateInstruction {
     /// Appends a part of the literals to the output.
     case text(Int32, Int32)
-    /// Sets the current node, which errors name.
+    /// Sets the current node, which error messages refer to.
     case at(Int32)
     /// Fails with a message at the current node.
     case fail(Int32)
@@ -75,9 +75,9 @@ final class TemplateProgram: Sendable {
         let argumentCount: Int
         /// Whether the value of the previous command is the last argument.
         let hasFinal: Bool
-        /// The node that errors of the function name.
+        /// The node to which errors of the function are attributed.
         let site: Int32
-        /// The text that `call` names in its errors; nil for other functions.
+        /// The operand's source text, for the errors of the builtin `call`. Nil for other functions.
         let callee: TemplateText?
     }
 
@@ -103,7 +103,7 @@ final class TemplateProgram: Sendable {
         let isAssignment: Bool
     }
 
-    /// A node that errors can name.
+    /// A node that error messages can refer to.
     struct Site: Sendable {
         enum Node: Sendable {
             case operand(OperandNode)
@@ -129,7 +129,7 @@ final class TemplateProgram: Sendable {
         var operands: [OperandNode] = []
         var loops: [Loop] = []
         var callees: [TemplateText] = []
-        /// For each variable the one with the same name that it hides, or -1.
+        /// For each variable, the slot of the variable that it shadows, or -1.
         var hidden: [Int32] = []
         var variableNames: [String] = []
     }
@@ -137,7 +137,7 @@ final class TemplateProgram: Sendable {
     let name: TemplateText
     let source: TemplateSource
     let code: [TemplateInstruction]
-    /// The texts between actions, joined.
+    /// The literal text between actions, concatenated.
     let literals: [UInt8]
     let tables: Tables
 

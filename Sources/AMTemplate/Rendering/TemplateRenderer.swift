@@ -64,9 +64,9 @@ struct TemplateRenderer {
     var withs: [Boxed] = []
     var pending: [Pending] = []
     var dot: Boxed
-    /// The current node, which errors name.
+    /// The current node, which error messages refer to.
     var site: Int32 = -1
-    /// What is left of the context's steps. It is written back to the context while a function runs.
+    /// The remaining steps. The count is written back to the context before each function call.
     var steps: Int
     private var out: [UInt8] = []
 
@@ -79,7 +79,7 @@ struct TemplateRenderer {
         dot = Boxed(value: data)
     }
 
-    /// Renders the first program of an image.
+    /// Renders the entry program of `image`.
     static func render(
         _ image: LinkedTemplates, _ data: TemplateValue, root: TemplateValue, _ context: RenderContext
     ) throws(TemplateError) -> TemplateText {
@@ -220,8 +220,8 @@ extension TemplateRenderer {
         }
     }
 
-    /// Prints a single field of the dot, which is the most frequent action. Returns: false if the field is
-    /// not a string.
+    /// Prints a single field of the dot, which is the most frequent action.
+    /// - Returns: `false` if the field is not a string.
     private mutating func printField(_ chain: Int32) throws(TemplateError) -> Bool {
         guard case .object(let object) = dot.value, program.tables.chains[Int(chain)].count == 1,
             let place = object.type.exportedField(program.tables.chains[Int(chain)][0]),
@@ -247,7 +247,8 @@ extension TemplateRenderer {
 
     // MARK: Variables
 
-    /// The slot that the variable's name refers to now. A declaration that was skipped hides nothing.
+    /// Returns the slot that the variable's name refers to now. A skipped declaration does not shadow an
+    /// outer variable.
     mutating func visibleSlot(_ slot: Int32) throws(TemplateError) -> Int32 {
         var slot = slot
         while slot >= 0 {
@@ -273,7 +274,8 @@ extension TemplateRenderer {
 
     // MARK: Templates
 
-    /// The limit on the variables of all active templates, far more than templates at the maximum depth need.
+    /// The maximum number of variables of all active templates, far more than templates at the maximum depth
+    /// need.
     private static let maximumVariables = 4_000_000
 
     private mutating func lookUp(_ callee: Int32, _ site: Int32) throws(TemplateError) {

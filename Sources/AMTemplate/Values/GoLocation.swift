@@ -5,7 +5,7 @@ package final class GoLocation: TemplateObject {
     private enum Kind { case utc, local, other }
 
     private let kind: Kind
-    /// The rules of the zone. The name is that of the location, empty for a fixed offset.
+    /// The rules of the zone. Its name is the location's name, empty for a fixed offset.
     let zone: Zone
 
     private init(_ kind: Kind, _ zone: Zone) {
@@ -17,8 +17,8 @@ package final class GoLocation: TemplateObject {
     /// if their names are equal.
     package convenience init(_ zone: Zone) { self.init(.other, zone) }
 
-    /// Creates a location with a fixed offset, as parsed from a text. Without an abbreviation, the offset is
-    /// printed instead.
+    /// Creates a location with a fixed offset, as parsed from a string. Without an abbreviation, the offset
+    /// is printed instead.
     package convenience init(offsetSeconds: Int, abbreviation: String = "") {
         self.init(
             .other, Zone(fixed: abbreviation, offsetSeconds: offsetSeconds, abbreviation: abbreviation))
@@ -32,8 +32,8 @@ package final class GoLocation: TemplateObject {
     package static func local(_ zone: Zone) -> GoLocation { GoLocation(.local, zone.named("Local")) }
 
     /// Finds a location by name, like the function `tz`: empty means UTC, `Local` the server's own.
-    /// Throws: `unknown time zone X` and similar.
     /// Source: Go time.LoadLocation.
+    /// - Throws: `unknown time zone X` and similar.
     package static func named(
         _ name: String, in database: ZoneDatabase
     ) throws(TimeError) -> GoLocation {

@@ -13,7 +13,7 @@ package final class GoTime: TemplateObject {
         self.local = local
     }
 
-    /// Creates a time that was parsed from a text. If the server's location has the same offset at that
+    /// Creates a time that was parsed from a string. If the server's location has the same offset at that
     /// moment, the time gets that location.
     /// Source: Go time.Parse.
     package convenience init(_ parsed: ParsedTime, local: GoLocation = .localUTC) {
@@ -75,8 +75,8 @@ package final class GoTime: TemplateObject {
     }
 
     /// The time in RFC 3339, for JSON and plain text.
-    /// Throws: if RFC 3339 cannot represent it.
     /// Source: Go time.Time.MarshalText.
+    /// - Throws: An error if RFC 3339 cannot represent it.
     func strictText(_ method: String) throws(TemplateCallError) -> String {
         let civil = civil
         guard (0...9999).contains(civil.date.year) else {
@@ -100,7 +100,8 @@ package final class GoTime: TemplateObject {
         let zone = location.zone
         let period = zone.period(at: moment)
         if period.offsetSeconds != 0 {
-            // The result may have another offset than the same numbers have in UTC.
+            // `period` was looked up as if the local time were UTC, so the real moment may have another
+            // offset.
             let guess = moment.seconds - Int64(period.offsetSeconds)
             let isRight = guess >= period.start && guess < period.end
             let offset = isRight ? period.offsetSeconds : zone.offset(at: Timestamp(seconds: guess))
@@ -136,8 +137,8 @@ package final class GoTime: TemplateObject {
     }
 
     /// The binary form.
-    /// Throws: if the offset cannot be represented.
     /// Source: Go time.Time.MarshalBinary.
+    /// - Throws: An error if the offset cannot be represented.
     func binary() throws(TemplateCallError) -> [UInt8] {
         var minutes: Int16 = -1
         var seconds: Int?

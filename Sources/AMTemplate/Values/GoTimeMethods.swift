@@ -3,7 +3,8 @@ import AMText
 /// The methods of Go's times and durations that templates can call.
 /// Source: Go package time.
 enum GoTimeMethods {
-    /// Stand-ins for the types in their own parameter lists, which must exist before the types.
+    /// Placeholders for the parameter lists of these types' own methods, which are initialized before the
+    /// types.
     private static let timeParameter = TemplateType("time.Time", .structure)
     private static let durationParameter = TemplateType("time.Duration", .int)
 

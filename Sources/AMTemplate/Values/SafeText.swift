@@ -13,7 +13,7 @@ struct SafeText {
 
     let text: TemplateText
     let kind: Kind
-    /// The maximum size of the escaped text. Unit: bytes.
+    /// The maximum size of the escaped text, in bytes.
     let limit: Int
 
     /// A single value keeps its mark. Several values are joined as by `print`, without those that are

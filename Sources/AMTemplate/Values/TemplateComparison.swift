@@ -28,7 +28,7 @@ enum TemplateComparison {
     }
 
     /// Whether two values are equal.
-    /// Throws: if they cannot be compared.
+    /// - Throws: An error if they cannot be compared.
     static func isEqual(_ a: TemplateValue, _ b: TemplateValue) throws(TemplateCallError) -> Bool {
         switch (a, b) {
         case (.bool(let x), .bool(let y)): return x == y
@@ -61,7 +61,7 @@ enum TemplateComparison {
     }
 
     /// Whether `a` comes before `b`.
-    /// Throws: if the values have no order.
+    /// - Throws: An error if the values have no order.
     static func isLess(_ a: TemplateValue, _ b: TemplateValue) throws(TemplateCallError) -> Bool {
         guard isBasic(a), isBasic(b) else { throw TemplateCallError("invalid type for comparison") }
         switch (a, b) {

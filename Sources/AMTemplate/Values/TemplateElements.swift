@@ -25,7 +25,7 @@ enum TemplateElements {
         }
     }
 
-    /// The name of the type; for a pointer, that of its target.
+    /// The name of the value's type, or of the target's type for a pointer.
     private static func typeName(_ value: TemplateValue) -> String {
         guard case .object(let object) = value else { return value.type?.name ?? "" }
         return object is GoLocation ? String(object.type.name.dropFirst()) : object.type.name

@@ -5,8 +5,8 @@ package enum TemplateJSON {
     /// Appends the compact JSON of a value; `<`, `>`, `&` and U+2028/2029 are escaped.
     /// The output is limited. Longer values are rejected, or encoding stops soon after the limit, which the
     /// caller sees from the length.
-    /// Throws: `json: unsupported type: complex128` and similar.
     /// Source: Go encoding/json Marshal.
+    /// - Throws: `json: unsupported type: complex128` and similar.
     package static func append(
         _ value: TemplateValue, to out: inout [UInt8], limit: Int = RenderLimits.standard.output
     ) throws(TemplateCallError) {

@@ -1,8 +1,8 @@
 import AMText
 
 extension TemplateText {
-    /// What `rewrite` makes of the bytes, which it is handed in pieces that part no character; given up soon
-    /// behind the limit.
+    /// Transforms the bytes with `rewrite`, in chunks that never split a character. Stops soon after the
+    /// result exceeds `limit`.
     package func rewritten(
         limit: Int, _ rewrite: (UnsafeBufferPointer<UInt8>, inout [UInt8]) -> Void
     ) -> TemplateText {
@@ -14,7 +14,8 @@ extension TemplateText {
         }
     }
 
-    /// Appends the bytes, of those behind the limit only the first. False: they were too many.
+    /// Appends the bytes, but stops at the first byte beyond `limit`.
+    /// - Returns: Whether all bytes fit within the limit.
     package func append(to out: inout [UInt8], limit: Int) -> Bool {
         withBytes { out.append($0, limit: limit) }
     }

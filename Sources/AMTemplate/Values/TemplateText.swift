@@ -2,7 +2,7 @@ import AMText
 
 /// A string of the template language: any bytes, like in Go, though nearly always UTF-8.
 ///
-/// Valid UTF-8 is always stored as a `String`, so that equal texts are always stored in the same form.
+/// Valid UTF-8 is always stored as a `String`, so that equal strings are always stored in the same form.
 package struct TemplateText: Sendable {
     enum Storage: Sendable {
         case string(String)
@@ -12,16 +12,15 @@ package struct TemplateText: Sendable {
 
     let storage: Storage
 
-    /// Creates a text from a string.
     @inline(always)
     package init(_ string: String) { storage = .string(string) }
 
-    /// Creates a text from bytes, which need not be UTF-8.
+    /// Creates a value from bytes, which need not be UTF-8.
     package init(_ bytes: [UInt8]) {
         self = bytes.withUnsafeBufferPointer { TemplateText($0) }
     }
 
-    /// Creates a text from bytes, which need not be UTF-8.
+    /// Creates a value from bytes, which need not be UTF-8.
     package init(_ bytes: UnsafeBufferPointer<UInt8>) {
         if let text = String(validating: bytes, as: UTF8.self) {
             storage = .string(text)
@@ -30,7 +29,7 @@ package struct TemplateText: Sendable {
         }
     }
 
-    /// Unit: bytes, like Go's `len`.
+    /// The length in bytes, like Go's `len`.
     package var count: Int {
         switch storage {
         case .string(let text): text.utf8.count
@@ -138,7 +137,7 @@ extension TemplateText: Hashable, Comparable, ExpressibleByStringLiteral {
 }
 
 extension String {
-    /// Whether the bytes are equal; `==` would also accept canonically equivalent texts.
+    /// Whether the bytes are equal; `==` would also accept canonically equivalent strings.
     func hasBytes(of other: String) -> Bool {
         guard utf8.count == other.utf8.count else { return false }
         let comparison = utf8.withContiguousStorageIfAvailable { x in

@@ -1,8 +1,8 @@
 /// A Go type as templates see it.
 ///
 /// Types are created once, as static constants, and never freed. Values refer to them without reference
-/// counting, which would be a large part of the rendering time. A method that returns its own type names that
-/// type only in its body, because the constants would otherwise wait for each other.
+/// counting, which would be a large part of the rendering time. A method that returns its own type must refer
+/// to that type only in its body. Otherwise the lazy initialization of the constants would deadlock.
 package struct TemplateType: Sendable {
     /// The kinds of Go's reflection.
     package enum Kind: Sendable {
@@ -197,10 +197,10 @@ package struct TemplateField: Sendable {
     package let json: String?
     /// Whether templates can read it.
     let isExported: Bool
-    /// The key of the name, for `TemplateName`.
+    /// The hash of the name, to compare with `TemplateName.key`.
     let key: UInt64
 
-    /// Whether the field is left out of the printed struct and of its JSON while it is an empty text.
+    /// Whether the field is left out of the printed struct and of its JSON while it is an empty string.
     private let omitsEmpty: Bool
 
     func isOmitted(_ value: TemplateValue) -> Bool {
@@ -216,7 +216,7 @@ package struct TemplateField: Sendable {
     }
 }
 
-/// What differs for the values of a type.
+/// Custom printing, encoding and comparison for the values of a type.
 package struct TemplateTraits: Sendable {
     /// The `String` method, which is used for printing.
     package var text: (@Sendable (TemplateValue) -> TemplateText)?
@@ -227,7 +227,7 @@ package struct TemplateTraits: Sendable {
     /// The comparison, if it differs from comparing all fields.
     package var isEqual: (@Sendable (TemplateValue, TemplateValue) -> Bool)?
 
-    /// Creates traits without differences, except the given ones.
+    /// Creates traits. Each one that is nil keeps the default behaviour.
     package init(
         text: (@Sendable (TemplateValue) -> TemplateText)? = nil,
         goText: (@Sendable (TemplateValue) -> TemplateText)? = nil,

@@ -67,7 +67,7 @@ package enum TemplateValue: Sendable {
         }
     }
 
-    /// Whether it is no value, or a text, a list or a map with nothing in it.
+    /// Whether the value is missing, or is an empty string, list or map.
     package var isEmpty: Bool {
         switch self {
         case .nothing, .null, .string, .list, .map: !isTrue

@@ -1,9 +1,9 @@
-/// Access to the files that a configuration names. The caller provides it, so that modules of values do not
-/// touch a disk.
+/// Access to the files that a configuration refers to. The caller injects it, so that the modules that use it
+/// do no I/O of their own.
 package struct FileAccess: Sendable {
     /// Why a file could not be read or a pattern could not be used.
     package struct Failure: Error, Sendable, Equatable {
-        /// Go's error text, `open PATH: no such file or directory`, `syntax error in pattern`.
+        /// Go's error message, `open PATH: no such file or directory`, `syntax error in pattern`.
         package let text: String
         package init(_ text: String) { self.text = text }
 

@@ -1,11 +1,11 @@
 /// Joins and cleans paths like Go's `path/filepath`.
 package enum FilePath {
-    /// Joins a relative path with the folder. Empty and absolute paths stay as they are.
+    /// Joins a relative path with the directory. Empty and absolute paths stay as they are.
     package static func join(_ folder: String, _ path: String) -> String {
         path.isEmpty || path.hasPrefix("/") ? path : clean(folder.isEmpty ? path : folder + "/" + path)
     }
 
-    /// The folder that contains the file; `.` for a bare name.
+    /// The directory that contains the file; `.` for a bare name.
     package static func folder(of path: String) -> String {
         guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return "." }
         return clean(String(path[...slash]))

@@ -9,8 +9,8 @@ package struct GlobPattern: Sendable {
     package init(_ pattern: String) { self.pattern = Array(pattern.unicodeScalars) }
 
     /// Whether a name matches the whole pattern.
-    /// Throws: `syntax error in pattern`, whatever the name is.
     /// Source: Go path/filepath Match.
+    /// - Throws: `syntax error in pattern`, whatever the name is.
     package func matches(_ name: String) throws(FileAccess.Failure) -> Bool {
         try checkSyntax()
         let text = Array(name.unicodeScalars)
@@ -113,7 +113,7 @@ package struct GlobPattern: Sendable {
 }
 
 extension GlobPattern {
-    /// The folders and files in which to look for matches.
+    /// The directories and files in which to look for matches.
     package struct Listing {
         let exists: (_ path: String) -> Bool
         let names: (_ folder: String) -> [String]?
@@ -121,7 +121,7 @@ extension GlobPattern {
         /// Creates a file system.
         /// - Parameters:
         ///   - exists: Whether the path exists, even as a dangling link.
-        ///   - names: The names in a folder, in any order; nil if it is not a folder or cannot be read.
+        ///   - names: The names in a directory, in any order; nil if it is not a directory or cannot be read.
         package init(
             exists: @escaping (_ path: String) -> Bool, names: @escaping (_ folder: String) -> [String]?
         ) {
@@ -130,10 +130,9 @@ extension GlobPattern {
         }
     }
 
-    /// The paths that match a pattern.
-    /// Folder by folder, sorted by name within each.
-    /// Throws: `syntax error in pattern`.
+    /// Returns the paths that match a pattern, grouped by directory and sorted by name within each.
     /// Source: Go path/filepath Glob.
+    /// - Throws: `syntax error in pattern`.
     package static func expand(_ pattern: String, in listing: Listing) throws(FileAccess.Failure) -> [String]
     {
         _ = try GlobPattern(pattern).matches("")
@@ -149,7 +148,7 @@ extension GlobPattern {
         var folder = slash.map { String(pattern[...$0]) } ?? "."
         if folder != "/" && folder.hasSuffix("/") { folder.removeLast() }
         guard hasMeta(folder) else { return try children(of: folder, last, in: listing) }
-        // A pattern that is its own folder would cause endless recursion.
+        // A pattern that is its own directory would cause endless recursion.
         guard folder != pattern else { throw badPattern }
         var found: [String] = []
         for parent in try expanded(folder, in: listing) {

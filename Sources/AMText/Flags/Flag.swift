@@ -64,7 +64,7 @@ package struct Flag<Options> {
     /// Sets the name that the help shows for the value.
     package func placeholder(_ word: String) -> Flag { with { $0.placeholder = word } }
 
-    /// Also stores the values of the flag as texts, under its name. Hidden flags are left out.
+    /// Also stores the values of the flag as strings, under its name. Hidden flags are left out.
     package func recorded(in path: WritableKeyPath<Options, [String: [String]]>) -> Flag {
         if isHidden { return self }
         return with {
@@ -89,7 +89,7 @@ package struct Flag<Options> {
 
 /// An error in the command line.
 package struct FlagError: Error, Sendable, Equatable, CustomStringConvertible {
-    /// The error text without the program's name.
+    /// The error message without the program's name.
     package let text: String
 
     package init(_ text: String) { self.text = text }

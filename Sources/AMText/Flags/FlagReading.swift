@@ -17,7 +17,7 @@ struct FlagReading<Options> {
     private(set) var arguments: [(argument: Command<Options>.Argument, text: String)] = []
     private(set) var special: Special?
     private(set) var asksForHelp = false
-    /// Whether the word `help` requested it, after which only commands may follow.
+    /// Whether help was requested with the `help` command, after which only command names may follow.
     private var isHelpCommand = false
     private var tokens: FlagTokens
 
@@ -93,7 +93,7 @@ struct FlagReading<Options> {
         flags.append((flag, text))
     }
 
-    /// Names the flag of which a name may be a misspelling.
+    /// Returns a "did you mean" hint if `name` looks like a misspelled flag, or an empty string.
     private func suggestion(for name: String) -> String {
         let all = path.flatMap(\.flags).map { (EditDistance.between($0.name, name), $0.name) }
         guard let (distance, nearest) = all.min(by: <), distance <= min(2, name.utf8.count / 5) else {

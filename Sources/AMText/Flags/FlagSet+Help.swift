@@ -1,7 +1,7 @@
 // The help texts.
 extension FlagSet {
-    /// The maximum width of the first column. The help of a wider flag begins on the next line. Unit:
-    /// columns.
+    /// The maximum width of the first column, in characters. The help of a wider flag begins on the next
+    /// line.
     private static var widestLeft: Int { 30 }
 
     static var helpRow: (String, String) {
@@ -124,6 +124,6 @@ extension FlagSet {
 }
 
 extension String {
-    /// Puts this prefix in front of a text to make the first column of a row.
+    /// Returns a help row, with this string followed by `text` as its first column.
     fileprivate func appending(_ text: String, _ second: String) -> (String, String) { (self + text, second) }
 }

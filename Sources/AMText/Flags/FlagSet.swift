@@ -5,7 +5,7 @@ package struct FlagSet<Options> {
     package enum Outcome {
         /// Run; `command` has the names of the selected commands, outermost first.
         case run(Options, command: [String])
-        /// Print a text and exit.
+        /// Print a string and exit.
         case print(String)
     }
 
@@ -25,11 +25,11 @@ package struct FlagSet<Options> {
 
     /// Parses the arguments after the program's name.
     /// - Parameters:
-    ///   - width: The width of the help. Unit: columns.
+    ///   - width: The width of the help, in columns.
     ///   - fallback: Returns the value that replaces the default of a flag that is not given, for programs
     ///     with a settings file.
     ///   - readFile: Returns the bytes of a file, or why it cannot be read.
-    /// Throws: `FlagError` with the text that follows `PROGRAM: error: `.
+    /// - Throws: `FlagError` with the text that follows `PROGRAM: error: `.
     package func parse(
         _ arguments: [String], width: Int = 80, fallback: (String) -> String? = { _ in nil },
         readFile: @escaping (String) -> Result<[UInt8], FlagError>
@@ -52,7 +52,8 @@ package struct FlagSet<Options> {
         return .run(try values(reading, fallback), command: reading.path.dropFirst().map(\.name))
     }
 
-    /// The text of the first flag that prints one. `--help` waits until everything is read.
+    /// The output of the first flag such as `--version`, or nil if there is none. `--help` is handled later,
+    /// after all arguments are read.
     private func special(_ reading: FlagReading<Options>, _ arguments: [String], _ width: Int) -> String? {
         switch reading.special {
         case nil: nil

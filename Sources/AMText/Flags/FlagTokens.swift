@@ -8,7 +8,7 @@ struct FlagTokens {
         case argument(String)
     }
 
-    /// The limit on the files that `@FILE` may insert. Stops a file that names itself.
+    /// The maximum number of `@FILE` expansions. It stops a file that includes itself.
     private static let maximumFiles = 1000
 
     // In reverse order, so that removing the next word is cheap.

@@ -1,7 +1,7 @@
 import CArguments
 
-/// The arguments of the process. `CommandLine.arguments` is empty if /proc is missing or a preloaded library
-/// has set a variable.
+/// The arguments of the process. Replaces `CommandLine.arguments`, which is empty if /proc is missing or a
+/// preloaded library has set an environment variable.
 package enum ProgramArguments {
     /// All arguments; the first is the program's name.
     package static var all: [String] {

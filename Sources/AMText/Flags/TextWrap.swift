@@ -1,7 +1,7 @@
 /// Wraps text like Go's doc comments.
 /// Source: Go go/doc/comment.
 enum TextWrap {
-    /// The lines of a text: paragraphs are wrapped, indented blocks stay as they are.
+    /// The lines of a string: paragraphs are wrapped, indented blocks stay as they are.
     static func lines(_ text: String, width: Int) -> [String] {
         var out: [String] = []
         for (i, group) in groups(text).enumerated() {
@@ -72,7 +72,7 @@ enum TextWrap {
                     cost.empty += (width - length) * (width - length)
                 }
                 if end < count, let last = words[end - 1].last, !".,:;".contains(last) { cost.empty += 64 }
-                // If two ways cost the same, the one with the shorter last line wins.
+                // If two ways cost the same, the one with the longer last line wins.
                 if cost <= best[end] {
                     best[end] = cost
                     begin[end] = start

@@ -1,6 +1,6 @@
 /// Text that is not valid JSON.
 package struct JSONError: Error, Sendable, Equatable, CustomStringConvertible {
-    /// Go's error text, e.g. `invalid character 'x' looking for beginning of value`.
+    /// Go's error message, e.g. `invalid character 'x' looking for beginning of value`.
     /// Source: Go encoding/json scanner.go.
     package let text: String
     /// The number of bytes read until the error was found.

@@ -19,7 +19,7 @@ package enum JSONEscaper {
         }
     }
 
-    /// How many bytes at the start of a text are ASCII and need no escape. It looks at 16 bytes at a time.
+    /// How many bytes at the start of a string are ASCII and need no escape. It looks at 16 bytes at a time.
     @inlinable @inline(always)
     package static func plainCount(_ text: UnsafeRawBufferPointer) -> Int {
         let count = text.count
@@ -33,7 +33,7 @@ package enum JSONEscaper {
                 offset = min(offset &+ 16, count &- 16)
             }
         }
-        // The first and the last word of a shorter text, which may overlap, fill one block.
+        // For a shorter string, the block is filled with its first and last machine word, which may overlap.
         if count >= 8 {
             let first = text.loadUnaligned(as: UInt64.self)
             let last = text.loadUnaligned(fromByteOffset: count &- 8, as: UInt64.self)
@@ -56,7 +56,7 @@ package enum JSONEscaper {
     @inlinable @inline(always)
     static func firstSpecial(in vector: some SIMD) -> Int? {
         let block = unsafeBitCast(vector, to: SIMD16<UInt8>.self)
-        // Read with a sign, the bytes beyond ASCII are below the space, as the control characters are.
+        // As signed bytes, non-ASCII bytes are negative, so one comparison finds them and control characters.
         var special = unsafeBitCast(block, to: SIMD16<Int8>.self) .< SIMD16<Int8>(repeating: 0x20)
         special .|= block .== SIMD16<UInt8>(repeating: UInt8(ascii: "\""))
         special .|= block .== SIMD16<UInt8>(repeating: UInt8(ascii: "\\"))

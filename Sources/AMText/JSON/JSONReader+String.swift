@@ -27,7 +27,7 @@ extension JSONReader {
                 let found =
                     ((quote &- ones) & ~quote) | ((slash &- ones) & ~slash)
                     | ((word &- ones &* 0x20) & ~word) | word
-                // The lowest mark is always right.
+                // Borrows can set false bits in higher bytes, but the lowest set bit is always a real match.
                 i += (found & tops).trailingZeroBitCount / 8
                 if found & tops != 0 { break }
             }
@@ -45,7 +45,8 @@ extension JSONReader {
         }
     }
 
-    /// Checks the escape whose backslash is at `at`. Returns: the position after it.
+    /// Checks the escape whose backslash is at `at`.
+    /// - Returns: The position after it.
     private func escape(at: Int) throws(JSONError) -> Int {
         guard at + 1 < bytes.count else { throw .end(at: bytes.count) }
         switch bytes[at + 1] {
@@ -95,7 +96,8 @@ extension JSONReader {
         }
     }
 
-    /// Appends the character of the escape at `at`, which was checked before. Returns: the position after it.
+    /// Appends the character of the escape at `at`, which was checked before.
+    /// - Returns: The position after it.
     private static func appendEscape(
         _ content: UnsafeBufferPointer<UInt8>, at: Int, to out: inout [UInt8]
     ) -> Int {

@@ -1,10 +1,10 @@
 /// Reads one JSON text (RFC 8259) from start to end, in the caller's buffer. Only decoded strings allocate
 /// memory.
 ///
-/// The caller asks for the value that it expects next; `kind()` returns what is there. Every error has the
-/// text of Go's encoding/json.
+/// The caller asks for the value that it expects next; `kind()` returns what is there. Error messages are the
+/// same as in Go's encoding/json.
 package struct JSONReader {
-    /// The type of a value. The raw values are those of Go's errors.
+    /// The type of a value. The raw values are the names used in Go's errors.
     package enum Kind: String, Sendable { case null, bool, number, string, array, object }
 
     /// An undecoded string: the bytes between the quotes.
@@ -27,7 +27,7 @@ package struct JSONReader {
         self.maximumDepth = maximumDepth
     }
 
-    /// The next byte that is not white space, without consuming it; nil at the end.
+    /// The next byte that is not whitespace, without consuming it; nil at the end.
     @inline(always)
     private mutating func peek() -> UInt8? {
         while position < bytes.count {
@@ -45,8 +45,8 @@ package struct JSONReader {
         return byte
     }
 
-    /// The type of the next value. Consumes only white space.
-    /// Throws: `JSONError` if no value begins here.
+    /// The type of the next value. Consumes only whitespace.
+    /// - Throws: `JSONError` if no value begins here.
     package mutating func kind() throws(JSONError) -> Kind {
         let byte = try need()
         switch byte {
@@ -60,10 +60,10 @@ package struct JSONReader {
         }
     }
 
-    /// Whether only white space is left.
+    /// Whether only whitespace is left.
     package mutating func isAtEnd() -> Bool { peek() == nil }
 
-    /// Throws unless only white space is left.
+    /// Throws unless only whitespace is left.
     package mutating func end() throws(JSONError) {
         if peek() != nil { throw .character(bytes, at: position, "after top-level value") }
     }
@@ -103,7 +103,8 @@ extension JSONReader {
         return key
     }
 
-    /// Moves to the next element of an array. Returns: false after the closing bracket.
+    /// Moves to the next element of an array.
+    /// - Returns: `false` after the closing bracket.
     package mutating func element(first: Bool) throws(JSONError) -> Bool {
         let byte = try need()
         if byte == UInt8(ascii: "]") {
@@ -164,7 +165,7 @@ extension JSONReader {
         }
     }
 
-    /// Consumes a number. Returns: the position of its text.
+    /// Consumes a number and returns its range in the buffer.
     package mutating func number() throws(JSONError) -> Range<Int> {
         let start = position
         if bytes[position] == UInt8(ascii: "-") { position += 1 }

@@ -10,9 +10,9 @@ package enum JSONValue: Sendable {
     /// The members in the order of the text, including repeated keys.
     case object([(String, JSONValue)])
 
-    /// Parses one JSON text that may have white space around it.
+    /// Parses one JSON document, which may be surrounded by whitespace.
     /// Arrays and objects may be nested `maximumDepth` deep.
-    /// Throws: `JSONError` with the text of Go's encoding/json.
+    /// - Throws: `JSONError` with the error message of Go's encoding/json.
     package init(parsing bytes: [UInt8], maximumDepth: Int = 1000) throws(JSONError) {
         self = try bytes.withUnsafeBufferPointer { (buffer) throws(JSONError) -> JSONValue in
             var reader = JSONReader(buffer, maximumDepth: maximumDepth)

@@ -1,11 +1,11 @@
 // Facts about a pattern that an index can use without matching.
 extension Regexp {
-    /// The limit on the texts of `literalAlternatives`.
+    /// The maximum number of strings that `literalAlternatives` returns.
     private static let maximumAlternatives = 256
-    /// The limit on the scalars in all the texts of `literalAlternatives` together.
+    /// The maximum number of scalars in all the strings of `literalAlternatives` together.
     private static let maximumScalars = 1 << 16
 
-    /// All texts that match a pattern wrapped as `^(?:…)$`, in the order of the pattern and without
+    /// All strings that match a pattern wrapped as `^(?:…)$`, in the order of the pattern and without
     /// duplicates; nil if there are more than 256, or if the pattern is not a list of literals.
     /// Compare them byte by byte (UTF-8), not by canonical equivalence.
     package static func literalAlternatives(of unwrappedPattern: String) -> [String]? {
@@ -16,7 +16,7 @@ extension Regexp {
         return texts.filter { seen.insert($0).inserted }.map(string)
     }
 
-    /// The prefix that all texts matching a pattern wrapped as `^(?:…)$` have in common; empty if none is
+    /// The prefix that all strings matching a pattern wrapped as `^(?:…)$` have in common; empty if none is
     /// known.
     /// Compare it byte by byte (UTF-8), not by canonical equivalence.
     package static func requiredPrefix(of unwrappedPattern: String) -> String {
@@ -25,7 +25,8 @@ extension Regexp {
 
     static func requiredPrefix(_ node: RegexpNode) -> String { string(prefix(node).scalars) }
 
-    /// Never empty. The prefix comes first, then the longest text. There are at most four besides the prefix.
+    /// Returns the substrings that every match must contain: the prefix first, then at most four others,
+    /// longest first. Never empty.
     static func requiredTexts(_ node: RegexpNode) -> [RequiredText] {
         let start = prefix(node).scalars
         let others = literals(node).filter { !start.starts(with: $0) }.sorted { $0.count > $1.count }.prefix(
@@ -35,7 +36,8 @@ extension Regexp {
             + others.map { .init(infix: string($0)) }
     }
 
-    /// The literal texts that all matches of a node have. U+FFFD also matches a byte that is no UTF-8.
+    /// The literals that every match of a node contains. They are split at U+FFFD, because it also matches
+    /// any invalid UTF-8 byte.
     private static func literals(_ node: RegexpNode) -> [[UInt32]] {
         switch node {
         case .literal(let scalars, let folds):
@@ -87,8 +89,8 @@ extension Regexp {
         return String(text)
     }
 
-    /// The texts that match a node. `atStart` and `atEnd` say whether the node is at the start or end of the
-    /// pattern.
+    /// The strings that match a node. `atStart` and `atEnd` say whether the node is at the start or end of
+    /// the pattern.
     private static func texts(_ node: RegexpNode, atStart: Bool, atEnd: Bool) -> [[UInt32]]? {
         switch node {
         case .empty: return [[]]
@@ -121,9 +123,9 @@ extension Regexp {
         }
     }
 
-    /// All combinations of a text of the first node with a text of the second, and so on.
+    /// All combinations of a string of the first node with a string of the second, and so on.
     private static func product(_ nodes: [RegexpNode], atStart: Bool, atEnd: Bool) -> [[UInt32]]? {
-        // The usual reason for nil, found before any text is made.
+        // Fast path: an unbounded repetition is the most common reason to return nil.
         for case .repetition(_, _, nil) in nodes { return nil }
         var all: [[UInt32]] = [[]]
         for (i, node) in nodes.enumerated() {
@@ -150,7 +152,7 @@ extension Regexp {
         return Unicode.Scalar(scalar) != nil
     }
 
-    /// The common prefix of all texts that match a node, and whether it is the whole text.
+    /// The common prefix of all strings that match a node, and whether it is the whole text.
     private static func prefix(_ node: RegexpNode) -> (scalars: [UInt32], isWhole: Bool) {
         switch node {
         case .empty, .start, .end, .boundary: return ([], true)

@@ -1,10 +1,9 @@
-// Finds out whether two patterns have a matching text in common.
+// Finds out whether two patterns have a matching string in common.
 extension Regexp {
-    /// Whether no text matches both patterns, each wrapped as `^(?:…)$`; false if that is not certain.
+    /// Whether no string matches both patterns, each wrapped as `^(?:…)$`; false if that is not certain.
     ///
-    /// Walks through both patterns in parallel. Whatever the tree does not describe, such as large classes,
-    /// counts as any character, so that the result true is always correct.
-    /// The number of steps through the two patterns is limited.
+    /// Walks through both patterns in parallel, for a limited number of steps. Anything that the syntax tree
+    /// does not describe exactly, such as a large class, counts as any character. So true is always correct.
     package static func areDisjoint(_ a: String, _ b: String) -> Bool {
         guard let first = tree(a).flatMap(PatternSteps.init), let second = tree(b).flatMap(PatternSteps.init),
             first.count * second.count <= 1 << 16
@@ -32,7 +31,7 @@ private struct PatternSteps {
         }
     }
 
-    /// The limit on the states of one pattern.
+    /// The maximum number of states of one pattern.
     private static let maximumCount = 2_000
 
     private var steps: [[(symbol: Symbol, to: Int)]] = [[]]
@@ -40,7 +39,7 @@ private struct PatternSteps {
 
     var count: Int { steps.count }
 
-    /// Nil: the pattern is too large.
+    /// Builds the automaton, or returns nil if the pattern is too large.
     init?(_ node: RegexpNode) {
         guard let end = add(node, from: 0) else { return nil }
         self.end = end
@@ -58,7 +57,8 @@ private struct PatternSteps {
         return to
     }
 
-    /// Adds the steps of a node. Returns: the state after it; nil if there are too many.
+    /// Adds the steps of a node.
+    /// - Returns: The state after it; nil if there are too many.
     private mutating func add(_ node: RegexpNode, from start: Int) -> Int? {
         switch node {
         case .empty, .start, .end, .boundary: return start
@@ -118,7 +118,7 @@ private struct PatternSteps {
         return end
     }
 
-    /// The step of a literal without regard to case; any character if the literal is not ASCII.
+    /// The step for a case-insensitive literal; any character if the literal is not ASCII.
     /// Source: Unicode's simple case folding, which maps U+212A to `k` and U+017F to `s`.
     private static func folded(_ scalar: UInt32) -> Symbol {
         guard scalar < 0x80 else { return .any }
@@ -128,7 +128,7 @@ private struct PatternSteps {
         return .oneOf([lower, lower - 0x20] + others)
     }
 
-    /// Whether some text leads both automata to their ends.
+    /// Whether both automata accept a common string.
     func shares(with other: PatternSteps) -> Bool {
         var seen = [Bool](repeating: false, count: count * other.count)
         var waiting = [(0, 0)]

@@ -1,13 +1,12 @@
-// Finds example texts that match a pattern.
+// Finds example strings that match a pattern.
 extension Regexp {
-    /// The limit on the texts that are tried.
+    /// The maximum number of strings that are tried.
     private static let mostTried = 512
     /// The characters that are tried for a class that is too large to list.
     private static let fillers: [UInt32] = "1aX-_/.".unicodeScalars.map(\.value)
 
-    /// Some texts that match a pattern wrapped as `^(?:…)$`: one for each of its alternatives, if one is
-    /// found soon.
-    /// Without duplicates; empty if none is found.
+    /// Returns distinct strings that match a pattern wrapped as `^(?:…)$`, at most one for each of its
+    /// alternatives. The search is limited, so the result may be incomplete or empty.
     package static func examples(of unwrappedPattern: String) -> [String] {
         guard let node = tree(unwrappedPattern), let whole = try? Regexp("^(?:\(unwrappedPattern))$") else {
             return []
@@ -20,7 +19,7 @@ extension Regexp {
         return found
     }
 
-    /// The texts that match a node, with nil for each character of a class.
+    /// The strings that match a node, with nil for each character of a class.
     private static func forms(_ node: RegexpNode) -> [[UInt32?]] {
         switch node {
         case .empty, .start, .end, .boundary: return [[]]
@@ -37,14 +36,14 @@ extension Regexp {
             }
             return all
         case .repetition(let inner, let minimum, let maximum):
-            // Repeats at least once, even if nothing would match, because that is easier to read. Long texts
-            // are not useful as examples.
+            // Repeats at least once, even if zero repetitions would match, because that is easier to read.
+            // Repeats at most 16 times, because long examples are not useful.
             let count = min(max(minimum, maximum == 0 ? 0 : 1), 16)
             return forms(inner).map { form in Array(repeating: form, count: count).flatMap { $0 } }
         }
     }
 
-    /// The limit on the forms of one pattern.
+    /// The maximum number of candidates that `forms` returns.
     private static let mostForms = 32
 
     /// Fills the gaps of a form until the text matches; nil if it does not within the given number of tries.
@@ -57,7 +56,7 @@ extension Regexp {
             for (place, gap) in gaps.enumerated() { scalars[gap] = fillers[choice[place]] }
             let text = string(scalars)
             if whole.matches(text) { return text }
-            // Tries all combinations, like the wheels of a counter.
+            // Advances to the next combination, like an odometer.
             var wheel = 0
             while wheel < choice.count {
                 choice[wheel] += 1

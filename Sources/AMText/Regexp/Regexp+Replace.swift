@@ -24,8 +24,7 @@ extension Regexp {
 
     /// The text with each match replaced by the template, in which `$1`, `${1}`, `$name` and `${name}` stand
     /// for groups and `$$` for a dollar sign.
-    /// The replacement stops soon after the result has reached `limit`. The caller sees from the length that
-    /// it is incomplete. Unit: bytes.
+    /// Stops soon after the result exceeds `limit` bytes, so a longer result may be incomplete.
     /// Source: Go Regexp.ReplaceAllString.
     package func replaceAll(_ text: String, with template: String, limit: Int = .max) -> String {
         withBytes(text) { bytes in
@@ -45,7 +44,7 @@ extension Regexp {
         }
     }
 
-    /// The parts of a text between the matches: all if `limit` is negative, otherwise at most `limit`, with
+    /// The parts of a string between the matches: all if `limit` is negative, otherwise at most `limit`, with
     /// the rest of the text in the last one.
     /// Source: Go Regexp.Split.
     package func split(_ text: String, limit: Int = -1) -> [String] {
@@ -164,7 +163,8 @@ private struct ReplacementTemplate {
         return names.indices.filter { names[$0].utf8.elementsEqual(name.utf8) }
     }
 
-    /// Appends the replacement of a match. Returns: false if it would pass the limit.
+    /// Appends the replacement of a match.
+    /// - Returns: `false` if it would pass the limit.
     func append(_ text: UnsafeRawBufferPointer, _ spans: [Int], to out: inout [UInt8], limit: Int) -> Bool {
         for piece in pieces {
             switch piece {

@@ -2,7 +2,7 @@ internal import CRE2
 
 /// A regular expression with Go's syntax and rules, matched in linear time. Immutable and thread-safe.
 ///
-/// Texts are UTF-8; positions are byte offsets.
+/// Strings are UTF-8; positions are byte offsets.
 package final class Regexp: Sendable {
     package let pattern: String
     /// The names of the capturing groups, empty for those without a name; the first stands for the whole
@@ -10,20 +10,20 @@ package final class Regexp: Sendable {
     package let groupNames: [String]
     // Safe: created in init, freed in deinit, and never changed between them. RE2's matching is thread-safe.
     private nonisolated(unsafe) let handle: OpaquePointer
-    /// If true, the empty text does not match.
+    /// If true, the empty string does not match.
     private let needsCharacter: Bool
     /// Whether it has a large class or an unlimited repetition, so that its matches cannot be listed.
     package let hasWildcard: Bool
-    /// What each text has if it matches as a whole. Never empty.
+    /// Substrings that a string must contain to match the whole pattern. Never empty.
     package let requiredTexts: [RequiredText]
 
-    /// The maximum memory of a compiled pattern with its caches, tried in turn. Unit: bytes. Almost every
-    /// pattern fits the first; large repetitions of Unicode classes need the second.
+    /// The memory limits for a compiled pattern and its caches in bytes, tried in order. Almost every pattern
+    /// fits the first; large repetitions of Unicode classes need the second.
     private static let memory: [Int64] = [8 << 20, 64 << 20]
 
-    /// Checks a pattern. A plain one is compiled only at its first use, which for the patterns of many
-    /// silences never comes.
-    /// Throws: `RegexpError` with Go's text.
+    /// Validates a pattern. A simple pattern is compiled lazily on first use, because the patterns of many
+    /// silences are never used.
+    /// - Throws: `RegexpError` with Go's error message.
     package init(_ pattern: String) throws(RegexpError) {
         self.pattern = pattern
         let tree: RegexpNode
@@ -40,13 +40,13 @@ package final class Regexp: Sendable {
 
     deinit { am_re2_free(handle) }
 
-    /// Whether RE2 takes the pattern, which `init` promises.
+    /// Whether RE2 can compile the pattern. This should be true for every pattern that `init` accepts.
     package var compiles: Bool {
         var isTooLarge = false
         return am_re2_failure(handle, &isTooLarge) == nil
     }
 
-    /// Hands a pattern that Go accepts to RE2.
+    /// Creates the RE2 object for a pattern that Go accepts.
     private static func makeHandle(
         _ rewritten: [UInt8], _ original: UnsafeBufferPointer<UInt8>
     ) throws(RegexpError) -> OpaquePointer {
@@ -61,8 +61,8 @@ package final class Regexp: Sendable {
         throw RegexpError(.tooLarge, original)
     }
 
-    /// Whether a pattern has nothing that could be too large or unknown for RE2: it is short, and has no
-    /// counts, Unicode classes, quotations or names.
+    /// Whether RE2 is certain to accept the pattern: it is short, and has no counted repetitions, Unicode
+    /// classes, `\Q…\E` or named groups.
     private static func isPlain(_ pattern: UnsafeBufferPointer<UInt8>) -> Bool {
         pattern.count <= 256
             && pattern.indices.dropFirst().allSatisfy { next in
@@ -78,8 +78,7 @@ package final class Regexp: Sendable {
         withBytes(text) { matchesWhole($0) }
     }
 
-    /// Whether the whole text matches.
-    /// The text is in UTF-8.
+    /// Whether the whole UTF-8 text matches.
     package func matchesWhole(_ text: UnsafeRawBufferPointer) -> Bool {
         !(text.isEmpty && needsCharacter) && am_re2_full(handle, text.baseAddress, text.count)
     }
@@ -89,8 +88,7 @@ package final class Regexp: Sendable {
         withBytes(text) { matches($0) }
     }
 
-    /// Whether the text matches anywhere.
-    /// The text is in UTF-8.
+    /// Whether the UTF-8 text matches anywhere.
     package func matches(_ text: UnsafeRawBufferPointer) -> Bool {
         am_re2_find(handle, text.baseAddress, text.count, 0, nil, 0)
     }
@@ -103,8 +101,10 @@ package final class Regexp: Sendable {
         }
     }
 
-    /// Finds the leftmost match that begins at or after `from`. Returns: whether there is one.
-    /// `spans` receives begin and end of the whole match and of each group, −1 for a group that took no part.
+    /// Finds the leftmost match that begins at or after `from`.
+    /// - Parameter spans: Receives the start and end of the whole match and of each group, or −1 for a group
+    ///   that did not participate.
+    /// - Returns: Whether there is a match.
     package func find(_ text: UnsafeRawBufferPointer, from: Int, spans: inout [Int]) -> Bool {
         guard from >= 0 && from <= text.count else { return false }
         let groups = groupNames.count
@@ -126,8 +126,8 @@ package final class Regexp: Sendable {
 
 /// Where a regular expression matched.
 package struct RegexpMatch: Sendable, Equatable {
-    /// Begin and end of the whole match and of each group in turn, −1 for a group that took no part. Unit:
-    /// bytes.
+    /// The start and end byte offsets of the whole match and of each group, or −1 for a group that did not
+    /// participate.
     package let spans: [Int]
 
     package var range: Range<Int> { spans[0]..<spans[1] }

@@ -1,13 +1,13 @@
 /// A pattern that Go rejects.
 package struct RegexpError: Error, Sendable, Equatable, CustomStringConvertible {
-    /// Go's error text, ``error parsing regexp: KIND: `FRAGMENT` ``.
+    /// Go's error message, ``error parsing regexp: KIND: `FRAGMENT` ``.
     package let text: String
 
     package init(text: String) { self.text = text }
 
     package var description: String { text }
 
-    /// The kinds of errors, with Go's texts.
+    /// The kinds of errors, with Go's error messages.
     /// Source: Go regexp/syntax ErrorCode.
     enum Kind: String {
         case invalidClassRange = "invalid character class range"

@@ -2,7 +2,7 @@
 /// are few.
 indirect enum RegexpNode {
     case empty
-    /// These scalars in sequence; without regard to case if `folds`.
+    /// These scalars in sequence; case-insensitive if `folds` is set.
     case literal([UInt32], folds: Bool)
     /// One scalar of a short list.
     case oneOf([UInt32])
@@ -17,11 +17,11 @@ indirect enum RegexpNode {
     case capture(RegexpNode)
     case sequence([RegexpNode])
     case alternatives([RegexpNode])
-    /// `maximum` nil: unlimited.
+    /// `maximum` is nil for an unbounded repetition.
     case repetition(RegexpNode, minimum: Int, maximum: Int?)
 }
 
-/// A part of a pattern with the measures that Go limits.
+/// A part of a pattern, with the complexity measures that Go limits.
 struct RegexpPiece {
     var node: RegexpNode
     /// The number of nodes from here to the deepest leaf.

@@ -1,6 +1,6 @@
 // Classes.
 extension RegexpParser {
-    /// The limit on the scalars that a class may have to be kept as a list.
+    /// The maximum number of scalars in a class that is stored as a list.
     private static let listed = 16
 
     /// Consumes `[…]`.
@@ -47,7 +47,8 @@ extension RegexpParser {
         return value
     }
 
-    /// Consumes a class within a class, such as `[:alpha:]`, `\d` or `\pL`. Returns: whether there was one.
+    /// Consumes a class within a class, such as `[:alpha:]`, `\d` or `\pL`.
+    /// - Returns: Whether there was one.
     private mutating func classInBrackets() throws(RegexpError) -> Bool {
         guard let first = peek(), let second = peek(1) else { return false }
         if first == UInt8(ascii: "[") && second == UInt8(ascii: ":") { return try posixClass() }
@@ -67,7 +68,8 @@ extension RegexpParser {
         "word", "xdigit",
     ]
 
-    /// Consumes `[:name:]`. Returns: false if it is not closed, so that the bracket is a literal.
+    /// Consumes `[:name:]`.
+    /// - Returns: `false` if it is not closed, so that the bracket is a literal.
     private mutating func posixClass() throws(RegexpError) -> Bool {
         var end = position + 2
         while true {
@@ -84,7 +86,8 @@ extension RegexpParser {
         return true
     }
 
-    /// Consumes `\pN`, `\p{Name}` or their negation. Returns: always true.
+    /// Consumes `\pN`, `\p{Name}` or their negation.
+    /// - Returns: Always true.
     mutating func unicodeClass(inBrackets: Bool) throws(RegexpError) -> Bool {
         let start = position
         var isNegated = peek(1) == UInt8(ascii: "P")
@@ -109,7 +112,7 @@ extension RegexpParser {
             throw RegexpError(.invalidClassRange, bytes[start..<position])
         }
         if inBrackets {
-            // RE2 has no nested classes but these two forms, so a negated list must be one of them.
+            // RE2 cannot nest `[^…]` inside a class, so the complement is inserted directly.
             rewrite(from: start, as: isNegated ? content.negated : content.plain)
         } else {
             rewrite(from: start, as: (isNegated ? "[^" : "[") + content.plain + "]")

@@ -1,4 +1,4 @@
-/// Parses Go's regular expressions. Rejects what Go rejects, with Go's error texts, and rewrites the few
+/// Parses Go's regular expressions. Rejects what Go rejects, with Go's error messages, and rewrites the few
 /// forms that RE2 lacks.
 /// Source: Go regexp/syntax.
 struct RegexpParser {
@@ -27,8 +27,7 @@ struct RegexpParser {
     var rewritten: [UInt8] = []
     var copied = 0
 
-    /// Creates a parser of a buffer that must outlive it.
-    /// The pattern is in UTF-8.
+    /// Creates a parser for a UTF-8 pattern. The buffer must outlive the parser.
     init(_ bytes: UnsafeBufferPointer<UInt8>) { self.bytes = bytes }
 
     mutating func parse() throws(RegexpError) -> RegexpNode {
@@ -198,8 +197,8 @@ extension RegexpParser {
 
 // Repetition.
 extension RegexpParser {
-    /// Repeats the last piece. The operator began at `start`; `after` is set if it directly follows another
-    /// operator that began there.
+    /// Applies the repetition operator at `start` to the last piece.
+    /// - Parameter after: The position of a repetition operator directly before this one, which is an error.
     private mutating func repeatLast(
         _ minimum: Int, _ maximum: Int?, from start: Int, after: Int?
     ) throws(RegexpError) {
@@ -217,7 +216,8 @@ extension RegexpParser {
         push(repeated)
     }
 
-    /// Consumes `{n}`, `{n,}` or `{n,m}`, or a literal brace. Returns: whether it was a repetition.
+    /// Consumes `{n}`, `{n,}` or `{n,m}`, or a literal brace.
+    /// - Returns: Whether it was a repetition.
     private mutating func braces(after: Int?) throws(RegexpError) -> Bool {
         let start = position
         guard let (minimum, maximum, end) = counts() else {
@@ -247,8 +247,8 @@ extension RegexpParser {
         return (minimum, maximum, end + 1)
     }
 
-    /// A decimal number without leading zeros, and the position after it. A number with many digits is only
-    /// known to be too large.
+    /// Parses a decimal number without leading zeros, and returns it with the position after it. The value is
+    /// capped at 2^30, which is far above any valid count.
     private func count(at start: Int) -> (value: Int, end: Int)? {
         var end = start
         var value = 0

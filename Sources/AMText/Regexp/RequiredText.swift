@@ -1,13 +1,14 @@
-/// A text that every match of a pattern has. An index can look for it in place of running the pattern.
+/// A substring that every match of a pattern contains. An index can search for it instead of running the
+/// pattern.
 package struct RequiredText: Sendable, Hashable {
-    /// The maximum length of the text. A longer one tells values apart no better. Unit: bytes.
+    /// The maximum length of an infix, in bytes. A longer one would not be more selective.
     private static let longest = 32
 
     package let bytes: [UInt8]
-    /// If not, it may be anywhere in a match.
+    /// Whether a match must start with the bytes. Otherwise they may be anywhere in it.
     package let isPrefix: Bool
 
-    /// What is known of a pattern that requires nothing.
+    /// The empty prefix, for a pattern that requires no substring.
     package static let nothing = RequiredText(prefix: "")
 
     init(prefix: String) { (bytes, isPrefix) = (Array(prefix.utf8), true) }

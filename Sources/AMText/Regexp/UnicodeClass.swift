@@ -7,7 +7,7 @@ enum UnicodeClass {
         let negated: String
     }
 
-    /// The class of a name. Case, blanks, hyphens and underscores make no difference.
+    /// The class of a name. Case, spaces, hyphens and underscores make no difference.
     static func content(_ name: String) -> Content? {
         var key = ""
         for scalar in name.unicodeScalars where scalar != " " && scalar != "-" && scalar != "_" {

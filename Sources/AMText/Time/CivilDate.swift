@@ -41,7 +41,7 @@ package struct CivilDate: Hashable, Sendable {
         self.init(daysSinceEpoch: first.daysSinceEpoch + bounded(day) - 1)
     }
 
-    /// The distance from 1970-01-01. Unit: days.
+    /// The number of days since 1970-01-01.
     /// The magnitude of the year must be below 2^50.
     /// Source: Howard Hinnant, "chrono-compatible low-level date algorithms", days_from_civil.
     package var daysSinceEpoch: Int {
@@ -70,8 +70,7 @@ package struct CivilDate: Hashable, Sendable {
     /// Whether the year has a 29th of February.
     package static func isLeap(year: Int) -> Bool { year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) }
 
-    /// Unit: days.
-    /// The month must be from 1 to 12.
+    /// Returns the number of days in a month, which must be from 1 to 12.
     package static func daysInMonth(year: Int, month: Int) -> Int {
         switch month {
         case 2: isLeap(year: year) ? 29 : 28

@@ -9,7 +9,7 @@ package struct CivilTime: Hashable, Sendable {
     package var second: Int
     /// 0 … 999,999,999.
     package var nanosecond: Int
-    /// The offset from UTC. Unit: seconds east.
+    /// The offset, in seconds east of UTC.
     package var offsetSeconds: Int
     /// The day of the week; Sunday is 0.
     package var weekday: Int

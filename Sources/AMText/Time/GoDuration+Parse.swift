@@ -1,16 +1,16 @@
 extension GoDuration {
     /// Parses Go's syntax: a signed sequence of decimal numbers, each with a unit `ns us µs ms s m h`, or
     /// plain `0`.
-    /// Throws: Go's error text, `time: missing unit in duration "90"`.
     /// Source: Go time.ParseDuration.
+    /// - Throws: Go's error message, `time: missing unit in duration "90"`.
     package static func parse(_ text: String) throws(TimeError) -> GoDuration {
         var reader = DurationReader(text: Array(text.utf8), style: .go)
         return try reader.read()
     }
 
     /// Parses the syntax of the command line: Go's, with days `d` and weeks `w`.
-    /// Throws: Go's error text, which quotes the value unchanged.
     /// Source: xhit/go-str2duration ParseDuration, which kingpin uses.
+    /// - Throws: Go's error message, which quotes the value unchanged.
     package static func parseFlag(_ text: String) throws(TimeError) -> GoDuration {
         var reader = DurationReader(text: Array(text.utf8), style: .flag)
         return try reader.read()
@@ -52,7 +52,7 @@ private struct DurationReader {
         return GoDuration(nanoseconds: Int64(total))
     }
 
-    /// Reads one number with its unit. Unit: nanoseconds, at most `limit`.
+    /// Reads one number with its unit, and returns it in nanoseconds. The result is at most `limit`.
     private mutating func readTerm() throws(TimeError) -> UInt64 {
         let start = at
         guard var value = readWhole() else { throw invalid }

@@ -7,9 +7,9 @@ extension GoDuration {
 
     /// Parses the syntax of the configuration file: `0`, or whole numbers with units `y w d h m s ms`,
     /// largest first, each at most once.
-    /// Throws: `empty duration string`, `not a valid duration string: "x"`, `unknown unit "us" in duration
-    /// "30us"`, `duration out of range`.
     /// Source: prometheus/common model.ParseDuration.
+    /// - Throws: `empty duration string`, `not a valid duration string: "x"`, `unknown unit "us" in duration
+    ///   "30us"`, `duration out of range`.
     package static func parsePrometheus(_ text: String) throws(TimeError) -> GoDuration {
         if text == "0" { return .zero }
         if text.isEmpty { throw TimeError("empty duration string") }

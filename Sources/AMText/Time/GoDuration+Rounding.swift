@@ -24,8 +24,8 @@ extension GoDuration {
 
     /// The duration as a floating-point number of units, e.g. hours. Whole units and the remainder are
     /// divided separately for the best precision.
-    /// - Parameter unit: In nanoseconds, positive.
     /// Source: Go time.Duration.Hours, Minutes, Seconds.
+    /// - Parameter unit: In nanoseconds, positive.
     package func inParts(of unit: Int64) -> Double {
         Double(nanoseconds / unit) + Double(nanoseconds % unit) / Double(unit)
     }

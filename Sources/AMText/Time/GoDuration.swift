@@ -30,13 +30,13 @@ package struct GoDuration: Hashable, Comparable, Sendable {
 
     @inlinable
     package static func < (a: GoDuration, b: GoDuration) -> Bool { a.nanoseconds < b.nanoseconds }
-    /// Saturates.
+    /// Adds two durations; saturates on overflow.
     @inlinable
     package static func + (a: GoDuration, b: GoDuration) -> GoDuration {
         let (v, o) = a.nanoseconds.addingReportingOverflow(b.nanoseconds)
         return GoDuration(nanoseconds: o ? (a.nanoseconds < 0 ? .min : .max) : v)
     }
-    /// Saturates.
+    /// Multiplies a duration; saturates on overflow.
     @inlinable
     package static func * (a: GoDuration, n: Int64) -> GoDuration {
         let (v, o) = a.nanoseconds.multipliedReportingOverflow(by: n)

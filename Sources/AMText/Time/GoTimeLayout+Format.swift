@@ -65,7 +65,7 @@ extension GoTimeLayout {
         }
     }
 
-    /// Appends a number, padded with zeros to `digits` and then with blanks to `blanksTo`.
+    /// Appends a number, padded with zeros to `digits` and then with spaces to `blanksTo`.
     private static func number(_ value: Int, _ digits: Int, blanksTo: Int = 0, to out: inout [UInt8]) {
         var edge = 10
         for width in 1..<max(blanksTo, 1) {

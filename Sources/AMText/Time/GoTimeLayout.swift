@@ -55,7 +55,7 @@ package struct GoTimeLayout: Sendable {
         GoTimeLayout("2006-01-02T15:04:05." + String(repeating: "0", count: fractionDigits) + "Z07:00")
     }
 
-    /// Splits a layout into its elements; every text is a valid layout.
+    /// Splits a layout into its elements; every string is a valid layout.
     package init(_ text: String) { self.init(Array(text.utf8), text: text) }
 
     /// Splits the bytes of a layout, which need not be UTF-8, into its elements.
@@ -97,14 +97,14 @@ package struct GoTimeLayout: Sendable {
         }
     }
 
-    /// An entry that begins with another one comes before it.
+    /// The first match wins, so each entry comes before any entry that is its prefix.
     private static let numbers: [(String, Piece)] = [
         ("01", .zeroMonth), ("02", .zeroDay), ("03", .zeroHour12), ("04", .zeroMinute), ("05", .zeroSecond),
         ("06", .year), ("002", .zeroYearDay), ("15", .hour), ("1", .numericMonth), ("2006", .longYear),
         ("2", .day), ("3", .hour12), ("4", .minute), ("5", .second), ("PM", .upperPM), ("pm", .lowerPM),
     ]
 
-    /// An entry that begins with another one comes before it.
+    /// The first match wins, so each entry comes before any entry that is its prefix.
     private static let offsets: [(String, Piece)] = ["Z", "-"].flatMap { sign -> [(String, Piece)] in
         func offset(_ colons: Bool, _ minutes: Bool, _ seconds: Bool) -> Piece {
             let form = Offset(hasZ: sign == "Z", hasColons: colons, hasMinutes: minutes, hasSeconds: seconds)

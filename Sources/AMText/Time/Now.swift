@@ -1,4 +1,4 @@
-/// A time of the steady clock, which never jumps. Unit: nanoseconds since an arbitrary start.
+/// A reading of the steady (monotonic) clock, in nanoseconds since an arbitrary point.
 @usableFromInline
 package struct SteadyTime: Hashable, Comparable, Sendable {
     @usableFromInline package var nanoseconds: Int64

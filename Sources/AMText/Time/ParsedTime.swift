@@ -1,7 +1,7 @@
-/// A moment that was parsed from a text, with the text's offset from UTC.
+/// A parsed time, with the UTC offset that the input specified.
 package struct ParsedTime: Sendable, Hashable {
     package var moment: Timestamp
-    /// Unit: seconds east of UTC.
+    /// The offset, in seconds east of UTC.
     package var offsetSeconds: Int
     /// The zone's abbreviation if the text had one; `UTC` for UTC; empty for a numeric offset.
     package var abbreviation: String

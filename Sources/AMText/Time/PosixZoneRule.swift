@@ -1,7 +1,7 @@
 /// The rule of a POSIX `TZ` string, such as `CET-1CEST,M3.5.0,M10.5.0/3`, which is at the end of TZif files.
 /// Source: RFC 9636 §3.3; IEEE Std 1003.1 §8.3; Go time.tzset.
 struct PosixZoneRule: Sendable, Hashable {
-    /// The time of the year at which summer time begins or ends.
+    /// The time of the year at which daylight saving time begins or ends.
     struct Change: Sendable, Hashable {
         enum Day: Sendable, Hashable {
             /// `J60`: 1 … 365, not counting the leap day.
@@ -12,10 +12,10 @@ struct PosixZoneRule: Sendable, Hashable {
             case weekday(month: Int, week: Int, weekday: Int)
         }
         var day: Day
-        /// Unit: seconds after local midnight; −167 … 167 hours.
+        /// The seconds after local midnight, from −167 to 167 hours.
         var secondOfDay: Int
 
-        /// The time as an offset into a year. Unit: seconds since the year's first midnight, local time.
+        /// The time of the change, in seconds since the start of the year in local time.
         func secondOfYear(_ year: Int) -> Int {
             let first = CivilDate(year: year, month: 1, day: 1).daysSinceEpoch
             let dayOfYear: Int
@@ -33,7 +33,7 @@ struct PosixZoneRule: Sendable, Hashable {
         }
     }
 
-    /// Summer time and when it begins and ends.
+    /// Daylight saving time and when it begins and ends.
     struct Summer: Sendable, Hashable {
         var kind: Zone.Kind
         var begin: Change
@@ -44,7 +44,7 @@ struct PosixZoneRule: Sendable, Hashable {
     var summer: Summer?
 
     /// The period around a moment in which the offset does not change.
-    /// If there is summer time, the period ends at the end of the year (UTC) at the latest.
+    /// If there is daylight saving time, the period ends at the end of the year (UTC) at the latest.
     func period(at seconds: Int64, notBefore: Int64) -> Zone.Period {
         guard let summer else { return period(of: standard, from: notBefore, to: .max) }
         let moment = Timestamp(seconds: seconds)
@@ -58,7 +58,7 @@ struct PosixZoneRule: Sendable, Hashable {
         var outside = standard
         var inside = summer.kind
         if second < first {
-            // In the southern hemisphere, summer time includes the new year.
+            // In the southern hemisphere, daylight saving time includes the new year.
             swap(&first, &second)
             swap(&outside, &inside)
         }
@@ -127,7 +127,7 @@ extension PosixZoneRule {
             return range.contains(value) ? value : nil
         }
 
-        /// Reads `[+-]hh[:mm[:ss]]`. Unit: seconds.
+        /// Reads `[+-]hh[:mm[:ss]]` and returns it in seconds.
         mutating func offset() -> Int? {
             let isNegative = skip("-")
             if !isNegative { _ = skip("+") }

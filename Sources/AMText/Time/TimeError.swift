@@ -1,6 +1,6 @@
 /// Text that is not a valid time, duration or time zone.
 package struct TimeError: Error, Sendable, Equatable, CustomStringConvertible {
-    /// Go's error text.
+    /// Go's error message.
     package let text: String
 
     package init(_ text: String) { self.text = text }

@@ -53,7 +53,8 @@ extension TimeReader {
         return try signedNumber(4)
     }
 
-    /// Parses digits with an optional sign; no digits are 0, anything else is nil.
+    /// Parses digits with an optional sign. Returns 0 if there are no digits, and nil for any other
+    /// character.
     private static func signed(_ bytes: ArraySlice<UInt8>) -> Int? {
         var rest = bytes
         let isNegative = rest.first == UInt8(ascii: "-")
@@ -76,7 +77,7 @@ extension TimeReader {
         return count
     }
 
-    /// Reads a separator and a fraction, of which nine digits count. Unit: nanoseconds.
+    /// Reads a separator and a fraction, and returns it in nanoseconds. Digits after the ninth are ignored.
     mutating func fraction(_ digits: Int) throws(Mismatch) -> Int {
         guard text[at] == UInt8(ascii: ".") || text[at] == UInt8(ascii: ",") else { throw .mismatch }
         let counted = min(digits, 9)
@@ -87,8 +88,8 @@ extension TimeReader {
         return value
     }
 
-    /// Finds the name at the position in a list, without regard to case. Compares only the first `prefix`
-    /// letters if it is set.
+    /// Finds the name at the position in a list, ignoring case. Compares only the first `prefix` letters if
+    /// it is set.
     mutating func name(of names: [String], prefix: Int?) throws(Mismatch) -> Int {
         for (index, name) in names.enumerated() {
             let wanted = Array(prefix.map { name.utf8.prefix($0) } ?? name.utf8[...])
@@ -128,7 +129,7 @@ extension TimeReader {
             guard isDigit(place) && isDigit(place + 1) else { throw .mismatch }
             values[i] = digit(place) * 10 + digit(place + 1)
         }
-        // Go accepts offsets of 24 hours or 60 minutes, because some people write them.
+        // Go accepts offsets of 24 hours or 60 minutes, because they occur in practice.
         if values[2] > 60 { throw .outOfRange("time zone offset second") }
         if values[1] > 60 { throw .outOfRange("time zone offset minute") }
         if values[0] > 24 { throw .outOfRange("time zone offset hour") }

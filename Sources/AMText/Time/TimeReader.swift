@@ -1,4 +1,4 @@
-/// Parses one text with one layout.
+/// Parses one string with one layout.
 struct TimeReader {
     let text: [UInt8]
     let layout: GoTimeLayout
@@ -55,7 +55,7 @@ struct TimeReader {
         return try finished()
     }
 
-    /// Skips a literal; a blank in it matches any number of blanks.
+    /// Skips a literal; a space in it matches any number of spaces.
     private mutating func skip(_ literal: [UInt8]) throws(TimeError) {
         var i = 0
         let blank = UInt8(ascii: " ")

@@ -10,9 +10,10 @@ extension Timestamp {
         "2006-01-02 15:04:05Z07:00", "2006-01-02",
     ].map { GoTimeLayout($0) }
 
-    /// Parses a time like the API does; an empty text is the epoch.
-    /// Throws: the error of the last layout, `parsing time "x" as "2006-01-02": cannot parse "x" as "2006"`.
+    /// Parses a time like the API does; an empty string is the epoch.
     /// Source: go-openapi/strfmt ParseDateTime.
+    /// - Throws: The error of the last layout, `parsing time "x" as "2006-01-02": cannot parse "x" as
+    ///   "2006"`.
     package static func parseAPI(_ text: String) throws(TimeError) -> ParsedTime {
         var text = text
         if let quick = text.withUTF8({ parseRFC3339(UnsafeRawBufferPointer($0)) }) { return quick }
@@ -20,7 +21,7 @@ extension Timestamp {
     }
 
     /// Parses the bytes of a time like the API does.
-    /// Throws: as for a text.
+    /// - Throws: The error of the last layout.
     package static func parseAPI(_ bytes: UnsafeRawBufferPointer) throws(TimeError) -> ParsedTime {
         if let quick = parseRFC3339(bytes) { return quick }
         return try parseAPILayouts(Array(bytes))
@@ -94,7 +95,7 @@ extension Timestamp {
         return hour < 24 && minute < 60 && second < 60 ? (hour * 60 + minute) * 60 + second : nil
     }
 
-    /// The offset at the end of the text. Unit: seconds east.
+    /// Parses the offset at the end of the input, in seconds east of UTC.
     private static func offset(_ bytes: UnsafeRawBufferPointer, at: Int) -> Int? {
         let sign = bytes[at]
         if sign == UInt8(ascii: "Z") { return bytes.count == at + 1 ? 0 : nil }

@@ -1,6 +1,6 @@
 extension Timestamp {
     /// Appends the API's format, `2006-01-02T15:04:05.000Z07:00`: milliseconds are truncated, and UTC is `Z`.
-    /// Unit: `offsetSeconds` in seconds east. Source: go-openapi/strfmt RFC3339Millis.
+    /// `offsetSeconds` is in seconds east of UTC. Source: go-openapi/strfmt RFC3339Millis.
     package func appendAPI(to out: inout [UInt8], offsetSeconds: Int = 0) {
         appendRFC3339(to: &out, fractionDigits: 3, offsetSeconds: offsetSeconds)
     }

@@ -4,7 +4,7 @@
 package struct Timestamp: Hashable, Sendable {
     /// Whole seconds since 1970-01-01T00:00:00Z, negative before it.
     @usableFromInline package var seconds: Int64
-    /// The fraction of the second. Unit: nanoseconds, 0 ..< 1,000,000,000.
+    /// The fraction of the second, in 0 ..< 1,000,000,000.
     @usableFromInline package var nanoseconds: Int32
 
     @inlinable
@@ -31,7 +31,7 @@ extension Timestamp: Comparable {
 }
 
 extension Timestamp {
-    /// The seconds saturate.
+    /// Adds a duration; the seconds saturate on overflow.
     @inlinable
     package static func + (a: Timestamp, d: GoDuration) -> Timestamp {
         let (q, r) = d.nanoseconds.quotientAndRemainder(dividingBy: 1_000_000_000)
@@ -50,7 +50,7 @@ extension Timestamp {
         )
     }
 
-    /// The seconds saturate.
+    /// Subtracts a duration; the seconds saturate on overflow.
     @inlinable
     package static func - (a: Timestamp, d: GoDuration) -> Timestamp {
         a + GoDuration(nanoseconds: 0 &- d.nanoseconds)

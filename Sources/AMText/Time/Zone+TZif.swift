@@ -1,7 +1,7 @@
 extension Zone {
     /// Parses a TZif file, versions 1 to 4.
-    /// Throws: `malformed time zone information` for anything else.
     /// Source: RFC 9636; Go time.LoadLocationFromTZData.
+    /// - Throws: `malformed time zone information` for anything else.
     package init(name: String, tzif bytes: [UInt8]) throws(TimeError) {
         guard let table = TZifReader(bytes: bytes).table() else {
             throw TimeError("malformed time zone information")
@@ -12,8 +12,8 @@ extension Zone {
 
 /// Parses a TZif file. Every length in it is compared with the file's length before it is used.
 private struct TZifReader {
-    /// The limit on the length of an abbreviation. Without it, one without an end would be read again for
-    /// each kind.
+    /// The maximum length of an abbreviation. Without a limit, an unterminated abbreviation would be scanned
+    /// to the end of the table once for each kind of local time.
     static let longestAbbreviation = 64
 
     let bytes: [UInt8]
@@ -102,7 +102,7 @@ private struct TZifReader {
         return table
     }
 
-    /// The rule between the two line ends after the second block; nil if it is missing or malformed.
+    /// The rule between the two line endings after the second block; nil if it is missing or malformed.
     private func footer(at start: Int) -> PosixZoneRule? {
         guard start < bytes.count, bytes[start] == UInt8(ascii: "\n") else { return nil }
         let rest = bytes[(start + 1)...]

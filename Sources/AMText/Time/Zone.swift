@@ -4,7 +4,7 @@ package struct Zone: Sendable {
     package let name: String
     /// Never empty.
     let kinds: [Kind]
-    /// When the offset changes. Unit: seconds since the epoch. Strictly ascending.
+    /// When the offset changes, in seconds since the epoch. Strictly ascending.
     let transitions: [Int64]
     /// One for each transition, an index into `kinds`.
     let kindAfterTransition: [UInt8]
@@ -15,7 +15,7 @@ package struct Zone: Sendable {
 
     /// One kind of local time.
     struct Kind: Sendable, Hashable {
-        /// Unit: seconds east.
+        /// The offset, in seconds east of UTC.
         var offsetSeconds: Int
         var isDaylightSaving: Bool
         var abbreviation: String
@@ -23,7 +23,7 @@ package struct Zone: Sendable {
 
     /// A period in which the zone's offset does not change.
     package struct Period: Sendable, Hashable {
-        /// Unit: seconds east of UTC.
+        /// The offset, in seconds east of UTC.
         package var offsetSeconds: Int
         /// E.g. `CEST`; `+03` in zones without letters.
         package var abbreviation: String
@@ -45,7 +45,7 @@ package struct Zone: Sendable {
     }
 
     /// The content of a TZif file.
-    /// Its properties mean the same as those of `Zone`.
+    /// The properties have the same meaning as in `Zone`.
     struct Table {
         var kinds: [Kind] = []
         var transitions: [Int64] = []
@@ -75,7 +75,7 @@ package struct Zone: Sendable {
     /// Whether the offset never changes.
     package var isFixed: Bool { transitions.isEmpty && footer == nil }
 
-    /// The offset at a moment. Unit: seconds east of UTC.
+    /// The offset at a moment, in seconds east of UTC.
     package func offset(at moment: Timestamp) -> Int {
         if isFixed { return kinds[firstKind].offsetSeconds }
         return period(at: moment).offsetSeconds
@@ -90,7 +90,7 @@ package struct Zone: Sendable {
     }
 
     /// The period around a moment in which the offset does not change. Code that converts many moments can
-    /// keep it.
+    /// cache it.
     package func period(at moment: Timestamp) -> Period {
         let seconds = moment.seconds
         var low = 0
@@ -109,8 +109,8 @@ package struct Zone: Sendable {
     }
 
     /// The kind that applies before the first transition: the first kind if no transition leads to it.
-    /// Otherwise, if the first transition is to summer time, the nearest standard time listed before that
-    /// kind; otherwise the first standard time.
+    /// Otherwise, if the first transition is to daylight saving time, the nearest standard time listed before
+    /// that kind; otherwise the first standard time.
     /// Source: Go time.Location.lookupFirstZone.
     private static func firstKind(_ table: Table) -> Int {
         if !table.kindAfterTransition.contains(0) { return 0 }

@@ -33,8 +33,8 @@ package struct ZoneDatabase: Sendable {
 
     /// Finds a zone by name: `UTC` or empty for UTC, `Local` for the server's zone, otherwise a name such as
     /// `Europe/Berlin`.
-    /// Throws: `unknown time zone X`, `time: invalid location name`, `malformed time zone information`.
     /// Source: Go time.LoadLocation.
+    /// - Throws: `unknown time zone X`, `time: invalid location name`, `malformed time zone information`.
     package func zone(named name: String) throws(TimeError) -> Zone {
         switch name {
         case "", "UTC": return .utc

@@ -9,8 +9,8 @@ package enum AddressMask {
         return "\(text[..<start])xxxxx\(text[at...])"
     }
 
-    /// The error text without the parts of the URL that it quotes. Names of template functions stay, because
-    /// they are not secret, and so do percent escapes, which reveal little.
+    /// The error message without the parts of the URL that it quotes. Names of template functions stay,
+    /// because they are not secret, and so do percent escapes, which reveal little.
     package static func withoutQuotes(_ words: String) -> String {
         var out = ""
         var rest = Substring(words)

@@ -1,6 +1,6 @@
 extension GoURL {
     /// Parses an absolute URL or a relative reference.
-    /// Throws: `URLError` with Go's error text.
+    /// - Throws: `URLError` with Go's error message.
     package init(parsing text: String) throws(URLError) {
         let hash = text.utf8.firstIndex(of: UInt8(ascii: "#"))
         let beforeHash = String(text[..<(hash ?? text.endIndex)])

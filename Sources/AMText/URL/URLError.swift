@@ -1,6 +1,6 @@
 /// Text that is not a valid URL.
 package struct URLError: Error, Sendable, Equatable, CustomStringConvertible {
-    /// Go's error text, e.g. `parse "http://[::1": missing ']' in host`.
+    /// Go's error message, e.g. `parse "http://[::1": missing ']' in host`.
     package let text: String
     /// The text without the operation and the URL, for callers that must not show the URL.
     package let reason: String
@@ -12,7 +12,7 @@ package struct URLError: Error, Sendable, Equatable, CustomStringConvertible {
         text = "parse \(Quote.quote(url)): \(reason.text)"
     }
 
-    /// The reason, with Go's text.
+    /// The reason, with Go's error message.
     struct Reason: Error, Equatable {
         let text: String
 

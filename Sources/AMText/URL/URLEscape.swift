@@ -12,14 +12,14 @@ package enum URLEscape {
     /// Source: Go url.URL EscapedPath.
     package static func path(_ text: String) -> String { encode(text, .path) }
 
-    /// Encodes a key or value of a query, with `+` for a blank.
+    /// Encodes a key or value of a query, with `+` for a space.
     /// Source: Go url.QueryEscape.
     package static func queryComponent(_ text: String) -> String { encode(text, .queryComponent) }
 
     /// Decodes a segment of a path; nil if an escape is malformed. Invalid UTF-8 is replaced.
     /// Source: Go url.PathUnescape.
     package static func decodePathSegment(_ text: String) -> String? {
-        // Callers do not need the error text.
+        // Callers do not need the error message.
         guard let decoded = try? decode(text, .pathSegment) else { return nil }
         return GoUTF8.string(decoded)
     }
@@ -64,7 +64,7 @@ package enum URLEscape {
                 }
                 let value = UInt8(high << 4 | low)
                 // In a host, only the percent sign and bytes outside ASCII may be escaped; in a zone, only
-                // the percent sign, blanks and bytes that a host may contain unescaped.
+                // the percent sign, spaces and bytes that a host may contain unescaped.
                 let isPercent = value == UInt8(ascii: "%")
                 if part == .host && high < 8 && !isPercent { throw .escape(escape) }
                 if part == .zone && !isPercent && value != UInt8(ascii: " ") && mustEscape(value, .host) {
@@ -120,8 +120,8 @@ package enum URLEscape {
 
 extension URLEscape {
     /// Decodes a key or value of a query.
-    /// Throws: the error text, `invalid URL escape "%zz"`.
     /// Source: Go url.QueryUnescape.
+    /// - Throws: The error message, `invalid URL escape "%zz"`.
     package static func unescapeQuery(_ bytes: [UInt8]) throws(Malformed) -> [UInt8] {
         try bytes.withUnsafeBufferPointer { (buffer) throws(Malformed) in
             do throws(URLError.Reason) {
@@ -134,7 +134,7 @@ extension URLEscape {
 
     /// An invalid percent escape.
     package struct Malformed: Error, Sendable, Equatable {
-        /// Go's error text.
+        /// Go's error message.
         package let text: String
     }
 }

@@ -1,7 +1,7 @@
 /// Parses and encodes the parameters of a query, `a=b&c=d`.
 /// Source: Go net/url ParseQuery.
 package enum URLQuery {
-    /// The limit on the parameters of one query. Source: Go net/url urlmaxqueryparams.
+    /// The maximum number of parameters of one query. Source: Go net/url urlmaxqueryparams.
     private static let maximumParameters = 10_000
 
     /// The decoded parameters in order, without the invalid ones, and an error if there are any.
