@@ -47,9 +47,9 @@ package struct ResponseContext: Sendable {
     package var configuration: ConfigurationStatus
     /// Renders the labels of a route for a group; called only for routes that have labels.
     package var routeLabels: @Sendable (RouteLabelsRequest) -> LabelSet
-    /// The buttons whose presses do not reach this node. Whole sentences.
+    /// Warnings about buttons whose presses do not reach this node, as complete sentences.
     package var buttonWarnings: [String] = []
-    /// The senders that this node refuses. Whole sentences.
+    /// Warnings about senders that this node rejects, as complete sentences.
     package var senderWarnings: [String] = []
     package init(
         view: AlertmanagerView, now: Now, configuration: ConfigurationStatus,
@@ -64,30 +64,33 @@ package struct ResponseContext: Sendable {
 
 package enum ReloadOutcome: Sendable, Equatable {
     case done
-    /// Nothing changed; with the reason.
+    /// The reload failed for this reason, and the configuration is unchanged.
     case failed(String)
 }
 
-/// What the server must do to answer a request. Every case ends in a response.
+/// What the server must do to handle a request. Every case ends in a response.
 package indirect enum WebAction: Sendable {
     /// Send this response.
     case answer(HTTPResponse)
-    /// Take a view and send the response that is built from it, on a thread for readers: it may take long.
+    /// Get a view and send the response that is built from it. This may be slow, so it runs on a reader
+    /// thread.
     case read(@Sendable (ResponseContext) -> HTTPResponse)
-    /// Take a view and perform the returned action, on a thread for readers: decoding a body may take long.
+    /// Get a view without alerts and perform the returned action. A large body is handled on a decoder
+    /// thread, because decoding it may be slow.
     case decode(@Sendable (ResponseContext) -> WebAction)
-    /// The same, but never on the thread of the connection: templates can make much of a small body.
+    /// Like `decode`, but never on the connection's thread, because templates can be slow even for a small
+    /// body.
     case convert(@Sendable (ResponseContext) -> WebAction)
-    /// Take a view with all alerts and perform the returned action, on a thread for readers.
+    /// Get a view with all alerts and perform the returned action, on a reader thread.
     case inspect(@Sendable (ResponseContext) -> WebAction)
     /// Submit the input to the engine, then send the response that is built from the reply.
     case input(@Sendable (RequestID) -> Input, answer: @Sendable (Reply) -> HTTPResponse)
     /// Load the configuration again, then send the response. The user is for the history.
     case reload(user: String?, answer: @Sendable (ReloadOutcome) -> HTTPResponse)
-    /// Collect the numbers, take a view, then send the response, on a thread for readers.
+    /// Collect the metrics, get a view, then send the response, on a reader thread.
     case scrape(@Sendable (ResponseContext, ScrapeFacts) -> HTTPResponse)
 
-    /// The same action with each response changed.
+    /// Returns the same action with `change` applied to its response.
     package func mapAnswer(_ change: @escaping @Sendable (HTTPResponse) -> HTTPResponse) -> WebAction {
         switch self {
         case .answer(let response): .answer(change(response))
@@ -122,7 +125,7 @@ package struct RouteMatch: Sendable {
 /// What to do with a request, and how to count it.
 package struct WebRoute: Sendable {
     package var action: WebAction
-    /// The `handler` label of the HTTP metrics; nil: the request is not counted.
+    /// The `handler` label of the HTTP metrics, or nil if the request is not counted.
     package var handler: String?
     /// Whether the size of the response is counted too.
     package var countsSize: Bool

@@ -40,7 +40,7 @@ package struct WebOptions: Sendable {
     package var dialect = MatcherDialect.fallback
     /// The server's own time zone, for times that no client gave.
     @Indirect package var localZone = Zone.utc
-    /// The names of all kinds of integrations. The metrics show their counters from the start.
+    /// The names of all kinds of integrations. The metrics show their counters from startup.
     package var integrations: [String] = []
     /// The feature `receiver-name-in-metrics`.
     package var namesReceivers = false
@@ -69,13 +69,13 @@ package struct WebOptions: Sendable {
     }
 }
 
-/// Reads what is in the storage folder, which a view of the engine does not show.
+/// Reads what is in the storage directory, which a view of the engine does not show.
 package struct StorageReader: Sendable {
-    /// nil: there is no history.
+    /// Nil if there is no history.
     package var history: HistorySource?
     package var historyStats: @Sendable () -> HistoryStats? = { nil }
     package var journalWarnings: @Sendable () -> [String] = { [] }
-    /// The size of all files. Unit: bytes.
+    /// The size of all files, in bytes.
     package var size: @Sendable () -> Int = { 0 }
 
     package init() {}

@@ -8,7 +8,7 @@ struct APIRouter {
     let app: WebApp
     let request: HTTPRequest
     let target: RequestTarget
-    /// Without the prefix, still escaped.
+    /// The path without the route prefix, still percent-encoded.
     let path: String
 
     func match() -> RouteMatch {
@@ -63,7 +63,7 @@ struct APIRouter {
         return answer
     }
 
-    /// The route with the headers and the compression of this API.
+    /// Adds the CORS and cache headers of API v2 to the route's response, and compresses it if possible.
     private func marked(_ route: WebRoute, _ handler: String, _ origin: CrossOrigin) -> WebRoute {
         let hasOrigin = request.headers["Origin"] != nil
         let isGzipWanted = request.method == "GET" && Compression.isWanted(request)
@@ -75,14 +75,14 @@ struct APIRouter {
     }
 }
 
-/// A mistake in a request, with Alertmanager's error text.
+/// An invalid request, with Alertmanager's error message.
 struct APIError: Error, Equatable {
     var text: String
 }
 
 /// The forms of a UUID that the schema accepts. Source: google/uuid Parse, by go-openapi/strfmt.
 enum UUIDForm {
-    /// Whether a text is a UUID: with dashes, without, after `urn:uuid:`, or in braces; in any case.
+    /// Whether a string is a UUID: with or without dashes, after `urn:uuid:`, or in braces. Case-insensitive.
     static func isValid(_ text: String) -> Bool {
         let bytes = Array(text.utf8)
         switch bytes.count {

@@ -1,21 +1,21 @@
 internal import AMCore
 internal import AMText
 
-/// A body, or a value in it, that cannot be read.
+/// An error in decoding a body or a value in it.
 struct BodyFault: Error, Sendable, Equatable {
     /// The reason, which follows `parsing alerts body from "" failed, because `.
     var text: String
 
     init(text: String) { self.text = text }
 
-    /// Invalid JSON. If the text ends too early, the error is that of a stream.
+    /// Invalid JSON. Truncated input gets the message of Go's streaming decoder, "unexpected EOF".
     /// Source: Go encoding/json Decoder.
     init(_ error: JSONError) {
         text = error.text == "unexpected end of JSON input" ? "unexpected EOF" : error.text
     }
 
     /// A value of the wrong type.
-    /// - Parameter field: The place as Go names it; nil: the value was decoded by itself.
+    /// - Parameter field: The field path as Go reports it, or nil if Go decodes the value on its own.
     /// Source: Go encoding/json UnmarshalTypeError.
     init(found: JSONReader.Kind, at field: String? = nil, wanted: String) {
         let place = field.map { "struct field \($0)" } ?? "value"
@@ -23,7 +23,7 @@ struct BodyFault: Error, Sendable, Equatable {
     }
 }
 
-/// What the schema rejects in a body that could be read.
+/// A schema violation in a body that was decoded successfully.
 enum SchemaFault: Sendable, Equatable {
     /// `PATH in body is required`, code 602.
     case required(path: String)
@@ -54,9 +54,9 @@ enum SchemaFault: Sendable, Equatable {
 
 /// Reads the body of POST /alerts in one pass, straight into an `AlertBatchBuilder`.
 ///
-/// Keys are matched as in Go's encoding/json: in any case, of repeated ones the last counts, unknown ones are
-/// skipped. A text that is not JSON, or not a list, is rejected as a whole; an error in one alert rejects only
-/// that. Values of unknown keys may be nested 1000 deep.
+/// Keys are matched as in Go's encoding/json: matching is case-insensitive, the last duplicate wins, and
+/// unknown keys are skipped. A body that is not JSON, or not a list, is rejected as a whole. An error in one
+/// alert rejects only that alert. Values of unknown keys may be nested 1000 deep.
 ///
 /// Each method gets the body as a parameter, because a type needs an experimental feature to store a `Span`.
 struct AlertsDecoder: ~Copyable {
@@ -68,12 +68,12 @@ struct AlertsDecoder: ~Copyable {
     private var texts = ByteBuilder()
     /// The last generator URL that was found valid. The alerts of one rule arrive together and share it.
     private var validURL: [UInt8] = []
-    /// They also share their end, and often their start.
+    /// The last parsed times. The alerts of one rule also share `endsAt`, and often `startsAt`.
     private var lastStart = ReadTime()
     private var lastEnd = ReadTime()
     /// The first value that could not be read, with the index of its alert.
     private(set) var valueFault: (index: Int, fault: BodyFault)?
-    /// The first thing that the schema rejects.
+    /// The first schema violation.
     private(set) var schemaFault: SchemaFault?
 
     private typealias Block = SIMD16<UInt8>
@@ -102,7 +102,7 @@ struct AlertsDecoder: ~Copyable {
         + #"EndsAt strfmt.DateTime "json:\"endsAt,omitempty\""; "#
         + #"StartsAt strfmt.DateTime "json:\"startsAt,omitempty\"" }"#
 
-    /// Reads the body. Returns false if it is only white space.
+    /// Decodes the body. Returns false if it is only whitespace.
     mutating func decode(_ body: Body, into builder: inout AlertBatchBuilder) throws(BodyFault) -> Bool {
         skipSpace(body)
         guard at < body.count else { return false }
@@ -205,7 +205,7 @@ struct AlertsDecoder: ~Copyable {
         }
     }
 
-    /// A string that is decoded by itself. Any other value is a fault of the alert, and gives an empty text.
+    /// Decodes a string value. Any other type is recorded as an error of the alert, and gives an empty range.
     private mutating func stringValue(_ body: Body, _ current: inout Current) throws(BodyFault) -> Range<Int>
     {
         if body[at] == UInt8(ascii: "\"") { return try string(body) }
@@ -214,7 +214,7 @@ struct AlertsDecoder: ~Copyable {
         return 0..<0
     }
 
-    /// Reads a time of the API.
+    /// Decodes a timestamp. Reuses `last` without parsing if the JSON is identical.
     private mutating func time(
         _ body: Body, _ current: inout Current, after last: ReadTime
     ) throws(BodyFault) -> ReadTime {
@@ -237,7 +237,7 @@ struct AlertsDecoder: ~Copyable {
     private mutating func map(
         _ field: Field, _ body: Body, _ current: inout Current, into builder: inout AlertBatchBuilder
     ) throws(BodyFault) {
-        // Alertmanager reads annotations into a type without a name.
+        // Alertmanager decodes annotations into an anonymous struct, so its error message has no type name.
         let place = field == .labels ? "Alert.labels" : ".annotations"
         guard body[at] == UInt8(ascii: "{") else {
             let fault = BodyFault(found: try skipValue(body), at: place, wanted: "models.LabelSet")
@@ -266,7 +266,7 @@ struct AlertsDecoder: ~Copyable {
     }
 }
 
-// Parts of JSON.
+// JSON syntax.
 extension AlertsDecoder {
     private static var end: BodyFault { BodyFault(text: "unexpected EOF") }
 
@@ -285,7 +285,7 @@ extension AlertsDecoder {
         }
     }
 
-    /// Skips white space, and returns the next byte without consuming it.
+    /// Skips whitespace, and returns the next byte without consuming it.
     @inline(always)
     private mutating func peek(_ body: Body) throws(BodyFault) -> UInt8 {
         skipSpace(body)
@@ -376,7 +376,7 @@ extension AlertsDecoder {
     private static func endOfPlainASCII(_ body: Body, from start: Int) -> Int {
         var i = start
         while i + Block.scalarCount <= body.count {
-            // The optimiser makes one load of this.
+            // The optimiser turns this into a single vector load.
             let bytes = body.extracting(i..<i + Block.scalarCount)
             var block = Block()
             for lane in 0..<Block.scalarCount { block[lane] = bytes[lane] }
@@ -397,7 +397,7 @@ extension AlertsDecoder {
         return i
     }
 
-    /// The escape that a text begins with, if it is a common one for a character of ASCII.
+    /// Decodes the escape sequence at the start of `text`, if it is a common one for an ASCII character.
     private static func asciiEscape(_ text: Span<UInt8>) -> (byte: UInt8, length: Int)? {
         guard text.count >= 6, text[0] == UInt8(ascii: "\\") else { return nil }
         switch text[1] {
@@ -434,7 +434,7 @@ extension AlertsDecoder {
         return kind
     }
 
-    /// Leaves the next value to the general `JSONReader`, and moves past what it has read.
+    /// Reads the next value with the general `JSONReader`, and advances past it.
     private mutating func readValue(
         _ body: Body, _ read: (inout JSONReader) throws(JSONError) -> Void
     ) throws(BodyFault) {
@@ -459,7 +459,7 @@ extension AlertsDecoder {
         return matches(key, "generatorURL") ? .generatorURL : nil
     }
 
-    /// Whether a key equals a name of ASCII letters, in any case.
+    /// Compares a key with a name of ASCII letters, ignoring case.
     @inline(always)
     private static func matches(_ key: Span<UInt8>, _ name: String) -> Bool {
         guard key.count == name.utf8.count else { return false }

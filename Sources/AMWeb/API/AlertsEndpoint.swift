@@ -23,7 +23,7 @@ private struct AlertList: ResponseWriter {
     private let slots: [AlertSlot]
     private var next = 0
     private var writer: AlertWriter
-    /// By number of the route set; nil: not built yet.
+    /// A cache, indexed by route set. An element is nil until it is first needed.
     private var routings: [AlertRouting?]
 
     init(_ view: AlertmanagerView, _ slots: [AlertSlot], zone: Zone, at now: Timestamp) {

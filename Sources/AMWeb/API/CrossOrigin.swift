@@ -2,11 +2,12 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// What scripts on other web pages may do with the API. Source: rs/cors with Alertmanager's defaults.
+/// The CORS policy for a request: what scripts on other web pages may do with the API.
+/// Source: rs/cors with Alertmanager's defaults.
 enum CrossOrigin: Sendable, Equatable {
     /// There is neither an access file nor `--web.cors.origin`: every page may call the API, without credentials.
     case any
-    /// The access file lists this origin of the request. Its pages may do what their user may.
+    /// The access file lists the request's origin. Its pages have the rights of the signed-in user.
     case listed(String)
     /// `--web.cors.origin` matches this origin. Its pages may send any header, but not the browser's credentials.
     case matched(String)
@@ -16,10 +17,11 @@ enum CrossOrigin: Sendable, Equatable {
         request.method == "OPTIONS" && !(request.headers["Access-Control-Request-Method"] ?? "").isEmpty
     }
 
-    /// Whether a browser surely asks with a preflight before a page of another origin may send this request.
+    /// Whether every browser sends a preflight before it lets a page of another origin make this request.
     static func needsPreflight(_ request: HTTPRequest) -> Bool {
         if request.method == "DELETE" { return true }
-        // Browsers have differed in which type of a list they check, as in `application/json;, text/plain`.
+        // Browsers disagree on which type of a list they check, as in `application/json;, text/plain`, so a
+        // list does not count.
         let type = request.headers.values("Content-Type").joined(separator: ",")
         return !type.utf8.contains(UInt8(ascii: ","))
             && String(type.prefix { $0 != ";" }).trimmingWhiteSpace().equalsIgnoringASCIICase(

@@ -3,7 +3,7 @@ internal import AMCore
 internal import AMText
 
 /// GET /api/amserver/v1/explain: alerts with everything that is known about their groups.
-/// The answer is a list of `{"alert":…,"groups":[…]}`, sorted by fingerprint, with the alert as in GET
+/// The response is a list of `{"alert":…,"groups":[…]}`, sorted by fingerprint, with the alert as in GET
 /// /api/v2/alerts.
 enum ExplainEndpoint {
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
@@ -25,7 +25,7 @@ private struct ExplanationList: ResponseWriter {
     private var statuses: StatusReader
     private let resolvable: ResolvableAlerts
     private let forecaster: Forecaster
-    /// Those of the groups with several alerts, so that each is made once.
+    /// Caches the forecasts of groups with several alerts, so that each is computed once.
     private var forecasts: [GroupIndex: Forecast] = [:]
 
     init(_ context: ResponseContext, _ slots: [AlertSlot], zone: Zone) {

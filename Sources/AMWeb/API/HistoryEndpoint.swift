@@ -6,10 +6,10 @@ internal import Synchronization
 /// Reads one page of the history. It may wait for the disk.
 package typealias HistorySource = @Sendable (HistoryQuery) -> Result<HistoryPage, HistoryFailure>
 
-/// GET /api/amserver/v1/history: one page of records, or all of them as lines.
+/// GET /api/amserver/v1/history: one page of records, or all of them as newline-delimited JSON.
 enum HistoryEndpoint {
     private static let exportType = "application/x-ndjson"
-    /// The limit on the records of a page.
+    /// The maximum number of records on a page.
     private static let mostRecords = 10_000
 
     static func get(_ call: inout EndpointCall) throws(APIError) -> WebAction {
@@ -83,15 +83,16 @@ enum HistoryEndpoint {
     private struct Export {
         /// A page that was read and is not sent yet.
         var ready: HistoryPage?
-        /// Where the next page ends; nil: the export is over.
+        /// Where the next page ends, or nil if the export is over.
         var next: HistoryPosition?
         var left: Int
-        /// Collects what the pages lack.
+        /// Accumulates the time range in which records may be missing, over all pages.
         var all = HistoryPage()
     }
 
-    /// Sends a page and those after it, up to `total` records. Each is read when the client has taken the
-    /// last. The status has been sent by then, so only a last line can say that the export is incomplete.
+    /// Streams a page and those after it, up to `total` records. Each page is read once the client has
+    /// consumed the previous one. The HTTP status is already sent by then, so an incomplete export is
+    /// reported in a final error line.
     private static func export(
         _ first: HistoryPage, of query: HistoryQuery, total: Int, _ source: @escaping HistorySource
     ) -> HTTPResponse {

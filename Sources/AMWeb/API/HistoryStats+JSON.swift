@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// The history in the two status routes.
+/// What the two status endpoints report about the history.
 extension HistoryStats {
     var warnings: [String] {
         (damaged == 0 ? [] : ["The history was found damaged, and may lack records. Check the disk."])

@@ -2,7 +2,7 @@ internal import AMCore
 internal import AMText
 
 extension JSONObject {
-    /// Adds the pages that are to come for a group, and its escalation if one is running.
+    /// Adds the upcoming notifications of a group, and its escalation if one is running.
     /// - Parameter alert: The alert that was asked for, if any.
     mutating func add(_ forecast: Forecast, of group: GroupExplanation, for alert: Fingerprint?) {
         if let since = group.escalatingSince {

@@ -8,7 +8,7 @@ enum ManagementEndpoint {
         .answer(call.request.method == "HEAD" ? Responses.empty(200) : Responses.plain(200, "OK"))
     }
 
-    /// GET and HEAD /-/ready. It needs no tables, so a probe does not wait for an engine that is busy.
+    /// GET and HEAD /-/ready. It does not need the alert tables, so a probe never waits for a busy engine.
     static func readiness(_ call: inout EndpointCall) -> WebAction {
         let (ready, isHead) = (probe(&call), call.request.method == "HEAD")
         return .decode { context in

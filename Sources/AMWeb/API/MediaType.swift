@@ -53,7 +53,8 @@ enum MediaType {
         }
     }
 
-    /// Reads `; name=value`; nil if there is none, and then nothing is consumed.
+    /// Consumes `; name=value` and returns the name. Returns nil and consumes nothing if there is no
+    /// parameter.
     private static func parameter(_ text: inout Substring.UTF8View) -> String? {
         var rest = text
         guard rest.first == UInt8(ascii: ";") else { return nil }

@@ -10,7 +10,7 @@ enum PostAlerts {
         return .decode { context in Self.take(request.body, options, context) }
     }
 
-    /// Accepts all valid alerts, whatever is wrong with the others.
+    /// Accepts all valid alerts, even if others in the body are invalid.
     private static func take(_ body: [UInt8], _ options: WebOptions, _ context: ResponseContext) -> WebAction
     {
         var builder = AlertBatchBuilder(dialect: options.dialect, expectedBytes: body.count)
@@ -38,20 +38,20 @@ enum PostAlerts {
         }
     }
 
-    /// The limit on how many places are named.
+    /// The maximum number of rejected alerts that the warning lists.
     private static let namedPlaces = 50
 
-    /// Names the rejected alerts, which Alertmanager's error texts do not do.
+    /// Lists the positions of the rejected alerts, which Alertmanager's error messages do not include.
     private static func words(_ places: [Int], of count: Int) -> String {
         let named = places.prefix(namedPlaces).map { String($0 + 1) }.joined(separator: ", ")
         let rest = places.count > namedPlaces ? " and \(places.count - namedPlaces) more" : ""
         return "Refused of \(count) alerts: \(named)\(rest)"
     }
 
-    /// The response if alerts have unreadable values or lack some; nil: all are complete.
+    /// The error response for undecodable values or missing required fields, or nil if there are none.
     private static func problem(_ decoder: borrowing AlertsDecoder, count: Int) -> HTTPResponse? {
         if let (index, fault) = decoder.valueFault {
-            // A list of one alert needs no place, and this is Alertmanager's text.
+            // For a single alert, omit the position, so that the message equals Alertmanager's.
             let place = count > 1 ? " (alert \(index + 1) of \(count))" : ""
             return RequestBody.unreadable("alerts", BodyFault(text: fault.text + place))
         }
@@ -73,7 +73,7 @@ enum PostAlerts {
 
 /// Checks a body before it is read.
 enum RequestBody {
-    /// The response to a body that is missing or has the wrong type; nil: it can be read.
+    /// Returns the error response for a missing body or a wrong content type, or nil if both are fine.
     static func problem(_ request: HTTPRequest, name: String) -> HTTPResponse? {
         if request.body.isEmpty { return Responses.schema(.required(path: name)) }
         let header = request.headers["Content-Type"] ?? ""

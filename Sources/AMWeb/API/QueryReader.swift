@@ -12,7 +12,7 @@ struct QueryReader {
         self.query = query
     }
 
-    /// Each value of a parameter as one matcher, or as a selector with several.
+    /// Parses each value of a parameter as one matcher, or as a selector with several.
     private mutating func matchers(_ parameter: String) throws(APIError) -> [Matcher] {
         let parser = MatcherParser(dialect: dialect)
         var found: [Matcher] = []
@@ -79,7 +79,7 @@ struct QueryReader {
 }
 
 extension QueryParameters {
-    /// The value of a parameter; nil: it is missing.
+    /// The value of a parameter, or nil if it is missing.
     /// - Parameter expected: What `parse` accepts, for the error text.
     func value<Value>(_ name: String, _ expected: String, _ parse: (String) -> Value?) throws(APIError)
         -> Value?

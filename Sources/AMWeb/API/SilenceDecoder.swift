@@ -18,7 +18,7 @@ struct SilenceDecoder {
     private var endsAt: Timestamp?
     private var createdBy: String?
     private var comment: String?
-    /// nil: the member is missing or null.
+    /// Nil if the member is missing or null.
     private var annotations: [Label]?
 
     enum Outcome {
@@ -26,13 +26,13 @@ struct SilenceDecoder {
         case refused(SchemaFault)
     }
 
-    /// The body must not be empty.
+    /// - Precondition: The body is not empty.
     static func decode(_ body: [UInt8]) throws(BodyFault) -> Outcome {
         var decoder = SilenceDecoder()
         let isPresent = try body.withUnsafeBufferPointer { (bytes) throws(BodyFault) -> Bool in
             var reader = JSONReader(bytes)
             if reader.isAtEnd() { return false }
-            // Invalid JSON is reported as such, whatever stands before the place where it breaks.
+            // Check the syntax first, so that invalid JSON is reported even if a type error comes before it.
             var whole = reader
             try json { () throws(JSONError) in try whole.skip() }
             try decoder.silence(&reader)
@@ -130,7 +130,7 @@ extension SilenceDecoder {
     }
 }
 
-// Values. Each has a place, as Go's errors name it; nil: the value is decoded by itself.
+// Values. `place` is the field path in Go's error messages, or nil if Go decodes the value on its own.
 extension SilenceDecoder {
     private static func json<Value>(_ read: () throws(JSONError) -> Value) throws(BodyFault) -> Value {
         do throws(JSONError) {
@@ -147,7 +147,7 @@ extension SilenceDecoder {
     ) throws(BodyFault) {
         let found = try json { () throws(JSONError) in try reader.kind() }
         if found == kind { return }
-        // Invalid JSON has another error text.
+        // If the value is invalid JSON, throw the syntax error instead.
         try json { () throws(JSONError) in try reader.skip() }
         throw BodyFault(found: found, at: place(), wanted: wanted)
     }

@@ -9,7 +9,7 @@ enum SilencesEndpoint {
         list(try call.reader.silences(), call.revalidation, warns: false)
     }
 
-    /// GET /api/amserver/v1/silences: those that never have an effect get a member `warning`.
+    /// GET /api/amserver/v1/silences. Silences that can never match get a `warning` field.
     static func listWithWarnings(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         list(try call.reader.silences(), call.revalidation, warns: true)
     }
@@ -71,7 +71,7 @@ enum SilencesEndpoint {
                     if let text = draft.requestError(now: context.now.wall) {
                         return .answer(Responses.problem(400, text))
                     }
-                    // Clients in Go and C# send the year 1 for a start that they have not set.
+                    // Clients in Go and C# send the year 1 if `startsAt` is not set.
                     if draft.startsAt.isZero { draft.startsAt = context.now.wall }
                     return submit(draft)
                 }
@@ -85,14 +85,14 @@ enum SilencesEndpoint {
         guard draft.annotations[SilenceAnnotation.override] != nil else {
             return .input({ .setSilence(draft, $0) }) { answer($0, warning: draft.warning) }
         }
-        // Only a whole view has the other overrides.
+        // The warning depends on the other overrides, and only a full view (`inspect`) contains them.
         return .inspect { context in
             let warning = context.view.settings.warning(aboutOverride: draft, at: context.now.wall)
             return .input({ .setSilence(draft, $0) }) { answer($0, warning: warning) }
         }
     }
 
-    /// - Parameter warning: Stands beside the id in the response.
+    /// - Parameter warning: Sent in the `Warning` header of a successful response.
     private static func answer(_ reply: Reply, warning: String?) -> HTTPResponse {
         switch reply {
         case .silence(let id):
@@ -130,7 +130,8 @@ private struct SilenceList: ResponseWriter {
     private let silences: [Silence]
     private let now: Timestamp
     private var next = 0
-    /// How many more silences may be checked, as that can take long. 0: there are no warnings.
+    /// How many more silences may be checked for contradictions, which can be slow. At 0, no warnings are
+    /// added.
     private var examinations: Int
 
     init(_ silences: [Silence], at now: Timestamp, warns: Bool) {

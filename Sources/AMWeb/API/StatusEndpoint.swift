@@ -13,7 +13,8 @@ enum StatusEndpoint {
             body.append(contentsOf: "},\"config\":{".utf8)
             JSONText.append("original", context.configuration.original, isFirst: true, to: &body)
             body.append(contentsOf: "}".utf8)
-            // Only after a failure: strict clients otherwise see exactly Alertmanager's response.
+            // Added only after a failure, so that strict clients normally see exactly Alertmanager's
+            // response.
             if let failure = context.view.journalFailure {
                 body.append(contentsOf: ",\"journal\":{".utf8)
                 JSONText.append("failure", failure, isFirst: true, to: &body)
@@ -64,7 +65,7 @@ enum StatusEndpoint {
         JSONText.append("status", cluster.isReady ? "ready" : "settling", to: &body)
     }
 
-    /// Appends problems that need attention; without any, there is no such key.
+    /// Appends the `warnings` key, unless there are no warnings.
     private static func append(warnings: [String], to body: inout [UInt8]) {
         if warnings.isEmpty { return }
         body.append(contentsOf: ",\"warnings\":".utf8)

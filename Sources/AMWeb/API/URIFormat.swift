@@ -3,8 +3,8 @@ internal import AMText
 /// The format `uri` of the schema, as Alertmanager checks it.
 /// Source: Go net/url ParseRequestURI, by govalidator.IsRequestURI.
 enum URIFormat {
-    /// Whether a text could stand in a request line: a scheme or a leading slash, a parsable authority, valid
-    /// escapes. The part after `#` is ignored.
+    /// Whether a string is valid in a request line: it has a scheme or a leading slash, a valid authority and
+    /// valid escapes. The part after `#` is ignored.
     static func isValid(_ text: [UInt8]) -> Bool {
         guard !text.contains(where: { $0 < 0x20 || $0 == 0x7F }) else { return false }
         var rest = text.prefix { $0 != UInt8(ascii: "#") }
@@ -27,7 +27,8 @@ enum URIFormat {
 
     private typealias Piece = ArraySlice<UInt8>
 
-    /// Where the text after the scheme's colon begins; the start: there is no scheme; nil: it is empty.
+    /// Returns the index after the scheme's colon, the start index if there is no scheme, or nil if the
+    /// string begins with a colon.
     private static func schemeEnd(_ text: Piece) -> Int? {
         for i in text.startIndex..<text.endIndex {
             switch text[i] {
@@ -61,7 +62,7 @@ enum URIFormat {
         return isHostName(text, isZoned: false)
     }
 
-    /// Nothing, or a colon with digits (or none).
+    /// Whether the string is empty, or a colon followed by zero or more digits.
     private static func isPort(_ text: Piece) -> Bool {
         guard let first = text.first else { return true }
         return first == UInt8(ascii: ":") && text.dropFirst().allSatisfy { $0 >= 0x30 && $0 <= 0x39 }
@@ -74,7 +75,8 @@ enum URIFormat {
             if byte == UInt8(ascii: "%") {
                 guard i + 2 < text.endIndex, let high = hexDigit(text[i + 1]), let low = hexDigit(text[i + 2])
                 else { return false }
-                // A host may escape bytes beyond ASCII and the percent sign, with a zone also the space.
+                // In a host, only non-ASCII bytes and `%` may be escaped. An IPv6 literal may also escape a
+                // space.
                 let value = high << 4 | low
                 if value < 0x80, !(isZoned && (value == 0x25 || value == 0x20)), value != 0x25 {
                     return false

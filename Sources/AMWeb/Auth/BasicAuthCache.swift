@@ -10,7 +10,7 @@ package struct BasicAuthCache: Sendable {
         init(user: String, hash: String, password: String) {
             var text: [UInt8] = []
             for part in [user, hash, password] {
-                // Lengths keep the parts apart.
+                // The length prefix makes the boundaries between the parts unambiguous.
                 text.append(contentsOf: "\(part.utf8.count):".utf8)
                 text.append(contentsOf: part.utf8)
             }
@@ -24,12 +24,11 @@ package struct BasicAuthCache: Sendable {
 
     package init() {}
 
-    /// Whether the password matches; nil: the result is not in the cache.
+    /// Whether the password matches, or nil if the result is not in the cache.
     package subscript(_ key: Key) -> Bool? { results[key] }
 
     package var count: Int { results.count }
 
-    /// Adds a result.
     package mutating func remember(_ key: Key, isMatch: Bool) {
         if results.updateValue(isMatch, forKey: key) != nil { return }
         order.append(key)

@@ -3,9 +3,9 @@ package import AMCore
 
 /// Who has made a request, and what they may do.
 package struct Caller: Sendable {
-    /// Whom the history names for a change: a user, or `token:NAME`; nil: nobody is known.
+    /// The name that the history records for a change: a user or `token:NAME`. Nil if the caller is unknown.
     package var name: String?
-    /// The user who replaces the posted author of a silence; nil: that author stays.
+    /// The user who replaces the posted author of a silence, or nil to keep that author.
     package var author: String?
     /// The name of the token with which the caller has authenticated, if any.
     var token: String?
@@ -14,19 +14,21 @@ package struct Caller: Sendable {
     /// Whether the caller has only the rights that an access file gives to `anyone`.
     var isAnonymous = false
     var origin = CrossOrigin.any
-    /// The other origin whose page asks for a change, if it may do so only because every page may.
+    /// The origin of a cross-origin request for a change, if it is allowed only because the API is open to
+    /// every web page.
     package var uncheckedOrigin: String?
-    /// The check of a password that has admitted the request, if one did.
+    /// The successful password check of this request, if any. `stillAllows` reuses it instead of running
+    /// bcrypt.
     var proof = BasicAuthCache()
 
     /// A caller of a server without an access file.
-    /// - Parameter user: The one that `--web.user-header` names.
+    /// - Parameter user: The user in the header that `--web.user-header` names.
     init(named user: String?) {
         name = user
         author = user
     }
 
-    /// A caller with what all grants to these subjects add up to.
+    /// A caller with the combined rights of all grants to these subjects.
     init(_ subjects: Set<AccessRules.Subject>, _ rules: AccessRules) {
         let grants = rules.grants.filter { !$0.subjects.isDisjoint(with: subjects) }
         func scopes(of right: Access.Right) -> [SilencePermission.Scope] {

@@ -6,13 +6,14 @@ package import AMText
 package struct OriginRule: Sendable {
     private static let advice = "Set --web.cors.origin to the origins that need the API, or to an empty value"
 
-    /// For a server with neither the flag nor an access file.
+    /// The warning for a server that has neither `--web.cors.origin` nor an access file.
     package static let openWarning = LogLine(
         .warn, "Any web page can create silences through its visitor's browser. " + advice)
 
-    /// `--web.cors.origin`; nil: it was not given.
+    /// `--web.cors.origin`, or nil if it was not given.
     private let pattern: Regexp?
-    /// The host of the external URL, with its port. A proxy may replace the header `Host`.
+    /// The host and port of the external URL. It is accepted besides the `Host` header, which a proxy may
+    /// replace.
     private let externalHost: String?
 
     package init(pattern: Regexp? = nil, externalURL: String = "") {
@@ -20,13 +21,13 @@ package struct OriginRule: Sendable {
         externalHost = (try? GoURL(parsing: externalURL))?.host
     }
 
-    /// For the status, once a page has made use of an open API.
+    /// The warning in the status after a page of another origin has changed something through the open API.
     package static func warning(ofChangeBy origin: String) -> String {
         "A page of another origin, \(Quote.quote(Truncate.runes(origin, 200).text)), has changed something on "
             + "this server, as any web page can. \(advice)."
     }
 
-    /// - Parameter listed: `origins` of the access file; nil: there is no such file.
+    /// - Parameter listed: `origins` of the access file, or nil if there is no such file.
     func permission(of request: HTTPRequest, listed: Set<String>?) -> CrossOrigin {
         if pattern == nil, listed == nil { return .any }
         guard let origin = request.headers["Origin"], !origin.isEmpty else { return .refused }
@@ -34,10 +35,11 @@ package struct OriginRule: Sendable {
         return pattern?.matchesWhole(origin) == true ? .matched(origin) : .refused
     }
 
-    /// Whether a browser sends a request that may change something for a page of another origin. Other
-    /// clients send neither header. Source: Go net/http CrossOriginProtection.
+    /// Whether a browser has sent this request for a page of another origin, and it may change something.
+    /// Other clients send neither `Sec-Fetch-Site` nor `Origin`.
+    /// Source: Go net/http CrossOriginProtection.
     func isChangeFromElsewhere(_ request: HTTPRequest, needing right: Access.Right) -> Bool {
-        // A beat may be a GET.
+        // With the right `send`, even a GET changes state, because it can be a heartbeat's beat.
         if right != .send, ["GET", "HEAD", "OPTIONS"].contains(request.method) { return false }
         if let site = request.headers["Sec-Fetch-Site"] { return site != "same-origin" && site != "none" }
         guard let origin = request.headers["Origin"] else { return false }

@@ -2,9 +2,9 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// What the headers of a proxy that signs users in say about one request.
+/// The identity headers that an authenticating proxy has added to a request.
 struct ProxyHeaders {
-    /// The maximum length of the groups in a refusal. Unit: Unicode scalars.
+    /// The maximum length of the list of groups in an error message, in Unicode scalars.
     private static let longestList = 1_000
 
     private let request: HTTPRequest
@@ -24,7 +24,7 @@ struct ProxyHeaders {
             ?? false
     }
 
-    /// nil: the proxy has named nobody.
+    /// The user that the proxy names, or nil if it names none or the request is not from the proxy.
     var user: String? { isFromProxy ? request.user(in: proxy.userHeader) : nil }
 
     var groups: [String] {
@@ -35,7 +35,8 @@ struct ProxyHeaders {
             .filter { !$0.isEmpty }
     }
 
-    /// What the server saw, for whoever is refused; nil: nothing helps. It repeats only what the request has.
+    /// A hint about the proxy headers for a rejected caller, or nil if there is nothing useful to say. It
+    /// reveals no users or groups other than those in the request.
     var explanation: String? {
         guard request.user(in: proxy.userHeader) != nil else {
             return "the header \(proxy.userHeader) of the proxy is missing"

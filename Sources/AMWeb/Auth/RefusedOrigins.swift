@@ -2,7 +2,7 @@ package import AMBytes
 package import AMCore
 package import AMText
 
-/// Makes the log lines about requests that were refused for their origin. Any web page can cause those.
+/// Rate-limits the log lines about rejected cross-origin requests, because any web page can cause them.
 package struct RefusedOrigins: Sendable {
     private static let linesPerMinute = 10
     private static let longestValue = 200
@@ -12,7 +12,8 @@ package struct RefusedOrigins: Sendable {
 
     package init() {}
 
-    /// It shows both headers, since a proxy that replaces `Host` is the usual cause. nil: this minute had too many.
+    /// Returns the log line for a rejected request, or nil if this minute's limit is reached. The line shows
+    /// both `Origin` and `Host`, since a proxy that replaces `Host` is the usual cause.
     package mutating func line(about request: HTTPRequest, cause: String, at now: SteadyTime) -> LogLine? {
         if now >= minuteEnd { (minuteEnd, lines) = (now + .minutes(1), 0) }
         guard lines < Self.linesPerMinute else { return nil }

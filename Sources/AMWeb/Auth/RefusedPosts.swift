@@ -2,14 +2,15 @@ package import AMBytes
 package import AMCore
 package import AMText
 
-/// The posts of alerts and beats that were not let in. Their sender cannot page anybody about that, so the
-/// log, the status and a metric say it. A value; the code that answers requests protects it with a lock.
+/// Tracks rejected requests that carried alerts or beats. Their sender cannot page anybody about the
+/// rejection, so the log, the status and a metric report it. Not synchronised: the request handler protects
+/// it with a lock.
 package struct RefusedPosts: Sendable {
-    /// How long the status warns after a refusal. Prometheus posts again within two minutes.
+    /// How long the status warns after a rejection. Prometheus posts again within two minutes.
     private static let shownFor = GoDuration.minutes(10)
-    /// The least time between two log lines.
+    /// The minimum time between two log lines.
     private static let logInterval = GoDuration.minutes(1)
-    /// The maximum length of the reason. Unit: Unicode scalars.
+    /// The maximum length of the reason, in Unicode scalars.
     private static let longestReason = 300
 
     private struct Refusal {
@@ -22,13 +23,14 @@ package struct RefusedPosts: Sendable {
     /// By status.
     private(set) var counts: [Int: UInt64] = [401: 0, 403: 0, 429: 0]
     private var last: Refusal?
-    /// The refusals since the status began to warn.
+    /// The number of rejections since the status began to warn.
     private var recent = 0
     private var loggedAt: SteadyTime?
 
     package init() {}
 
-    /// Returns: a line for the log; nil: there was one a moment ago.
+    /// Records a rejection.
+    /// - Returns: A log line, or nil if one was logged within `logInterval`.
     package mutating func note(_ request: HTTPRequest, refusedWith answer: HTTPResponse, at now: SteadyTime)
         -> LogLine?
     {
@@ -48,7 +50,7 @@ package struct RefusedPosts: Sendable {
             ])
     }
 
-    /// For the status. Whole sentences.
+    /// The warnings for the status, as complete sentences.
     package func warnings(at now: SteadyTime) -> [String] {
         guard let last, now < last.at + Self.shownFor else { return [] }
         return [

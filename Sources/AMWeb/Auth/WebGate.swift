@@ -2,7 +2,7 @@ package import AMBytes
 package import AMCore
 internal import AMText
 
-/// Decides who has made a request and whether it may pass. This is the only check of an endpoint's `Access`.
+/// Authenticates and authorises requests. This is the only check of an endpoint's `Access`.
 package struct WebGate: Sendable {
     package enum Decision: Sendable {
         case allowed(Caller)
@@ -12,7 +12,7 @@ package struct WebGate: Sendable {
     }
 
     package var security = WebSecurity()
-    /// nil: there is no access file, and every user may do everything but override.
+    /// The rules of the access file. If nil, every user may do everything except bypass the silence policy.
     package var rules: AccessRules?
     package var origins = OriginRule()
     /// The value of `--web.user-header`.
@@ -29,7 +29,7 @@ package struct WebGate: Sendable {
     package func decide(_ request: HTTPRequest, needing access: Access, _ passwords: BasicAuthCache)
         -> Decision
     {
-        // Links bypass the login, so whoever holds one could send any header, and the token is all that counts.
+        // Signed links bypass the login proxy, so their headers cannot be trusted. Only the token counts.
         if access.isSigned { return .allowed(Caller(named: nil)) }
         let origin = origins.permission(of: request, listed: rules?.origins)
         if let cause = originRefusal(of: request, needing: access) { return deny(403, cause, origin) }
@@ -56,11 +56,13 @@ package struct WebGate: Sendable {
             "this request needs the right \(right.rawValue), \(lack)" + seen(request, rules), origin)
     }
 
-    /// Why the page that has sent a request may not; nil: it may, or no page has sent it.
+    /// Returns why a cross-origin request is rejected, or nil if it is allowed or does not come from a web
+    /// page.
     ///
-    /// Over plain HTTP, behind a proxy that replaces `Host`, the server's own page looks foreign. So what needs a
-    /// preflight is left to the browser, which is refused one for a foreign page. With an access file the request
-    /// carries a user's rights, and a proxy that answers preflights itself must not give those away.
+    /// Over plain HTTP, behind a proxy that replaces `Host`, the server's own page looks cross-origin. So a
+    /// request that needs a preflight passes here: if the page really is foreign, the preflight fails and the
+    /// browser never sends the request. This exception does not apply with an access file. There the request
+    /// carries a user's rights, and a proxy that handles preflights itself could give them away.
     package func originRefusal(of request: HTTPRequest, needing access: Access) -> String? {
         guard !access.isSigned, origins.permission(of: request, listed: rules?.origins) == .refused,
             origins.isChangeFromElsewhere(request, needing: access.right),
@@ -77,8 +79,8 @@ package struct WebGate: Sendable {
         rules.proxy.flatMap { ProxyHeaders(request, $0, address).explanation }.map { "; " + $0 } ?? ""
     }
 
-    /// Whether a request that is still being answered would be allowed again. It compares no password: one
-    /// whose hash has changed counts as wrong.
+    /// Whether a request that is still in flight would be allowed again. It does not run bcrypt, so a
+    /// password whose hash has changed counts as wrong.
     package func stillAllows(_ request: HTTPRequest, needing access: Access, of caller: Caller) -> Bool {
         if case .allowed = decide(request, needing: access, caller.proof) { true } else { false }
     }
@@ -109,9 +111,9 @@ package struct WebGate: Sendable {
         return .denied(security.marked(answer))
     }
 
-    // Who asks.
+    // Authentication.
 
-    /// By default that of a request without credentials.
+    /// Who has made a request. The default is the identity of a request without credentials.
     private struct Identity {
         var name: String?
         var user: String?
@@ -150,7 +152,7 @@ package struct WebGate: Sendable {
         let token =
             isBearer
             ? String(header.dropFirst(7)).trimmingWhiteSpace() : BasicCredentials.read(request)?.password
-        // The time of this search can tell only of digests, from which no token follows.
+        // This lookup is not constant-time, but its timing can leak only SHA-256 digests, not tokens.
         if let name = token.flatMap({ rules.tokens[Digest.sha256($0)] }) {
             return .known(Identity(token: name))
         }

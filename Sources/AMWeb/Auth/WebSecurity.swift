@@ -5,9 +5,9 @@ package import AMText
 /// What the web configuration file requires of every request.
 /// Source: prometheus/exporter-toolkit web/handler.go.
 package struct WebSecurity: Sendable, Equatable {
-    /// Users with their bcrypt hashes; if there is any, and no access file, all paths need one.
+    /// Users with their bcrypt hashes. If there are users but no access file, all paths require a login.
     package var users: [String: String]
-    /// Headers of every response except for those of the rate limit.
+    /// Headers that are added to every response, except rate limit rejections.
     package var headers: [HTTPFields.Field]
     /// The limit for all clients together.
     package var rateLimit: RateLimit?
@@ -36,7 +36,7 @@ package struct WebSecurity: Sendable, Equatable {
     package struct PasswordCheck: Sendable, Equatable {
         package var password: String
         package var hash: String
-        /// Whether the user exists. If not, the comparison is still made, so that time reveals nothing.
+        /// Whether the user exists. The comparison runs either way, so that timing does not reveal it.
         package var isKnownUser: Bool
         /// Identifies the result in the cache.
         package var key: BasicAuthCache.Key
@@ -45,7 +45,7 @@ package struct WebSecurity: Sendable, Equatable {
     /// The hash with which the passwords of unknown users are compared. No password matches it.
     private static let nobody = "$2b$10$N0b0dyHasThisPasswordul6vN2AqhpBG04s3D441lMW0SU5t9D3K"
 
-    /// The user that a request names, and the comparison that proves it; nil: it names none.
+    /// Returns the user of a request and the password check to run, or nil without Basic credentials.
     func passwordCheck(of request: HTTPRequest) -> (user: String, check: PasswordCheck)? {
         guard let (user, password) = BasicCredentials.read(request) else { return nil }
         let hash = users[user] ?? Self.nobody
@@ -61,7 +61,8 @@ package struct WebSecurity: Sendable, Equatable {
         return marked(answer)
     }
 
-    /// A response with the configured headers; headers that it already has stay.
+    /// Adds the configured headers to a response. Existing headers stay, except the default
+    /// `Content-Security-Policy` of the web interface.
     package func marked(_ response: HTTPResponse) -> HTTPResponse {
         var marked = response
         for field in headers where [nil, Pages.securityPolicy].contains(marked.headers[field.name]) {
@@ -74,7 +75,7 @@ package struct WebSecurity: Sendable, Equatable {
     package static var tooManyRequests: HTTPResponse { Responses.error(429, "Too Many Requests") }
 }
 
-/// A rate limit: one token is added each interval, up to the burst, and each request takes one.
+/// A rate limiter: one token is added each interval, up to the burst, and each request consumes one.
 /// Source: golang.org/x/time/rate Limiter.
 package struct TokenBucket: Sendable {
     private let limit: WebSecurity.RateLimit
@@ -88,7 +89,7 @@ package struct TokenBucket: Sendable {
         last = now
     }
 
-    /// Takes a token. False: there is none.
+    /// Consumes a token. Returns false if there is none.
     package mutating func allow(at now: SteadyTime) -> Bool {
         guard limit.interval > .zero else { return true }
         if now > last {

@@ -7,7 +7,7 @@ enum InboundEndpoint {
     static let namedPath = Endpoint.ownRoot + "inbound/"
     static let postPath = namedPath + "{name}"
     static let urlPath = Endpoint.ownRoot + "inbound-url"
-    /// Below the base of signed links; the token follows.
+    /// The path below the base URL of signed links. The token follows it.
     static let signedPath = "/inbound/"
 
     /// POST and PUT /api/amserver/v1/inbound/NAME.

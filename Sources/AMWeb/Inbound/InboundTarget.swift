@@ -36,11 +36,11 @@ enum InboundTarget {
 }
 
 extension WebApp {
-    /// The maximum size of the body of a request to a link or a calendar. Unit: bytes.
+    /// The maximum size of the body of a request to a link or a calendar, in bytes.
     private static let longestLinkBody = 64 << 10
 
-    /// What to do with the body of a request whose header section has arrived. Signed paths are published without
-    /// a login, so they must be cheap to refuse.
+    /// Decides how to read the body of a request whose headers have arrived. Signed paths are reachable
+    /// without a login, so rejecting a request to them must be cheap.
     package func bodyPolicy(of request: HTTPRequest, _ context: () -> ResponseContext) -> BodyPolicy {
         guard let path = path(of: request) else { return .read }
         if let target = InboundTarget(path: path) {
@@ -49,7 +49,8 @@ extension WebApp {
         return Endpoint.links.contains { path.hasPrefix($0.stem) } ? .readAtMost(Self.longestLinkBody) : .read
     }
 
-    /// What to count if a request to an inbound webhook gets this response, whoever has made it; nil: nothing.
+    /// Describes a rejected request to an inbound webhook, whichever layer has produced the response.
+    /// - Returns: Nil if the request has succeeded or is not for an inbound webhook.
     package func refusal(
         of request: HTTPRequest, with response: HTTPResponse, _ context: () -> ResponseContext
     )

@@ -2,8 +2,9 @@ package import AMBytes
 package import AMCore
 package import AMText
 
-/// The bodies that inbound webhooks have refused. Most senders post only once, so each is a lost alert, and the
-/// log, the status and a metric say it. A value; the code that answers requests protects it with a lock.
+/// Tracks requests that inbound webhooks have rejected. Most senders post only once, so each is a lost alert,
+/// which the log, the status and a metric report. Not synchronised: the request handler protects it with a
+/// lock.
 package struct RefusedBodies: Sendable {
     /// The label `reason` of the metric.
     enum Reason: String, Sendable {
@@ -18,12 +19,12 @@ package struct RefusedBodies: Sendable {
             }
         }
 
-        /// The limit on the log lines about one webhook in a minute. Anybody can send a wrong signature.
+        /// The maximum log lines per webhook and minute. Lower for wrong signatures, which anybody can send.
         fileprivate var linesPerMinute: Int { self == .signature ? 5 : 100 }
     }
 
     package struct Refusal: Sendable {
-        /// As the request has it.
+        /// The webhook name in the request, which may be unknown.
         var name: String
         var reason: Reason
         var status: Int
@@ -32,29 +33,30 @@ package struct RefusedBodies: Sendable {
     }
 
     struct Key: Hashable {
-        /// Empty: the configuration has none of the name.
+        /// Empty if no webhook of the requested name is configured.
         var webhook: String
         var reason: Reason
     }
 
     private struct Tally {
         var count: UInt64 = 0
-        /// The refusals since the status began to warn.
+        /// The number of rejections since the status began to warn.
         var recent = 0
         var last: (at: SteadyTime, sender: String, status: Int, text: String)
         var minute: (start: SteadyTime, lines: Int)
     }
 
-    /// How long the status warns after a refusal.
+    /// How long the status warns after a rejection.
     private static let shownFor = GoDuration.hours(1)
-    /// The maximum size of the part of a body that is logged. Unit: bytes.
+    /// The maximum size of the part of a body that is logged, in bytes.
     private static let loggedBytes = 2_048
 
     private var tallies: [Key: Tally] = [:]
 
     package init() {}
 
-    /// Returns: a line for the log; nil: there were too many in this minute.
+    /// Records a rejection.
+    /// - Returns: A log line, or nil if this minute's limit is reached.
     package mutating func note(_ refusal: Refusal, of request: HTTPRequest, at now: SteadyTime) -> LogLine? {
         let key =
             refusal.configured[refusal.name] == nil
@@ -82,8 +84,8 @@ package struct RefusedBodies: Sendable {
             ])
     }
 
-    /// For the metric. Each series is there from the start, so that a rule sees its first refusal.
-    /// - Parameter names: Those of the configuration's webhooks.
+    /// The values of the metric. Every series starts at 0, so that an alerting rule sees the first rejection.
+    /// - Parameter names: The names of the configured webhooks.
     func counts(of names: [String]) -> [(key: Key, count: UInt64)] {
         let named = names.flatMap { name in
             [.body, .method, .overload, .signature].map { Key(webhook: name, reason: $0) }
@@ -92,7 +94,7 @@ package struct RefusedBodies: Sendable {
         return (named + others).map { ($0, tallies[$0]?.count ?? 0) }
     }
 
-    /// For the status. Whole sentences, sorted.
+    /// The warnings for the status, as complete sentences, sorted.
     package func warnings(at now: SteadyTime) -> [String] {
         tallies.filter { now < $0.value.last.at + Self.shownFor }.map { key, tally in
             let target =

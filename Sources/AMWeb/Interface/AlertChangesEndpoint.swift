@@ -32,7 +32,7 @@ struct RoutedAlertList: ResponseWriter {
     private var next = 0
     private var writer: AlertWriter
     private var muting: MutingReader
-    /// By number of the route set.
+    /// A cache, keyed by route set.
     private var routings: [UInt32: AlertRouting] = [:]
 
     /// - Parameter head: The other members of the object; at least one.
@@ -44,8 +44,8 @@ struct RoutedAlertList: ResponseWriter {
         muting = MutingReader(view, at: context.now.wall)
     }
 
-    /// The changes that lead to a revision; for nil, all alerts. A changed alert that does not match the
-    /// query counts as removed.
+    /// Lists the changes up to a revision, or all alerts if `changes` is nil. A changed alert that does not
+    /// match the query counts as removed.
     init(
         _ changes: AlertRevisions.Changes?, matching query: AlertQuery, revision: String,
         _ context: ResponseContext, _ options: WebOptions

@@ -3,7 +3,7 @@ internal import AMCore
 internal import AMText
 internal import Synchronization
 
-/// The open streams of server-sent events. Nothing queues up for a slow client: when it can take more, it
+/// The open streams of server-sent events. Nothing is buffered for a slow client: when it is ready again, it
 /// gets the latest events that it has not seen.
 final class EventStreams: Sendable {
     struct Event: Equatable {
@@ -14,7 +14,7 @@ final class EventStreams: Sendable {
     private struct Stream {
         var sent: [Event] = []
         var sentAt: SteadyTime
-        /// Takes the next piece; nil while the connection is busy with the last one.
+        /// The callback for the next chunk, or nil while the connection is still writing the previous one.
         var deliver: HTTPBody.Deliver?
     }
 
@@ -34,7 +34,8 @@ final class EventStreams: Sendable {
         deinit { _ = owner.state.withLock { $0.streams.removeValue(forKey: id) } }
     }
 
-    /// How long a stream may be quiet. Proxies close idle connections, and pages notice dead ones.
+    /// The idle time after which a heartbeat event is sent. It keeps proxies from closing the connection, and
+    /// lets the browser detect a dead one.
     private static let heartbeat = GoDuration.seconds(15)
 
     private let limit: Int
@@ -44,7 +45,7 @@ final class EventStreams: Sendable {
 
     var count: Int { state.withLock { $0.streams.count } }
 
-    /// The body of a new stream; nil: the limit is reached.
+    /// The body of a new stream, or nil if the limit is reached.
     func open(at now: Now) -> HTTPBody? {
         let id: Int? = state.withLock { state in
             guard state.streams.count < limit else { return nil }

@@ -6,7 +6,7 @@ internal import CWebUI
 struct InterfaceFile: Sendable {
     let mediaType: String
     let bytes: [UInt8]
-    /// nil: it is compressed for each request.
+    /// The gzipped bytes, or nil if the file is compressed for each request.
     private(set) var compressed: [UInt8]?
     private(set) var digest = ContentDigest()
 
@@ -15,7 +15,7 @@ struct InterfaceFile: Sendable {
         bytes.withUnsafeBytes { digest.add(bytes: $0) }
     }
 
-    /// The file with this path below `Sources/CWebUI/ui`; nil: there is none.
+    /// The file with this path below `Sources/CWebUI/ui`, or nil if there is none.
     init?(embedded path: String) {
         guard let file = am_webui_find(path, path.utf8.count)?.pointee else { return nil }
         self.init(
@@ -23,7 +23,7 @@ struct InterfaceFile: Sendable {
             bytes: Array(UnsafeRawBufferPointer(start: file.bytes, count: file.count)))
     }
 
-    /// A text that is kept, and so compressed only once.
+    /// A text file that stays in memory, and is therefore compressed only once.
     init(_ kind: String, lines: [Substring]) {
         self.init(mediaType: "text/\(kind); charset=utf-8", bytes: Array(lines.joined(separator: "\n").utf8))
         compressed = Gzip.compressWell(bytes)

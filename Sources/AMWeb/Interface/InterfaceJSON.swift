@@ -4,7 +4,7 @@ internal import AMText
 
 /// Members that several endpoints write.
 extension JSONObject {
-    /// A time; nothing for nil.
+    /// Adds a time, unless it is nil.
     mutating func time(_ key: String, _ value: Timestamp?) {
         if let value { text(key, value.apiText()) }
     }
@@ -64,13 +64,13 @@ struct ObjectList: ResponseWriter {
     }
 }
 
-/// A JSON object in the body of a request that only reads.
+/// A JSON object in the body of a request.
 struct PostedObject {
-    /// The maximum size of the body. Unit: bytes.
+    /// The maximum size of the body, in bytes.
     private static let maxBytes = 1 << 20
 
     private let value: JSONValue
-    /// What precedes the names of members in error texts.
+    /// The prefix of member names in error messages.
     private let prefix: String
 
     init(_ value: JSONValue, at path: String? = nil) throws(APIError) {
@@ -81,7 +81,7 @@ struct PostedObject {
 
     var keys: [String] { (value.object ?? []).map { $0.0 } }
 
-    /// Answers a request from its body and a view.
+    /// Handles a read-only request: parses the body, and calls `respond` with it and a view.
     static func read(
         _ request: HTTPRequest, name: String,
         _ respond: @escaping @Sendable (PostedObject, ResponseContext) throws(APIError) -> HTTPResponse
@@ -90,7 +90,7 @@ struct PostedObject {
         }
     }
 
-    /// The same for a request that may change something.
+    /// Like `read`, but for a request that may change something.
     static func act(
         on request: HTTPRequest, name: String,
         _ respond: @escaping @Sendable (PostedObject, ResponseContext) throws(APIError) -> WebAction
@@ -105,7 +105,7 @@ struct PostedObject {
         }
     }
 
-    /// The response to a body that is not worth parsing.
+    /// The error response for a body that is missing, has the wrong type or is too large. Otherwise nil.
     static func problem(_ request: HTTPRequest, name: String) -> HTTPResponse? {
         if let refusal = RequestBody.problem(request, name: name) { return refusal }
         return request.body.count > maxBytes

@@ -1,19 +1,19 @@
 internal import AMCore
 
-/// The web interface in four files instead of more than a hundred: the page, its styles, the scripts of the
-/// first screen, and those of the other pages. It is put together at the first request.
+/// The web interface bundled into four files instead of more than a hundred: the page, its styles, the
+/// scripts of the first screen, and the scripts of the other pages. The bundle is built on first use.
 struct JoinedInterface: Sendable {
     static let shared = JoinedInterface()
 
     private static let stylesPath = "css/all.css"
     private static let firstScript = "js/main.js"
-    /// Loaded by the first script, and in the same folder.
+    /// Loaded by the first script, and in the same directory.
     private static let otherScript = "js/other-pages.js"
 
     let page: InterfaceFile
     /// By path below `folder`.
     let files: [String: InterfaceFile]
-    /// `assets/DIGEST/`. It changes with the files, so browsers may keep them for good.
+    /// `assets/DIGEST/`. The digest changes with the files, so browsers may cache them forever.
     let folder: String
 
     private init() {
@@ -52,18 +52,18 @@ struct JoinedInterface: Sendable {
     }
 }
 
-/// An ES module and all that it imports as one module, in the order in which a browser would run them.
-/// The modules have only imports of the form `import { a, b } from "./path.js";`, and no two of them declare
-/// the same name at their top level. The browser tests check both.
+/// Bundles an ES module and its imports into one module, in the order in which a browser would run them.
+/// This requires that all imports have the form `import { a, b } from "./path.js";`, and that no two modules
+/// declare the same top-level name. The browser tests check both.
 private struct JoinedModules {
     private(set) var lines: [Substring] = []
     private let entry: String
     private var paths: Set<String> = []
-    /// The modules that an earlier script has, and the names that this one takes from them.
+    /// The modules that an earlier bundle contains, and the names that this bundle imports from them.
     private let earlierPaths: Set<String>
     private var earlierNames: Set<Substring> = []
 
-    /// - Parameter earlier: A script in the same folder, whose modules are imported from it.
+    /// - Parameter earlier: A bundle in the same directory. Its modules are imported instead of copied.
     init(_ entry: String, after earlier: JoinedModules? = nil) {
         self.entry = entry
         earlierPaths = earlier?.paths ?? []

@@ -6,21 +6,22 @@ internal import Synchronization
 /// Keeps open pages up to date. The server calls `publish` about once a second while a stream is open. It
 /// announces the revisions of what has changed, and renders the changed alerts once for all pages.
 package final class LiveUpdates: Sendable {
-    /// The response that takes a page from any of some revisions to the last of them.
+    /// A pre-rendered response that updates a client from any revision in `revisions` to the last one.
     struct PreparedChanges {
         var revisions: ClosedRange<UInt64>
         var compressed: HTTPResponse
     }
 
-    /// Larger changes are rendered for each page that asks for them. Unit: compressed bytes.
+    /// The maximum compressed size of a prepared response, in bytes. Larger ones are rendered per request.
     private static let maxPreparedBytes = 8 << 20
 
     private let options: WebOptions
-    /// Begins each revision, so that those of an earlier process or of a peer are recognised as unknown.
+    /// The prefix of each revision, so that revisions of an earlier process or a peer are seen as unknown.
     private let prefix: String
     private let streams: EventStreams
     private let revisions = Mutex(AlertRevisions())
-    /// It has a lock of its own, because the threads that serve connections must not wait for a comparison.
+    /// The last announced revision. It has its own lock, so that connection threads do not wait while
+    /// `revisions` compares views.
     private let announced = Mutex<(revision: UInt64, changes: PreparedChanges?)?>(nil)
 
     init(_ options: WebOptions) {
@@ -32,7 +33,7 @@ package final class LiveUpdates: Sendable {
     /// The number of open streams.
     package var streamCount: Int { streams.count }
 
-    /// Tells all streams what has changed since the last call.
+    /// Notifies all streams of what has changed since the last call.
     package func publish(_ context: ResponseContext) {
         let previous = announced.withLock { $0?.revision }
         let (revision, changes) = changes(since: previous, context)
@@ -74,12 +75,12 @@ package final class LiveUpdates: Sendable {
     /// A revision as clients see it.
     func text(_ revision: UInt64) -> String { prefix + String(revision) }
 
-    /// The revision that a client has named; nil: it is not one of this process.
+    /// Parses a revision from a client. Returns nil if this process did not issue it.
     func number(_ text: String) -> UInt64? {
         text.hasPrefix(prefix) ? UInt64(text.dropFirst(prefix.count)) : nil
     }
 
-    /// The revision of a view, and its changes after an earlier one if they are known.
+    /// Returns the revision of the context's view, and the changes after `since` if they are known.
     func changes(since: UInt64?, _ context: ResponseContext) -> (UInt64, AlertRevisions.Changes?) {
         revisions.withLock { revisions in
             revisions.update(to: context.view, at: context.now.wall)
@@ -87,7 +88,7 @@ package final class LiveUpdates: Sendable {
         }
     }
 
-    /// The response for a page that has one revision and wants at least another; nil: none is prepared.
+    /// Returns the prepared response that updates a client from `since` to at least `until`, or nil.
     func preparedChanges(since: UInt64, until: UInt64) -> PreparedChanges? {
         guard let prepared = announced.withLock({ $0?.changes }) else { return nil }
         return prepared.revisions.contains(since) && until <= prepared.revisions.upperBound ? prepared : nil
@@ -98,7 +99,7 @@ package final class LiveUpdates: Sendable {
     ) -> PreparedChanges? {
         var list = RoutedAlertList(
             changes, matching: AlertQuery(), revision: text(revisions.upperBound), context, options)
-        // In a storm, the text would take more memory than the alerts.
+        // Compress incrementally: in an alert storm, the whole JSON would need more memory than the alerts.
         var gzip = GzipStream()
         var (piece, body): ([UInt8], [UInt8]) = ([], [])
         while list.append(to: &piece) {

@@ -34,7 +34,7 @@ struct SilencePreviewEndpoint {
         }
     }
 
-    /// Refuses the matchers that POST /api/v2/silences would refuse, with the same text.
+    /// Parses the matchers, and rejects the same ones as POST /api/v2/silences, with the same message.
     private func matchers(_ body: PostedObject, at now: Timestamp) throws(APIError) -> [Matcher] {
         var draft = SilenceDraft(matchers: [], startsAt: now, endsAt: now)
         for (index, value) in try body.member("matchers", "a list", \.array).enumerated() {

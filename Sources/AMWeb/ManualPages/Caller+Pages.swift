@@ -11,7 +11,7 @@ extension Caller {
         return PageSender(identity: isAnonymous ? "anonymous" : "name:" + (given ?? ""))
     }
 
-    /// The sender as the paged person reads it.
+    /// The sender's name as the paged person sees it.
     func senderName(naming given: String?) -> String {
         VisibleText.line(name ?? (given ?? "") + (isAnonymous ? " (not signed in)" : ""))
     }
@@ -21,7 +21,7 @@ extension Caller {
             || rights.contains(.silence) && silences.covers(view.labels.set(page.alert.labels))
     }
 
-    /// A name that the client merely gives grants no right.
+    /// Whether the caller has sent the page while authenticated. A self-declared name grants no right.
     func isAuthenticatedSender(of page: StoredPage) -> Bool {
         name != nil && rights.contains(.page) && pageSender(naming: nil).owns(page)
     }

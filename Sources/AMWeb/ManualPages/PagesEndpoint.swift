@@ -4,7 +4,7 @@ internal import AMText
 
 /// /api/amserver/v1/pages: a person pages a schedule, follows the page and resolves it.
 enum PagesEndpoint {
-    /// The max number of pages in a list. Each needs a forecast.
+    /// The maximum number of pages in a list. It is low because each page needs a forecast.
     private static let maxListed = 50
 
     /// GET /pages/preview.
@@ -42,7 +42,7 @@ enum PagesEndpoint {
         }
     }
 
-    /// GET /pages: the caller's own pages that fire, the newest first.
+    /// GET /pages: the caller's own firing pages, newest first.
     static func list(_ call: inout EndpointCall) throws(APIError) -> WebAction {
         let (caller, given) = (call.caller, try call.query.givenName())
         return .read { context in
@@ -52,7 +52,7 @@ enum PagesEndpoint {
             }
             .sorted { $0.alert.times.startsAt > $1.alert.times.startsAt }
             var out = JSONObject()
-            // Those of all callers without credentials have one sender.
+            // Anonymous callers share one identity, so the list would show them each other's pages.
             let isListed = !caller.isAnonymous || caller.rights.contains(.read)
             out.objects("pages", own.prefix(isListed ? maxListed : 0).map(writer.status))
             return Responses.json(200, out.body())
@@ -94,7 +94,7 @@ enum PagesEndpoint {
         StoredPage.all(in: context.view.alerts, context.view.labels)
     }
 
-    /// Answers a request whose ID has raised a page before. That page stays as it is, also if it is resolved.
+    /// Handles a retry, whose request ID has already raised a page. That page is unchanged, even if resolved.
     private static func repeated(
         _ posted: PostedPage, as known: StoredPage, _ context: ResponseContext, _ writer: PageWriter
     ) -> WebAction {

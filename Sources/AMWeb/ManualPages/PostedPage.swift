@@ -4,7 +4,7 @@ internal import AMText
 /// The checked body of POST /api/amserver/v1/pages.
 struct PostedPage {
     private static let members: Set<String> = ["requestID", "receiver", "summary", "link", "createdBy"]
-    /// Unit: bytes.
+    /// In bytes.
     private static let maxRequestIDLength = 128
 
     let requestID: String
@@ -15,7 +15,7 @@ struct PostedPage {
     let link: String
 
     init(_ body: PostedObject) throws(APIError) {
-        // A client that sends labels must not believe that they count.
+        // Reject unknown fields, so that a client that sends labels learns that they have no effect.
         if let unknown = body.keys.first(where: { !Self.members.contains($0) }) {
             throw APIError(text: "a page has no field \(Quote.quote(Truncate.runes(unknown, 100).text))")
         }
@@ -31,7 +31,7 @@ struct PostedPage {
         }
     }
 
-    /// The text becomes the subject of mails and the title of chat messages, so line breaks become spaces.
+    /// Validates the summary. It becomes an email subject or a chat title, so line breaks become spaces.
     private static func summary(_ text: String) throws(APIError) -> String {
         let words = text.unicodeScalars.split(whereSeparator: \.properties.isWhitespace)
         let line = String(String.UnicodeScalarView(words.joined(separator: " ".unicodeScalars)))

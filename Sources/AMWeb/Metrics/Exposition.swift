@@ -22,9 +22,9 @@ struct Exposition {
     typealias LabelPair = (name: String, value: String)
 
     enum Value {
-        /// Of a counter or gauge.
+        /// The value of a counter or gauge.
         case number(Double)
-        /// Of a summary without quantiles.
+        /// A summary without quantiles.
         case summary(sum: Double, count: UInt64)
         case histogram(Histogram)
     }

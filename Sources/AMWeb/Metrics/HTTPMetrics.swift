@@ -2,7 +2,7 @@ package import AMBytes
 import AMCore
 package import AMText
 
-/// Counters of HTTP requests. A value; the code that answers requests protects it with a lock.
+/// Counters of HTTP requests. Not synchronised: the request handler protects them with a lock.
 package struct HTTPMetrics: Sendable {
     struct DurationKey: Hashable {
         var handler: String
@@ -16,7 +16,7 @@ package struct HTTPMetrics: Sendable {
     private(set) var durations: [DurationKey: Histogram] = [:]
     private(set) var sizes: [SizeKey: Histogram] = [:]
     private(set) var scrapes: [Int: UInt64] = [200: 0, 500: 0, 503: 0]
-    /// Scrapes that are being answered; the caller counts them.
+    /// The number of scrapes in flight. The caller updates it.
     package var scrapesInFlight = 0
     package var refusedPosts = RefusedPosts()
     package var refusedBodies = RefusedBodies()
@@ -33,9 +33,8 @@ package struct HTTPMetrics: Sendable {
         /// The method as sent.
         package var method: String
         package var status: Int
-        /// Unit: seconds.
         package var seconds: Double
-        /// The size of the response's body as sent. Unit: bytes.
+        /// The size of the response's body as sent, in bytes.
         package var bytes: Int
         /// Whether the limit of concurrent requests rejected it.
         package var wasRefused: Bool
@@ -63,11 +62,10 @@ package struct HTTPMetrics: Sendable {
     }
 }
 
-/// The limit of GET requests that are answered at the same time, for all paths together.
+/// Limits the number of concurrent GET requests, over all paths.
 /// Source: api/api.go limitHandler.
 package struct ConcurrencyLimit: Sendable {
     private let limit: Int
-    /// GET requests that are being answered.
     package private(set) var inFlight = 0
     /// GET requests that were rejected.
     package private(set) var refused: UInt64 = 0
@@ -75,7 +73,8 @@ package struct ConcurrencyLimit: Sendable {
     /// The limit is at least 1.
     package init(limit: Int) { self.limit = max(1, limit) }
 
-    /// Admits a request. Returns: the response that rejects it, or nil: then `leave` must be called.
+    /// Tries to admit a request.
+    /// - Returns: The response that rejects it, or nil if it is admitted. Then `leave` must be called.
     package mutating func enter(method: String) -> HTTPResponse? {
         guard method == "GET" else { return nil }
         if inFlight >= limit {
@@ -95,7 +94,7 @@ package struct ConcurrencyLimit: Sendable {
     }
 }
 
-/// The longest time that a response may take.
+/// The timeout for a response.
 /// Source: Go net/http TimeoutHandler, as Alertmanager uses it.
 package struct RequestTimeout: Sendable {
     private let limit: GoDuration
@@ -106,7 +105,7 @@ package struct RequestTimeout: Sendable {
         self.limit = limit
     }
 
-    /// When the response to a request that came at `start` is too late.
+    /// The deadline for a request that arrived at `start`.
     package func deadline(from start: SteadyTime) -> SteadyTime { start + limit }
 
     /// The response after the timeout.

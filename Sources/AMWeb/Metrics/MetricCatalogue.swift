@@ -1,4 +1,4 @@
-/// Every metric of the program. Names, kinds and labels are interface; help texts may change.
+/// Every metric of the program. Names, types and labels are a stable interface; help texts may change.
 /// `make docs` copies each help text into the manual, followed by the doc comment.
 enum MetricCatalogue {
     // Alerts and groups.
@@ -133,7 +133,7 @@ enum MetricCatalogue {
     static let configProblems = gauge(
         "amserver_config_problems",
         "Mistakes in the configuration that cost notifications or acknowledgements.")
-    /// `version` is that of the compatible Alertmanager.
+    /// `version` is the version of Alertmanager with which the server is compatible.
     static let buildInfo = gauge("alertmanager_build_info", "Always 1; the labels say what was built.")
     static let ownBuildInfo = gauge("amserver_build_info", "Always 1; the version and commit of AMServer.")
 
@@ -193,7 +193,7 @@ enum MetricCatalogue {
         "amserver_log_lines_dropped_total", "Log lines dropped because the output was too slow.")
     static let mailboxDepth = gauge("amserver_mailbox_depth", "Inputs that wait for the engine.")
     static let deliveriesInFlight = gauge("amserver_deliveries_in_flight", "Notifications being sent.")
-    /// By `integration`. Each node counts the same ones.
+    /// By `integration`. All nodes count the same notifications.
     static let waiting = gauge(
         "amserver_notifications_waiting", "Notifications that wait for the pause of their integration.")
     /// By `integration`. They do not count as failed notifications.
@@ -203,7 +203,7 @@ enum MetricCatalogue {
     static let inputs = counter("amserver_inputs_total", "Inputs processed by the engine.")
     static let acknowledged = gauge(
         "amserver_alerts_acknowledged", "Firing alerts that are acknowledged and not muted.")
-    /// By `integration`, only on the nodes that fetch presses.
+    /// By `integration`. Only on the nodes that fetch button presses.
     static let ackChannelUp = gauge(
         "amserver_ack_channel_up", "Whether the presses of an integration's buttons reach this node.")
     /// By `if`. Integrations with `after` count too.

@@ -9,7 +9,7 @@ struct MetricsFormat: Equatable {
     }
 
     private(set) var kind = Kind.text
-    /// How the scraper wants names outside the classic character set; no metric here has one.
+    /// The escaping scheme for names outside the classic character set. No metric here has such a name.
     private var escaping = "underscores"
 
     private static let escapings: Set = ["allow-utf-8", "underscores", "dots", "values"]
@@ -50,7 +50,7 @@ private struct Choice {
     var parameters: [String: String] = [:]
     var quality = 1.0
 
-    /// The best comes first. A type with the quality 0 comes last and is not left out.
+    /// Parses the header, most preferred type first. Types with quality 0 are kept, and come last.
     /// Source: prometheus/common internal goautoneg.
     static func all(in header: String) -> [Choice] {
         header.split(separator: ",").map(Choice.init).enumerated()

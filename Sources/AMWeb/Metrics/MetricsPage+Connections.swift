@@ -15,7 +15,7 @@ extension MetricsPage {
     /// Source: mwitkow/go-conntrack dialer_reporter.go.
     private static let reasons = ["refused", "resolution", "timeout", "unknown"]
 
-    /// Connections to receivers, for each kind of integration in use; as in Alertmanager without mail.
+    /// Adds the connection counters of each kind of integration in use. As in Alertmanager, email has none.
     func addConnections(_ page: inout Exposition) {
         let dials = facts.server.dials
         let used = usedReceivers.flatMap { $0.integrations.map(\.kind) }

@@ -8,9 +8,9 @@ package struct EventRecorderStats: Sendable {
         package var accepted: [String: UInt64] = [:]
         package var failed: [String: UInt64] = [:]
         package var bytes: [String: UInt64] = [:]
-        /// Events that its queue lost, or that it accepted and lost.
+        /// Events that the output's queue dropped, or that the output accepted and then lost.
         package var dropped: UInt64 = 0
-        /// Those of them that its queue lost, by type of event.
+        /// The part of `dropped` that the queue dropped, by type of event.
         package var droppedFromQueue: [String: UInt64] = [:]
         /// By type of error.
         package var kafkaErrors: [String: UInt64] = [:]
@@ -65,7 +65,7 @@ extension MetricCatalogue {
 }
 
 extension MetricsPage {
-    /// Tracing, and the history and the event recorder where they are on.
+    /// Adds the metrics of tracing, and of the history and the event recorder if they are enabled.
     func addEvents(_ page: inout Exposition) {
         if let history = facts.server.history {
             page.add(MetricCatalogue.historyHealthy, history.isHealthy ? 1.0 : 0.0)

@@ -212,7 +212,7 @@ struct MetricsPage {
         page.add(MetricCatalogue.logGossip, view.cluster?.counters.entriesPropagated ?? 0)
     }
 
-    /// A query in memory takes no time worth measuring, so these histograms of Alertmanager stay empty.
+    /// In-memory queries are too fast to be worth timing, so these Alertmanager histograms stay empty.
     private func addEmptyHistogram(_ page: inout Exposition, _ family: MetricFamily) {
         page.addHistogram(family, Histogram(bounds: Histogram.defaultBounds, isNative: true))
     }

@@ -108,12 +108,13 @@ extension MetricFamily.Kind {
 extension NativeBuckets {
     /// Consecutive buckets.
     fileprivate struct Span {
-        /// From the end of the previous span; for the first one its index.
+        /// The gap after the previous span. For the first span, the index of its first bucket.
         var offset: Int
         var counts: [UInt64]
     }
 
-    /// All buckets. Gaps of one or two are filled with empty ones, which takes less space than a new span.
+    /// The buckets as spans. Gaps of one or two are filled with empty buckets, which is smaller than a new
+    /// span.
     fileprivate var spans: [Span] {
         var spans: [Span] = []
         var next = 0

@@ -1,33 +1,32 @@
 package import AMCore
 
-/// What the system reports about the process; nil: not available.
+/// What the system reports about the process. A value is nil if it is not available.
 package struct ProcessSnapshot: Sendable {
-    /// Unit: seconds.
     package var cpuSeconds: Double?
-    /// Unit: seconds since 1970.
+    /// In seconds since 1970.
     package var startTime: Double?
-    /// Unit: bytes.
+    /// In bytes.
     package var residentMemory: Double?
-    /// Unit: bytes.
+    /// In bytes.
     package var virtualMemory: Double?
-    /// Unit: bytes.
+    /// In bytes.
     package var virtualMemoryMax: Double?
     /// Open file descriptors.
     package var openFiles: Double?
-    /// The most file descriptors there may be.
+    /// The maximum number of file descriptors.
     package var maxFiles: Double?
-    /// Unit: bytes.
+    /// In bytes.
     package var networkReceived: Double?
-    /// Unit: bytes.
+    /// In bytes.
     package var networkSent: Double?
     package init() {}
 }
 
 /// Counters of one of the two snapshot files in Alertmanager's format.
 package struct SnapshotTally: Sendable, Equatable {
-    /// The duration of each write. Unit: seconds.
+    /// The duration of each write, in seconds.
     package var seconds = Tally()
-    /// The size after the last write. Unit: bytes.
+    /// The size after the last write, in bytes.
     package var bytes = 0
     /// Writes that failed.
     package var failures: UInt64 = 0
@@ -64,7 +63,7 @@ package struct DialSnapshot: Sendable, Equatable {
 
 /// Counters of the server itself.
 package struct ServerSnapshot: Sendable {
-    /// The duration of each commit. Unit: seconds.
+    /// The duration of each commit, in seconds.
     package var commits = Histogram(
         bounds: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10])
     /// Writes that failed, retries included.
@@ -77,7 +76,7 @@ package struct ServerSnapshot: Sendable {
     /// Pages in the journal's write-ahead log.
     package var logFrames = 0
     package var droppedLogLines: UInt64 = 0
-    /// nil: it is off.
+    /// Nil if the history is disabled.
     package var history: HistoryStats?
     package var eventRecorder: EventRecorderStats?
     package var droppedSpans: UInt64 = 0
@@ -91,13 +90,13 @@ package struct ServerSnapshot: Sendable {
     package var refusedRecipients: UInt64 = 0
     /// Connections to receivers, by kind of integration.
     package var dials: [String: DialSnapshot] = [:]
-    /// Whether the presses of buttons reach this node, by the kinds of integration whose presses it receives.
+    /// Whether button presses reach this node, for each kind of integration whose presses it fetches.
     package var ackChannels: [String: Bool] = [:]
     /// The snapshot file of silences.
     package var silenceSnapshots = SnapshotTally()
     /// The snapshot file of the notification log.
     package var entrySnapshots = SnapshotTally()
-    /// Nil: gossip does not use TLS, or there is none.
+    /// Nil if gossip is disabled or does not use TLS.
     package var gossipTLS: GossipTLSSnapshot?
     package init() {}
 }

@@ -72,7 +72,7 @@ struct AckEndpoint {
         }
     }
 
-    /// - Parameter seenAt: When the page was made, so that sending its form again advances no further step.
+    /// - Parameter seenAt: When the page was rendered, so that resubmitting its form does not escalate again.
     private func escalate(by author: String, seenAt: Timestamp?, _ page: AckPage, _ view: AlertmanagerView)
         -> WebAction
     {

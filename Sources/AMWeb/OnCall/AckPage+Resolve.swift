@@ -4,12 +4,13 @@ internal import AMText
 
 /// The button Resolve on the page of a link.
 extension AckPage {
-    /// One alert, or none.
+    /// Returns the resolvable alert with this fingerprint, or an empty array.
     func resolvable(withFingerprint text: String) -> [Alert] {
         resolvable.filter { $0.fingerprint == Fingerprint(hex: text) }
     }
 
-    /// Resolving cannot be undone, and the senders of such alerts do not post them again.
+    /// Asks for confirmation. Resolving cannot be undone, as the senders of such alerts do not post them
+    /// again.
     func questionBeforeResolving(_ fingerprint: String) -> HTTPResponse {
         guard let alert = resolvable(withFingerprint: fingerprint).first,
             let sent = linked.sent.first(where: { $0.fingerprint == alert.fingerprint })

@@ -7,11 +7,11 @@ internal import AMText
 struct AckPage {
     let linked: LinkedAlerts
     let now: Timestamp
-    /// Those of the alerts that a person can end.
+    /// The linked alerts that a user can resolve.
     let resolvable: [Alert]
     private let unconfirmed: Set<Fingerprint>
     private let alerts: AckPageAlerts
-    /// Whom "Escalate now" would notify; nil: it is not offered.
+    /// Whom "Escalate now" would notify, or nil if it is not offered.
     private var next: String?
 
     init(_ linked: LinkedAlerts, in view: AlertmanagerView, at now: Timestamp, externalURL: String) {
@@ -25,7 +25,7 @@ struct AckPage {
         next = receivers.isEmpty ? nil : receivers.joined(separator: ", ")
     }
 
-    /// The alerts and the form.
+    /// The main page, with the alerts and the acknowledgement form.
     func question(_ status: Int = 200, problem: String? = nil, outcome: String = "Not acknowledged")
         -> HTTPResponse
     {
@@ -53,7 +53,8 @@ struct AckPage {
             200, "Escalated: " + title, page.body(box(request.notice), author: author, isHeld: isHeld))
     }
 
-    /// Why the link has nothing to acknowledge. Unless its alerts are resolved, pressing it has failed.
+    /// Explains why the link has nothing to acknowledge. A button press is shown as failed, unless the alerts
+    /// are resolved.
     func nothing(_ absence: LinkedAlerts.Absence, isPressed: Bool) -> HTTPResponse {
         let notice = AckNotice(absence, .link)
         let (title, body) = (notice.title, "<h1>\(notice.title)</h1><p>\(notice.advice)</p>" + newer)
@@ -75,7 +76,7 @@ struct AckPage {
 
     private var title: String { alerts.name ?? linked.groupLabels["alertname"] ?? "Alerts" }
 
-    /// What stands above the form has a bounded height, so that a phone shows the buttons without scrolling.
+    /// The content above the form has a limited height, so that a phone shows the buttons without scrolling.
     private func body(_ news: String, author: String, isHeld: Bool) -> String {
         let count = linked.labelSets.count
         let state = unconfirmed.count == count ? "unconfirmed" : "firing"
@@ -160,7 +161,7 @@ struct AckPage {
                 + "img-src data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"),
     ])
 
-    /// The colours and measures of the web interface.
+    /// The style sheet, with the same colours and sizes as the web interface.
     private static let style = """
         :root { color-scheme: light dark; --sheet: #fcfdfc; --raised: #fff; --tint: #f3f5f3;
           --select: #e3e8e4; --ink: #141917; --ink-2: #4a534f; --edge: #7c8680; --good: #1c7347;

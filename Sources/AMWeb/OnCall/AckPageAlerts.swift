@@ -3,10 +3,10 @@ internal import AMText
 
 /// What the page of a link says about its alerts: what is wrong, where, and what to do about it.
 struct AckPageAlerts {
-    /// The limit on the kinds above the form and below it, the unfolded alerts of a kind, and the alerts that
-    /// the kinds share out among them.
+    /// How much the page shows. `counted`: kinds of alerts above the form. `kinds`: kinds below it. `open`:
+    /// expanded alerts per kind. `listed`: alerts in total, divided evenly among the kinds.
     private static let most = (counted: 5, kinds: 200, open: 3, listed: 50)
-    /// The maximum length of a summary, a description or the value of a label. Unit: Unicode scalars.
+    /// The maximum length of a summary, a description or the value of a label, in Unicode scalars.
     private static let longestText = 500
 
     private let page: PageSummary
@@ -17,8 +17,8 @@ struct AckPageAlerts {
     private let externalURL: String
 
     /// - Parameters:
-    ///   - groupLabels: The page shows them already.
-    ///   - externalURL: That of the web interface.
+    ///   - groupLabels: Labels that the page already shows elsewhere.
+    ///   - externalURL: The URL of the web interface.
     init(
         _ sent: [NotifiedAlert], groupLabels: LabelSet, resolvable: Set<Fingerprint>,
         unconfirmed: Set<Fingerprint>, externalURL: String
@@ -30,17 +30,16 @@ struct AckPageAlerts {
 
     private var kinds: [PageSummary.Kind] { page.kinds }
 
-    /// That of the most urgent alert.
+    /// The name of the most urgent alert.
     var name: String? { kinds.first?.alerts[0].labels["alertname"] }
 
-    /// That of the most urgent alert. The result is HTML.
+    /// The severity of the most urgent alert, as HTML.
     var severity: String {
         kinds.first?.alerts[0].labels["severity"].map { "<span>· \(Self.text(PageSummary.line($0)))</span>" }
             ?? ""
     }
 
-    /// Stands above the form: the text of the most urgent alert, and which alerts there are. The result is
-    /// HTML.
+    /// The HTML above the form: the headline of the most urgent alert, and an overview of all alerts.
     var summary: String {
         guard let lead = kinds.first?.alerts[0] else { return "" }
         let headline =
@@ -49,7 +48,8 @@ struct AckPageAlerts {
         let named = all.prefix(Self.most.counted - (all.count > Self.most.counted ? 1 : 0))
         let lines = named.map { kind in
             let short = AlertPlaces(of: kind, among: all, pageLabels: pageLabels)
-            // Several kinds must share the room above the form. Their further labels are below it.
+            // With several kinds there is little space above the form, so their further labels appear only
+            // below it.
             let places = short.showing(all.count == 1 ? short.furtherLabels : []).phrase
             let state = kind.state != .firing ? "acknowledged" : kind.isNew ? "new" : "firing"
             let marksNews = kind.isNew && !all.allSatisfy(\.isNew)
@@ -63,7 +63,7 @@ struct AckPageAlerts {
             + lines.joined() + Self.count(all.dropFirst(named.count)) + "</div>"
     }
 
-    /// Stands below the form: each kind with its alerts. The result is HTML.
+    /// The HTML below the form: each kind with its alerts.
     var details: String {
         kinds.prefix(Self.most.kinds).map { kind in
             (kinds.count > 1 ? "<h2>\(title(kind))</h2>" : "") + section(kind)
@@ -88,7 +88,7 @@ struct AckPageAlerts {
         let order = LabelOrder(of: listed.map(\.labels), shared: pageLabels).names
         let own = order.filter { common[$0] == nil }
         let entries = listed.map { row($0, entry($0, labels: own, hasSummary: summary == nil)) }
-        // The top of the page has room for this much.
+        // A summary of this length is fully visible at the top of the page, so it is not repeated.
         let isShown = kinds.count == 1 && summary?.count ?? 0 <= 90
         var html = summary.map { isShown ? "" : "<p>\(Self.linkedText($0))</p>" } ?? ""
         html += entries.prefix(Self.most.open).joined()
@@ -104,7 +104,8 @@ struct AckPageAlerts {
         return html + Self.runbooks(listed) + Self.chips(shared)
     }
 
-    /// An alert with its button. This page needs no login, so it leaves the graph's URL to the web interface.
+    /// An alert with its button. This page needs no login, so it links to the web interface instead of
+    /// revealing the generator URL.
     private func row(_ alert: NotifiedAlert, _ entry: String) -> String {
         let button =
             resolvable.contains(alert.fingerprint)
@@ -127,7 +128,8 @@ struct AckPageAlerts {
         "<ul>" + labels.map { "<li>\(text($0.name))=<b>\(text($0.value))</b></li>" }.joined() + "</ul>"
     }
 
-    /// Its own texts, and the labels that tell it from the others unless the texts have their values.
+    /// The HTML of an alert's summary and description, and of the labels that distinguish it from the other
+    /// alerts. Labels whose values already appear in the text are omitted.
     private func entry(_ alert: NotifiedAlert, labels names: [String], hasSummary: Bool) -> String {
         let texts = [hasSummary ? alert.annotations["summary"] : nil, Self.description(alert.annotations)]
             .compactMap(\.self)
@@ -162,7 +164,7 @@ struct AckPageAlerts {
 
     private static func text(_ text: String) -> String { AckPage.text(line(text)) }
 
-    /// An annotation with its URLs as links. The result is HTML.
+    /// An annotation as HTML, with its URLs as links.
     private static func linkedText(_ text: String) -> String {
         TextURLs.split(line(text)).map { $1 ? link(to: $0, AckPage.text($0)) : AckPage.text($0) }.joined()
     }

@@ -4,7 +4,7 @@ internal import AMText
 
 /// The shifts for calendars. Calendar services send no passwords, so they get a signed URL.
 enum CalendarEndpoint {
-    /// Below the base of signed links; the token and `suffix` follow.
+    /// The path below the base URL of signed links. The token and `suffix` follow it.
     static let path = "/calendar/"
     private static let suffix = ".ics"
 

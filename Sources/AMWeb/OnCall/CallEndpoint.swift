@@ -2,12 +2,12 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// POST /ack/TOKEN/call: Twilio reports the key that somebody has pressed in a call, and says the answer.
-/// For any status but 200 it would only say "application error", so only a wrong signature gets another.
-/// The token is the authority. Twilio's own signature would add nothing, and breaks behind proxies.
+/// POST /ack/TOKEN/call: Twilio reports the key that was pressed during a call, and speaks the response.
+/// For any status but 200, Twilio only says "application error", so only an invalid token gets an error
+/// status. The token authorises the request. Checking Twilio's own signature would add nothing, and fails
+/// behind proxies.
 enum CallEndpoint {
-    /// The maximum size of the part of the form that is read. Twilio's has less than a tenth of it. Unit:
-    /// bytes.
+    /// How much of the form is read, in bytes. Twilio's forms are less than a tenth of this.
     private static let longestForm = 16_384
 
     private static let readOnly = "This server is read-only. Alerts cannot be acknowledged here."
@@ -66,7 +66,7 @@ enum CallEndpoint {
             ? say("\(result.notice.text) \(CallKey.prompt())", thenAsk: again) : say(result.notice.text)
     }
 
-    /// - Parameter action: Where the next key goes; nil: the call ends.
+    /// - Parameter action: The URL that receives the next key press, or nil to end the call.
     private static func say(_ text: String, thenAsk action: String? = nil, status: Int = 200) -> HTTPResponse
     {
         var answer = TwiML(saying: text)

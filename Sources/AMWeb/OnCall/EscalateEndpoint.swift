@@ -2,8 +2,8 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// /api/amserver/v1/alerts/escalate: POST makes the next step of the groups of some alerts due at once, and GET says
-/// whom that would wake.
+/// /api/amserver/v1/alerts/escalate. POST triggers the next escalation step now, for the groups of the
+/// selected alerts. GET shows whom that would notify.
 struct EscalateEndpoint {
     private let query: AlertQuery
     private let fingerprint: Fingerprint?
@@ -74,8 +74,8 @@ struct EscalateEndpoint {
 }
 
 extension EscalationRequest {
-    /// Has the engine store it.
-    /// - Parameter answer: Gets the reason why that was not possible, if it was not.
+    /// Submits the request to the engine.
+    /// - Parameter answer: Makes the response from the error message, which is nil on success.
     func submit(answer: @escaping @Sendable (String?) -> HTTPResponse) -> WebAction {
         .input({ .escalate(self, $0) }) { reply in
             if case .unavailable(let text) = reply { answer(text) } else { answer(nil) }

@@ -26,7 +26,7 @@ enum OnCallEndpoint {
         }
     }
 
-    /// - Parameter past: nil: the range needs no records.
+    /// - Parameter past: The recorded shifts, or nil if the range does not begin in the past.
     private static func answer(
         _ filter: ShiftFilter, _ range: ClosedRange<Timestamp>, _ past: RecordedShifts?,
         _ permission: SilencePermission, _ context: ResponseContext

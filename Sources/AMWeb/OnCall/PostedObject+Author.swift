@@ -14,7 +14,7 @@ extension PostedObject {
 }
 
 extension QueryParameters {
-    /// The name that a client without a login goes by, or nil if it gives none.
+    /// The name that a client without a login gives for itself, or nil if it gives none.
     func givenName() throws(APIError) -> String? {
         try value("createdBy", Caller.expectedName, Caller.validName)
     }
@@ -28,7 +28,8 @@ extension Caller {
         return 1...ButtonPress.longestName ~= name.unicodeScalars.count ? name : nil
     }
 
-    /// A token is named beside the person whom it names, as in the history of a silence.
+    /// Returns the author to record. A caller with a token that gives a name becomes `NAME (token:TOKEN)`, as
+    /// in the history of a silence.
     /// - Returns: An empty name if the caller is unknown and gives none.
     func author(naming given: String?) -> String {
         guard author == nil, let given else { return name ?? "" }

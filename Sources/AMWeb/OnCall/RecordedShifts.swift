@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// The records of shifts that a question about the past needs.
+/// The shifts from the history that are needed to say who was on call in the past.
 struct RecordedShifts {
     /// Without a history, a range that begins at most this long ago counts as the present, because the clock
     /// of a client may be behind.
@@ -14,7 +14,7 @@ struct RecordedShifts {
     /// Why a time may have no record. In lower case, without a full stop.
     private(set) var gapCause = "this node did not run, or has no record of it"
 
-    /// Waits for the history. nil: the range does not begin in the past.
+    /// Reads the history, which may block. Returns nil if the range does not begin in the past.
     init?(in range: ClosedRange<Timestamp>, _ history: HistorySource?, at now: Timestamp) {
         guard range.lowerBound < (history == nil ? now - Self.skew : now) else { return nil }
         guard let history else {
@@ -35,14 +35,14 @@ struct RecordedShifts {
 
     subscript(receiver: String) -> [ShiftRecord] { byReceiver[Array(receiver.utf8)] ?? [] }
 
-    /// Whether some record has the names of a filter, which the configuration may have lost since.
+    /// Whether any record matches the filter. Its names may have been removed from the configuration since.
     func has(_ filter: ShiftFilter) -> Bool {
         receivers.contains {
             filter.includes($0) && self[$0].contains { filter.includes(participant: $0.participant) }
         }
     }
 
-    /// Returns: the newest first.
+    /// Reads all pages of the query, and returns the shifts newest first.
     private mutating func read(_ first: HistoryQuery, _ history: HistorySource) -> [ShiftRecord] {
         var (query, shifts) = (first, [ShiftRecord]())
         while true {

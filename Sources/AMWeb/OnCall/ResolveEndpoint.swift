@@ -2,10 +2,11 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// POST /api/amserver/v1/alerts/resolve: a person ends alerts whose recovery will not come.
+/// POST /api/amserver/v1/alerts/resolve: a user resolves alerts that their sender will never resolve.
 enum ResolveEndpoint {
-    /// Scripts can resolve an alert whose end is further away than this, which is sooner than buttons offer it.
-    /// Prometheus may still repeat such an alert, if it evaluates the rule every five minutes.
+    /// The API also resolves any alert whose `endsAt` is further away than this, even if no Resolve button is
+    /// offered for it yet. Prometheus may still repeat such an alert, if it evaluates the rule every five
+    /// minutes.
     private static let minTimeToEnd = GoDuration.minutes(15)
 
     static func post(_ call: inout EndpointCall) -> WebAction {

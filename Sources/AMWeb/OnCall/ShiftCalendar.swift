@@ -4,7 +4,7 @@ internal import AMText
 
 /// The shifts of the next 90 days as an iCalendar file. Source: RFC 5545.
 struct ShiftCalendar {
-    /// The maximum size of a line without its end. Unit: bytes.
+    /// The maximum length of a line without its line ending, in bytes.
     private static let longestLine = 75
     private static let layout = GoTimeLayout("20060102T150405")
 
@@ -23,7 +23,7 @@ struct ShiftCalendar {
         for schedule in settings.schedules where filter.includes(schedule.name) {
             for period in filter.periods(of: schedule, from: now, to: end) { add(period, of: schedule.name) }
         }
-        // A calendar needs a component.
+        // RFC 5545 requires at least one component, so a calendar without events gets a time zone.
         if bytes.count == headLength {
             add("BEGIN:VTIMEZONE", "TZID:UTC", "BEGIN:STANDARD", "DTSTART:19700101T000000")
             add("TZOFFSETFROM:+0000", "TZOFFSETTO:+0000", "END:STANDARD", "END:VTIMEZONE")
@@ -42,15 +42,16 @@ struct ShiftCalendar {
         add("BEGIN:VEVENT", "UID:\(hash)@amserver", "DTSTAMP:" + Self.text(now))
         add("DTSTART:" + Self.text(first), "DTEND:" + Self.text(last))
         add("SUMMARY:" + Self.escaped("On call: \(period.participant) (\(receiver))"))
-        // The comment of an override may say why somebody is away, which is not for a calendar service.
+        // Omit the override's comment. It may say why somebody is away, which a calendar service must not
+        // learn.
         if let cover = period.cover, !cover.replaces.sameBytes(as: period.participant) {
             add("DESCRIPTION:" + Self.escaped("Instead of \(cover.replaces)."))
         }
-        // Whoever is on call can still be invited to a meeting.
+        // Show the time as free, because whoever is on call can still be invited to a meeting.
         add("TRANSP:TRANSPARENT", "END:VEVENT")
     }
 
-    /// Folds each line between two characters.
+    /// Appends lines, and folds long ones without splitting a UTF-8 sequence.
     private mutating func add(_ lines: String...) {
         for line in lines {
             var length = 0
@@ -68,7 +69,7 @@ struct ShiftCalendar {
 
     private static func text(_ moment: Timestamp) -> String { layout.format(moment, in: .utc) + "Z" }
 
-    /// A text cannot have other control characters than the line feed.
+    /// Escapes a TEXT value. Control characters other than the line feed are replaced by spaces.
     private static func escaped(_ text: String) -> String {
         text.unicodeScalars.map { scalar in
             switch scalar {

@@ -32,7 +32,7 @@ struct Pages {
             whole.headers.add("Content-Encoding", "gzip")
             return whole
         }
-        // Other names do not change with the content, so the browser must revalidate.
+        // Other paths stay the same when the content changes, so the browser must revalidate them.
         let isNamedByContent = path.hasPrefix(joined.folder)
         response.headers.add("Cache-Control", isNamedByContent ? "max-age=31536000, immutable" : "no-cache")
         response.headers["Vary"] = "Accept-Encoding"

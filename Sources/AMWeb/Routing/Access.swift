@@ -7,7 +7,7 @@ package enum Access: Sendable, Equatable {
     /// A caller with this right. Without an access file: a user of the web configuration file, or anybody if
     /// it has no users.
     case user(Right)
-    /// Whoever has the link. The endpoint checks the signature in its path, and no user is asked for.
+    /// Anyone who has the link. The endpoint checks the signature in the path, and needs no login.
     case signed(Right)
     /// Probes and preflight requests, whose senders have no credentials. Without an access file they need a
     /// user, as with Alertmanager.

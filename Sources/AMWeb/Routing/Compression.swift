@@ -3,9 +3,9 @@ internal import Synchronization
 
 /// Compresses responses with gzip for clients that accept it.
 enum Compression {
-    /// Bodies up to this size stay uncompressed. Unit: bytes.
+    /// Bodies of up to this many bytes stay uncompressed.
     static let threshold = 8192
-    /// What one call compresses, so that it takes no longer than making a piece. Unit: bytes.
+    /// How many bytes one call compresses, so that it takes no longer than rendering a `StreamedBody` chunk.
     static let slice = 32_768
 
     /// Whether the client accepts gzip.
@@ -39,7 +39,7 @@ enum Compression {
         return marked(packed)
     }
 
-    /// A response whose body is compressed, with the headers that say so.
+    /// Adds the headers for a gzipped body to a response.
     static func marked(_ response: HTTPResponse) -> HTTPResponse {
         var packed = response
         packed.headers.add("Content-Encoding", "gzip")
@@ -49,11 +49,11 @@ enum Compression {
     }
 }
 
-/// A stream that is compressed piece by piece. Some pieces are empty.
+/// A stream that is compressed chunk by chunk. Some output chunks are empty.
 private final class PackedStream: Sendable {
     private struct State: ~Copyable {
         var gzip = GzipStream()
-        /// What is left of the source's last piece.
+        /// What is left of the source's last chunk.
         var rest: ArraySlice<UInt8> = []
         var isOver = false
     }
@@ -76,7 +76,7 @@ private final class PackedStream: Sendable {
 }
 
 extension StringProtocol {
-    /// The text without blanks and tabs at its ends.
+    /// Removes leading and trailing spaces and tabs.
     func trimmingBlanks() -> String {
         var rest = self[...]
         while let first = rest.first, first == " " || first == "\t" { rest.removeFirst() }

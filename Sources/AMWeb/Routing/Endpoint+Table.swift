@@ -78,8 +78,8 @@ extension Endpoint {
         Endpoint(.get, ownRoot + "stream", access: .user(.read), feature: "stream", LiveUpdates.stream),
     ]
 
-    /// `LinkRouter` finds these, if the server has keys for links. Opening a link changes nothing, but a
-    /// server that would refuse the button does not show it.
+    /// `LinkRouter` finds these, if the server has keys for links. Opening an acknowledgement link changes
+    /// nothing, but needs the right `silence` too, so that a read-only server does not show the button.
     static let links = [
         Endpoint(.get, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
         Endpoint(.head, AckLink.path + ":token", access: .signed(.silence), AckEndpoint.get),
@@ -103,7 +103,7 @@ extension Endpoint {
         Endpoint(.get, "/sign-in", access: .user(.read), SignInEndpoint.get),
     ]
 
-    /// Sorted.
+    /// The sorted names of the features that the server offers.
     static func features(of app: WebApp, _ view: AlertmanagerView) -> [String] {
         all.compactMap(\.feature).filter { $0.isOffered(app, view) }.map(\.name).sorted()
     }

@@ -25,12 +25,12 @@ struct Endpoint: Sendable {
         init(stringLiteral name: String) { self.init(name) { _, _ in true } }
     }
 
-    /// An error that it throws is answered with 400.
+    /// Handles a request. A thrown error becomes a 400 response.
     typealias Handler = @Sendable (inout EndpointCall) throws(APIError) -> WebAction
 
     let method: String
-    /// Without the route prefix; also the `handler` label of the metrics. One segment may be a
-    /// parameter: `:name` or `{name}`. Only in a signed link do others follow it.
+    /// The path without the route prefix, and also the `handler` label of the metrics. One segment may be a
+    /// parameter: `:name` or `{name}`. Only signed links have segments after the parameter.
     let path: String
     /// The path up to its parameter.
     let stem: String
@@ -38,7 +38,7 @@ struct Endpoint: Sendable {
     let tail: String
     let access: Access
     let feature: Feature?
-    /// Whether requests wait in a queue, instead of being refused by the limit of concurrent requests.
+    /// Whether requests wait in a queue, instead of being rejected by the limit of concurrent requests.
     let isQueued: Bool
     private let isOfOwnAPI: Bool
     private let handler: Handler
@@ -55,7 +55,7 @@ struct Endpoint: Sendable {
         stem = String(path.prefix { $0 != ":" && $0 != "{" })
         tail = String(path.dropFirst(stem.count).drop { $0 != "/" })
         isOfOwnAPI = path.hasPrefix(Self.ownRoot)
-        // Alerts do not wait behind the requests of pages.
+        // Inbound webhooks skip the queue, so that alerts do not wait behind requests of the web interface.
         isQueued = isOfOwnAPI && path != InboundEndpoint.postPath
     }
 
@@ -79,7 +79,7 @@ struct Endpoint: Sendable {
     }
 
     private func perform(_ call: inout EndpointCall) -> WebAction {
-        // In a call, the refusal must be spoken.
+        // `CallEndpoint` rejects phone calls itself, because its response must be spoken.
         if access.right == .silence, call.options.interface.isReadOnly, path != Self.callPath {
             return .answer(readOnlyRefusal(isShadow: call.options.interface.isShadow))
         }
@@ -110,7 +110,7 @@ struct Endpoint: Sendable {
 struct EndpointCall {
     let app: WebApp
     let request: HTTPRequest
-    /// The value of the path's parameter; empty if it has none.
+    /// The value of the path's parameter, or empty if it has none.
     let parameter: String
     let caller: Caller
     var reader: QueryReader

@@ -1,10 +1,11 @@
 internal import AMBytes
 internal import AMText
 
-/// Routes signed links. People open them, so errors are pages. Every origin may use them, because the token is
-/// the authority and no cookie counts: the web app of ntfy presses its button with a script.
+/// Routes signed links. Users open them in a browser, so errors are HTML pages. Every origin is allowed,
+/// because the web app of ntfy presses its button with a script. That is safe, as only the token authorises a
+/// request, never a cookie.
 enum LinkRouter {
-    /// nil: the request is for another path.
+    /// Returns the matching route, or nil if the request is not for a signed link.
     static func match(_ request: HTTPRequest, _ target: RequestTarget, in app: WebApp) -> RouteMatch? {
         guard app.options.hasAckLinks else { return nil }
         let prefix = app.options.routePrefix

@@ -56,7 +56,8 @@ struct PageRouter {
         let known = Self.patterns.first { matches($0, path) } ?? filePattern(path)
         guard let known, known.methods.contains(request.method) else {
             let route = unmatched(path, known)
-            // A sender may lack the right to read, and must still learn what is wrong.
+            // A sender may lack the right `read`, but must still see the error, so `send` is required
+            // instead.
             let isInbound = path.hasPrefix(prefix + InboundEndpoint.namedPath)
             return isInbound ? RouteMatch(.user(.send)) { _ in route } : RouteMatch(route)
         }
@@ -72,7 +73,7 @@ struct PageRouter {
     }
 
     /// A redirect or an error.
-    /// - Parameter known: The pattern that has the path, but not the method.
+    /// - Parameter known: The pattern that matches the path but not the method, if any.
     private func unmatched(_ path: String, _ known: Pattern?) -> WebRoute {
         if request.method != "CONNECT", path != "/", let fixed = fixedPath(path) {
             let status = request.method == "GET" ? 301 : 307
@@ -121,7 +122,7 @@ struct PageRouter {
         }
     }
 
-    /// The known path for one in another case, or with a trailing slash too many or too few.
+    /// Returns the known path that differs from `path` only in letter case or a trailing slash, if any.
     private func fixedPath(_ path: String) -> String? {
         for pattern in Self.patterns where pattern.methods.contains(request.method) {
             let full = options.routePrefix + pattern.path

@@ -7,7 +7,7 @@ struct RequestTarget: Sendable {
     let path: String
     /// The path with its escapes decoded.
     let decodedPath: String
-    /// The query without its question mark; nil when there is none.
+    /// The query without its question mark, or nil if there is none.
     let query: String?
 
     /// Nil if the target is invalid.
@@ -67,7 +67,7 @@ struct RequestTarget: Sendable {
 }
 
 extension Substring {
-    /// The first occurrence of a text.
+    /// The range of the first occurrence of a string.
     fileprivate func range(of text: String) -> Range<Index>? {
         var start = startIndex
         while start < endIndex {
@@ -81,7 +81,7 @@ extension Substring {
 /// The parameters of a query.
 struct QueryParameters: Sendable {
     private let pairs: [(String, String)]
-    /// Why a part of the query could not be parsed; nil: all of it was.
+    /// Why a part of the query could not be parsed, or nil if all of it was parsed.
     let problem: String?
 
     /// Leaves out what cannot be parsed.
@@ -90,7 +90,7 @@ struct QueryParameters: Sendable {
     /// Every value of a parameter, in order.
     func all(_ name: String) -> [String] { pairs.filter { $0.0.sameBytes(as: name) }.map(\.1) }
 
-    /// The last value of a parameter; nil if it is missing or empty.
+    /// The last value of a parameter, or nil if it is missing or empty.
     func last(_ name: String) -> String? {
         guard let value = all(name).last, !value.isEmpty else { return nil }
         return value

@@ -3,10 +3,10 @@ internal import AMText
 
 /// Responses in Alertmanager's formats.
 enum Responses {
-    /// Without body and type.
+    /// A response without a body or content type.
     static func empty(_ status: Int) -> HTTPResponse { HTTPResponse(status: status) }
 
-    /// A line of text for people, as Go's http.Error writes it: with a newline and `nosniff`.
+    /// A plain text error, as Go's http.Error writes it: with a newline and `nosniff`.
     static func error(_ status: Int, _ text: String) -> HTTPResponse {
         var answer = plain(status, text + "\n")
         answer.headers.add("X-Content-Type-Options", "nosniff")
@@ -42,15 +42,15 @@ enum Responses {
         return json(status, body)
     }
 
-    /// The error of the schema.
+    /// The response to a schema violation.
     static func schema(_ fault: SchemaFault) -> HTTPResponse {
         framework(422, code: fault.code, fault.text)
     }
 
-    /// The maximum length of the text of a warning. Unit: characters.
+    /// The maximum length of the text of a warning, in characters.
     private static let warningLength = 500
 
-    /// Adds a warning in a header, which clients can show or ignore; the body stays as they know it.
+    /// Adds a `Warning` header, which clients can show or ignore. The body keeps the format that they expect.
     /// Source: RFC 7234 §5.5.
     static func warning(_ text: String, beside answer: HTTPResponse) -> HTTPResponse {
         var answer = answer
@@ -58,7 +58,7 @@ enum Responses {
         return answer
     }
 
-    /// A redirect. Only the response to a GET has a body, which is for people. Source: Go net/http Redirect.
+    /// A redirect. Only the response to a GET has a body, with an HTML link. Source: Go net/http Redirect.
     static func redirect(_ status: Int, to location: String, _ method: String) -> HTTPResponse {
         var answer = empty(status)
         answer.headers.add("Location", location)

@@ -2,8 +2,8 @@ internal import AMBytes
 internal import AMCore
 internal import AMText
 
-/// Answers 304 to a client that has the current version of a list. Only a request with `If-None-Match` gets
-/// an `ETag`, so that other clients do not pay for computing it.
+/// Responds with 304 to a client that has the current version of a list. Only a request with `If-None-Match`
+/// gets an `ETag`, so that other clients do not pay for computing it.
 struct Revalidation: Sendable {
     private let known: [String]
     private let startedAt: Timestamp

@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// What the JSON of an alert says about its routes. Many alerts share one.
+/// The part of an alert's JSON that depends on its routes. Many alerts share one instance.
 final class AlertRouting: Sendable {
     fileprivate let receivers: [UInt8]
     fileprivate let mutedBy: [String]
@@ -38,7 +38,8 @@ struct AlertWriter {
         labels = LabelWriter(alertCount: count)
     }
 
-    /// Appends the first few alerts, with commas between them. Returns: their number, at least 1.
+    /// Appends the first few alerts, separated by commas.
+    /// - Returns: The number of alerts written, at least 1.
     @inline(never)
     mutating func append(
         someOf slots: ArraySlice<AlertSlot>, to out: inout [UInt8],
@@ -99,7 +100,7 @@ struct AlertWriter {
         json.append(UInt8(ascii: "\""))
     }
 
-    /// The status of an alert; nil: it is active.
+    /// The status of an alert, or nil if it is active.
     @inline(never)
     private mutating func suppression(_ slot: AlertSlot, _ routing: AlertRouting) -> [UInt8]? {
         let status = reader.status(of: slot)
@@ -116,7 +117,7 @@ struct AlertWriter {
         return json
     }
 
-    /// The bytes of eight hexadecimal digits.
+    /// Formats a number as eight ASCII hex digits, packed into one integer.
     @inline(always)
     private static func hex(_ number: UInt32) -> UInt64 {
         let ones: UInt64 = 0x0101_0101_0101_0101
@@ -124,7 +125,7 @@ struct AlertWriter {
         digits = (digits | digits << 16) & 0x0000_FFFF_0000_FFFF
         digits = (digits | digits << 8) & 0x00FF_00FF_00FF_00FF
         digits = (digits | digits << 4) & 0x0F0F_0F0F_0F0F_0F0F
-        // A digit from 10 on is 39 characters further from "0".
+        // Digits from 10 up need 39 added, to skip from the character after "9" to "a".
         let letters = (digits &+ 6 &* ones) >> 4 & ones
         return (digits &+ 0x30 &* ones &+ 39 &* letters).bigEndian
     }

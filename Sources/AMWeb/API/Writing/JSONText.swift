@@ -1,7 +1,7 @@
 internal import AMCore
 internal import AMText
 
-/// Parts of JSON texts.
+/// Helpers that write JSON fragments.
 enum JSONText {
     /// Appends a list of strings.
     static func append(list: [String], to out: inout [UInt8]) {

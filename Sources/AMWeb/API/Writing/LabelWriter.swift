@@ -1,23 +1,23 @@
 internal import AMCore
 
-/// Writes the labels of one response. It keeps the JSON of common labels, so that each is escaped once.
+/// Writes the labels of one response. It caches the JSON of common labels, so that each is escaped once.
 struct LabelWriter {
     private typealias Text = ShortText<SIMD64<UInt8>>
 
-    /// Laid out as `UnpackedAlerts` expects; `.max` marks a free position. The first label keeps its
-    /// position, as alerts that are unpacked already rely on it.
+    /// The cached labels, indexed by the low bits of their ID, as `UnpackedAlerts` expects. `.max` marks a
+    /// free slot. Entries are never evicted, because alerts that are already unpacked rely on them.
     private(set) var known: [LabelID]
     /// `"name":"value"` for each of `known`.
     private var texts: [Text]
 
-    /// Makes room for at most 4,096 labels, which take 340 kB.
+    /// Allocates a cache for at most 4,096 labels, which use 340 kB.
     init(alertCount: Int) {
         let count = 1 << min(12, Int.bitWidth - alertCount.leadingZeroBitCount)
         known = Array(repeating: .max, count: count)
         texts = Array(repeating: Text(), count: count)
     }
 
-    /// Appends labels as an object. `source` has the texts of those that are not known.
+    /// Appends labels as an object. `source` supplies the names and values of labels that are not cached.
     @inline(never)
     mutating func append(
         _ labels: Span<UnpackedAlerts.Label>, from source: inout BodyCursor, to out: inout ByteBuilder

@@ -1,20 +1,21 @@
 internal import AMBytes
 internal import Synchronization
 
-/// Produces a response piece by piece.
+/// Produces a response body incrementally.
 protocol ResponseWriter: Sendable {
-    /// Appends the next part of the response, at least one element. False: it was the last one.
+    /// Appends the next part of the response, at least one element.
+    /// - Returns: Whether more parts follow.
     mutating func append(to out: inout [UInt8]) -> Bool
 }
 
 /// Responses that are produced while they are sent, so that a large one is never in memory as a whole.
 enum StreamedBody {
-    /// The least size of a piece, except for the last one. Unit: bytes.
+    /// The minimum size of every chunk but the last, in bytes.
     static let size = 262_144
-    /// Leaves room for the part that completes a piece.
+    /// The buffer size of a chunk. It is larger than `size`, because the last part overshoots that.
     fileprivate static let capacity = size + 65_536
 
-    /// A JSON response; a small one is produced at once, so that its length is known.
+    /// Makes a JSON response. A small one is not streamed, so that its length is known.
     static func answer(_ maker: some ResponseWriter) -> HTTPResponse {
         var maker = maker
         var first: [UInt8] = []
@@ -26,10 +27,10 @@ enum StreamedBody {
         return answer
     }
 
-    /// Appends parts until the piece is large enough. False: there are no more.
+    /// Appends parts until the chunk is large enough. Returns whether more parts follow.
     fileprivate static func fill(_ piece: inout [UInt8], _ maker: inout some ResponseWriter) -> Bool {
         while piece.count < size {
-            // A response that is not small grows once, not in many steps.
+            // Once the response is clearly not small, grow the buffer in one step.
             if piece.count > 16_384 { piece.reserveCapacity(capacity) }
             if !maker.append(to: &piece) { return false }
         }
@@ -37,7 +38,7 @@ enum StreamedBody {
     }
 }
 
-/// The rest of a response. A class, because the sender calls it repeatedly.
+/// The unsent chunks of a response. A class, because its state changes between calls from the connection.
 private final class PieceStream<Maker: ResponseWriter>: Sendable {
     private struct State: Sendable {
         var ready: [UInt8]?

@@ -1,9 +1,9 @@
 internal import AMCore
 internal import AMText
 
-/// Writes times in the format of the API. It keeps the text of the last day, which most alerts share.
+/// Writes times in the format of the API. It caches the last formatted date, which most alerts share.
 struct TimeText {
-    /// Unit: seconds since 1970.
+    /// The cached day, in seconds since 1970.
     private var day: Range<Int64> = 0..<0
     private var offsetSeconds = 0
     /// The text before and after `15:04:05.000`.
