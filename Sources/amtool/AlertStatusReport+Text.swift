@@ -118,12 +118,13 @@ extension OutputFormats {
         return out
     }
 
-    /// What the last message of a group means for one of its alerts. It stands before the message's time.
+    /// Describes what the group's last message means for one of its alerts. The caller appends the time.
     private static func words(
         for message: APIExplanation.Integration.Told, of integration: APIExplanation.Integration,
         in group: APIExplanation.Group, about alert: APIAlert
     ) -> String {
-        // An alert that is posted with an end alone has that end as its start, and is sent long before it.
+        // Check `updatedAt` too: an alert posted with only `endsAt` gets that as `startsAt`, and is sent long
+        // before.
         if message.at.moment < alert.startsAt.moment && alert.startsAt.moment <= alert.updatedAt.moment {
             return "this alert has not been sent; last message of the group"
         }
@@ -132,7 +133,7 @@ extension OutputFormats {
         return group.state == "active" && isUpToDate ? "notified" : "last message of the group"
     }
 
-    /// A text from elsewhere on one line, with control characters made visible.
+    /// Puts an untrusted string on one line, with control characters made visible.
     private static func plain(_ text: String) -> String {
         FittedTable.plain(text).joined(separator: " ")
     }

@@ -6,18 +6,18 @@ import AMText
 struct AlertStatusReport {
     /// A group that the alert is in, or would be in.
     struct GroupStatus {
-        /// Nil: no route of the server's configuration leads to this group.
+        /// Nil if no route of the server's configuration leads to this group.
         var route: Route?
         var receiver: String
         var labels: LabelSet
         /// Names of the time intervals that mute the group now.
         var mutedBy: [String]
-        /// Nil: the server has no such group, or does not report groups.
+        /// Nil if the server has no such group, or does not report groups.
         var group: APIExplanation.Group?
     }
 
     var labels: LabelSet
-    /// Nil: the server has no alert with these labels, and the rest is what would apply to one.
+    /// Nil if the server has no alert with these labels. The other fields then show what would apply.
     var alert: APIAlert?
     /// The silences that match it.
     var silences: [APISilence]
@@ -43,7 +43,7 @@ struct AlertStatusFinder {
     }
 
     /// The report on an alert of the server.
-    /// - Parameter explanation: Nil: the server gives none.
+    /// - Parameter explanation: The server's explanation, or nil if it provides none.
     func report(on alert: APIAlert, explanation: APIExplanation?) -> AlertStatusReport {
         let labels = LabelSet(alert.labels.pairs.map { Label($0.name, $0.value) })
         return AlertStatusReport(
@@ -118,9 +118,9 @@ extension Route {
 }
 
 extension PostableSilence {
-    /// The warning that its matchers exclude each other; nil: they do not.
+    /// A warning if the matchers contradict each other, or nil.
     var contradiction: String? {
-        // An expression that only another server accepts proves nothing.
+        // If a regular expression is valid only on another server, no contradiction can be proved.
         let parsed = matchers.compactMap { try? Matcher($0) }
         return parsed.count == matchers.count ? SilenceContradiction.warning(about: parsed) : nil
     }

@@ -12,7 +12,7 @@ enum CountTable {
         }
     }
 
-    /// `1,412`.
+    /// Formats a count with thousands separators: `1,412`.
     static func grouped(_ count: Int) -> String {
         guard count >= 1000 else { return String(count) }
         return grouped(count / 1000) + "," + String(1000 + count % 1000).dropFirst()

@@ -13,14 +13,14 @@ struct FittedTable {
     }
 
     private static let padding = 2
-    /// Columns are not made narrower than this. Unit: columns of the terminal.
+    /// The minimum width to which a column is narrowed, in terminal cells.
     private static let narrowest = 10
 
     /// The header comes first.
     let rows: [[Cell]]
     /// Columns that are hard to read when wrapped, such as dates: these are narrowed last.
     let rigid: Set<Int>
-    /// Columns that are never wrapped, as people copy their contents.
+    /// Columns that are never wrapped, because users copy their contents.
     let whole: Set<Int>
 
     func text(width: Int, _ paint: TerminalStyle) -> String {
@@ -72,7 +72,7 @@ struct FittedTable {
         return widths
     }
 
-    /// The lines of a text, with control characters made visible.
+    /// Splits a string into lines, with control characters made visible.
     static func plain(_ text: String) -> [String] {
         var lines = [""]
         for scalar in VisibleText.shown(text).unicodeScalars {

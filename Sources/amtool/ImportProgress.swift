@@ -1,6 +1,6 @@
 /// The progress of an import, in one line of a terminal that is redrawn.
 struct ImportProgress {
-    /// The shortest time between two redraws. Unit: nanoseconds.
+    /// The minimum time between two redraws, in nanoseconds.
     private static let redrawInterval: UInt64 = 100_000_000
     /// Returns to the start of the line and clears it.
     private static let erasure = "\r\u{1B}[K"
@@ -34,7 +34,7 @@ struct ImportProgress {
         done += 1
     }
 
-    /// What clears the line before other output; nil: no line is drawn.
+    /// Returns the escape sequence that clears the line before other output, or nil if no line is drawn.
     mutating func erase() -> String? {
         guard isDrawn else { return nil }
         isDrawn = false
@@ -42,7 +42,7 @@ struct ImportProgress {
     }
 
     /// The line, if it is time to redraw it.
-    /// Unit: `now`, nanoseconds of the clock of `startedAt`.
+    /// - Parameter now: The time in nanoseconds, on the same clock as `startedAt`.
     mutating func draw(at now: UInt64) -> String? {
         guard isShown, done < total, now >= drawnAt &+ Self.redrawInterval || drawnAt == 0 else { return nil }
         drawnAt = now

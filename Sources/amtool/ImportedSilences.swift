@@ -4,7 +4,7 @@ import AMText
 /// The silences of a JSON list, up to the first error.
 struct ImportedSilences {
     private(set) var silences: [PostableSilence] = []
-    /// The error that ended the reading; nil: the list is complete.
+    /// The error that ended the reading, or nil if the list is complete.
     private(set) var failure: String?
 
     /// Reads a list as `amtool silence query -o json` writes it. What follows the list is ignored.

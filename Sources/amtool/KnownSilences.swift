@@ -3,8 +3,7 @@ import AMText
 
 /// The silences that a server has already, so that an interrupted import can be repeated without duplicates.
 struct KnownSilences {
-    /// What two equal silences have in common, besides their start.
-    /// Unit: of `endsAt`, milliseconds.
+    /// What two equal silences have in common, besides their start. `endsAt` is in milliseconds.
     private struct Content: Hashable {
         var matchers: [[String]]
         var endsAt: Int64
@@ -21,7 +20,7 @@ struct KnownSilences {
         }
     }
 
-    /// Nil: the server's silences are not known.
+    /// Nil if the server's silences are not known.
     private let ids: Set<String>?
     private var unclaimed: [Content: [APISilence]] = [:]
     private let now: Timestamp
@@ -57,7 +56,8 @@ struct KnownSilences {
         return id
     }
 
-    /// Whether both start at the same time. A server moves a start in the past to the time of the request.
+    /// Whether both start at the same time. Past times count as equal, because a server replaces a past
+    /// `startsAt` with the time of the request.
     private func isSameStart(_ known: PostableSilence, _ wanted: PostableSilence) -> Bool {
         Self.milliseconds(known.startsAt) == Self.milliseconds(wanted.startsAt)
             || (known.startsAt.moment <= now && wanted.startsAt.moment <= now)

@@ -29,7 +29,7 @@ struct MatcherListIndex {
     /// The length of the longest index entry among these labels.
     private func usage(of labels: [Label]) -> Int { labels.map { byLabel[$0]?.count ?? 0 }.max() ?? 0 }
 
-    /// The prefixes of the values that satisfy an expression; nil: any.
+    /// The possible prefixes of the values that match a regular expression, or nil if there is no fixed set.
     private static func starts(of matcher: Matcher) -> [Label]? {
         guard matcher.op == .regexp, let starts = Clause(matcher).pattern?.starts, !starts.contains("") else {
             return nil
@@ -37,7 +37,7 @@ struct MatcherListIndex {
         return Set(starts).map { Label(matcher.name, $0) }
     }
 
-    /// The labels one of which a matcher requires; nil: it can match without any of them.
+    /// The labels of which an alert needs one to match, or nil if the matcher requires no particular label.
     private static func labels(of matcher: Matcher) -> [Label]? {
         let values: [String]?
         switch matcher.op {

@@ -9,9 +9,9 @@ struct OutputFormats {
     var dates: GoTimeLayout
 
     let paint: TerminalStyle
-    /// The maximum width of a table; nil: no limit, in the form for programs.
+    /// The maximum width of a table, or nil for unwrapped output that programs can parse.
     let width: Int?
-    /// The zone of all times in tables; nil: each has the offset that the server gave it.
+    /// The zone of all times in tables, or nil to keep the offsets that the server sent.
     private let zone: Zone?
 
     init(_ options: ToolOptions, paint: TerminalStyle, width: Int?, zone: Zone?) {
@@ -105,7 +105,7 @@ extension OutputFormats {
         FittedTable.Cell(alert.status.state, TerminalStyle.style(ofState: alert.status.state))
     }
 
-    /// Pairs as `name="value"`, sorted as texts; quotes within values are not escaped.
+    /// Formats pairs as `name="value"`, sorted as strings. Quotes within values are not escaped.
     static func words(_ labels: APILabels) -> String {
         labels.pairs.map { "\($0.name)=\"\($0.value)\"" }
             .sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }.joined(separator: " ")
@@ -115,7 +115,7 @@ extension OutputFormats {
 // Silences.
 extension OutputFormats {
     /// Tables are sorted by end.
-    /// Throws: if a matcher has an invalid regular expression.
+    /// - Throws: If a matcher has an invalid regular expression.
     func text(_ silences: [APISilence]) throws(ToolError) -> String {
         if output == .json { return Self.list(silences.map(\.json)) }
         let sorted = silences.enumerated().sorted { a, b in

@@ -18,7 +18,7 @@ struct PeerOrder: Comparable {
         return a.port == b.port ? a.text < b.text : a.port < b.port
     }
 
-    /// 16 bytes, as an IPv4-mapped address.
+    /// Parses an IPv4 address into the 16 bytes of its IPv4-mapped IPv6 address.
     private static func version4(_ host: Substring) -> [UInt8]? {
         let parts = host.split(separator: ".", omittingEmptySubsequences: false)
         let bytes = parts.compactMap { UInt8($0) }
@@ -26,7 +26,7 @@ struct PeerOrder: Comparable {
         return [UInt8](repeating: 0, count: 10) + [255, 255] + bytes
     }
 
-    /// 16 bytes.
+    /// Parses an IPv6 address into 16 bytes.
     private static func version6(_ host: Substring) -> [UInt8]? {
         guard host.contains(":") else { return nil }
         var sides = [[UInt16]](repeating: [], count: 2)

@@ -4,7 +4,7 @@ import AMText
 
 /// The program, from the command line to the exit code.
 enum Program {
-    /// Runs a command to its end. Returns: the exit code.
+    /// Runs a command to completion, and returns the exit code.
     static func run(_ arguments: [String], in environment: ToolEnvironment) async -> Int32 {
         do throws(ToolError) {
             let settings = try SettingsFile.load(environment)

@@ -23,7 +23,8 @@ extension RouteTable {
         }
     }
 
-    /// - Parameter details: What stands after the matchers of the route at a position; nil leaves it out.
+    /// - Parameter details: Returns what follows the matchers of the route at a position, or nil to omit the
+    ///   route.
     private func tree(details: (Int) -> [String]?) -> String {
         ".\n" + lines(of: [0], margin: "", details: details)
     }

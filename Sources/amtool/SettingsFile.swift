@@ -15,7 +15,7 @@ struct SettingsFile {
 
     /// The values by the long names of their flags, without the server's URL.
     private(set) var values: [String: String] = [:]
-    /// The server's URL; nil: no file has it.
+    /// The server's URL, or nil if no file has it.
     private(set) var url: String?
     private var entries: [Entry] = []
 

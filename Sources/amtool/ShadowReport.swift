@@ -3,7 +3,7 @@ import AMText
 
 /// The output of `amtool shadow`: the totals, and then the differences by cause.
 struct ShadowReport {
-    /// The differences of one cause that the simple output lists.
+    /// The maximum number of differences per cause in the simple output.
     private static let mostListed = 3
     private static let kinds = [
         "only-theirs": "only they sent", "only-ours": "only we would have sent",
@@ -13,7 +13,7 @@ struct ShadowReport {
 
     private let shadow: APIShadow
     private let formats: OutputFormats
-    /// Without a password.
+    /// The URL of the web interface, without a password.
     private let interfaceURL: String
 
     init(_ shadow: APIShadow, _ formats: OutputFormats, serverURL: String) {
@@ -35,7 +35,7 @@ struct ShadowReport {
             VisibleText.line(words + (peers.isEmpty ? "no peer" : peers.joined(separator: ", "))), .bold)
     }
 
-    /// The receiver that would lose most comes first.
+    /// The totals by receiver. The receiver that would lose the most notifications comes first.
     private var totals: [String] {
         guard !shadow.receivers.isEmpty else { return [] }
         let rows = shadow.receivers.sorted { $0.theirs - $0.ours > $1.theirs - $1.ours }.map { one in
@@ -63,7 +63,7 @@ struct ShadowReport {
         return shadow.differences.isEmpty ? [] : ["These differences do not fail the trial."]
     }
 
-    /// A server of 0.3.0 tells no causes.
+    /// The causes of the differences. Version 0.3.0 reports none, so all its differences get one heading.
     private var causes: [APIShadow.Cause] {
         let different = shadow.counts.values.reduce(0, +)
         guard shadow.causes.isEmpty, different > 0 else { return shadow.causes }
@@ -94,7 +94,7 @@ struct ShadowReport {
         return ([first] + details.map { "    " + $0 }).map(VisibleText.line)
     }
 
-    /// `7 days`: in the largest unit of which there are two.
+    /// Formats a duration such as `7 days`, in the largest unit of which it has at least two.
     private static func span(seconds: Int) -> String {
         let units: [(name: String, seconds: Int)] = [("days", 86_400), ("hours", 3_600), ("minutes", 60)]
         guard let unit = units.first(where: { seconds >= 2 * $0.seconds }) else {

@@ -5,7 +5,8 @@ import AMText
 /// Source: cli/silence_query.go.
 struct SilenceFilter {
     let showsExpired: Bool
-    /// Otherwise they are left out, so that expiring all that is listed hands no shift back.
+    /// Whether overrides are listed. They are hidden by default, so that expiring all listed silences does
+    /// not cancel them.
     var showsOverrides: Bool
     let within: GoDuration
     let createdBy: String

@@ -9,20 +9,20 @@ struct Table {
         var width: Int
     }
 
-    /// The last cell of a line is not closed and has no column.
+    /// The cells of each line. The last cell does not end with a tab, and belongs to no column.
     private var lines: [[Cell]]
 
-    /// Splits a text into lines, and each line into cells that end with tabs, except the last one.
+    /// Splits a string into lines, and each line into cells that end with tabs, except the last one.
     private init(_ text: String) {
         lines = Array(text.utf8).split(separator: 0x0A, omittingEmptySubsequences: false).map { line in
             line.split(separator: 0x09, omittingEmptySubsequences: false).map { cell in
-                // Counts all bytes except those that continue a scalar.
+                // Counts all bytes except UTF-8 continuation bytes.
                 Cell(text: Array(cell), width: cell.count { $0 & 0xC0 != 0x80 })
             }
         }
     }
 
-    /// Aligns the cells of a text: each that ends with a tab gets the width of its column.
+    /// Pads each cell that ends with a tab to the width of its column.
     static func aligned(_ text: String) -> String {
         var out: [UInt8] = []
         let table = Table(text)

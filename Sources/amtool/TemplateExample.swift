@@ -1,6 +1,6 @@
 import AMText
 
-/// The data for templates if none is given. Users' scripts depend on its texts.
+/// The data for templates if none is given. Users' scripts depend on its values.
 /// Source: cli/template_render.go defaultData.
 enum TemplateExample {
     private static let commonLabels = [

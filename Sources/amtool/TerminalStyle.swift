@@ -13,7 +13,7 @@ struct TerminalStyle {
         case faint = "2"
         /// For errors and urgent alerts.
         case red = "31"
-        /// For what is in order.
+        /// For success and healthy states.
         case green = "32"
         /// For warnings.
         case yellow = "33"
@@ -33,7 +33,7 @@ struct TerminalStyle {
         }
     }
 
-    /// Applies a style to a text. Escape sequences in the text itself are made visible.
+    /// Applies a style to a string. Escape sequences in the string itself are made visible.
     func callAsFunction(_ text: String, _ style: Style?) -> String {
         let text = VisibleText.shown(text)
         guard isOn, let style, !text.isEmpty else { return text }

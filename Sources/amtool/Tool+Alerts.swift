@@ -36,8 +36,9 @@ extension Tool {
         let annotations = try annotations()
         var start = try time(options.start)
         let end = try compatibleTime(options.end, from: start)
-        // A server makes the end the start of an alert that has none, so `--end=1h` would show it as starting in an
-        // hour. With RFC 3339, the request stays that of Alertmanager's amtool.
+        // If `startsAt` is missing, the server sets it to `endsAt`, so `--end=1h` would show the alert as
+        // starting in an hour. With an RFC 3339 end, the request stays the same as from Alertmanager's
+        // amtool.
         if start == nil, let end, !options.end.contains("T") {
             start = APITime(min(system.now(), end.moment))
         }
@@ -48,7 +49,7 @@ extension Tool {
         try await ask { () async throws(ClientError) in try await client.post([alert]) }
     }
 
-    /// A time from the command line; nil: the text is empty.
+    /// Parses an RFC 3339 time from the command line. Returns nil for an empty string.
     func time(_ text: String) throws(ToolError) -> APITime? {
         if text.isEmpty { return nil }
         do throws(TimeError) {

@@ -4,7 +4,8 @@ import AMText
 // `amtool heartbeat`.
 extension Tool {
     func heartbeat() async throws(ToolError) {
-        // In a script, an empty name is a variable that is not set, and must not pass for a beat.
+        // In a script, an empty name comes from an unset variable. Fail, so that it does not look like a sent
+        // beat.
         guard options.arguments.count <= 1, !options.arguments.contains("") else {
             throw ToolError("give the name of one heartbeat, or none to list them")
         }

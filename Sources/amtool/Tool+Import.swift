@@ -34,7 +34,7 @@ extension Tool {
     }
 
     /// Posts the silences that the server lacks, several at a time, and prints the ids of all.
-    /// Returns: the number of failures.
+    /// - Returns: The number of failures.
     private func post(
         _ silences: [PostableSilence], _ known: KnownSilences, over client: AlertmanagerClient
     ) async -> Int {
@@ -100,7 +100,7 @@ private struct Posted: Sendable {
     /// The id in the last request.
     var id: String
     var result: Result<String, ClientError>
-    /// The warning that the silence can match no alert; nil: it may.
+    /// A warning if the silence can never match an alert, or nil.
     var contradiction: String?
 
     /// Posts a silence. If the server does not know its id, posts it again as a new one.

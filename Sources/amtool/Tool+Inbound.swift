@@ -63,7 +63,7 @@ extension Tool {
         return (webhook, router)
     }
 
-    /// The bytes as they are, which is how the server would get them.
+    /// Reads the body without any conversion, as the server would receive it.
     private func inboundBody() throws(ToolError) -> [UInt8] {
         guard options.secondArgument.isEmpty else {
             return try system.readWhole(options.secondArgument).get()
@@ -91,7 +91,7 @@ private struct RoutedAlert {
         return lines.map { VisibleText.line($0) + "\n" }.joined()
     }
 
-    /// `POST /api/v2/alerts` takes it, and ignores the receivers.
+    /// The alert in a form that `POST /api/v2/alerts` accepts. That endpoint ignores `receivers`.
     var json: JSONObject {
         var out = JSONObject()
         out.map("labels", alert.labels.labels.map { ($0.name, $0.value) })

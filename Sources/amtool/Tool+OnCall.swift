@@ -38,8 +38,8 @@ extension Tool {
         }
     }
 
-    /// For a user whose right is confined to some labels: the values of these labels in the matching alerts that are
-    /// their own. Each set needs an acknowledgement of its own.
+    /// For a user whose right is restricted to some labels, returns the values of those labels in the
+    /// matching alerts that the user may acknowledge. Each set needs a separate acknowledgement.
     /// - Throws: `refusal` if the right is not confined, or why there is nothing to acknowledge.
     private func pinsOfOwnAlerts(
         matching matchers: [Matcher], _ client: AlertmanagerClient, refusal: ClientError
@@ -92,7 +92,8 @@ extension Tool {
         write(id + "\n")
     }
 
-    /// Another Alertmanager would accept the annotations and make an ordinary silence.
+    /// Throws unless the server has the on-call API. Alertmanager would accept the annotations and create an
+    /// ordinary silence.
     func requireOnCall(_ client: AlertmanagerClient) async throws(ToolError) {
         _ = try await onCall(client, from: nil, to: nil)
     }

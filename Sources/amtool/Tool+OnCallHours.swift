@@ -18,7 +18,7 @@ extension Tool {
         }
     }
 
-    /// What has passed of a month in the local time zone.
+    /// The elapsed part of a month, in the local time zone.
     private func month(_ text: String) throws(ToolError) -> Range<Timestamp> {
         let (zone, now) = (system.zones().local, system.now())
         let layout = GoTimeLayout("2006-01")
@@ -35,11 +35,11 @@ extension Tool {
 /// How long each participant was on call for each on-call receiver.
 struct OnCallHours {
     struct Row {
-        /// Empty: the time that is not known.
+        /// The participant, or empty for time without a record.
         var member: String
         var receiver: String
         var total = GoDuration.zero
-        /// The part of it that the file gave to somebody else.
+        /// The part of `total` that the configuration assigned to somebody else.
         var asStandIn = GoDuration.zero
     }
 

@@ -51,7 +51,7 @@ extension Tool {
 }
 
 extension PostableSilence {
-    /// Who takes the shifts; nil: it is no override.
+    /// Who covers the shifts, or nil if the silence is not an override.
     var standIn: String? {
         let namesShifts = matchers.allSatisfy {
             $0.isEqual && !$0.isRegex

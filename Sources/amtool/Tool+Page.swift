@@ -38,7 +38,7 @@ extension Tool {
     }
 
     /// Resolves alerts as manual pages, for which the right `page` is enough.
-    /// - Returns: The fingerprints of those that the caller was allowed to resolve.
+    /// - Returns: The fingerprints of the alerts that the caller was allowed to resolve.
     func resolveOwnPages(among alerts: [APIAlert], _ client: AlertmanagerClient) async throws(ToolError)
         -> Set<String>
     {
@@ -55,7 +55,7 @@ extension Tool {
         return resolved
     }
 
-    /// A container may run under an ID that has no name.
+    /// The author of a page. It has a fallback, because a container may run under a user ID without a name.
     private var pageAuthor: String { author.isEmpty ? "amtool" : author }
 
     private func report(_ page: APIPage) {
@@ -64,7 +64,7 @@ extension Tool {
         warn(formats.text(page) + "Follow it with: amtool page --status=\(page.id)")
     }
 
-    /// - Parameter requestID: That of the page that was being sent, if any.
+    /// - Parameter requestID: The request ID of the page that was being sent, if any.
     private static func cause(of error: ClientError, requestID: String?) -> String {
         guard case .refused(let status) = error.kind, status < 500 else {
             let advice = requestID.map {

@@ -4,11 +4,11 @@ import AMText
 
 // The times of the command line.
 extension Tool {
-    /// Where a duration or a time of day leads from a moment.
+    /// Whether a duration or a time of day refers to the past or the future.
     enum Direction { case back, forward }
 
-    /// A time of a command that Alertmanager's amtool lacks; nil: the text is empty.
-    /// - Parameter origin: From when a duration or a time of day counts; nil: now.
+    /// Parses a time for a command that Alertmanager's amtool lacks. Returns nil for an empty string.
+    /// - Parameter origin: The time from which a duration or a time of day counts, or nil for now.
     func time(_ text: String, flag: String, _ direction: Direction = .forward, from origin: APITime? = nil)
         throws(ToolError) -> APITime?
     {
@@ -30,8 +30,8 @@ extension Tool {
         return APITime(time.moment(in: zone))
     }
 
-    /// A time of a command that Alertmanager's amtool has too, in the same forms. What begins like RFC 3339 must
-    /// be that, and errors are those of Alertmanager's amtool.
+    /// Parses a time for a command that Alertmanager's amtool has too. It accepts the same forms as the other
+    /// commands, but a string with a `T` must be RFC 3339, and error messages match Alertmanager's amtool.
     func compatibleTime(_ text: String, from origin: APITime? = nil) throws(ToolError) -> APITime? {
         if !text.contains("T"), let time = try? time(text, flag: "", from: origin) { return time }
         return try time(text)

@@ -69,10 +69,10 @@ struct Tool: Sendable {
 
     // Output.
 
-    /// Writes text, with control characters client visible. In JSON they are escaped already
+    /// Writes to standard output, with control characters made visible. In JSON they are already escaped
     /// (`VisibleText.json`).
-    /// - Parameter isPainted: Whether the text may have colours from `TerminalStyle`. All texts from
-    ///   elsewhere must then have passed `TerminalStyle` or `VisibleText`.
+    /// - Parameter isPainted: Whether the text may have colours from `TerminalStyle`. All untrusted strings
+    ///   in it must then have passed through `TerminalStyle` or `VisibleText`.
     func write(_ text: String, isPainted: Bool = false) {
         system.out(Array(VisibleText.shown(text, keepsColors: isPainted && paint.isOn).utf8))
     }
@@ -87,7 +87,7 @@ struct Tool: Sendable {
         OutputFormats(options, paint: paint, width: fittingWidth, zone: system.zones().local)
     }
 
-    /// For the commands that Alertmanager's amtool has too.
+    /// The formats for commands that Alertmanager's amtool has too. Times keep the server's offset.
     var originalFormats: OutputFormats {
         OutputFormats(options, paint: paint, width: fittingWidth, zone: nil)
     }
@@ -97,10 +97,10 @@ struct Tool: Sendable {
             options.color, isTerminal: system.isTerminal(1), environment: system.environment)
     }
 
-    /// The maximum width of tables; nil: standard output is not a terminal.
+    /// The maximum width of tables, or nil if standard output is not a terminal.
     private var fittingWidth: Int? { system.isTerminal(1) ? system.width() : nil }
 
-    /// Throws: if there is no file at the path. Alertmanager's command line checks this, too.
+    /// Throws if there is no file at the path. Alertmanager's command line checks this, too.
     func checkFile(_ path: String) throws(ToolError) {
         switch system.isFolder(path) {
         case nil: throw ToolError("path '\(path)' does not exist")
@@ -120,7 +120,7 @@ extension Tool {
         try await clientAndVersion(timing: timing).client
     }
 
-    /// A client with the server's major and minor version; nil: it is not known.
+    /// Returns a client and the server's major and minor version, which is nil if it is not known.
     func clientAndVersion(
         timing: Timing = .wholeCommand
     ) async throws(ToolError) -> (client: AlertmanagerClient, version: [Int]?) {
@@ -192,7 +192,7 @@ extension Tool {
     }
 
     /// Warns if the server has another version.
-    /// Returns: the server's major and minor version; nil: it is not known.
+    /// - Returns: The server's major and minor version, or nil if it is not known.
     private func compareVersions(_ client: AlertmanagerClient) async -> [Int]? {
         // The command itself reports a server that cannot be reached.
         guard let serverVersion = try? await client.status().version.version else { return nil }

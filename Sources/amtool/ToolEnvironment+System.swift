@@ -43,7 +43,7 @@ extension ToolEnvironment {
             })
     }
 
-    /// The maximum size of a file or of standard input. Unit: bytes.
+    /// The maximum size of a file or of standard input, in bytes.
     private static let wholeFileLimit = 1 << 30
 
     private static func variables() -> [String: String] {
@@ -67,7 +67,7 @@ extension ToolEnvironment {
         return String(cString: name)
     }
 
-    /// The width of the help: COLUMNS, or that of the terminal, or 80.
+    /// The width of the output: COLUMNS, or else the width of the terminal, or else 80.
     private static func columns(_ environment: [String: String]) -> Int {
         if let columns = environment["COLUMNS"].flatMap({ Int($0) }), columns > 0 { return columns }
         var size = winsize()

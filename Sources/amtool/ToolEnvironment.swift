@@ -8,7 +8,7 @@ struct ToolEnvironment: Sendable {
     var files: FileAccess
     /// Reads a file without the size limit of `files`.
     var readWhole: @Sendable (String) -> Result<[UInt8], ToolError>
-    /// Whether the path is a directory; nil: it does not exist.
+    /// Whether the path is a directory, or nil if it does not exist.
     var isFolder: @Sendable (String) -> Bool?
     /// Creates or replaces a file.
     var writeFile: @Sendable (String, [UInt8]) -> Result<Void, ToolError>
@@ -18,11 +18,11 @@ struct ToolEnvironment: Sendable {
     /// The name of the current user.
     var userName: @Sendable () -> String
     var now: @Sendable () -> Timestamp
-    /// A monotonic clock. Unit: nanoseconds.
+    /// A monotonic clock, in nanoseconds.
     var steady: @Sendable () -> UInt64
     /// Whether standard output (1) or standard error (2) is a terminal.
     var isTerminal: @Sendable (Int32) -> Bool
-    /// Unit: columns.
+    /// The width of the terminal, in columns.
     var width: @Sendable () -> Int
     var out: @Sendable ([UInt8]) -> Void
     var errors: @Sendable ([UInt8]) -> Void

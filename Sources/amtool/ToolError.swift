@@ -1,6 +1,6 @@
 /// Why a command fails.
 struct ToolError: Error, Equatable {
-    /// The text after `amtool: error: `; empty: nothing more is printed.
+    /// The text after `amtool: error: `. If empty, nothing is printed.
     var text: String
     /// Whether an empty line follows.
     var hasBlankLine = true

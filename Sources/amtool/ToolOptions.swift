@@ -80,7 +80,7 @@ struct ToolOptions {
     var testFilter = ""
     var alertsFile = ""
     var asksServer = true
-    /// Nil: both sides have the folder of `additions`.
+    /// The `--config.dir` of the old configuration, or nil if both use the directory in `additions`.
     var oldConfigFolder: String?
     var replaySpan: String?
     var replayFile = ""

@@ -28,7 +28,7 @@ struct AlertTreatment {
         var route: Route
         /// The key of its groups, without their labels.
         var key: String
-        /// The names of its group labels; nil: all labels.
+        /// The names of its group labels, or nil if it groups by all labels.
         var groupBy: [String]?
         var group: LabelSet
         /// The definitions of its time intervals.
@@ -62,7 +62,7 @@ struct AlertTreatment {
         matchedRoutes.contains { $0.route.receiverNames([]).contains { $0.sameBytes(as: receiver) } }
     }
 
-    /// The differences from another configuration. One on each line.
+    /// The differences from another configuration, one per line.
     func differences(from old: AlertTreatment) -> [String] {
         var lines: [String] = []
         let (before, after) = (old.matchedRoutes.map(\.route.receiver), matchedRoutes.map(\.route.receiver))
@@ -107,7 +107,7 @@ extension AlertTreatment.MatchedRoute {
 }
 
 extension Route {
-    /// The differences in the keys of the route itself. One on each line.
+    /// The differences in the route's own settings, one per line.
     func ownDifferences(from old: Route, exceptReceiver: Bool = false) -> [String] {
         var lines: [String] = []
         func compare(_ key: String, _ before: String, _ after: String) {

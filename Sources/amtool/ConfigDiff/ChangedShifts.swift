@@ -2,12 +2,12 @@ import AMClient
 import AMCore
 import AMText
 
-/// The times at which a receiver stands for another participant in a new configuration than in the old one.
+/// The periods in which the new configuration puts a different participant on call than the old one.
 struct ChangedShifts {
     struct Shift {
-        /// nil: it is running.
+        /// Nil if the period has already begun.
         var startsAt: Timestamp?
-        /// nil: it lasts beyond the compared time.
+        /// Nil if the period lasts beyond `comparedTime`.
         var endsAt: Timestamp?
         var old: String
         var new: String
@@ -54,7 +54,7 @@ struct ChangedShifts {
         return subject + " within a year"
     }
 
-    /// One line for the alerts that go to the receiver.
+    /// A one-line summary, shown for the alerts that go to the receiver.
     var summary: String {
         let atOnce = shifts.prefix(1).filter { $0.startsAt == nil }.map { ", now \($0.old) -> \($0.new)" }
         return "\(receiver): \(Self.words(count: shifts.count))\(atOnce.joined())"

@@ -8,7 +8,7 @@ struct ConfigDifference {
 
     /// A difference with all label sets that it affects.
     struct Change {
-        /// One difference a line.
+        /// One difference per line.
         var lines: [String]
         /// In the order of the comparison.
         var labels: [LabelSet]

@@ -49,7 +49,7 @@ struct SampleAlerts {
         values[matcher.name, default: []] += found.filter { known.insert(Label(matcher.name, $0)).inserted }
     }
 
-    /// Labels that match all matchers; nil: none are found.
+    /// Returns labels that satisfy all matchers, or nil if none are found.
     private func sample(_ matchers: [Matcher]) -> [String: String]? {
         var labels: [String: String] = [:]
         for name in Set(matchers.map(\.name)).sorted() {
@@ -67,7 +67,8 @@ struct SampleAlerts {
         return labels
     }
 
-    /// Adds variants that differ in one label. If there are many labels, each base gets the next portion.
+    /// Adds variants that differ in one label. With over `maxVariants` labels, each base tries a different
+    /// subset.
     private mutating func addVariants(of base: [String: String], _ labels: [Label], from place: Int) {
         let count = min(labels.count, Self.maxVariants)
         let start = count < labels.count ? place * count : 0

@@ -11,7 +11,7 @@ struct StructureDiff {
         /// `route`, `receiver`, `inhibit_rule`, `time_interval`, or a key of the file.
         var what: String
         var name: String
-        /// The changes within it. One on each line.
+        /// The changes within the entry, one per line.
         var details: [String] = []
     }
 
@@ -132,7 +132,7 @@ struct StructureDiff {
                 lines.append("continue: \(place.route.continues) -> \(after[counterpart].route.continues)")
             }
             changes[index] = lines
-            // A change that the parent has, too, is inherited.
+            // Omit changes that the parent has too, because they are inherited.
             let above = place.parent.flatMap { changes[$0] } ?? []
             let own = lines.filter { !above.contains($0) }
             if !own.isEmpty {
@@ -242,7 +242,7 @@ struct LoadedSide {
         self.templates = templates
         settings = configuration.settings
         secrets = configuration.secrets
-        // The longer one first, as one may lie in the other.
+        // Strip the longer path first, because one directory may be inside the other.
         let folders =
             ([FilePath.folder(of: path)] + (addedFolder.isEmpty ? [] : [FilePath.clean(addedFolder)]))
             .sorted { $0.utf8.count > $1.utf8.count }
@@ -257,7 +257,7 @@ struct LoadedSide {
         self.sections = sections
     }
 
-    /// Makes paths relative again, so that the folder of the file makes no difference.
+    /// Makes paths relative again, so that the directory of the file makes no difference.
     private static func relative(_ value: YAMLValue, to folder: String) -> YAMLValue {
         switch value {
         case .text(let text) where text.utf8.starts(with: folder.utf8):
@@ -301,7 +301,7 @@ enum ValueDiff {
         }
     }
 
-    /// The maximum length of a value in a line. Unit: Unicode scalars.
+    /// The maximum length of a value in a line, in Unicode scalars.
     private static let mostShown = 200
 
     static func words(_ value: YAMLValue) -> String {

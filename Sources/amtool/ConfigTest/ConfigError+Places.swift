@@ -1,7 +1,7 @@
 import AMConfig
 
 extension ConfigError {
-    /// The refusal with the places that it names: one line for each type error, else one for all.
+    /// The error message with file locations: one line for each YAML type error, or else a single line.
     func placedLines(in file: String) -> [String] {
         if namesFiles { return text.split(separator: "\n").map(String.init) }
         let heading = "yaml: unmarshal errors:\n"

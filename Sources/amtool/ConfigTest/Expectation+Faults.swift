@@ -4,8 +4,8 @@ import AMText
 
 /// A difference between a notification and an expectation.
 struct ExpectationFault: Equatable {
-    /// What differs. The kinds are listed by rising weight, for `distance`. The first kinds are most often
-    /// the only fault.
+    /// What differs. `distance` uses the raw value as a weight. The first kinds weigh least, because they are
+    /// most often the only difference.
     enum Kind: Int { case time, text, alerts, reason, group }
 
     var kind: Kind
@@ -23,7 +23,7 @@ extension TestSuite.Expectation {
     }
 
     /// Whether a notification is as expected.
-    /// - Parameter content: Needed if texts are expected.
+    /// - Parameter content: The message's fields. Required if the expectation has text conditions.
     func isMet(by message: SimulatedMessage, _ content: MessageTexts?) -> Bool {
         concerns(message) && unmet(message, content).isEmpty
     }
@@ -47,7 +47,7 @@ extension TestSuite.Expectation {
         return kinds
     }
 
-    /// All differences with their texts.
+    /// All differences, with their descriptions.
     func faults(
         _ message: SimulatedMessage, _ content: MessageTexts?, _ clock: SuiteClock
     ) -> [ExpectationFault] {
@@ -111,7 +111,7 @@ extension TestSuite.Alerts {
 }
 
 extension TestSuite.TextCondition {
-    /// The error text; nil: the message is as expected.
+    /// Returns a description of the mismatch, or nil if the message is as expected.
     func fault(_ texts: MessageTexts) -> String? {
         guard let path else {
             let all = texts.contents
@@ -143,7 +143,7 @@ extension TestSuite.TextCondition {
         }
     }
 
-    /// The maximum length of a text in a report. Unit: Unicode scalars.
+    /// The maximum length of a text in a report, in Unicode scalars.
     private static let mostShown = 2_000
 
     private static func shown(_ text: String) -> String {

@@ -12,7 +12,7 @@ struct ExpectationChecker {
     private let tried: [SimulatedMessage]
     /// The successful ones of `tried`.
     private let notified: [SimulatedMessage]
-    /// The texts of `notified`; empty if no text is expected.
+    /// The rendered fields of `notified`. Empty if no expectation has text conditions.
     private let texts: [MessageTexts]
 
     init(_ suite: String, _ test: TestSuite.Test, _ outcome: Simulation.Outcome, _ zone: Zone) {
@@ -215,7 +215,7 @@ extension ExpectationChecker {
         return found
     }
 
-    /// The most similar message, with those that other integrations sent in the same flush.
+    /// The most similar message, and the messages that other integrations sent in the same flush.
     private func candidates(
         by expected: TestSuite.Expectation, _ near: Int, _ others: Set<Int>
     ) -> [Int] {
@@ -275,7 +275,7 @@ extension ExpectationChecker {
         return cells
     }
 
-    /// Alerts by the labels that are not group labels.
+    /// Describes alerts by their count and their labels, without the group labels.
     private static func words(_ name: String, _ alerts: [LabelSet], _ group: LabelSet) -> String {
         guard !alerts.isEmpty else { return "" }
         let own = alerts.map { labels in

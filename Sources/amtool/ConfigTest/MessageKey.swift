@@ -1,7 +1,7 @@
 import AMCore
 
-/// An index key to find the notifications for an expectation. A notification that fits has all keys of the
-/// expectation; one that has them all need not fit.
+/// An index key to find the notifications for an expectation. Having all keys of the expectation is necessary
+/// for a match, but not sufficient.
 enum MessageKey: Hashable {
     case receiver(String)
     case group(String, LabelSet)

@@ -6,7 +6,7 @@ struct Pairing<Key: Hashable> {
     struct Wish {
         /// The keys that a partner must have. Never empty.
         var keys: [Key]
-        /// The candidates that may be a partner; nil: any.
+        /// The candidates that may be a partner, or nil for all.
         var range: Range<Int>?
     }
 
@@ -43,10 +43,11 @@ struct Pairing<Key: Hashable> {
         untried = Remaining(count: slots.count)
     }
 
-    /// Returns: the candidate of each wish; nil: it has none.
+    /// Returns the candidate of each wish, or nil for a wish without one.
+    ///
+    /// Source: Kuhn's algorithm for augmenting paths, with breadth-first search. Candidates that a failed
+    /// search has visited cannot help a later search either, so they are skipped.
     /// - Parameter fits: Whether a candidate that has the keys of a wish also meets it.
-    /// Source: Kuhn's algorithm for augmenting paths, with breadth-first search. What a failed search has
-    /// tried cannot lead a later one to success either, and is skipped.
     mutating func find(_ wishes: [Wish], fits: (_ wish: Int, _ right: Int) -> Bool) -> [Int?] {
         let ranges = wishes.map(slots(of:))
         partners = [Int?](repeating: nil, count: wishes.count)
@@ -95,7 +96,7 @@ struct Pairing<Key: Hashable> {
         return false
     }
 
-    /// Searches for an augmenting path from a wish, and applies it. Returns: whether there is one.
+    /// Searches for an augmenting path from a wish, and applies it. Returns whether there is one.
     private mutating func augment(
         for wish: Int, _ ranges: [Range<Int>], _ fits: (Int, Int) -> Bool
     ) -> Bool {

@@ -20,14 +20,15 @@ struct SimulatedEngine {
         wakeAt = now.steady
     }
 
-    /// When it needs the next turn; nil: when there is input.
+    /// When the engine needs its next turn, or nil if it only waits for input.
     var nextTimer: Timestamp? { wakeAt.map { max(now.wall, now.wall + ($0 - now.steady)) } }
 
     mutating func advance(to moment: Timestamp) {
         now = Now(wall: moment, steady: now.steady + (moment - now.wall))
     }
 
-    /// Returns: the notifications whose outcomes it awaits, and the requests that it has refused.
+    /// Runs one turn.
+    /// - Returns: The notifications whose outcomes the engine awaits, and the requests that it has rejected.
     mutating func turn(
         _ inputs: [Input]
     ) -> (notifications: [Notification], refusals: [(request: RequestID, text: String)]) {

@@ -8,12 +8,12 @@ struct SimulatedMessage: Sendable {
     var notification: Notification
     /// The recorded requests.
     var dryRun: DryRun
-    /// Why it could not be sent; nil: it was.
+    /// Why the notification could not be sent, or nil if it was sent.
     var failure: String?
     /// Template errors that did not prevent the notification.
     var templateErrors: [String]
 
-    /// `slack[0]`.
+    /// The integration's name, such as `slack[0]`.
     var integration: String { "\(notification.integration.kind)[\(notification.integration.index)]" }
 
     var firing: [NotifiedAlert] { notification.alerts.filter { !$0.isResolved } }
@@ -26,7 +26,7 @@ struct SimulatedMessage: Sendable {
     }
 }
 
-/// The texts of a message by their paths.
+/// The rendered fields of a message, by path.
 struct MessageTexts {
     private let fields: [DryRunMessage.Field]
 
@@ -41,10 +41,10 @@ struct MessageTexts {
         case ambiguous([String])
     }
 
-    /// The texts that people read.
+    /// The values of the fields that users read.
     var contents: [String] { fields.filter(\.isContent).map(\.value) }
 
-    /// The paths of the texts that people read. Without duplicates, in order.
+    /// The paths of the fields that users read, in order and without duplicates.
     var places: [String] {
         Self.unique(fields.filter(\.isContent))
     }

@@ -3,8 +3,8 @@ import AMCore
 import AMNotify
 import AMText
 
-/// The calls and text messages of a simulation that are under way. They end as the test's `calls` say, and
-/// else without a failure when the server first asks.
+/// The calls and SMS of a simulation that are in flight. They end as the test's `calls` specify. Without a
+/// matching entry, they succeed when the server first polls their status.
 struct SimulatedTelephones {
     struct Ending {
         fileprivate let sent: SimulatedMessage
@@ -19,14 +19,15 @@ struct SimulatedTelephones {
             case .noAnswer?, .busy?:
                 return FinalStatus(of: notification, .unanswered(call?.answer.rawValue ?? ""), after: delay)
             case .mailbox?: break
-            // A person has taken it.
+            // A person has picked up the call.
             case .key?, nil: notification.integration.ackDuration = nil
             case let failure?: return FinalStatus(of: notification, .failed(failure.rawValue), after: delay)
             }
             return FinalStatus(of: notification, .arrived, after: delay)
         }
 
-        /// What the key acknowledges, with its place in the suite; nil: none is pressed, or to no effect.
+        /// The acknowledgement that the key press makes, with its location in the suite. Nil if no key is
+        /// pressed or the press has no effect.
         func acknowledgement(in engine: Alertmanager) -> (SourceLocation, SilenceDraft)? {
             guard let call, call.answer == .key, sent.notification.hasButton,
                 let link = AckLink(sent.notification, sentAt: sent.at),
@@ -46,7 +47,8 @@ struct SimulatedTelephones {
 
     var next: Timestamp? { endings.first?.at }
 
-    /// Notes a notification that Twilio has accepted. The first of `calls` that fits it decides.
+    /// Registers a notification that Twilio has accepted. The first matching entry of `calls` decides its
+    /// result.
     mutating func ring(_ sent: SimulatedMessage) {
         let call = calls.first { call in
             call.receiver.text == sent.notification.receiver && call.window.from <= sent.at

@@ -14,7 +14,7 @@ struct Simulation {
         var externalURL: String
         var resend: GoDuration
         var dialect: MatcherDialect
-        /// The zone of `.Local` in templates and of a mail's date.
+        /// The zone of `.Local` in templates and of an email's date.
         var localZone: Zone
         /// Reads the files that integrations need for a delivery.
         var readFile: @Sendable (String) -> Result<[UInt8], TextFailure>
@@ -23,7 +23,7 @@ struct Simulation {
     struct Outcome: Sendable {
         /// In the order of delivery.
         var notified: [SimulatedMessage] = []
-        /// Alerts and silences that the server refused, with their places in the suite.
+        /// Alerts and silences that the server rejected, with their locations in the suite.
         var refusals: [SourceError] = []
     }
 
@@ -39,7 +39,7 @@ struct Simulation {
         let alert: TestSuite.Alert
         /// The index of its current window or post.
         var index = 0
-        /// The time of the next post; nil: there is none.
+        /// The time of the next post, or nil if there is none.
         var nextAt: Timestamp?
         /// The decoded first post; later ones differ only in their times.
         var batch: AlertBatch?
@@ -69,7 +69,7 @@ struct Simulation {
     ]
     /// How long Prometheus sends a resolved alert. Source: rules/alerting.go resolvedRetention.
     private static let resolvedRetention = GoDuration.minutes(15)
-    /// Prometheus lets an alert end after this many times the resend interval.
+    /// Prometheus sets the `endsAt` of a firing alert this many resend intervals ahead.
     /// Source: cmd/prometheus sendAlerts, rules/alerting.go.
     private static let resendTolerance: Int64 = 4
 
@@ -98,7 +98,7 @@ struct Simulation {
         while let next = nextMoment, next <= test.end {
             engine.advance(to: next)
             environment.now.withLock { $0 = next }
-            // An acknowledgement needs the alerts that begin at the same time.
+            // Alerts go first, because an acknowledgement at the same time needs them.
             var inputs = dueAlerts()
             inputs += madeSilences()
             inputs += beats.take(until: next).map { .beat($0, request(for: test.place)) }
@@ -110,7 +110,7 @@ struct Simulation {
         return outcome
     }
 
-    /// The time of the next event; nil: there is none.
+    /// The time of the next event, or nil if there is none.
     private var nextMoment: Timestamp? {
         var next = engine.nextTimer
         func note(_ moment: Timestamp?) {
@@ -152,7 +152,7 @@ extension Simulation {
             var draft = SilenceDraft(
                 matchers: silence.matchers, startsAt: silence.window.from, endsAt: silence.window.to,
                 createdBy: silence.createdBy, comment: silence.comment, annotations: silence.annotations)
-            // A suite says which silences exist, whoever was allowed to make them.
+            // Silences of a suite are facts of the test, so rights and the silence policy do not apply.
             draft.permission = .unlimited
             if let text = draft.requestError(now: now.wall) {
                 outcome.refusals.append(SourceError(silence.place, text))

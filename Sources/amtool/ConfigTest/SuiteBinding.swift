@@ -13,7 +13,7 @@ struct SuiteBinding {
     /// Errors about unknown names. In the order of the suite.
     private(set) var problems: [SourceError] = []
 
-    /// The maximum number of unknown names that get a suggestion, and names in one list.
+    /// The maximum number of unknown names that get a suggestion, and of names in one list.
     private static let mostAdvised = 20
 
     init(_ suite: TestSuite, _ settings: Settings) {

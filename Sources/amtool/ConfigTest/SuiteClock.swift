@@ -63,7 +63,7 @@ struct SuiteClock {
         return guess
     }
 
-    /// The next time of day since the start: `22:00`, `Sat 22:00:30`.
+    /// Parses `22:00` or `Sat 22:00:30` as its next occurrence from the start of the test.
     private func clock(_ text: String) -> Timestamp? {
         let words = text.split(separator: " ")
         guard let last = words.last, words.count <= 2, let second = Self.secondOfDay(last) else { return nil }
@@ -98,7 +98,7 @@ struct SuiteClock {
         return numbers[0] * 3600 + numbers[1] * 60 + (numbers.count > 2 ? numbers[2] : 0)
     }
 
-    /// `0`, `90s`, `1d12h`; nil: it is invalid, or longer than `longestTest`.
+    /// Parses `0`, `90s` or `1d12h`. Returns nil if the string is invalid or exceeds `longestTest`.
     static func duration(_ text: String) -> GoDuration? {
         guard let duration = try? GoDuration.parsePrometheus(text), duration <= longestTest else {
             return nil
@@ -109,7 +109,7 @@ struct SuiteClock {
     // Periods.
 
     /// `TIME to TIME`, `from TIME`, `from TIME to TIME`, `TIME for DURATION`, or one TIME.
-    /// - Parameter end: The end of a period that has none; nil: its start.
+    /// - Parameter end: The end for `from TIME` alone. If nil, that period ends at its start.
     func window(_ text: String, openEnd end: Timestamp? = nil) throws(InvalidTime) -> Window {
         var words = text.split(separator: " ").map(String.init)
         let isOpen = words.first == "from"

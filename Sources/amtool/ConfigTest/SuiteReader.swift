@@ -2,7 +2,7 @@ import AMConfig
 import AMCore
 import AMText
 
-/// Reads the values of a suite, and collects all errors with their places.
+/// Reads the values of a suite, and collects all errors with their locations.
 struct SuiteReader {
     /// In the order of reading.
     private(set) var problems: [SourceError] = []
@@ -11,7 +11,7 @@ struct SuiteReader {
         problems.append(SourceError(place, text))
     }
 
-    /// The members of a mapping by key. Unknown keys are errors. Nil: the node is no mapping.
+    /// Returns the members of a mapping by key, or nil if the node is not a mapping. Unknown keys are errors.
     mutating func keys(
         _ node: SourceNode, _ what: String, _ known: [String]
     ) -> [String: SourceNode.Member]? {
@@ -114,14 +114,14 @@ struct SuiteReader {
         }
     }
 
-    /// The most similar known word; nil: none is similar.
+    /// The most similar known word, or nil if none is similar.
     static func nearest(_ word: String, _ known: [String]) -> String? {
         let best = known.map { (word: $0, distance: distance(word, $0)) }.min { $0.distance < $1.distance }
         guard let best, best.distance <= max(1, word.utf8.count / 3) else { return nil }
         return best.word
     }
 
-    /// The Levenshtein distance of two words. Only the first 64 bytes of each count. Unit: bytes.
+    /// The Levenshtein distance of two words, in bytes. Only the first 64 bytes of each count.
     private static func distance(_ a: String, _ b: String) -> Int {
         let (a, b) = (Array(a.utf8.prefix(64)), Array(b.utf8.prefix(64)))
         var row = Array(0...b.count)

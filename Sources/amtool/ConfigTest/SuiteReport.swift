@@ -15,15 +15,15 @@ struct SuiteReport: Sendable {
         var name: String
         /// `FILE:LINE`.
         var place: String
-        /// The differences from the expectations; empty: the test passed.
+        /// The differences from the expectations. Empty if the test passed.
         var faults: [String] = []
-        /// All sent notifications, one a line.
+        /// All sent notifications, one per line.
         var timeline: [String] = []
         /// The number of sent notifications.
         var notifications = 0
         /// The simulated time.
         var simulated = GoDuration.zero
-        /// The real duration. Unit: nanoseconds.
+        /// The real duration, in nanoseconds.
         var took: UInt64 = 0
     }
 

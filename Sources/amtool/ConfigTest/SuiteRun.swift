@@ -9,9 +9,9 @@ struct SuiteRun: Sendable {
     struct Resources: Sendable {
         var files: FileAccess
         var environment: DecodingEnvironment
-        /// A monotonic clock. Unit: nanoseconds.
+        /// A monotonic clock, in nanoseconds.
         var steady: @Sendable () -> UInt64
-        /// Selects tests by name; nil: all.
+        /// Selects tests by name. If nil, all tests run.
         var filter: Regexp?
         var additions = ConfigAdditions()
     }

@@ -6,7 +6,7 @@ extension TestSuite {
     /// The beats that a job sends to one heartbeat.
     struct Beats: Sendable {
         var name: Named
-        /// nil: they come in time throughout the test.
+        /// The times of the beats, or nil if they arrive on time throughout the test.
         var times: [Timestamp]?
     }
 }

@@ -3,9 +3,10 @@ import AMCore
 import AMText
 
 extension TestSuite {
-    /// What becomes of the calls and text messages that a receiver gets in a period.
+    /// The result of the calls and SMS that a receiver gets in a period.
     struct Call: Sendable {
-        /// The key that acknowledges, a status of Twilio, or a call that is taken without a key.
+        /// The acknowledging key press, a Twilio status, or `mailbox` for a call that is picked up without a
+        /// key press.
         enum Answer: String, Sendable, CaseIterable {
             case key
             case noAnswer = "no-answer"
@@ -23,17 +24,17 @@ extension TestSuite {
         var receiver: Named
         var window: SuiteClock.Window
         var answer: Answer
-        /// The time from the notification to its answer.
+        /// The time from the notification to its result.
         var delay: GoDuration
     }
 }
 
 extension TestSuite.Call {
-    /// Twilio lets a telephone ring for so long.
+    /// How long Twilio lets a phone ring.
     private static let ringing = GoDuration.minutes(1)
     private static let usualDelay = GoDuration.seconds(20)
 
-    /// Returns: one for each receiver.
+    /// Parses an entry of `calls`, and returns one value for each of its receivers.
     static func read(_ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader) -> [Self] {
         guard let keys = reader.keys(node, "a call", ["receivers", "active", "answer", "after"]),
             let window = reader.active(keys, of: node, clock)
@@ -56,7 +57,7 @@ extension TestSuite.Call {
         return receivers.map { Self(receiver: $0, window: window, answer: answer, delay: delay) }
     }
 
-    /// Why it can never happen to its receiver; nil: it can.
+    /// Returns an error if the receiver's configuration makes this result impossible, or nil.
     func fault(at configured: Receiver) -> SourceError? {
         let entries = configured.integrations.filter { $0.kind == AckChannel.call.integration }
         if entries.isEmpty { return SourceError(receiver.place, "\(receiver.text) has no twilio_configs") }

@@ -9,7 +9,7 @@ extension TestSuite.Expectation {
         "lacks",
     ]
 
-    /// Returns: one expectation for each time in `at`.
+    /// Parses an entry of `expect`, and returns one expectation for each time in `at`.
     static func read(
         _ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader
     ) -> [TestSuite.Expectation] {
@@ -107,7 +107,7 @@ extension TestSuite.Expectation {
         _ reader: inout SuiteReader
     ) -> [TestSuite.TextCondition] {
         let nodes: [SourceNode]
-        // An empty text is a valid expectation.
+        // An empty string is a valid expectation.
         if case .null = member.value.content {
             nodes = [member.value]
         } else {

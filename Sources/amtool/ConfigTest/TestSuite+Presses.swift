@@ -4,16 +4,16 @@ import AMNotify
 import AMText
 
 extension TestSuite {
-    /// Somebody presses the button of the latest message that a receiver has got with one.
+    /// A press of the button in the latest message with a button that a receiver has got.
     struct Press: Sendable {
         var place: SourceLocation
         var at: Timestamp
         var receiver: Named
-        /// `slack`, `slack[1]`; nil: any integration of the receiver.
+        /// `slack` or `slack[1]`, or nil for any integration of the receiver.
         var integration: Named?
-        /// All labels of the message's group; nil: any group.
+        /// All labels of the message's group, or nil for any group.
         var group: LabelSet?
-        /// Empty: the receiver.
+        /// Who presses. If empty, the receiver's name is used.
         var createdBy: String
     }
 }
@@ -40,8 +40,8 @@ extension TestSuite.Press {
     }
 
     /// The acknowledgement that the press makes.
-    /// - Parameter messages: Those that were sent so far, in their order.
-    /// Throws: why it acknowledges nothing.
+    /// - Parameter messages: The messages sent so far, oldest first.
+    /// - Throws: If the press acknowledges nothing.
     func draft(after messages: [SimulatedMessage], in view: AlertmanagerView) throws(SourceError)
         -> SilenceDraft
     {

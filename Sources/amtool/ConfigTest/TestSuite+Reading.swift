@@ -14,7 +14,7 @@ extension TestSuite {
     ]
 
     /// Parses a suite.
-    /// - Parameter path: The suite's own path. Paths in the suite are relative to its folder.
+    /// - Parameter path: The suite's own path. Paths in the suite are relative to its directory.
     static func read(_ bytes: [UInt8], path: String, zones: ZoneDatabase) throws(SuiteProblems) -> TestSuite {
         let root: SourceNode?
         let text: [UInt8]
@@ -118,8 +118,8 @@ extension TestSuite {
         case .scalar(let text) where !text.isEmpty && !text.contains("\n"):
             return .file(FilePath.join(FilePath.folder(of: path), text), member.value.place)
         case .scalar(let text) where !text.isEmpty:
-            // A block starts on the line below `|`. With as many empty lines before it, errors have the line
-            // numbers of the suite.
+            // A block starts on the line below `|`. Prepend that many empty lines, so that errors have the
+            // line numbers of the suite.
             let above = [UInt8](repeating: 0x0A, count: member.value.place.line)
             return .inline(above + text.utf8, member.value.place)
         case .map:

@@ -223,7 +223,7 @@ extension TestSuite.Silence {
 }
 
 extension TestSuite.Outage {
-    /// Returns: one outage for each receiver.
+    /// Parses an entry of `outages`, and returns one outage for each of its receivers.
     static func read(_ node: SourceNode, _ clock: SuiteClock, _ reader: inout SuiteReader) -> [TestSuite
         .Outage]
     {
@@ -238,7 +238,7 @@ extension TestSuite.Outage {
 }
 
 extension SuiteReader {
-    /// Reads the key `active`, which must be there and have a length.
+    /// Reads the required key `active`, whose period must not be empty.
     mutating func active(
         _ keys: [String: SourceNode.Member], of node: SourceNode, _ clock: SuiteClock
     ) -> SuiteClock.Window? {

@@ -19,7 +19,7 @@ struct TestSuite: Sendable {
     var zone: Zone
     var routes: [RouteTest]
     var tests: [Test]
-    /// `config_dir`, relative to the working directory; nil: that of the command line.
+    /// `config_dir`, relative to the working directory, or nil to use `--config.dir`.
     var configFolder: String?
 
     /// A test in simulated time.
@@ -42,7 +42,7 @@ struct TestSuite: Sendable {
     /// A time in which every attempt to notify a receiver fails.
     struct Outage: Sendable {
         var receiver: Named
-        /// `slack` or `slack[1]`; nil: all its integrations.
+        /// `slack` or `slack[1]`, or nil for all integrations of the receiver.
         var integration: Named?
         var window: SuiteClock.Window
 
@@ -57,11 +57,11 @@ struct TestSuite: Sendable {
         var name: String
         var place: SourceLocation
         var labels: LabelSet
-        /// The time for time intervals; nil: they are ignored.
+        /// The time at which time intervals are evaluated, or nil to ignore them.
         var at: Timestamp?
         /// In the order of the routes.
         var receivers: [Named]
-        /// The group labels for each receiver; nil: not checked.
+        /// The group labels for each receiver, or nil if they are not checked.
         var groups: [LabelSet]?
     }
 
@@ -76,13 +76,13 @@ struct TestSuite: Sendable {
         var labels: LabelSet
         var annotations: LabelSet
         var generatorURL: String
-        /// When it fires; it is posted as by Prometheus.
+        /// When the alert fires. It is posted and repeated the way Prometheus does.
         var fires: [SuiteClock.Window]
         /// Single posts, instead of `fires`.
         var posts: [Post]
     }
 
-    /// One post by another client than Prometheus.
+    /// One POST request by a client other than Prometheus.
     struct Post: Sendable {
         var at: Timestamp
         var startsAt: Timestamp?
@@ -104,10 +104,10 @@ struct TestSuite: Sendable {
         var place: SourceLocation
         var window: SuiteClock.Window
         var receiver: Named
-        /// `slack`, `slack[1]`; nil: all integrations of the receiver.
+        /// `slack` or `slack[1]`, or nil for all integrations of the receiver.
         var integration: Named?
         var group: LabelSet?
-        /// Nil: not checked.
+        /// Nil if the alerts are not checked.
         var firing: Alerts?
         var resolved: Alerts?
         var reason: NotifyReason?
@@ -121,12 +121,12 @@ struct TestSuite: Sendable {
         case each([LabelSet])
     }
 
-    /// A condition for a text of the message.
+    /// A condition on a field of the message.
     struct TextCondition: Sendable {
         enum Check: String, Sendable, CaseIterable { case equals, contains, lacks, matches }
 
         var place: SourceLocation
-        /// The path of the text in the message; nil: any text.
+        /// The path of the field in the message, or nil for any field that users read.
         var path: String?
         var check: Check
         var value: String

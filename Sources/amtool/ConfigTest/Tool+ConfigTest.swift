@@ -180,7 +180,7 @@ enum JUnit {
         return "\(milliseconds / 1000).\(rest)"
     }
 
-    /// Escapes a text for elements and attributes. Characters that XML does not allow are replaced.
+    /// Escapes a string for elements and attributes. Characters that XML does not allow are replaced.
     private static func escaped(_ text: String) -> String {
         var out = String.UnicodeScalarView()
         for scalar in text.unicodeScalars {

@@ -5,13 +5,13 @@ import AMText
 /// Counts records of the history by alert name, by receiver, and by who acknowledged.
 struct HistorySummary {
     struct AlertName {
-        /// Delivered notifications that listed an alert of this name. Those that reach one receiver through
-        /// several integrations count once, and notices do not count.
+        /// Delivered notifications that listed an alert of this name. A notification that reaches one
+        /// receiver through several integrations counts once, and notices do not count.
         var notifications = 0
-        /// Those of them that an escalation step caused.
+        /// How many of `notifications` an escalation step caused.
         var escalations = 0
         var fired = 0
-        /// How long those that ended had fired.
+        /// How long each resolved alert had fired.
         var durations: [GoDuration] = []
 
         var median: GoDuration? { durations.isEmpty ? nil : durations.sorted()[(durations.count - 1) / 2] }
@@ -35,7 +35,7 @@ struct HistorySummary {
 
     /// Alerts that are meant to fire all the time.
     private static let alwaysFiring = ["Watchdog", "DeadMansSwitch"]
-    /// The longest time between the deliveries of one notification, unless an integration has `after`.
+    /// The maximum time between the deliveries of one notification, unless an integration has `after`.
     private static let together = GoDuration.minutes(10)
 
     /// The newest comes first.
@@ -43,10 +43,11 @@ struct HistorySummary {
     private let matchers: [Matcher]
     private var byName: [String: AlertName] = [:]
     private var byReceiver: [String: Receiver] = [:]
-    /// The ends of the acknowledgements. One press may make many silences, which all have one end.
+    /// The end times of each author's acknowledgements. One press may create many silences with the same end
+    /// time, so the set counts them once.
     private var byAuthor: [String: Set<Timestamp>] = [:]
 
-    /// Counts only alerts that match: a notification may hold others beside them.
+    /// Counts only alerts that match, because a notification may list other alerts too.
     init(of matchers: [Matcher]) { self.matchers = matchers }
 
     /// The noisiest comes first.
@@ -92,8 +93,8 @@ struct HistorySummary {
         }
     }
 
-    /// Counts the notifications. Call after the last record. The call that follows a push message to the same
-    /// person is part of that notification, and no escalation.
+    /// Counts the notifications. Call this after the last record. A phone call that follows a push message to
+    /// the same person counts as part of that notification, not as an escalation.
     mutating func finish() {
         var latest: [[String]: (time: Timestamp, integrations: Set<String>)] = [:]
         while let one = deliveries.popLast() {

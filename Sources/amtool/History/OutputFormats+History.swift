@@ -22,7 +22,7 @@ extension OutputFormats {
         return table([Self.header("Time", "Event", "Subject", "Details")] + rows)
     }
 
-    /// In a narrower terminal, the columns would leave too little room for labels.
+    /// The minimum terminal width for a table. Below it, the columns would leave too little space for labels.
     private static let narrowestHistory = 120
 
     /// The time and the event, and below them the other cells over the whole width.
@@ -104,7 +104,7 @@ extension OutputFormats {
         return (.init("muted", .blue), subject, [route, intervals])
     }
 
-    /// Its matchers, or for an override whose shifts it takes.
+    /// Describes a silence by its matchers, or an override by whose shifts it covers.
     private static func subject(of silence: PostableSilence) -> String {
         guard let standIn = silence.standIn else {
             return silence.matchers.map { (try? Matcher($0))?.description ?? $0.name }.joined(separator: " ")
@@ -123,7 +123,8 @@ extension OutputFormats {
         record.changedBy.isEmpty ? [] : ["by " + record.changedBy]
     }
 
-    /// Who changed a silence, then its author and comment. The author must not seem to have ended it.
+    /// Who changed a silence, then its author and comment. The author is labelled as such on an expiry, so
+    /// that they do not appear to have expired it.
     private static func people(
         _ record: APIHistoryRecord, _ action: String, _ silence: PostableSilence
     ) -> [String] {

@@ -87,7 +87,7 @@ extension Tool {
             summary.finish()
             return write(formats.text(summary, limit: flags.limit), isPainted: true)
         }
-        // One more than the limit tells whether there are more.
+        // Request one more than the limit, to detect whether there are more.
         query.limit = min(flags.limit, query.limit) + 1
         var records: [APIHistoryRecord] = []
         try await readHistory(query, from: client()) { page in

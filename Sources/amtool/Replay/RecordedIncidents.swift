@@ -1,27 +1,27 @@
 import AMCore
 import AMText
 
-/// From when to when each alert fired, as far as the records tell.
+/// The periods in which each alert fired, as far as the records show.
 struct RecordedIncidents {
     struct Incident {
         let alert: Fingerprint
-        /// As its sender gave it; nil: it is not known.
+        /// The start according to the sender, or nil if it is not known.
         var startsAt: Timestamp?
-        /// When the server received it; nil: that is not recorded.
+        /// When the server received it, or nil if that is not recorded.
         var arrival: Timestamp?
         /// The latest time at which it is known to have fired.
         var lastSeen: Timestamp
-        /// nil: it still fires.
+        /// Nil if it still fires.
         var end: Timestamp?
     }
 
-    /// Those of one alert are in order.
+    /// All incidents. The incidents of one alert are in chronological order.
     private(set) var all: [Incident] = []
     /// The position of each alert's latest incident.
     private var latest: [Fingerprint: Int] = [:]
     private var notified: Set<Fingerprint> = []
 
-    /// How many alerts are known from notifications alone, which do not tell when they began and ended.
+    /// How many alerts are known only from notifications, which do not show when they began and ended.
     var unrecorded: Int { notified.count { latest[$0] == nil } }
 
     /// - Parameter entries: The oldest comes first.
@@ -37,7 +37,7 @@ struct RecordedIncidents {
                 }
             case .resolved(let alert, let start, let end): resolve(alert, start, end, at: entry.time)
             case .notified(let firing, let reason, let took) where reason != .handover && reason != .silenced:
-                // In an export, only its repetitions tell of an alert that fires throughout.
+                // In an export, an alert that fires throughout appears only in repeated notifications.
                 let isOld = present == nil && reason == .repeatIntervalElapsed
                 for alert in firing { see(alert, at: entry.time - took, isOld: isOld) }
             case .serverStarted: starts.append(entry.time)
@@ -66,8 +66,9 @@ struct RecordedIncidents {
         }
     }
 
-    /// A timeout is recorded only at the next flush, so the alert's own end counts, unless its sender has dated
-    /// that back to a time at which the server still took it for firing.
+    /// Ends an incident at the alert's `endsAt`, because a timeout is recorded only at the next flush. If the
+    /// sender has backdated `endsAt` to a time when the alert was still seen firing, the record's time is
+    /// used.
     private mutating func resolve(
         _ alert: Fingerprint, _ start: Timestamp, _ end: Timestamp, at time: Timestamp
     ) {
@@ -79,8 +80,8 @@ struct RecordedIncidents {
         }
     }
 
-    /// Adds the alerts without a record. Those that the server has lost without a record of their end were lost
-    /// at one of its starts.
+    /// Adds the server's current alerts that have no record. An alert that is gone without a recorded
+    /// resolution was lost in a restart, so it ends at the first restart after it was last seen.
     private mutating func compare(with present: RecordedPast.Present, starts: [Timestamp]) {
         let firing = Set(present.alerts.map(\.alert))
         for i in all.indices where all[i].end == nil && !firing.contains(all[i].alert) {

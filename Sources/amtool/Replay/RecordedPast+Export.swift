@@ -5,7 +5,8 @@ import AMText
 extension RecordedPast {
     private static let advice = "export it with GET /api/amserver/v1/history?format=ndjson"
 
-    /// Throws: the first line that is no whole record, because a replay without it would mislead.
+    /// Parses an export with one JSON record per line.
+    /// - Throws: At the first line that is not a complete record, because a replay without it would mislead.
     init(export bytes: [UInt8], path: String, progress: (Double) -> Void) throws(ToolError) {
         self.init()
         let lines = bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
@@ -48,7 +49,7 @@ extension RecordedPast {
 }
 
 extension APIHistoryRecord {
-    /// One that a replay cannot do without.
+    /// The first missing field that a replay requires, if any.
     fileprivate var missingMember: String? {
         var needed = [("time", time != .zero)]
         switch content {

@@ -20,7 +20,7 @@ struct RecordedPast {
         let content: Content
     }
 
-    /// What the server has now. It includes what began before its history did.
+    /// The server's current alerts and silences, including ones that are older than its history.
     struct Present {
         var alerts: [(alert: Fingerprint, since: Timestamp)] = []
         var silences: [Silence] = []
@@ -29,13 +29,13 @@ struct RecordedPast {
     /// In the order in which they were added.
     private var entries: [Entry] = []
     private(set) var labels: [Fingerprint: LabelSet] = [:]
-    /// The times of the oldest and the newest record; nil: there is none.
+    /// The times of the oldest and the newest record, or nil if there is none.
     private(set) var span: ClosedRange<Timestamp>?
-    /// nil: it is an export.
+    /// Nil if the records come from an export.
     private(set) var present: Present?
-    /// The kinds of the records that were left out: those of a later version, or damaged ones.
+    /// The kinds of the records that were skipped, because they are from a later version or damaged.
     private(set) var unknownKinds: Set<String> = []
-    /// The records of alerts whose labels are not those that the server has hashed.
+    /// The number of alert records whose labels do not match their fingerprint.
     private(set) var alteredAlerts = 0
 
     /// The server lists the newest record first; a file may have been sorted since.
@@ -55,7 +55,7 @@ struct RecordedPast {
     mutating func add(alerts: [APIAlert], silences: [APISilence]) {
         var present = Present()
         for alert in alerts {
-            // A start that the server has made up may lie ahead.
+            // A `startsAt` that the server has filled in may be in the future.
             present.alerts.append((note(alert.labels), min(alert.startsAt.moment, alert.updatedAt.moment)))
         }
         present.silences = silences.map { Silence($0.content, changedAt: $0.updatedAt.moment) }
@@ -92,7 +92,8 @@ struct RecordedPast {
 }
 
 extension Silence {
-    /// A silence that ends itself or returns loses these rules: the history has what they did.
+    /// Converts a recorded silence without its until-resolved and repeat rules, because the history already
+    /// records their effects.
     fileprivate init(_ recorded: PostableSilence, changedAt: Timestamp) {
         let matchers = recorded.matchers.map { matcher in
             let (same, other): (MatchOperator, MatchOperator) =

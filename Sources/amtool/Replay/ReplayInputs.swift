@@ -3,34 +3,35 @@ import AMText
 
 /// What the senders of alerts and the authors of silences did, as inputs for an engine.
 ///
-/// An alert is posted once at its arrival and once at its end. Silences come as from a peer: with their ids, and
-/// whatever the file's policy says. What happened before the window is played too but not counted, so that groups
-/// enter the window with the timers and log entries that they had.
+/// An alert is posted once when it arrives and once when it resolves. Silences are merged like a peer's, so
+/// they keep their ids and bypass the silence policy. What happened before the window is replayed too but not
+/// counted, so that groups enter the window with the timers and log entries that they had.
 struct ReplayInputs {
     typealias Step = (at: Timestamp, input: Input)
 
-    /// The limit on how much of the time before the window is played.
+    /// The maximum time before the window that is replayed.
     static let leadIn = GoDuration.hours(24)
     /// The time for which notifications are counted.
     let window: ClosedRange<Timestamp>
-    /// When the engine starts. Older alerts and silences come then.
+    /// When the engine starts. Older alerts and silences are submitted at this time.
     let start: Timestamp
-    /// When it stops: the last alerts of the window have had their first notifications.
+    /// When the engine stops. By then, the last alerts of the window have had their first notifications.
     let end: Timestamp
     /// Sorted by time.
     private(set) var steps: [Step] = []
     /// The alerts that fired in the window, each with the arrival of its first such incident.
     private(set) var alerts: [Fingerprint: Timestamp] = [:]
     private(set) var incidentCount = 0
-    /// Those that were in force in the window.
+    /// The number of silences that were active in the window.
     private(set) var silenceCount = 0
     /// The notifications that the history has for the window.
     private(set) var recordedNotifications = 0
-    /// What notifications and mutes name, but the history lacks.
+    /// How many alerts and silences are named in notification and mute records, but have no record
+    /// themselves.
     private(set) var missing = (alerts: 0, silences: 0)
 
     /// - Parameter settling: The time after which both files have sent their first notifications of an alert.
-    /// Throws: an alert is invalid.
+    /// - Throws: If an alert is invalid.
     init(
         _ past: RecordedPast, in window: ClosedRange<Timestamp>, settling: GoDuration,
         _ dialect: MatcherDialect
@@ -56,7 +57,8 @@ struct ReplayInputs {
         steps.sort { $0.at < $1.at }
     }
 
-    /// An alert from before the window whose arrival is not recorded comes early enough to count as notified.
+    /// When to post an alert. One from before the window without a recorded arrival is posted early enough to
+    /// be notified before the window.
     private func arrival(of incident: RecordedIncidents.Incident, notifiedBy latest: Timestamp) -> Timestamp {
         if let arrival = incident.arrival { return max(start, arrival) }
         let began = incident.startsAt ?? start
@@ -69,7 +71,7 @@ struct ReplayInputs {
     ) throws(ToolError) {
         var batch = AlertBatch(alerts: [PlainAlert(labels: labels)], now: arrival, dialect: dialect)
         if let text = batch.errors.first { throw ToolError("the alert \(labels) is invalid: \(text)") }
-        // One whose start is not known is older than any `group_wait`.
+        // An alert with an unknown start is treated as older than any `group_wait`.
         let startsAt = min(incident.startsAt ?? arrival - Self.leadIn, arrival)
         func post(at time: Timestamp, endsAt: Timestamp) -> Step {
             batch.alerts[0].times = AlertTimes(startsAt: startsAt, endsAt: endsAt, updatedAt: time)
@@ -88,12 +90,13 @@ struct ReplayInputs {
         func add(_ version: Silence, isNew: Bool) -> Step {
             var silence = version
             let before = latest[silence.id]
-            // Without the record of its creation, the first version stands for those before it.
+            // If the creation is not recorded, the first known version applies from the silence's start.
             let time = before == nil && !isNew ? min(silence.updatedAt, silence.startsAt) : silence.updatedAt
-            // An old acknowledgement follows the notification of its alerts.
+            // Submit it just after startup, so that an old acknowledgement comes after its alerts are
+            // notified.
             let at = max(time, start + .milliseconds(1))
             silence.updatedAt = max(at, (before?.updatedAt ?? .zero) + GoDuration(nanoseconds: 1))
-            // The engine would ignore the end of a silence that it takes for forgotten.
+            // The engine would ignore an update, such as an expiry, of a silence that is past its retention.
             silence.expiresAt = max(silence.expiresAt, at)
             latest[silence.id] = silence
             var state = PeerState()

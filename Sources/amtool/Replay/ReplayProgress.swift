@@ -3,7 +3,7 @@ struct ReplayProgress {
     /// Returns to the start of the line and clears it.
     private static let erasure = "\r\u{1B}[K"
 
-    /// nil: standard error is no terminal.
+    /// Writes to standard error, or nil if that is not a terminal.
     private let errors: (@Sendable ([UInt8]) -> Void)?
     private var shown: (task: String, percent: Int)?
 

@@ -12,11 +12,11 @@ struct ReplayReport {
     ]
 
     private let inputs: ReplayInputs
-    /// The name of the export; nil: the server was asked.
+    /// The name of the export, or nil if the history came from the server.
     private let file: String?
     /// Why the result may be wrong.
     private let warnings: [String]
-    /// Those that were notified. Sorted by name.
+    /// The notification counts of the receivers that were notified, sorted by name.
     private let receivers: [(name: String, before: Int, after: Int)]
     /// The alerts that notified somebody before and nobody after. Sorted by their text.
     private let unnotified: [LabelSet]
@@ -57,7 +57,8 @@ struct ReplayReport {
     }
 
     /// For `--fail-on-unnotified`.
-    /// Throws: with the code 1 if an alert would notify nobody any more, and 2 if the replay cannot tell.
+    /// - Throws: With exit code 1 if an alert would no longer notify anybody, and 2 if the replay is
+    ///   inconclusive.
     func checkAsGate() throws(ToolError) {
         if let doubt = warnings.first ?? (inputs.alerts.isEmpty ? "No alert fired in this time." : nil) {
             throw ToolError("the replay proves nothing. \(doubt)", hasBlankLine: false, code: 2)

@@ -9,11 +9,11 @@ struct ReplayRun {
     /// The alerts of the window that a notification has reported as firing.
     private(set) var notified: Set<Fingerprint> = []
 
-    /// - Parameter progress: Gets the share of the time that is played.
+    /// - Parameter progress: Called with the fraction of the time that has been replayed.
     init(_ inputs: ReplayInputs, _ settings: Settings, _ dialect: MatcherDialect, progress: (Double) -> Void)
     {
         var settings = settings
-        // Beats are not recorded. The alerts of those that were missing are.
+        // The history has no beats, but it does have the alerts that missing heartbeats raised.
         settings.heartbeats = []
         var engine = SimulatedEngine(settings, dialect: dialect, at: inputs.start)
         var steps = inputs.steps[...]

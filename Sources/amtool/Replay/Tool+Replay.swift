@@ -7,11 +7,10 @@ import AMText
 extension Tool {
     /// The maximum time that a replay plays. A wrong year in a record would otherwise keep it busy for hours.
     private static let longestReplay = GoDuration.hours(24 * 400)
-    /// The limit on the alerts that are read of each notification. They only correct ends that were dated
-    /// back.
+    /// The maximum number of alerts read per notification. They serve only to correct backdated resolutions.
     private static let alertsOfNotification = 10
 
-    /// nil: no replay is asked for.
+    /// Replays the history through both configurations. Returns nil if no replay was requested.
     func replay(_ old: Settings, _ new: Settings) async throws(ToolError) -> ReplayReport? {
         if options.replaySpan == nil && options.replayFile.isEmpty {
             guard options.failsOnUnnotified else { return nil }
@@ -54,8 +53,8 @@ extension Tool {
         return span
     }
 
-    /// An export is played to its last record.
-    /// - Parameter span: nil: from its first record.
+    /// Reads an export. The replay ends at its last record.
+    /// - Parameter span: How much to replay, or nil for the whole export.
     private func pastOfExport(
         _ span: GoDuration?, _ progress: inout ReplayProgress
     ) throws(ToolError) -> (RecordedPast, ClosedRange<Timestamp>) {
@@ -95,7 +94,8 @@ extension Tool {
             for record in records { past.add(record) }
             return true
         }
-        // A server that has run for long without either still has older records.
+        // Find how far back the history reaches. It may have old records even without old silences or
+        // reloads.
         var oldest = past.span?.lowerBound ?? now
         (query.kinds, query.limit, query.maxAlerts) = (["alert", "notification"], 1, 0)
         try await readHistory(query, from: client) { records in
@@ -112,8 +112,8 @@ extension Tool {
 }
 
 extension Route {
-    /// The time in which it and the routes below it notify of an alert, with their escalation steps.
-    /// It is at most an hour.
+    /// How long this route and its children need to send the first notifications of an alert, including
+    /// escalation steps. Capped at one hour.
     fileprivate var settling: GoDuration {
         let own = max(groupWait, groupInterval) + (escalation.map(\.after).max() ?? .zero) + .seconds(1)
         return min(children.map(\.settling).reduce(own, max), .hours(1))
