@@ -42,7 +42,7 @@ extension Alertmanager {
             labels: tables.labels.live)
     }
 
-    /// Descriptions of all broken invariants; empty if there are none. Slow: for tests.
+    /// Returns a description of each broken invariant. This is slow, and meant for tests.
     package func brokenInvariants() -> [String] {
         var faults: [String] = []
         tables.alerts.slots.forEach { slot, alert in
@@ -105,10 +105,10 @@ extension Alertmanager {
         return faults.sorted()
     }
 
-    /// How many live nodes come before this one; nil: the node is in no cluster.
+    /// How many live nodes come before this one, or nil if the node is not in a cluster.
     package var position: Int? { cluster?.position }
 
-    /// The time of the last turn, which may be that of the other nodes' clocks.
+    /// The time of the last turn. In a cluster, it may follow the clocks of the other nodes.
     package var timeInUse: Timestamp { now.wall }
 
     /// Broken invariants of the cluster and of flushes that wait for it.

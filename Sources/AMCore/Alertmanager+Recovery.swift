@@ -1,6 +1,6 @@
 internal import AMText
 
-/// Rebuilds the state from the journal at a start.
+/// Rebuilds the state from the journal at startup.
 extension Alertmanager {
     /// Restores everything that the journal had.
     mutating func restore(_ contents: JournalContents) {
@@ -63,7 +63,7 @@ extension Alertmanager {
     }
 
     /// Restores a group, after the silences and the notification log.
-    /// - Parameter positions: Those of the routes, by their identity.
+    /// - Parameter positions: The index of each route in the route table, keyed by the route's identity.
     mutating func restore(_ row: GroupRow, _ positions: [ByteKey: Int]) {
         // Numbers ascend, unless a damaged file repeats a row.
         guard row.number >= tables.groups.nextNumber else { return }
@@ -79,7 +79,7 @@ extension Alertmanager {
                 number: row.number, route: route, labels: run, alerts: [], states: [], dueAt: now.steady,
                 dueWall: row.dueAt, wasFlushed: row.wasFlushed, flush: nil, isOverdue: false,
                 timer: 0))
-        // A flush that was under way begins again at once. The wall clock may have jumped while the node was
+        // A flush that was in progress restarts at once. The wall clock may have jumped while the node was
         // down, so no group waits longer than its route allows.
         let longest = max(options.groupWait, options.groupInterval)
         let left = row.isFlushing ? .zero : min(max(row.dueAt - now.wall, .zero), longest)
@@ -101,8 +101,8 @@ extension Alertmanager {
     mutating func restore(_ row: AlertRow, slot: AlertSlot) {
         var times = row.times.upgraded(after: tables.hearing.latest)
         let fingerprint = row.body.fingerprint
-        // A new or longer grace must not revive an alert whose resolution was reported. Nor does it apply to an
-        // inbound alert, which older versions stored without the mark of a timeout.
+        // A new or longer resolve grace must not revive an alert whose resolution was reported. Nor does it
+        // apply to an inbound alert, which older versions stored without `isTimeout`.
         // Scene: `a start with a grace revives no alert that was reported as resolved`
         if tables.hearing.hasResolveGrace(times),
             row.groups.isEmpty && times.isResolved(at: tables.hearing.latest.begin)
@@ -111,7 +111,8 @@ extension Alertmanager {
             times.isTimeout = true
         }
         if let known = tables.alerts.find(fingerprint) {
-            // Damage has cost the record that dropped one of the two. The later one counts.
+            // The alert is stored twice, because a corrupt journal has lost the record that dropped one copy.
+            // The newer copy wins.
             out.changes.append(.dropAlert(slot: slot))
             let (old, details) = (tables.alerts[known].times, row.body.details)
             guard times.updatedAt > old.updatedAt else { return }
@@ -130,7 +131,7 @@ extension Alertmanager {
             _ = nameLimit.admits(
                 tables.alerts[slot].fingerprint, name: name, endsAt: times.endsAt, now: now.wall)
         }
-        // If a resolved alert is in no group, its end was already reported.
+        // If a resolved alert is in no group, its resolution was already reported.
         let needsNotification = !row.groups.isEmpty || !tables.isResolved(slot, at: now.wall)
         for route in matched {
             if let known = probedGroup(of: route), row.groups.contains(tables.groups[known].number) {
@@ -147,7 +148,7 @@ extension Alertmanager {
 }
 
 extension AlertTimes {
-    /// Stored times without an `endsAt` that a start of version 0.3.0 has made up.
+    /// Returns the stored times without the extension of `endsAt` that version 0.3.0 applied at startup.
     fileprivate func upgraded(after gap: Gap) -> AlertTimes {
         var times = self
         times.hasFormat6Flag = false
@@ -159,7 +160,8 @@ extension AlertTimes {
 }
 
 extension Collection {
-    /// Sorts large values by a time and a text. Each key is made once, and only positions are moved.
+    /// Sorts large values by a time and then by a string. Each key is computed once, and only indices are
+    /// moved.
     fileprivate func sorted(by time: (Element) -> Timestamp, thenBy text: (Element) -> String)
         -> some Sequence<Element>
     {

@@ -76,7 +76,7 @@ extension Alertmanager {
         }
     }
 
-    /// The position in the new table for each position in the old one; removed routes are missing.
+    /// Maps each index of the old route table to its index in the new one. Removed routes have no entry.
     private func movedPositions(from old: RouteTable) -> [Int: Int] {
         let positions = tables.routes.positions
         var moved: [Int: Int] = [:]
@@ -113,7 +113,7 @@ extension Alertmanager {
         for i in flush.deliveries.indices {
             let delivery = flush.deliveries[i]
             let receiver = entry.recipient(named: delivery.receiver.name)
-            // The operator may have replaced a URL at which the request hangs.
+            // The request may be hanging on a URL that the operator has just replaced.
             let hash = receiver.integration(delivery.id)?.settingsHash
             if hash == nil || hash != delivery.integration.settingsHash,
                 cancelAttempt(&flush, i, .contextCanceled)
@@ -122,7 +122,7 @@ extension Alertmanager {
                 flush.deliveries[i].forgetAlerts()
                 flush.deliveries[i].awaitRetry(after: "context canceled", .contextCanceled)
             }
-            // The next flush begins another notification, so this one has failed.
+            // The next flush starts a new notification, so this one counts as failed.
             if flush.deliveries[i].awaitsRetry, !flush.predatesReload {
                 counters[delivery.id].failed[flush.deliveries[i].lastReason, default: 0] += 1
             }
@@ -158,8 +158,8 @@ extension Alertmanager {
             if joined.contains(where: { !matched.hasSorted($0) }) {
                 moves.append(Regrouping.Move(slot: slot, route: nil))
             }
-            // If a resolved alert is in no group, its end was already reported. But a route that is new, or
-            // back after a removal, may have reported it as firing only.
+            // If a resolved alert is in no group, its resolution was already reported. But a route that is
+            // new, or was removed and added again, may have reported it only as firing.
             let needsNotification = wasGrouped[slot] || !tables.alerts[slot].times.isResolved(at: now.wall)
             for route in matched
             where !joined.contains(route) && (needsNotification || !known.contains(route)) {

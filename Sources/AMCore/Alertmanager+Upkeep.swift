@@ -1,9 +1,9 @@
 internal import AMText
 
-/// Periodic maintenance, failures of the journal, and the orderly stop.
+/// Periodic maintenance, journal failures, and graceful shutdown.
 extension Alertmanager {
-    /// Writes that the node is alive, so that the next start knows how long it was down. Only alerts need
-    /// that, and the commit of the first one has the time.
+    /// Records that the node is alive, so that after a restart it knows how long it was down. This is skipped
+    /// while there are no alerts: only they need it, and the commit of the first alert includes the time.
     mutating func stayAlive() {
         let next = now.steady + options.limits.aliveInterval
         timers.add(.alive, at: next)
@@ -12,7 +12,8 @@ extension Alertmanager {
         if out.changes.allSatisfy(\.isSilence) { out.changes.append(.alive(now.wall)) }
     }
 
-    /// Whether an alert has run out since the last sign of life. A start would take it for unconfirmed.
+    /// Whether an alert has expired since the node last recorded that it is alive. After a restart, that
+    /// alert would be mistaken for unconfirmed.
     private var hasRecentTimeout: Bool {
         let (end, age) = (now.wall, now.steady - signOfLifeDue + options.limits.signOfLifeAge)
         guard age >= options.limits.refreshLag else { return false }
@@ -51,9 +52,9 @@ extension Alertmanager {
         return keys.union(onCall.watches.keyHashes.values).union(heartbeats.keyHashes)
     }
 
-    /// Records that the journal fails, or works again. When it works again, the whole state is written anew
-    /// from memory. When it fails, nothing waits for it any more, and silences that are not on disk are
-    /// reported as refused, unless they are acknowledgements.
+    /// Records that the journal has failed or recovered. On recovery, the whole state is rewritten from
+    /// memory. On failure, effects stop waiting for the journal, and requests for silences that are not on
+    /// disk get an error, except for acknowledgements.
     mutating func journalChanged(_ failure: String?) {
         journalFailure = failure
         guard let failure else {
@@ -72,13 +73,13 @@ extension Alertmanager {
         }
     }
 
-    /// Remembers how the two snapshot files of Alertmanager look now.
+    /// Records the current stamps of Alertmanager's two snapshot files.
     mutating func writeStamps(_ files: SnapshotFileStamps) {
         stateFiles = files
         out.changes.append(.stateFiles(files))
     }
 
-    /// Stops the node in order.
+    /// Shuts the node down gracefully.
     mutating func stop() {
         guard !isStopping else { return }
         isStopping = true
@@ -91,7 +92,7 @@ extension Alertmanager {
         leaveCluster()
     }
 
-    /// Replaces all that the journal has, or was still to get.
+    /// Replaces the contents of the journal, and all pending writes, with the current state.
     mutating func writeWholeState() {
         out.changes = [.startOver] + wholeState()
         for group in tables.groups.slots.indices where tables.groups.slots[group] != nil {

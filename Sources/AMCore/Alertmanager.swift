@@ -1,8 +1,8 @@
 internal import AMGossip
 package import AMText
 
-/// The engine as one value. `turn` takes what happened and the time, and returns the changes to write and the
-/// effects to perform. All other modules carry inputs to it and perform its effects.
+/// The engine as one value. `turn` receives the inputs and the time, and returns the changes to write and the
+/// effects to perform. All other modules supply its inputs and perform its effects.
 ///
 /// One thread owns it. It never fails, waits, asks for the time or does I/O: the same value, inputs and time
 /// give the same turn.
@@ -12,12 +12,12 @@ package struct Alertmanager: Sendable {
     /// The configuration in force.
     package var settings: Settings { tables.settings }
     package var routes: RouteTable { tables.routes }
-    /// The number of that configuration, as the caller gave it.
+    /// The generation number of that configuration, assigned by the caller.
     package internal(set) var generation: Int
     package internal(set) var counters = Counters()
-    /// Why the journal cannot write; nil: it can.
+    /// Why the journal cannot write, or nil if it works.
     package internal(set) var journalFailure: String?
-    /// How the two snapshot files of Alertmanager looked when they were last read or written.
+    /// The stamps of Alertmanager's two snapshot files when they were last read or written.
     package internal(set) var stateFiles = SnapshotFileStamps()
 
     var tables: Tables
@@ -27,7 +27,7 @@ package struct Alertmanager: Sendable {
     var heartbeats: Heartbeats
     var handovers: Handovers
     var inbound: Inbound
-    /// nil: no events are reported.
+    /// Nil if events are not reported.
     var events: EventReporter?
     var tracer: Tracer
     var randomSource: SeededRandom
@@ -43,11 +43,11 @@ package struct Alertmanager: Sendable {
     var alertLimit: AlertLimit
     var probe = LabelProbe()
     var lateWrites = LateWrites()
-    /// The state of the cluster; nil: the node runs alone.
+    /// The state of the cluster, or nil if the node runs alone.
     var cluster: Cluster?
-    /// Alerts shared with other AMServer nodes; nil: none are shared.
+    /// Alerts shared with other AMServer nodes, or nil if none are shared.
     var sharing: AlertSharing?
-    /// nil: the node is no shadow.
+    /// Nil unless the node is a shadow.
     var shadow: Shadow?
     var standstill = StandstillWatch()
     var resolvedAlerts: ResolvedAlerts
@@ -56,16 +56,15 @@ package struct Alertmanager: Sendable {
     var groupsResolvedByPeers = Set<UInt64>()
     /// The notifications that this node sent most recently, if it is in a cluster.
     var recentNotifications = RecentNotifications()
-    /// Attempts to notify that became due while the node was catching up with the cluster.
-    /// In the order in which they became due.
+    /// Notification attempts that became due while the node was catching up with the cluster, oldest first.
     var postponed: [TimerQueue.Item] = []
-    /// Alerts that still have to change groups after a reload; nil: none.
+    /// The alerts that still have to change groups after a reload, if any.
     var regrouping: Regrouping?
-    /// nil: no reload is being prepared.
+    /// Nil unless a reload is being prepared.
     var preparedRoutes: PreparedRoutes?
     /// The slot at which the search for alerts to drop continues.
     var collectFrom = AlertSlot.lowest
-    /// When the journal needs the next sign of life.
+    /// When the next `Change.alive` must be written to the journal.
     var signOfLifeDue = SteadyTime(nanoseconds: 0)
     var isStopping = false
     /// The time of this turn, as the cluster agrees on it.
@@ -129,8 +128,8 @@ package struct Alertmanager: Sendable {
     }
 
     /// Handles everything that happened since the last turn, at one point in time.
-    /// - Parameter durableUpTo: the last turn whose changes, and those of all turns before it, are on disk.
-    ///   Without a journal nothing waits.
+    /// - Parameter durableUpTo: The last turn whose changes, and the changes of all earlier turns, are on
+    ///   disk. The default is for callers without a journal: no effect waits.
     package mutating func turn(_ inputs: [Input], at moment: Now, durableUpTo: UInt64 = .max) -> Turn {
         now = sharing?.begin(moment) ?? moment
         if let rule = sharing?.endRule { tables.endRule = rule }
@@ -165,13 +164,13 @@ package struct Alertmanager: Sendable {
         if let due = heartbeats.wakeAt, due <= now.steady { reviewHeartbeats() }
         if let due = alertLimit.wakeAt, due <= now.steady { reviewAlertLimit() }
         if !isStopping { runTimers() }
-        // After the timers, so that a page at the handover leaves first.
+        // After the timers, so that a page that is due at the handover is sent before the handover notice.
         if !isStopping, let due = handovers.wakeAt, due <= now.steady { reviewHandovers() }
         events?.reviewIfDue(tables, at: now)
         if shadow != nil { reviewShadow() }
     }
 
-    /// Handles the timers that are due and those that have waited in the backlog, as far as one turn may.
+    /// Handles the timers that are due and those in the backlog, up to the work limit of one turn.
     private mutating func runTimers() {
         var work = 0
         while work < options.limits.timerWork, let item = timers.next(due: now.steady) {
@@ -201,7 +200,8 @@ package struct Alertmanager: Sendable {
         return earliest(earliest(groups, watches), earliest(handovers.wakeAt, sharing?.wakeAt))
     }
 
-    /// Returns the changes of the turn, unless the journal cannot write, and the effects that need not wait.
+    /// Completes `out` with the effects that need not wait. Discards the turn's changes if the journal cannot
+    /// write.
     private mutating func endTurn(durableUpTo: UInt64) {
         repeat {
             if journalFailure != nil { out.changes = [] }
@@ -212,13 +212,13 @@ package struct Alertmanager: Sendable {
             pending.endTurn(out.number, hasChanges: !out.changes.isEmpty)
         } while release(durableUpTo: durableUpTo)
         out.hasWaitingSender = pending.hasWaitingSender
-        // The time tells a start which alerts ended while the node ran. Silences do not need it.
+        // After a restart, this time shows which alerts expired while the node ran. Silences do not need it.
         guard !out.changes.allSatisfy(\.isSilence) else { return }
         out.changes.append(.alive(now.wall))
         signOfLifeDue = now.steady + options.limits.signOfLifeAge
     }
 
-    /// Performs what no longer waits for the disk. Returns whether there was anything.
+    /// Emits the effects that no longer wait for the disk, and returns whether there were any.
     private mutating func release(durableUpTo turn: UInt64) -> Bool {
         let ready = pending.release(durableUpTo: journalFailure == nil ? turn : .max)
         for effect in ready { emit(effect) }
@@ -298,7 +298,7 @@ package struct Alertmanager: Sendable {
         }
     }
 
-    /// Estimates the work of a timer. Unit: alerts.
+    /// Estimates the work of a timer, as a number of alerts.
     private func weight(_ item: TimerQueue.Item) -> Int {
         let group: GroupIndex? =
             switch item {
@@ -311,7 +311,7 @@ package struct Alertmanager: Sendable {
         return 4 + (group.flatMap { tables.groups.slots[$0]?.alerts.count } ?? 0)
     }
 
-    /// - Parameter hasWaited: Whether it comes back from the backlog.
+    /// - Parameter hasWaited: Whether the timer comes from the backlog.
     private mutating func fireTimer(_ item: TimerQueue.Item, hasWaited: Bool = false) {
         switch item {
         case .group(let index, _, _): if isCurrent(item) { groupIsDue(index, item, hasWaited: hasWaited) }

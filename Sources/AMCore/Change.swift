@@ -23,10 +23,10 @@ package struct GroupRow: Sendable, Hashable {
     package var labels: LabelSet
     package var dueAt: Timestamp
     package var wasFlushed: Bool
-    /// Whether a start must flush it at once.
+    /// Whether the group must be flushed immediately after a restart.
     package var isFlushing: Bool
-    /// Integrations that failed to report firing alerts and must report them as resolved. A row from before
-    /// format 4 has empty names of receivers, which stand for that of the route.
+    /// Integrations that failed to report firing alerts and must report them as resolved. Before journal
+    /// format 4, the receiver names are empty, which means the route's receiver.
     package var missed: [IntegrationID]
     package var watch: GroupWatch?
 
@@ -50,12 +50,12 @@ package struct GroupRow: Sendable, Hashable {
 package enum Change: Sendable, Hashable {
     /// An alert that is new.
     case alert(slot: AlertSlot, AlertRow)
-    /// Other annotations or another generator URL of a known alert, and its times.
+    /// Changed annotations or generator URL of a known alert, and its times.
     case details(slot: AlertSlot, DetailsPatch, AlertTimes)
     /// New times of known alerts. Many come in one change, because they may be written late
     /// (`Limits.refreshLag`).
     case refresh([Refresh])
-    /// The alert is in other groups now.
+    /// The groups that contain the alert have changed.
     case membership(slot: AlertSlot, groups: [UInt64])
     case dropAlert(slot: AlertSlot)
     indirect case group(GroupRow)
@@ -66,9 +66,9 @@ package enum Change: Sendable, Hashable {
     case dropLogEntry(key: LogKey)
     /// The node was alive at this moment.
     case alive(Timestamp)
-    /// All gaps of the node that it keeps.
+    /// All gaps that the node remembers.
     case gaps([Gap])
-    /// How the two snapshot files of Alertmanager looked when they were last read or written.
+    /// The stamps of Alertmanager's two snapshot files when they were last read or written.
     indirect case stateFiles(SnapshotFileStamps)
     /// Delete everything: the changes after this one are the whole state, written anew from memory.
     case startOver
@@ -98,7 +98,7 @@ package struct JournalContents: Sendable, Hashable {
     /// The last time at which the node certainly ran; nil for a new journal.
     package var aliveAt: Timestamp?
     package var gaps: [Gap] = []
-    /// How the two snapshot files of Alertmanager looked when they were last read or written.
+    /// The stamps of Alertmanager's two snapshot files when they were last read or written.
     package var stateFiles = SnapshotFileStamps()
 
     package init() {}
@@ -110,7 +110,7 @@ package struct JournalContents: Sendable, Hashable {
         case .alert(let slot, let row): alerts[slot] = row
         case .details(let slot, let patch, let times):
             alerts[slot]?.times = times
-            // A patch fits unless damage has cost the one before it.
+            // A patch always applies, unless a corrupt journal has lost the previous one.
             if let body = alerts[slot].flatMap({ patch.applied(to: $0.body) }) { alerts[slot]?.body = body }
         case .refresh(let all):
             for one in all { alerts[one.slot]?.times = one.times }

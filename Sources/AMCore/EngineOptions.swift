@@ -10,18 +10,17 @@ package struct EngineOptions: Sendable {
     package var alertGCInterval: GoDuration = .minutes(30)
     /// How long an alert that expires without a posted resolution stays unconfirmed.
     package var resolveGrace = GoDuration.zero
-    /// The largest number of alerts with one `alertname`; 0: no limit.
+    /// The maximum number of alerts with one `alertname`, or 0 for no limit.
     package var perAlertnameLimit = 0
-    /// The limit on all alerts (`AlertLimit`) at the start; 0: none.
+    /// The initial limit on all alerts (`AlertLimit`), or 0 for no limit.
     package var totalAlertLimit = 0
-    /// How many alerts fit into the memory of the process, or else of the machine; 0: not known.
+    /// How many alerts fit into the memory of the process, or else of the machine. 0 if unknown.
     package var alertsWithinMemory = 0
     /// No group is flushed before this time. Groups that are due by then are flushed at once.
     package var dispatchAt: SteadyTime
-    /// The largest number of silences, expired ones included; 0: no limit.
+    /// The maximum number of silences, including expired ones, or 0 for no limit.
     package var maxSilences = 0
-    /// The largest encoded size of one silence.
-    /// Unit: bytes; 0: no limit.
+    /// The maximum encoded size of one silence in bytes, or 0 for no limit.
     package var maxSilenceSize = 0
     package var logSilences = false
     package var events = EventScope.off
@@ -32,15 +31,15 @@ package struct EngineOptions: Sendable {
     package var limits = Limits()
     /// The time zones that repeating silences may name.
     package var zones = ZoneDatabase { _ in nil }
-    /// Settings of the cluster; nil: the node runs alone.
+    /// Settings of the cluster, or nil if the node runs alone.
     package var cluster: ClusterSettings?
-    /// The last `Turn.installation` before the start.
+    /// The last `Turn.installation` of the previous run.
     package var installation: UInt64?
-    /// Whether the two snapshot files of Alertmanager are written at each maintenance and at the stop.
+    /// Whether Alertmanager's two snapshot files are written at each maintenance and at shutdown.
     package var exportsFiles = false
-    /// nil: the node is no shadow.
+    /// Nil unless the node is a shadow.
     package var shadow: ShadowOptions?
-    /// Whether the journal is that of a shadow, and the node is none any more.
+    /// Whether a shadow wrote the journal, and the node is no longer a shadow.
     package var isPromoted = false
 
     /// Creates the default options.

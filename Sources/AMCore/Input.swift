@@ -12,16 +12,17 @@ package struct RequestID: Sendable, Hashable {
 package enum Input: Sendable {
     /// The alerts of one request.
     indirect case alerts(AlertBatch, RequestID)
-    /// A person ends alerts. The reply is `notFound` if one of them has begun anew.
+    /// A user resolves alerts. The reply is `notFound` if one of them is gone or has begun a new incident.
     indirect case resolve(Resolution, RequestID)
     /// Create or change a silence.
     indirect case setSilence(SilenceDraft, RequestID)
     /// Expire a silence. The user of the request is for the history.
     indirect case expireSilence(
         id: String, RequestID, user: String? = nil, permission: SilencePermission = .standard)
-    /// Bring escalation steps forward. Answered with `done`.
+    /// Run escalation steps early. The reply is `done`.
     indirect case escalate(EscalationRequest, RequestID)
-    /// A person pages a schedule. The reply is `done` also if the page exists already, and `refused` at a limit.
+    /// A user pages a schedule. The reply is `done`, even if the page already exists, or `refused` if a limit
+    /// is reached.
     indirect case page(PageRequest, RequestID)
     /// A beat for the heartbeat of this name.
     case beat(String, RequestID)
@@ -29,18 +30,20 @@ package enum Input: Sendable {
     case delivered(DeliveryOutcome)
     /// A shadow has rendered a notification, and `failure` says which template failed. The outcome follows.
     indirect case rehearsed(Notification, failure: String?)
-    /// A service has said what became of a notification that it had accepted.
+    /// A service has reported the final status of a notification that it had accepted.
     indirect case finalStatus(FinalStatus)
-    /// This node has given up fetching the presses of an integration's buttons, or fetches them again.
+    /// This node has given up, or has resumed, fetching the button presses of an integration.
     case fetching(String, hasFailed: Bool)
-    /// Match a part of the alerts with the routes that `reload` will bring. That only shortens its turn.
+    /// Match some of the alerts against the routes of an upcoming `reload`. This only makes the reload's turn
+    /// shorter.
     indirect case prepareReload(Settings, generation: Int, part: Int)
     /// Use this configuration from now on. Notifications carry its generation.
     indirect case reload(Settings, generation: Int)
-    /// The limit on all alerts from now on; 0: none.
+    /// Set the limit on all alerts. 0 means no limit.
     case alertLimit(Int)
-    /// The journal cannot write, and `failure` says why; nil: it works again, and gets the whole state anew.
-    /// While it cannot write, silences other than acknowledgements are refused.
+    /// The journal cannot write, and `failure` says why. If `failure` is nil, the journal has recovered and
+    /// the whole state is rewritten. While it cannot write, silences other than acknowledgements are
+    /// rejected.
     case journal(failure: String?)
     /// The journal writes, but so slowly that some effects no longer wait for it.
     case diskLag(DiskLag)
@@ -51,19 +54,19 @@ package enum Input: Sendable {
     case lookedUp(PeerAddresses)
     /// The decoded state of another node.
     indirect case mesh(PeerState, isJoin: Bool)
-    /// The two snapshot files of Alertmanager were read or written and look like this now.
+    /// Alertmanager's two snapshot files were read or written, and now have these stamps.
     indirect case stateFiles(SnapshotFileStamps)
     /// Time passed: handle the timers that are due.
     case wake
-    /// Stop in order: cancel running deliveries, write delayed refreshes and leave the cluster. Until
-    /// `Effect.hasLeft` the engine still handles messages of the cluster.
+    /// Shut down gracefully: cancel running deliveries, write delayed refreshes and leave the cluster. Until
+    /// `Effect.hasLeft`, the engine still handles cluster messages.
     case stop
 }
 
-/// The answer to a request.
+/// The response to a request.
 package enum Reply: Sendable, Equatable {
     case done
-    /// Alerts were accepted, except those that these texts describe.
+    /// The alerts were accepted, except for those that these error messages describe.
     case alerts(refusals: [String])
     /// The id of the silence that was created or changed.
     case silence(id: String)
@@ -71,11 +74,11 @@ package enum Reply: Sendable, Equatable {
     /// the journal's failure. A restart before the journal works again loses the change.
     case inMemory(id: String, failure: String)
     case notFound
-    /// Refused, with the error text for the client.
+    /// The request was rejected, with this error message for the client.
     case refused(String)
-    /// The silence lies outside of the client's `SilencePermission`. Answered with status 403.
+    /// The silence is outside the client's `SilencePermission`. The HTTP status is 403.
     case forbidden(String)
-    /// Not possible while the journal cannot write. Answered with status 503.
+    /// Not possible while the journal cannot write. The HTTP status is 503.
     case unavailable(String)
 }
 
@@ -88,14 +91,14 @@ package enum Effect: Sendable {
     case cancel(DeliveryID)
     /// Write a line to the log.
     case log(LogLine)
-    /// Send a packet, open a stream, answer on one or close it. Other gossip actions never leave the engine.
+    /// Send a packet, or open, reply on or close a stream. Other gossip actions never leave the engine.
     case gossip(GossipAction)
-    /// Resolve the names of peers. Answered once, by `Input.lookedUp`.
+    /// Resolve the names of peers, and report exactly one `Input.lookedUp`.
     case lookUp(PeerLookup)
-    /// Encode a whole state (`ClusterCodec.encodeFullState`). Answered once, by
+    /// Encode a whole state (`ClusterCodec.encodeFullState`), and report exactly one
     /// `Input.gossip(.localState(_))`.
     indirect case encodeState(ClusterSnapshot)
-    /// Decode a whole state (`ClusterCodec.decodeFullState`). Answered once, by `Input.mesh`.
+    /// Decode a whole state (`ClusterCodec.decodeFullState`), and report exactly one `Input.mesh`.
     case decodeState([UInt8], isJoin: Bool)
     /// Write the two snapshot files of Alertmanager, `silences` and `nflog`.
     indirect case export(ClusterSnapshot)
@@ -111,25 +114,27 @@ package struct Turn: Sendable {
     /// Changes for the journal, to be written in order as one transaction. Empty while the journal cannot
     /// write.
     package var changes: [Change] = []
-    /// The number of its answers and notifications, which wait for all changes so far. Without any, these
-    /// are in no hurry.
+    /// The number of responses and notifications of this turn, which wait until all changes so far are on
+    /// disk. If it is 0, writing the changes is not urgent.
     package var waiters = 0
-    /// Whether the answer to a sender that repeats its alerts still waits. Its next post waits behind it.
+    /// Whether the response to a sender that repeats its alerts is still pending, which blocks the sender's
+    /// next request.
     package var hasWaitingSender = false
-    /// What to do now, in order. What these effects confirm is on disk, but for repeats and a `DiskLag`.
+    /// What to do now, in order. Whatever these effects confirm is on disk, except for repeated alerts and
+    /// during a `DiskLag`.
     package var effects: [Effect] = []
-    /// What happened, in order, as far as it is on disk now. `EngineOptions.events` selects them.
+    /// The events whose changes are now on disk, in order. `EngineOptions.events` selects them.
     package var events: [EventBatch] = []
     /// The spans that ended, while tracing is on.
     package var spans: [TraceSpan] = []
     /// The result of a shadow, if it has changed.
     package var shadowResult: ShadowResult?
-    /// The ID of the installation, if it has changed. The next start needs it.
+    /// The ID of the installation, if it has changed. Pass it in `EngineOptions` after a restart.
     package var installation: UInt64?
     /// `Alertmanager.hasClusterState` after the turn. Asking the engine from another module would copy it.
     package var hasClusterState = true
-    /// When to call the next turn at the latest; replaces the time that an earlier turn returned. nil: when
-    /// there is input.
+    /// The latest time for the next turn, or nil if only an input requires one. Replaces the time that an
+    /// earlier turn returned.
     package var wakeAt: SteadyTime?
 
     package init() {}

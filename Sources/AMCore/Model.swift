@@ -1,2 +1,2 @@
-// The engine's interface is made of the model's values, so whoever imports the one has the other.
+// The engine's interface uses the types of AMModel, so importing AMCore imports AMModel too.
 @_exported public import AMModel

@@ -1,11 +1,11 @@
 internal import AMGossip
 
-/// What no longer waits for a slow disk. An answer to anything that is said only once always waits.
+/// Which effects stop waiting for a slow disk. The response to a request that is sent only once always waits.
 package enum DiskLag: Sendable, Comparable {
     case nothing
     /// Notifications, and the messages to peers that keep them from being sent twice.
     case notifications
-    /// These, and the answers to senders that repeat their alerts.
+    /// The above, and the responses to senders that repeat their alerts.
     case posts
 }
 
@@ -16,12 +16,12 @@ enum PendingEffect: Sendable {
     case events(EventBatch)
     /// Send a change of this node to the cluster.
     case publish(ClusterUpdate)
-    /// Send alerts to other AMServer nodes; to nil: to all of them.
+    /// Send alerts to one AMServer node, or to all of them if `to` is nil.
     case share([PeerMessage], to: NodeName?)
-    /// Answer the request that brought a beat.
+    /// Respond to the request that delivered a beat.
     case confirmBeat(RequestID)
 
-    /// Whether somebody would notice a few milliseconds. Gossip has longer pauses of its own.
+    /// Whether a delay of a few milliseconds would be noticed. Gossip has longer delays anyway.
     var isUrgent: Bool {
         switch self {
         case .effect, .replyToRepeatingSender, .confirmBeat: true
@@ -39,7 +39,8 @@ enum PendingEffect: Sendable {
     }
 }
 
-/// Effects that wait for the disk. Those of one kind leave in the order in which they were added.
+/// Effects that wait for the disk. Effects of the same kind are released in the order in which they were
+/// added.
 struct PendingEffects: Sendable {
     var lag = DiskLag.nothing {
         didSet { sifted = 0 }
@@ -47,12 +48,12 @@ struct PendingEffects: Sendable {
     /// Effects of earlier turns, with the last turn that had changes when they were added.
     /// Sorted by turn.
     private var waiting: [(turn: UInt64, effects: [PendingEffect])] = []
-    /// How many of these contain only effects that wait despite the lag.
+    /// How many leading elements of `waiting` contain only effects that wait despite the lag.
     private var sifted = 0
     /// Effects of the current turn.
     private var latest: [PendingEffect] = []
     private var lastWithChanges: UInt64 = 0
-    /// The last turn that changed alerts by more than a repeat; nil: it is on disk.
+    /// The last turn that changed alerts by more than a repeat, or nil if that turn is on disk.
     private var lastWithNews: UInt64?
     private var latestHasNews = false
     private var waitingSenders = 0
@@ -67,11 +68,11 @@ struct PendingEffects: Sendable {
         latest.append(effect)
     }
 
-    /// Call when the current turn writes more of an alert than a repeat.
+    /// Call when the current turn writes a change to an alert that is more than a repeat.
     mutating func markNewsOfAlerts() { latestHasNews = true }
 
-    /// Call this at the end of a turn. If the turn has changes, its effects wait for them, otherwise for
-    /// those of earlier turns.
+    /// Call this at the end of a turn. Its effects wait for its own changes, or for the changes of earlier
+    /// turns if it has none.
     mutating func endTurn(_ number: UInt64, hasChanges: Bool) {
         if hasChanges { lastWithChanges = number }
         if exchange(&latestHasNews, with: false) { lastWithNews = lastWithChanges }

@@ -4,18 +4,18 @@ package import AMText
 package struct Recovery: Sendable {
     private var engine: Alertmanager
     private let routePositions: [ByteKey: Int]
-    /// They wait for the last one, because they are restored in the order of their changes.
+    /// Buffered until all have been read, because they must be restored in the order of `updatedAt`.
     private var silences: [Silence] = []
     private var safeStart: SafeStart?
     /// The inbound alerts that a safe start keeps in any case.
     private var spared: [Change] = []
-    /// Whether alerts were left out or have other slots, so that the journal must be written anew.
+    /// Whether alerts were left out or moved to other slots, so that the journal must be rewritten.
     private var needsWholeState = false
 
-    /// So many free slots are not worth a new journal.
+    /// This many free slots do not justify rewriting the journal.
     private static let harmlessGap = 4096
 
-    /// - Parameter shortStarts: How many starts in a row before this one did not last.
+    /// - Parameter shortStarts: How many consecutive runs before this one ended soon after startup.
     package init(
         options: EngineOptions, settings: Settings, randomSource: SeededRandom, now: Now, shortStarts: Int = 0
     ) {
@@ -57,8 +57,8 @@ package struct Recovery: Sendable {
         return engine
     }
 
-    /// Restores an alert if the limit on all alerts allows it. One that came during a storm and has outlasted
-    /// it gets a low slot: the tables take memory up to the highest.
+    /// Restores an alert if the limit on all alerts allows it. An alert that has a high slot from a past
+    /// alert storm is moved to a low one, because the tables use memory up to the highest slot.
     private mutating func restore(_ row: AlertRow, slot stored: AlertSlot) {
         guard
             engine.alertLimit.admits(row.body, at: engine.now.steady)

@@ -14,7 +14,7 @@ struct Tables: Sendable {
     var silences = SilenceTable()
     var inhibition: InhibitionRules
     var notificationLog = NotificationLog()
-    /// The flushes under way, by number. One that the engine is working on is taken out meanwhile.
+    /// The running flushes by number. A flush is removed from here while the engine works on it.
     var flushes: [UInt64: Flush] = [:]
     /// Set by alert sharing.
     var endRule = EndRule()
@@ -40,7 +40,7 @@ struct Tables: Sendable {
     /// The running flush of a group.
     func flush(of group: GroupIndex) -> Flush? { groups[group].flush.flatMap { flushes[$0] } }
 
-    /// The alerts that running flushes refer to. After a reload they may have left the groups of these.
+    /// The alerts that running flushes refer to. After a reload, an alert may have left the flush's group.
     var flushedSlots: SlotSet {
         var slots = SlotSet()
         // any order, it is a set
@@ -71,7 +71,8 @@ struct Tables: Sendable {
         AlertReader(alerts: alerts, labels: labels.texts).body(of: slot)
     }
 
-    /// The receiver that a name of a route stands for at a time.
+    /// Resolves a receiver name of a route. For a schedule, returns the participant who is on call at
+    /// `moment`.
     func recipient(_ name: String, of route: RouteTable.Entry, at moment: Timestamp) -> Receiver {
         route.recipient(named: settings.schedule(named: name)?.participant(at: moment) ?? name)
     }

@@ -9,7 +9,8 @@ enum FeatureAction: Sendable {
     case queue(DeliveryQueue.Action, index: Int)
 }
 
-/// The actions that the engine has yet to perform. Those that an action causes follow it directly.
+/// The actions that the engine has yet to perform, depth first: the actions that one causes run directly
+/// after it.
 struct WorkList: Sendable {
     /// Whether an action is being performed.
     private(set) var isBusy = false
@@ -17,7 +18,7 @@ struct WorkList: Sendable {
     var resumesFlushes = false
     /// What the current action has caused so far.
     private var caused: [FeatureAction] = []
-    /// None of them is empty; the next action is the first of the last one.
+    /// A stack of non-empty batches. The next action is the first element of the last batch.
     private var batches: [ArraySlice<FeatureAction>] = []
 
     mutating func add(_ actions: [FeatureAction]) {
@@ -36,8 +37,8 @@ struct WorkList: Sendable {
 }
 
 extension Alertmanager {
-    /// Performs the actions of a feature, and all that they cause. Called by an action, it only adds them to the
-    /// work list, so that none runs inside another.
+    /// Performs the actions of a feature, and all that they cause. When called during an action, it only adds
+    /// them to the work list, so that actions never nest.
     mutating func runThroughWorkList(_ actions: [FeatureAction]) {
         guard !actions.isEmpty else { return }
         workList.add(actions)

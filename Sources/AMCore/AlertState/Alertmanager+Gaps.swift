@@ -1,6 +1,6 @@
 internal import AMText
 
-/// What the engine does after a gap, when senders and peers speak again.
+/// What the engine does after a gap, when it hears from senders and peers again.
 extension Alertmanager {
     /// Call when a gap is over.
     mutating func resumeAfterGap() {
@@ -17,8 +17,9 @@ extension Alertmanager {
         endUnconfirmedPages()
     }
 
-    /// Call when a peer has brought a new alert. If its last post is older than a gap that the node has not written,
-    /// the next start would not know why the alert has run out, and would report it as resolved.
+    /// Call when a new alert arrives from a peer. If its last update is older than a gap that is not in the
+    /// journal, the node would not know after a restart why the alert has expired, and would report it as
+    /// resolved.
     /// Scene: `an alert that a new node got from a peer stays unconfirmed over its restart`
     mutating func writeGaps(ifTheyAffect times: AlertTimes) {
         if !tables.hearing.isWritten, tables.hearing.gap(after: times) != nil { writeGaps() }
@@ -29,16 +30,16 @@ extension Alertmanager {
         tables.hearing.isWritten = true
     }
 
-    /// Corrects the merged times of an unconfirmed alert that is posted again. By its times alone it had
-    /// resolved, but it has only expired, so the post continues or ends the same
-    /// incident.
+    /// Corrects the merged times of an unconfirmed alert that is posted again. The merge treats the stored
+    /// alert as resolved, but it has only expired, so the update continues or resolves the same incident.
     func confirm(_ slot: AlertSlot, by posted: AlertTimes, _ merged: inout AlertTimes) {
         let old = tables.alerts[slot].times
-        // The post says that the alert resolved during the gap. Of two past `endsAt` the merge keeps the
-        // later, which here is only the time at which the stored alert ran out.
+        // The update may say that the alert resolved during the gap. Of two past `endsAt` the merge keeps the
+        // later, which here is only the time at which the stored alert expired.
         // Scene: `an unconfirmed alert resolves with the endsAt of its sender`
         (merged.endsAt, merged.endOffset) = (posted.endsAt, posted.endOffset)
-        // After a weekend without posts, the same labels are a new incident, whose steps begin anew.
+        // After a long time without updates, such as a weekend, this is a new incident and its escalation
+        // restarts.
         // Scene: `an incident that begins after a long gap has its own start`
         let grace = tables.hearing.hasResolveGrace(old) ? options.resolveGrace : .zero
         guard now.wall <= max(old.updatedAt + options.limits.longestUnconfirmed, old.endsAt) + grace else {
@@ -47,12 +48,13 @@ extension Alertmanager {
         // Without on-call nothing depends on `startsAt`, so it is the sender's, as in Alertmanager.
         // Scene: `without on-call, a confirmed alert has the startsAt of its sender`
         guard tables.alerts[slot].groups.contains(where: { onCall.watches[$0] != nil }) else { return }
-        // A Prometheus that has restarted too posts a later `startsAt`. Acknowledgements and steps know an
-        // incident by its start, and would page again.
+        // A Prometheus that has restarted too posts a later `startsAt`. Acknowledgements and escalation steps
+        // identify an incident by its start, and would page again.
         // Scene: `a restart of sender and server together sends nothing`
         guard old.beganAt < merged.startsAt else { return }
-        // A peer was still notifying when the stored alert had expired, so it saw what happened and has the sender's
-        // start. With the old one, the nodes would disagree about which acknowledgements hold the alert.
+        // A peer was still notifying after the stored alert had expired, so it has the sender's `startsAt`.
+        // If this node kept the old one, the nodes would disagree about which acknowledgements cover the
+        // alert.
         // Scene: `an alert has the start of its sender if a peer has notified since it expired`
         if let gap = tables.hearing.gap(after: old) {
             let expiredAt = max(old.endsAt + grace, gap.begin)
@@ -72,8 +74,8 @@ extension Alertmanager {
             var resolvedByPeerAt: [UInt64: Timestamp] = [:]
             for entry in tables.logEntries(of: group).sorted(by: { $0.timestamp < $1.timestamp }) {
                 for hash in entry.resolved { resolvedByPeerAt[hash] = entry.timestamp }
-                // Integrations may disagree, so the newest entry wins: one has failed since its "resolved",
-                // while another was told that the alert fires again.
+                // Integrations may disagree, so the newest entry wins. For example, one has been failing
+                // since its resolved notification, while another was notified that the alert fires again.
                 // Scene: `the latest entry of any integration says whether an unheard alert fires`
                 for hash in entry.firing { resolvedByPeerAt[hash] = nil }
             }
@@ -88,8 +90,8 @@ extension Alertmanager {
                     }
                     continue
                 }
-                // A peer has shared a post from during the gap. Until that runs out it is the sender's own
-                // word, and counts more than any entry.
+                // A peer has shared an update from during the gap. It comes from the sender, so until it
+                // expires it overrides any log entry.
                 // Scene: `a shared post from during the gap counts more than a resolved notification`
                 guard times.updatedAt <= gap.begin || times.isResolved(at: now.wall) else { continue }
                 // A "resolved" from before the last contact belongs to the incident before this one.
@@ -100,8 +102,8 @@ extension Alertmanager {
         }
     }
 
-    /// Call when a peer has reported resolutions in a group. The search visits all groups, so the entries of one
-    /// second share it.
+    /// Call when a peer has reported resolutions in a group. The search visits all groups, so it runs once
+    /// for all entries that arrive within `Limits.reviewDelay`.
     mutating func endGracesSoon(inGroup key: UInt64) {
         if groupsResolvedByPeers.isEmpty {
             timers.add(.endGraces, at: now.steady + options.limits.reviewDelay)
@@ -109,8 +111,8 @@ extension Alertmanager {
         groupsResolvedByPeers.insert(key)
     }
 
-    /// Resolves an alert on this node alone. It gets the time of this node's last contact, so that any later post
-    /// wins the merge.
+    /// Resolves an alert on this node only. It is backdated to this node's last contact, so that any later
+    /// update wins the merge.
     mutating func resolve(_ slot: AlertSlot, backdatedTo lastContact: Timestamp) {
         var times = tables.alerts[slot].times
         (times.startsAt, times.endsAt, times.updatedAt) = (

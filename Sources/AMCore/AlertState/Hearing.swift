@@ -1,8 +1,8 @@
 package import AMText
 
-/// A time in which this node received no posts: it was stopped or stood still, or did not exist yet.
+/// A period in which this node received no alerts: it was stopped or suspended, or did not exist yet.
 package struct Gap: Sendable, Hashable {
-    /// Zero: the node started empty.
+    /// Zero if the node started without a journal.
     package var begin: Timestamp
     package var end: Timestamp
     /// The `resolve_timeout` when the gap was over, which says for how long alerts are unconfirmed. It is
@@ -19,24 +19,24 @@ package struct Gap: Sendable, Hashable {
     }
 }
 
-/// When this node could not hear the senders. An alert that nobody has posted since a gap is *unheard*. After
-/// a gap the senders have a *grace period*, in which each of them repeats all its alerts once.
+/// Tracks when this node could not receive alerts. An alert that nobody has posted since a gap is *unheard*.
+/// After a gap the senders have a *grace period*, in which each of them repeats all its alerts once.
 struct Hearing: Sendable {
-    /// In order, and never empty, because each start closes a gap.
+    /// In chronological order. Never empty, because every startup ends a gap.
     private(set) var gaps: [Gap]
     /// Whether the journal has the latest gap.
     var isWritten = false
-    /// When this process began to take posts.
+    /// When this process began to accept alerts.
     private(set) var startedAt: Timestamp
     /// From when the current grace period is counted.
     private(set) var listensSince: Timestamp
-    /// Where the grace period first began. Repeated standstills can at most double it, not counting those
-    /// that are longer than itself.
+    /// When the grace period first began. Further standstills can at most double its length, not counting
+    /// standstills that are longer than the grace period.
     private var firstAwaited: Timestamp
     /// The length of the grace period.
     let senderGrace: GoDuration
-    /// For how long an alert is unconfirmed at most, if no further gap follows. Also for how long after its
-    /// last post a first page is owed.
+    /// The maximum time for which an alert is unconfirmed, unless another gap follows. Also how long after
+    /// its last update an alert may be owed its first page.
     let longestUnconfirmed: GoDuration
     /// For how long an expired alert is unconfirmed even without a gap (`--alerts.resolve-grace`).
     let resolveGrace: GoDuration
@@ -55,10 +55,10 @@ struct Hearing: Sendable {
 
     var latest: Gap { gaps[gaps.count - 1] }
 
-    /// When the node last came back: its start, or the moment at which a standstill was over.
+    /// When the latest gap ended: at startup, or at the end of a standstill.
     var resumedAt: Timestamp { latest.end }
 
-    /// Whether it came back without a journal.
+    /// Whether the node started without a journal.
     var startedEmpty: Bool { latest.begin.isZero }
 
     /// Whether a moment lies in the latest gap. A log entry from then was written by a peer, or by the
@@ -73,13 +73,13 @@ struct Hearing: Sendable {
         gaps[0].begin.isZero && now < gaps[0].end + resolveGrace
     }
 
-    /// The first gap after the last post of an alert; nil: it was posted since the latest.
+    /// Returns the first gap after the last update of an alert, or nil if it was posted after the latest gap.
     func gap(after times: AlertTimes) -> Gap? {
         times.updatedAt < latest.end ? gaps.first { times.updatedAt < $0.end } : nil
     }
 
-    /// Whether the resolve grace applies when an alert expires: its sender gave the `endsAt`, and has not posted it
-    /// as resolved. An end that the server chose is a timeout that the operator asked for.
+    /// Whether the resolve grace applies when an alert expires: its sender gave the `endsAt`, and has not
+    /// posted it as resolved. An `endsAt` that the server chose is a timeout that the operator configured.
     func hasResolveGrace(_ times: AlertTimes) -> Bool {
         resolveGrace > .zero && !times.isTimeout && !times.isEndedBySender
     }
@@ -90,8 +90,9 @@ struct Hearing: Sendable {
         return gap.begin
     }
 
-    /// Whether an alert was resolved before a gap, and its sender has not yet had the time to post it as firing
-    /// again. Further gaps at most double that time, so a crash loop does not hold its resolution for ever.
+    /// Whether an alert was resolved before a gap, and its sender has not yet had time to post it as firing
+    /// again. Further gaps at most double that time, so a crash loop cannot delay the resolved notification
+    /// forever.
     func awaitsContradiction(of times: AlertTimes, at now: Timestamp) -> Bool {
         guard times.updatedAt < latest.end, let first = gaps.firstIndex(where: { times.updatedAt < $0.end })
         else {
@@ -103,14 +104,14 @@ struct Hearing: Sendable {
     /// When a wait for the senders is over. It begins at `gaps[first].end`, and later gaps extend it.
     func deadline(of wait: GoDuration, afterGap first: Int) -> Timestamp {
         var (deadline, limit) = (gaps[first].end + wait, gaps[first].end + wait * 2)
-        // A second restart during the wait may swallow the very post that was awaited, so the wait begins
-        // anew.
+        // The awaited update may be lost in a second restart during the wait, so the wait restarts.
         // Scene: `further gaps at most double the wait`
         for gap in gaps[(first + 1)...] where gap.begin < deadline {
-            // The node ran for a minute and then stopped for a day. The senders have not had their time.
+            // For example, the node ran for a minute and then stopped for a day. The senders still need their
+            // time.
             // Scene: `a long second stop does not use up the wait for the sender`
             if gap.end - gap.begin > wait { limit = limit + (gap.end - gap.begin) }
-            // A node that restarts every few minutes must resolve its alerts at last.
+            // A node that restarts every few minutes must resolve its alerts eventually.
             // Scene: `further gaps at most double the wait`
             deadline = min(gap.end + wait, limit)
         }
@@ -129,13 +130,13 @@ struct Hearing: Sendable {
         listensSince = deadline(of: senderGrace, afterGap: first) - senderGrace
     }
 
-    /// Lets the gap of this start begin at the journal's last sign of life.
+    /// Sets the beginning of the startup gap to the last time at which the journal shows the node alive.
     mutating func restore(aliveAt: Timestamp) { gaps[gaps.count - 1].begin = min(aliveAt, latest.end) }
 
     /// Adds the gaps of earlier runs.
     mutating func restore(_ stored: [Gap]) {
-        // The last run had a clock that was ahead. Beside a gap that it dated in the future, all that peers
-        // have sent meanwhile would seem to be from before the stop.
+        // The clock of the last run may have been ahead. With a gap dated in the future, everything that
+        // peers have sent meanwhile would seem to be from before the shutdown.
         // Scene: `a stored gap from the future does not hide what a peer has sent`
         let past = stored.filter { $0.begin < latest.begin && $0.end <= latest.end }
         gaps = past.suffix(keptGaps - 1) + [latest]

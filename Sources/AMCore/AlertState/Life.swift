@@ -1,9 +1,9 @@
 package import AMText
 
-/// Whether an alert is over. An alert fires until the `endsAt` that its sender gave. Where a node cannot know
-/// more, the alert causes no notification, as in a restarted Alertmanager, except a first page that is owed.
+/// Whether an alert is over. An alert fires until the `endsAt` that its sender gave. An unconfirmed alert
+/// causes no notification, as in a restarted Alertmanager, except for a first page that is owed.
 package enum Life: Sendable {
-    /// Its `endsAt` has not come, however long the node was away, or `EndRule` still waits for a peer.
+    /// Its `endsAt` has not passed, however long the node was down, or `EndRule` still waits for a peer.
     case firing
     /// It has expired, and its sender still has time to post it again: the node may have missed a post in a gap,
     /// or `--alerts.resolve-grace` allows for a sender that has restarted.
@@ -31,15 +31,15 @@ extension Hearing {
         // Nor has one that was posted after the gap.
         // Scene: `a stop equals a pause, and a second gap changes no verdict`
         guard times.updatedAt < gaps[gap].end else { return graceEnd }
-        // By default 15 minutes: the rules of a Prometheus that has restarted too are pending for their
-        // `for`.
+        // 15 minutes by default. If Prometheus has restarted too, its alerts are pending for their `for`
+        // duration.
         // Scene: `a restart of sender and server together sends nothing`
         let usual = min(gaps[gap].resolveTimeout, longestUnconfirmed) * 3
-        // A sender that gives its alerts 40 minutes may post only every half hour.
+        // A sender that sets `endsAt` 40 minutes ahead may post only every half hour.
         // Scene: `a sender with a long interval gets its own time, up to an hour`
         let wait = max(usual, times.endsAt - times.updatedAt)
-        // A job that gave its alert a week will never post again, and the receiver must not wait for another
-        // week.
+        // The wait is capped: a job that set `endsAt` a week ahead will never post again, and the receiver
+        // must not wait another week.
         // Scene: `a sender with a long interval gets its own time, up to an hour`
         return max(graceEnd, deadline(of: max(min(wait, longestUnconfirmed), grace), afterGap: gap))
     }
@@ -60,8 +60,8 @@ extension InhibitionTable {
         var moment = gap.begin
         while moment < now, let cause = cause(of: alerts[taken: slot], at: moment) {
             let source = alerts[taken: cause.slot].times
-            // ClusterDown inhibited NodeDown at the stop, and has run out first. Neither was posted since, so
-            // nothing says that NodeDown is now on its own.
+            // For example, ClusterDown inhibited NodeDown at shutdown, and has expired first. Neither was
+            // posted since, so there is no evidence that NodeDown now fires alone.
             // Scene: `an unheard target stays inhibited while the source waits for its sender`
             // The resolve grace does not prolong that, or it would delay the page of a target that fires.
             // Scene: `an unconfirmed alert inhibits nothing that fires`

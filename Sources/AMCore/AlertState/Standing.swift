@@ -11,7 +11,7 @@ enum Standing: Sendable, Equatable {
     /// It was already resolved when the first gap since its last post began. It may have fired again since, at a peer.
     case resolvedBeforeGap(begin: Timestamp)
     /// It resolved during or after a gap or its resolve grace, and has not been posted since. Usually it was
-    /// unconfirmed until its sender's time was up.
+    /// unconfirmed until the wait for its sender timed out.
     case expiredUnheard
 
     var isResolved: Bool {

@@ -6,11 +6,12 @@ package struct Alert: Sendable, Packable {
     package var fingerprint: Fingerprint
     var content: AlertContent
     package var times: AlertTimes
-    /// The routes that it matches: a number of `RouteSets`.
+    /// The routes that it matches, as an index into `RouteSets`.
     package var routeSet: UInt32 = 0
     /// Groups that contain it, by index. In the order it was inserted; usually one.
     package var groups: SlotList<GroupIndex> = []
-    /// The inhibition rules whose target side it matches: a number of `InhibitionTable`; 0: none.
+    /// The inhibition rules whose target side it matches, as a number in `InhibitionTable`, or 0 if there are
+    /// none.
     package var inhibitedAs: UInt32 = 0
     /// Numbers of the silences that match it: all that have not ended, and those that `EndedSilences`
     /// chooses. In ascending order, so in order of creation.

@@ -4,7 +4,7 @@ internal import AMText
 package struct PostedAlert: Sendable {
     package var fingerprint: Fingerprint
     package var times: AlertTimes
-    /// Where its body stands in `AlertBatch.bytes`.
+    /// The range of its body in `AlertBatch.bytes`.
     package var bodyStart: Int
     package var bodyEnd: Int
     /// Where its details begin, from `bodyStart`.
@@ -30,7 +30,7 @@ package struct AlertBatch: Sendable {
     package var bytes: [UInt8]
     /// In the order of the request, invalid ones left out.
     package var alerts: [PostedAlert]
-    /// Error texts of the invalid alerts, in the order of the request.
+    /// Error messages for the invalid alerts, in the order of the request.
     package var errors: [String]
     /// Positions of the invalid alerts in the request, from 0.
     package var errorPositions: [Int] = []
@@ -78,7 +78,7 @@ package struct AlertBatch: Sendable {
         return piece
     }
 
-    /// Whether the sender will say all of it again.
+    /// Whether the sender will post all of these alerts again.
     var willBeRepeated: Bool { !isOwn && repeatsEarlierPieces && alerts.allSatisfy { $0.willBeRepeated } }
 
     mutating func addError(_ text: String, place: Int) {
@@ -86,7 +86,8 @@ package struct AlertBatch: Sendable {
         errorPositions.append(place)
     }
 
-    /// Whether new alerts take most of its bytes, if so many are not new. A piece has the bytes of all.
+    /// Estimates whether new alerts use more than half of `bytes`, if `known` alerts are not new. In a piece,
+    /// `bytes` still holds the whole request.
     func isMostlyNew(knowing known: Int) -> Bool {
         guard let first = alerts.first, let last = alerts.last else { return false }
         return 2 * (last.bodyEnd - first.bodyStart) * (alerts.count - known) > bytes.count * alerts.count

@@ -3,7 +3,7 @@ package import AMText
 /// A time as the client sent it: the moment, and the UTC offset that it was written with.
 package struct PostedTime: Sendable, Hashable {
     package var moment: Timestamp
-    /// Unit: minutes east of UTC.
+    /// In minutes east of UTC.
     package var offset: Int16
     package init(_ moment: Timestamp, offset: Int16 = 0) {
         self.moment = moment
@@ -82,7 +82,7 @@ package struct AlertBatchBuilder: ~Copyable {
             all = unique
         }
 
-        /// Drops the entry with an empty name, unless it is the only one. Returns: whether it dropped one.
+        /// Drops the entry with an empty name, unless it is the only one. Returns whether it dropped one.
         mutating func dropNameless() -> Bool {
             // Names are sorted and unique, so at most the first one is empty.
             guard all.count > 1, all[0].name.isEmpty else { return false }
@@ -99,7 +99,7 @@ package struct AlertBatchBuilder: ~Copyable {
         var bodyStart: Int
         var bodyEnd: Int
         var detailsOffset: Int
-        /// Position in `faults`; −1: none.
+        /// The index in `faults`, or −1 if the alert has no error.
         var fault: Int
     }
 
@@ -123,7 +123,7 @@ package struct AlertBatchBuilder: ~Copyable {
         drafts.reserveCapacity(expectedBytes / 512)
     }
 
-    /// Complete alerts.
+    /// The number of complete alerts.
     package var count: Int { drafts.count }
 
     /// Adds a label to the current alert; an empty value removes the label.
@@ -184,8 +184,8 @@ package struct AlertBatchBuilder: ~Copyable {
 
     /// Sets missing times and separates valid from invalid alerts. An alert without `endsAt` ends
     /// `resolveTimeout` after `now`.
-    /// - Parameter localOffset: the server's UTC offset now, for times that were not given. Unit: minutes
-    ///   east.
+    /// - Parameter localOffset: The server's current UTC offset in minutes east, for times that were not
+    ///   given.
     package consuming func finish(now: Timestamp, localOffset: Int16, resolveTimeout: GoDuration)
         -> AlertBatch
     {
@@ -235,7 +235,7 @@ extension AlertBatchBuilder {
         nameless.count += count
     }
 
-    /// The error of the current alert, its times aside; nil: it is valid.
+    /// Returns the validation error of the current alert, or nil if it is valid. Times are not checked.
     private func fault(in texts: Span<UInt8>) -> String? {
         if labels.all.isEmpty { return "at least one label pair required" }
         if let name = invalidName(labels.all, in: texts) { return "invalid label set: invalid name " + name }

@@ -7,10 +7,10 @@
 package struct AlertBody: Sendable, Hashable {
     /// Labels and details together.
     package var bytes: ArraySlice<UInt8>
-    /// Where the details begin. Unit: bytes from the start of `bytes`.
+    /// The offset of the details from the start of `bytes`.
     package var detailsOffset: Int
 
-    /// A body; the offset must be the one that the writer of the bytes returned.
+    /// Creates a body from encoded bytes. `detailsOffset` must be the offset that their encoder returned.
     package init(bytes: ArraySlice<UInt8>, detailsOffset: Int) {
         self.bytes = bytes
         self.detailsOffset = detailsOffset

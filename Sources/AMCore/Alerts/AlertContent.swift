@@ -5,7 +5,8 @@ private import CXXHash
 /// The alerts of one rule have nearly the same annotations and generator URL. So an alert refers to the
 /// details of an earlier one, its base, and stores only the difference.
 struct AlertContent: Sendable {
-    /// Its bytes continue with the difference, as `DetailsBase` writes it; none: the base is the details.
+    /// The labels, followed in the same buffer by the difference that `DetailsBase` wrote. Without a
+    /// difference, the details equal the base.
     var labels: LabelRun
     let base: [UInt8]
 
@@ -37,7 +38,7 @@ struct AlertContent: Sendable {
         return hash
     }
 
-    /// Appends the alert in the format of `AlertBody`. Returns: where in `out` its details begin.
+    /// Appends the alert in the format of `AlertBody`, and returns the offset of its details in `out`.
     func appendBody(_ texts: borrowing LabelTexts, to out: inout ByteBuilder) -> Int {
         texts.append(labels, to: &out)
         let offset = out.count
@@ -59,7 +60,7 @@ struct AlertContent: Sendable {
         let labels: LabelRun.Elements
         fileprivate let base: UnsafeRawBufferPointer
 
-        /// How the details become others; nil: they are the same.
+        /// Returns the patch from these details to `new`, or nil if they are equal.
         func patch(to new: UnsafeRawBufferPointer) -> DetailsPatch? {
             var details = ByteBuilder()
             forEachPiece { details.append($0) }

@@ -1,6 +1,6 @@
-/// All alerts by slot, found by fingerprint. It hides from the rules how alerts are read without copies.
+/// All alerts by slot, with an index by fingerprint. Its accessors read alerts without copying them.
 package struct AlertTable: Sendable {
-    /// Views copy it. nil: a free slot.
+    /// The storage, which views copy. A free slot is nil.
     package internal(set) var slots: Chunked<AlertSlot, Alert?> = Chunked()
     package private(set) var count = 0
     private var free = FreeSlots()
@@ -21,26 +21,28 @@ package struct AlertTable: Sendable {
         posted.count { find($0.fingerprint) != nil }
     }
 
-    /// The alert in a slot. Fault: if the slot is free.
+    /// The alert in a slot.
+    /// - Precondition: The slot is not free.
     package subscript(_ slot: AlertSlot) -> Alert {
         @inline(always) _read { yield slots[taken: slot] }
         _modify { yield &slots[taken: slot] }
     }
 
-    /// Not by the subscript: unoptimised, Swift 6.3 may copy the times after freeing its frame.
+    /// Avoids the subscript: in debug builds, Swift 6.3 may copy the times after freeing the accessor's
+    /// frame.
     func times(of slot: AlertSlot) -> AlertTimes { slots[taken: slot].times }
 
     /// Valid until the table changes.
     @inline(always)
     func labels(of slot: AlertSlot) -> LabelRun.Elements { slots[taken: slot].content.unretained.labels }
 
-    /// How the details of an alert become others; nil: they are the same.
+    /// Returns the patch from an alert's current details to `details`, or nil if they are equal.
     func patch(_ slot: AlertSlot, to details: ArraySlice<UInt8>) -> DetailsPatch? {
         let content = slots[taken: slot].content.unretained
         return details.withUnsafeBytes(content.patch)
     }
 
-    /// Adds an alert that is not in the table. Returns: its slot.
+    /// Adds an alert that is not in the table, and returns its slot.
     /// - Parameter former: The slot that it had before a restart. It must be above all other slots.
     package mutating func insert(_ alert: consuming Alert, in former: AlertSlot? = nil) -> AlertSlot {
         let slot = former ?? free.popLowest() ?? slots.endIndex

@@ -6,7 +6,8 @@ extension Alertmanager {
     mutating func storeAlerts(_ batch: AlertBatch, _ request: RequestID) {
         let firstNewGroup = tables.groups.nextNumber
         let known = tables.alerts.count(among: batch.alerts)
-        // The event of a new alert waits for the history, and must not keep many other alerts in memory.
+        // The event of a new alert is kept until the history has it. It must not retain a buffer of mostly
+        // other alerts.
         let sharesBytes = batch.isMostlyNew(knowing: known) && options.perAlertnameLimit == 0
         let correction = sharing?.time.correction ?? .zero
         for var posted in batch.alerts {
@@ -23,7 +24,7 @@ extension Alertmanager {
         counters.invalid += UInt64(batch.errors.count)
         for line in batch.log { log(line) }
         let reply = Effect.reply(request, .alerts(refusals: batch.errors))
-        // A mere repeat waits only while the disk may lack the beginning or the end that it repeats.
+        // A request that only repeats alerts waits only while new or resolved alerts may not be on disk yet.
         guard pending.hasUnwrittenNews else { return out.effects.append(reply) }
         pending.add(batch.willBeRepeated ? .replyToRepeatingSender(reply) : .effect(reply))
     }
@@ -68,8 +69,8 @@ extension Alertmanager {
         sharing?.add(tables.alerts[slot], in: slot)
     }
 
-    /// Receives a resolved alert that is not in the table. Only the peers learn of it, and the receivers that were
-    /// told that it fires.
+    /// Receives a resolved alert that is not in the table. It is passed on only to peers, and to receivers
+    /// that were notified that it fires.
     mutating func receive(unknownResolved posted: PostedAlert, _ body: AlertBody) {
         let slot = store(posted.fingerprint, body, posted.times).slot
         if rejoin(slot, isResolvedAgain: true) {
@@ -144,21 +145,23 @@ extension Alertmanager {
         writeTimes(slot, old: old, joins: joins, mayLag: posted.willBeRepeated && !batch.isOwn)
         if sharing != nil {
             let hasChangedState = times.isOtherState(than: old, at: now.wall)
-            // By the start, the others decide whether an acknowledgement holds the alert.
+            // An earlier start is news, because peers use it to decide whether an acknowledgement covers the
+            // alert.
             let isNews = joins || hasChangedState || times.startsAt < old.startsAt
             sharing?.sendSoon(slot, until: times.endsAt, isNews: isNews, hasNewDetails: hasOthers)
         }
     }
 
-    /// Sets new times. An alert returns to the groups that released it if it fires again, or if they still owe
-    /// its resolved notification. Returns: whether there were such groups.
+    /// Sets new times. An alert returns to the groups that released it if it fires again, or if they still
+    /// owe its resolved notification.
+    /// - Returns: Whether the alert rejoined a group.
     mutating func setTimes(_ slot: AlertSlot, _ times: AlertTimes) -> Bool {
         let old = tables.alerts[slot].times
         let (wasResolved, isResolved) = (old.isResolved(at: now.wall), times.isResolved(at: now.wall))
         if wasResolved || isResolved { events?.alertWillChange(slot, to: times, tables, at: now.wall) }
         tables.alerts[slot].times = times
         if wasResolved, !isResolved { alertLimit.setLeaving(false, slot) }
-        // With an earlier start, an acknowledgement may hold it.
+        // With an earlier start, an acknowledgement may now cover the alert.
         if times.beganAt < old.beganAt { listSilencesAfterEarlierStart(of: slot) }
         if times.isOtherState(than: old, at: now.wall) || times.beganAt < old.beganAt {
             tellOnCall(.alertChanged(slot))
@@ -191,7 +194,7 @@ extension Alertmanager {
         }
     }
 
-    /// Adds an alert to those groups of its routes that do not contain it. Returns: whether there were any.
+    /// Adds an alert to those groups of its routes that do not contain it, and returns whether it joined any.
     private mutating func rejoin(_ slot: AlertSlot, isResolvedAgain: Bool) -> Bool {
         probe.load(tables.alerts[slot].labels)
         var joined = false
@@ -217,7 +220,7 @@ extension Alertmanager {
         timers.add(.collectAlerts, at: now.steady + pause)
     }
 
-    /// Returns: whether the search has reached the end of the table.
+    /// Removes one slice of unneeded alerts, and returns whether the search has reached the end of the table.
     mutating func collectSlice() -> Bool {
         guard regrouping == nil else { return false }
         if collectFrom == .lowest {
@@ -240,7 +243,7 @@ extension Alertmanager {
         resolvedAlerts.forget(gone.lazy.map(\.slot))
         guard !gone.isEmpty else { return isComplete }
         lateWrites.writeDetails(tables.alerts, to: &out.changes)
-        // It would otherwise keep the details of rules that no longer fire.
+        // The encoder would otherwise keep the details of rules that no longer fire.
         detailsEncoder = DetailsEncoder()
         tables.labels.removeSlots(gone.map(\.alert.labels), dropped: Set(gone.map(\.slot)))
         for (slot, alert) in gone {
@@ -255,8 +258,8 @@ extension Alertmanager {
         return isComplete
     }
 
-    /// The alert in a slot, if it is resolved and no group, silence or peer needs it. At the limit on
-    /// all alerts, new ones need its room more.
+    /// Returns the alert in a slot if it is resolved and no group, silence or peer needs it. When the limit
+    /// on all alerts is reached, space for new alerts takes priority over silences and peers.
     private func resolvedAlone(_ slot: AlertSlot) -> Alert? {
         guard tables.alerts.slots[slot] != nil, tables.alerts[slot].groups.isEmpty,
             tables.alerts[slot].times.isResolved(at: now.wall),
@@ -270,7 +273,7 @@ extension Alertmanager {
     }
 
     /// Prometheus resends a resolved alert for 15 minutes. If the alert were removed meanwhile, the next
-    /// repeat would pass for a new alert, and its group would report it as resolved a second time.
+    /// repeat would look like a new alert, and its group would report it as resolved a second time.
     private func mayBeRepeated(_ times: AlertTimes) -> Bool {
         times.isEndedBySender
             && now.wall - times.updatedAt < min(options.limits.resolvedResendWait, options.retention)

@@ -2,7 +2,8 @@ internal import AMText
 
 /// Alerts that the server itself posts as resolved.
 extension Alertmanager {
-    /// It counts even if the journal cannot write, as a sender's resolving post does.
+    /// Resolves alerts for a user. As with a sender's resolution, this takes effect even if the journal
+    /// cannot write.
     mutating func resolve(_ resolution: Resolution, _ request: RequestID) {
         let slots = resolution.alerts.compactMap { fingerprint, beganAt in
             tables.alerts.find(fingerprint).flatMap {
@@ -20,8 +21,9 @@ extension Alertmanager {
         pending.add(.effect(.reply(request, .done)))
     }
 
-    /// Posts a stored alert as resolved, with the texts that it has. An earlier end stays.
-    /// - Parameter generatorURL: Empty: the alert keeps its own.
+    /// Posts a stored alert as resolved, with additional annotations. If its sender has already resolved it,
+    /// the earlier `endsAt` is kept.
+    /// - Parameter generatorURL: The new URL, or empty to keep the current one.
     mutating func postResolved(
         _ slot: AlertSlot, at moment: Timestamp, adding texts: [Label], generatorURL: String = ""
     ) {

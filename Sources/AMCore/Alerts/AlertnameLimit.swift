@@ -13,7 +13,7 @@ struct AlertnameLimit: Sendable {
             if ends.count == 1 || end < earliest { earliest = end }
         }
 
-        /// Removes the entry that ended first. Returns: false if none has ended.
+        /// Removes the entry that ended first. Returns false if none has ended.
         mutating func removeOldest(now: Timestamp) -> Bool {
             guard earliest < now else { return false }
             guard let oldest = ends.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) else { return false }
@@ -23,9 +23,9 @@ struct AlertnameLimit: Sendable {
             return true
         }
     }
-    /// Keyed by the bytes of the name, because Swift takes composed and decomposed characters for equal.
+    /// Keyed by the bytes of the name, because `String` treats composed and decomposed characters as equal.
     private var names: [[UInt8]: Bucket] = [:]
-    /// Alerts for each name; 0: no limit.
+    /// The maximum number of alerts for each name, or 0 for no limit.
     let limit: Int
 
     init(limit: Int) { self.limit = limit }
@@ -44,7 +44,8 @@ struct AlertnameLimit: Sendable {
         return true
     }
 
-    /// Frees the place of an alert, also if a person, a peer or an inbound webhook has ended it.
+    /// Stops counting an alert towards the limit, even if a user, a peer or an inbound webhook has resolved
+    /// it.
     mutating func end(_ fingerprint: Fingerprint, name: String, at moment: Timestamp) {
         let key = Array(name.utf8)
         if names[key]?.ends[fingerprint] != nil { names[key]?.set(fingerprint, moment) }

@@ -1,6 +1,7 @@
 /// Stores the details of an alert as the difference from those of a recent alert with the same name.
 struct DetailsEncoder: Sendable {
-    /// By the label `alertname`, modulo their number. The base that was used last comes first.
+    /// Recent bases, indexed by the ID of the `alertname` label modulo the count. Each list has the most
+    /// recently used base first.
     private var recent = [[DetailsBase]](repeating: [], count: 1021)
     /// The number of the name `alertname` when it was last found.
     private var nameID = UInt32.max
@@ -43,10 +44,10 @@ struct DetailsEncoder: Sendable {
 /// Details from which others are encoded, with a hash table that finds eight bytes in them.
 struct DetailsBase: Sendable {
     let bytes: [UInt8]
-    /// By the hash of eight bytes: where they may stand. The length of this table is a power of two.
+    /// Maps the hash of eight bytes to a candidate offset in `bytes`. The count is a power of two.
     private let positions: [UInt16]
 
-    /// Details that are longer than this are not used as a base. Unit: bytes.
+    /// Details of more than this many bytes are not used as a base.
     static let longest = 8192
     private static let wordSize = 8
 
@@ -68,7 +69,8 @@ struct DetailsBase: Sendable {
 
     private static func hash(_ word: UInt64) -> Int { Int((word &* 0x9E37_79B9_7F4A_7C15) >> 48) }
 
-    /// Moves `offset` to the next eight bytes that the base has too. Returns: where they stand in the base.
+    /// Advances `offset` to the next eight bytes that also occur in the base, and returns their offset in the
+    /// base.
     @inline(always)
     private func find(
         _ details: UnsafeRawBufferPointer, from offset: inout Int, through last: Int,
@@ -85,9 +87,9 @@ struct DetailsBase: Sendable {
         }
     }
 
-    /// Appends how other details are made from these. Returns: false if it would not save half of them.
-    /// Literal texts alternate with the start and length of a piece of the base. Equal details append
-    /// nothing.
+    /// Appends the difference between this base and `details`: literal bytes alternate with the start and
+    /// length of a range of the base. Appends nothing if they are equal.
+    /// - Returns: Whether the difference saves more than half of the size of `details`.
     func appendDifference(of details: UnsafeRawBufferPointer, to out: inout ByteBuilder) -> Bool {
         bytes.withUnsafeBytes { base in
             if base.sameBytes(as: details) { return true }

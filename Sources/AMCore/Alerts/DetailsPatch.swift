@@ -1,11 +1,12 @@
 private import CXXHash
 
-/// How an alert's annotations and generator URL become the next ones. Mostly a number in a text has changed.
+/// A binary diff of an alert's annotations and generator URL. Usually only a number in a string has changed.
 ///
-/// It consists of four bytes of the checksum of the result, then edits: how many bytes stay, how many go, and
-/// the text that takes their place. What follows the last edit stays. The journal stores these bytes.
+/// It consists of four bytes of the checksum of the result, followed by edits. Each edit has the number of
+/// bytes to keep, the number to remove, and the bytes to insert. Everything after the last edit is kept. The
+/// journal stores this format.
 package struct DetailsPatch: Sendable, Hashable {
-    /// The bytes of a usual patch, which so needs no allocation.
+    /// Inline storage, so that a typical patch needs no allocation.
     private var short = SIMD32<UInt8>()
     private var shortCount = 0
     /// All bytes of a longer one.
@@ -41,7 +42,8 @@ package struct DetailsPatch: Sendable, Hashable {
         return withUnsafeBytes(of: short) { body(UnsafeRawBufferPointer(rebasing: $0[..<shortCount])) }
     }
 
-    /// The body with the new details; nil: the patch was made from details that differ in what it keeps.
+    /// Returns the body with the new details, or nil if the patch does not fit it or the checksum does not
+    /// match.
     package func applied(to body: AlertBody) -> AlertBody? { read { Self.apply($0, to: body) } }
 
     /// As `applied`, for the bytes of a patch.
@@ -96,14 +98,14 @@ package struct DetailsPatch: Sendable, Hashable {
         /// Whether no difference is left.
         var isDone: Bool { same == old.count && old.count - oldStart == new.count - newStart }
 
-        /// Writes one edit if the next stretches differ.
+        /// Writes one edit if the next old and new ranges differ.
         @inline(always)
         mutating func compare(upTo oldEnd: Int, _ newEnd: Int) {
             if oldEnd > same || oldEnd - oldStart != newEnd - newStart { edit(upTo: oldEnd, newEnd) }
             (oldStart, newStart) = (oldEnd, newEnd)
         }
 
-        /// Writes an edit without the bytes that both stretches begin and end with.
+        /// Writes an edit, leaving out the common prefix and suffix of the two ranges.
         private mutating func edit(upTo oldEnd: Int, _ newEnd: Int) {
             let before = UnsafeRawBufferPointer(rebasing: old[oldStart..<oldEnd])
             let after = UnsafeRawBufferPointer(rebasing: new[newStart..<newEnd])

@@ -1,5 +1,5 @@
-/// The annotations of an alert that has ended without a recovery. As annotations they reach the peers, the
-/// templates and the history.
+/// The annotations of an alert that was ended although its sender reported no recovery. They are annotations
+/// so that they reach the peers, the templates and the history.
 package enum EndAnnotation {
     package static let cause = "amserver_ended"
     /// The person who has resolved it.
@@ -10,8 +10,8 @@ package enum EndAnnotation {
 }
 
 extension Tables {
-    /// Whether a resolved alert is an inbound one or a manual page that has run out. It is not stored: every node
-    /// sees it by itself, and a late post may continue the alert.
+    /// Whether a resolved alert is an inbound alert or a manual page that has expired. This is not stored:
+    /// every node computes it, and a late update may continue the alert.
     func hasTimedOut(_ slot: AlertSlot, _ times: AlertTimes) -> Bool {
         !times.isEndedBySender && (origin(of: slot) != nil || labels.texts.isManualPage(alerts[slot].labels))
     }

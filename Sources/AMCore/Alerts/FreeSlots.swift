@@ -1,4 +1,5 @@
-/// The free slots of a table. The lowest is taken first, so that the slots of a storm stay empty after it.
+/// The free slots of a table. The lowest is reused first, so that the high slots stay empty after an alert
+/// storm.
 struct FreeSlots: Sendable {
     /// One bit for each slot.
     private var words: [UInt64] = []

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// What repeats have changed in alerts, and the journal does not have yet.
+/// Changes from repeated alerts that are not in the journal yet.
 struct LateWrites: Sendable {
     /// Whether the timer that writes them is set.
     var isScheduled = false
@@ -8,7 +8,7 @@ struct LateWrites: Sendable {
     private(set) var withDetails = SlotSet()
     /// In the order of their creation, because each builds on the previous patch of its alert.
     private var patches: [(slot: AlertSlot, patch: DetailsPatch)] = []
-    /// The memory that the patches take. Unit: bytes.
+    /// The memory that the patches use, in bytes.
     private(set) var size = 0
 
     mutating func addTimes(of slot: AlertSlot) { withTimes.insert(slot) }
@@ -44,11 +44,12 @@ struct LateWrites: Sendable {
 extension Alertmanager {
     /// Writes the new times of an alert, and its details if they have changed: in this turn, or later if it
     /// neither began to fire nor ended.
-    /// - Parameter mayLag: Whether a sender or a peer will say it again.
+    /// - Parameter mayLag: Whether a sender or a peer will repeat the update, so that the write may be
+    ///   delayed.
     mutating func writeTimes(_ slot: AlertSlot, old: AlertTimes, joins: Bool, mayLag: Bool = true) {
         let times = tables.alerts[slot].times
         let isRepeat = mayLag && !joins && !times.isOtherState(than: old, at: now.wall)
-        // After a crash it would seem to have run out. Nobody waits for this write.
+        // Write it now, or the alert would seem expired after a crash. No response waits for this write.
         let wasAboutToEnd = now.wall < old.endsAt && old.endsAt <= now.wall + options.limits.refreshLag
         if isRepeat, !wasAboutToEnd { return writeLater(slot) }
         if !isRepeat { pending.markNewsOfAlerts() }

@@ -1,12 +1,12 @@
 package import AMText
 
-/// A person ends alerts.
+/// A user's request to resolve alerts.
 package struct Resolution: Sendable {
-    /// The limit on the alerts of one request.
+    /// The maximum number of alerts in one request.
     package static let mostAlerts = 500
 
     package var author: String
-    /// Each with the start that the person has seen, so that a newer incident goes on.
+    /// Each alert with the start time that the user saw, so that a newer incident is not resolved.
     package var alerts: [(fingerprint: Fingerprint, beganAt: Timestamp)]
 
     package init(of alerts: [Alert], by author: String) {
@@ -15,13 +15,13 @@ package struct Resolution: Sendable {
     }
 }
 
-/// Tells which alerts a person can end: those that no sender is about to post again, and unconfirmed ones.
+/// The alerts that a user can resolve: those that no sender is about to post again, and unconfirmed ones.
 package struct ResolvableAlerts: Sendable {
-    /// Prometheus lets an alert end after four of its intervals, which is 20 minutes for a rule that is
-    /// evaluated every five.
+    /// Prometheus sets `endsAt` four intervals ahead, which is 20 minutes for a rule that is evaluated every
+    /// five.
     private static let farAway = GoDuration.minutes(25)
 
-    /// Those of inbound webhooks, and manual pages.
+    /// The alerts of inbound webhooks, and manual pages.
     private var postedOnce: Set<Fingerprint> = []
     private let hearing: Hearing
     private let now: Timestamp
@@ -40,7 +40,7 @@ package struct ResolvableAlerts: Sendable {
             || hearing.life(of: alert.times, at: now) == .unconfirmed
     }
 
-    /// Those that a link could acknowledge.
+    /// Returns the resolvable alerts among those that a link could acknowledge.
     package func all(of linked: LinkedAlerts) -> [Alert] {
         (linked.alerts + linked.parts.flatMap(\.alerts)).filter(contains)
     }

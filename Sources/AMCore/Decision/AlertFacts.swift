@@ -16,7 +16,7 @@ struct AlertFacts: Sendable {
     var hash: UInt64
     var standing: Standing
     var mute = Mute.none
-    /// Whether it was resolved before a stop or a pause, and its sender has yet to get the time to contradict that.
+    /// Whether it was resolved before a gap, and its sender has not yet had time to post it as firing again.
     var isStoredResolution = false
 
     // The rest is set only for groups with on-call or an acknowledgement.
@@ -25,7 +25,7 @@ struct AlertFacts: Sendable {
     var endsQuietly = false
     /// The latest end of an acknowledgement or a mute that pages again, or zero.
     var freedAt = Timestamp.zero
-    /// Its start if it is too new for an acknowledgement that matches it, or zero.
+    /// Its start time if it began too late to be covered by an acknowledgement that matches it, or zero.
     var returnedAt = Timestamp.zero
     /// From the beginning of an acknowledgement until an escalation lifted it.
     var liftedAcknowledgement: (since: Timestamp, until: Timestamp)?
@@ -46,7 +46,8 @@ struct DeliveryRules: Sendable {
     var sharesLogEntry = false
     /// Whether the node has just started or resumed, so that senders may have yet to repeat their alerts.
     var awaitsSenders = false
-    /// Whether it has started empty within the resolve grace. Peers do not share their unconfirmed alerts.
+    /// Whether the node started empty less than the resolve grace ago. Peers do not share their unconfirmed
+    /// alerts.
     var mayLackUnconfirmedAlerts = false
     /// Whether a peer, or the Alertmanager that this node replaces, wrote the log entry while this node was away.
     var isEntryForeign = false

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// The part that one alert has in the next notification to one integration. `Decision` shows the table.
+/// How one alert appears in the next notification to one integration. See the first table of `Decision`.
 enum AlertPart: Sendable {
     case omitted
     /// It is listed as firing, and can be the reason for a page.
@@ -50,11 +50,12 @@ extension Standing {
             // Scene: `an alert that never paged and has expired unheard is not reported as resolved`
             return known.isOpen ? self : nil
         case .resolvedBeforeGap(let begin):
-            // Nobody has notified the receiver since this node stopped, so the resolution is still due.
+            // No node has notified the receiver since this node stopped, so the resolution is still due.
             // Scene: `an alert that its sender resolved stays resolved after a restart`
             if knowledge.notifiedAt <= begin { return self }
-            // A later notification, usually a peer's, knew more. If it has left the alert open, the resolution is still
-            // due, but the alert may have fired again at the peer: wait until its sender could have posted it here.
+            // A later notification, usually from a peer, had newer information. If it left the alert open,
+            // the resolution is still due. But the alert may have fired again at the peer, so wait until its
+            // sender could have posted it here.
             // Scene: `a stored resolution that a peer has left open is sent after the grace period`
             return known == .stillOpen && !awaitsSenders ? self : nil
         }

@@ -7,9 +7,10 @@ extension Alertmanager {
         for entry in event.amendedEntries(tables, at: now) { write(entry, isShared: false) }
     }
 
-    /// Call for each group after a start.
+    /// Call for each group at startup.
     mutating func amendLog(ofRestored group: GroupIndex) {
-        // If no flush was under way or has come due, an alert that fires again before the next one has only flapped.
+        // If no flush was running or has become due, an alert that fires again before the next one has only
+        // flapped.
         // Scene: `a restart between two flushes makes no new incident of a flap`
         guard tables.groups[group].dueAt <= max(now.steady, options.dispatchAt) else { return }
         amendLog(after: .restored(group: group))
@@ -17,7 +18,8 @@ extension Alertmanager {
 
     /// Call when a peer has sent a log entry that is no newer than this node's.
     mutating func amendLog(from copy: LogEntry) {
-        // Any other node has seen the alerts itself. A peer that has missed their posts must not make it page.
+        // A node that did not start empty has seen the alerts itself. A peer that has missed their updates
+        // must not make it page.
         // Scene: `a running node does not take over the amendment of a peer`
         guard tables.hearing.startedEmpty, cluster?.isDelayingNotifications == true else { return }
         amendLog(after: .peerCopy(copy))

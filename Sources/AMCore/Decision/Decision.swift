@@ -1,7 +1,7 @@
 internal import AMText
 
-/// What one integration is told about one group. This is AMServer's `needsUpdate`: every notification of a group,
-/// and every forecast of one, comes from `Decision.make`.
+/// What one integration is sent about one group. This is AMServer's `needsUpdate`: every notification of a
+/// group, and every forecast of one, comes from `Decision.make`.
 ///
 /// | word | meaning |
 /// | --- | --- |
@@ -35,7 +35,7 @@ internal import AMText
 ///
 /// | alerts | reason |
 /// | --- | --- |
-/// | some paging, and a step is due that the receiver has not got⁴ | that of the step |
+/// | some paging, and a step is due that the receiver has not got⁴ | the step's reason |
 /// | some paging, and the shift has changed since the entry⁴ | first notification |
 /// | some paging whose mute or acknowledgement has ended since the entry⁴ | no longer muted |
 /// | some paging that the receiver does not know as firing⁴ | first notification, or new alerts added |
@@ -59,7 +59,8 @@ enum Decision: Sendable {
     /// The only news arrived while the delivery waited. The nodes before this one have had no time to report it,
     /// so it is left to the next flush.
     case leaveToNextFlush
-    /// It would resolve the whole group just after a start, while a sender may be about to post a firing alert.
+    /// The message would resolve the whole group just after startup, while a sender may be about to post a
+    /// firing alert.
     case awaitSenders
     case send(Message)
 
@@ -138,10 +139,10 @@ enum Decision: Sendable {
             return false
         }
         // Without `send_resolved` nothing is sent, and this node's entry lists alerts that are long resolved.
-        // Waiting for these would make the next incident pass for a repeat.
+        // Waiting for these would make the next incident look like a repeat.
         // Scene: `without send_resolved, an incident just after a restart in a cluster pages`
         guard rules.isEntryForeign || rules.integration.sendResolved else { return false }
-        // An alert that was resolved before the stop may have fired again during it.
+        // An alert that was resolved before the shutdown may have fired again while the node was down.
         // Scene: `a resolution from before the stop waits until its sender could contradict it`
         if alerts.contains(where: { $0.isStoredResolution && knowledge[$0.hash].isOpen }) { return true }
         // A single node knows all alerts of its own entry. One that the group lacks has moved to another route.

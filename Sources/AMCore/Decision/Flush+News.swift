@@ -1,7 +1,7 @@
 internal import AMText
 
 extension Flush {
-    /// Marks what a delivery has to tell: the alerts that are new to its integration, or their silences.
+    /// Marks what is new in a delivery: the alerts that its integration does not know yet, or their silences.
     /// - Parameter positions: Where the alerts of the list are in the flush.
     func markNews(in list: inout [NotifiedAlert], among positions: [Int], of i: Int, _ tables: Tables) {
         let (marks, reason) = (plan.marks, deliveries[i].reason)

@@ -1,7 +1,7 @@
 internal import AMText
 
 /// The one case in which an unconfirmed alert pages: the node accepted it, and it expired before anybody was
-/// told. A job that posts its failure once would otherwise never be heard of.
+/// notified. Otherwise the failure of a job that posts only once would go unnoticed.
 extension Flush {
     /// The stage that gives alerts the standing `owed`. It asks the group's newest log entry, so that the old entry
     /// of a failing integration revives no alert.
@@ -17,18 +17,19 @@ extension Flush {
         for i in unconfirmed {
             let alert = snapshot[i]
             let lastContact = tables.hearing.lastContact(with: alert.times)
-            // It has paged before the stop.
+            // It was notified before the shutdown.
             // Scene: `an alert that no sender repeats is listed, pages nobody and is resolved`
             if told.contains(alert.hash) { continue }
-            // A peer has notified of the group since, and would have named the alert if it had still fired.
+            // A peer has since sent a notification for the group, which would list the alert if it were still
+            // firing.
             // Scene: `a stored gap from the future does not hide what a peer has sent`
             if lastContact < notifiedAt { continue }
-            // After a stop of days, the page would wake somebody for what is long over.
+            // After days of downtime, the page would wake somebody for a problem that is long over.
             // Scene: `an alert of which nobody was told is notified after a stop of up to an hour`
             if startedAt.wall - alert.times.updatedAt > tables.hearing.longestUnconfirmed { continue }
             // It has paged, and the last message only left it out.
             // Scene: `an alert that is still open is owed a page only for a later incident`
-            // If it began after that message, what is open there is its previous incident.
+            // But if it began after that message, the open alert in the entry is its previous incident.
             // Scene: `an alert that is still open is owed a page only for a later incident`
             if stillOpen.contains(alert.hash), alert.times.startsAt <= notifiedAt { continue }
             snapshot[i].isOwed =
@@ -38,7 +39,8 @@ extension Flush {
         return .pass
     }
 
-    /// Whether nobody was told because nobody wanted to be. The mute may be over now, but so may the alert.
+    /// Whether the alert was not notified because it was muted. The mute may be over now, but so may the
+    /// problem.
     private func wasMuted(_ alert: FlushAlert, before lastContact: Timestamp, _ tables: Tables) -> Bool {
         // One nanosecond earlier, because an inhibiting alert that a peer has reported as resolved is
         // backdated to the last contact.
@@ -67,10 +69,10 @@ extension Flush {
         // An entry from before `startsAt` is about an earlier incident.
         // Scene: `the page for an earlier incident on another route does not settle an owed one`
         let keys = logged.keys(listing: alert.hash, since: alert.times.startsAt, in: tables.notificationLog)
-        // This group is newer than the stop, so the page of any group counts.
+        // This group was created after the shutdown, so a page from any group counts.
         // Scene: `an unconfirmed alert that was told does not page because a route changes`
         if lastContact < tables.groups[group].createdAt { return !keys.isEmpty }
-        // With `continue`, the chat may have got an alert that this group still owes to the pager.
+        // With `continue`, another route may have notified a chat while this group still owes the page.
         // Scene: `a page stays owed although another route has told its own receiver`
         let current = tables.alerts[alert.slot].groups.flatMap { tables.logEntries(of: $0).map(\.key) }
         // So only the entry of a group that the alert has left counts.

@@ -3,8 +3,8 @@ internal import AMText
 /// A flush amends only the log entries that were written before it began. Wrong clocks must not change that
 /// order.
 extension Flush {
-    /// Call at its beginning. An entry that exists by then is older than the flush, even if a clock that was
-    /// ahead has dated it tomorrow. Without an amendment, no new incident would page until then.
+    /// Call when the flush begins. An entry that exists by then is older than the flush, even if a clock that
+    /// was ahead has dated it tomorrow. Without an amendment, no new incident would page until then.
     /// Scene: `the next incident pages although a wrong clock has dated the last page ahead`
     mutating func findPostdatedEntries(_ tables: Tables) {
         guard snapshot.contains(where: \.isResolved) else { return }
@@ -14,8 +14,8 @@ extension Flush {
         }
     }
 
-    /// When it began, by the present wall clock. If that was set back meanwhile, the entries that were
-    /// written during the flush would otherwise look older than it.
+    /// Returns when the flush began according to the current wall clock. If the clock was set back meanwhile,
+    /// entries written during the flush would otherwise look older than the flush.
     /// Scene: `the page of a peer during a flush stands although the clock was set back`
     func begin(by now: Now) -> Timestamp {
         let byPresentClock = now.wall + (startedAt.steady - now.steady)

@@ -8,10 +8,11 @@ enum IncidentEvent {
     case flushBegan(Flush)
     /// A flush is over or was replaced, whatever it has sent.
     case flushEnded(Flush)
-    /// A start has restored a group whose flush was under way or is due.
+    /// A group whose flush was running or is due has been restored at startup.
     case restored(group: GroupIndex)
     /// This node has started empty, and while it joins a peer sends an entry that is no newer than its own.
     case peerCopy(LogEntry)
+    /// A user has resolved these alerts.
     case resolvedByHand([AlertSlot])
 
     /// The log entries that change.
@@ -24,14 +25,14 @@ enum IncidentEvent {
                 flush.postdatedEntries[$0.key] == $0.timestamp ? flush.begin(by: now) : $0.timestamp
             }
         case .restored(let group):
-            // The node was killed while a resolved notification was under way, which may have arrived. If the
-            // alert fires again before the first flush after the start, no flush would see its end.
+            // The node was killed while a resolved notification was in flight, which may have arrived. If the
+            // alert fires again before the first flush after the restart, no flush would see it resolved.
             // Scene: `the next incident pages although a crash cost the answer to the resolved notification`
             let resolved = tables.groups[group].alerts.filter { tables.isResolved($0, at: now.wall) }
             return tables.entries(of: group, after: Self.ends(of: resolved.map(tables.hash), pageAll: false))
         case .peerCopy(let copy):
-            // The node gets each entry from several peers, with the same timestamp, and keeps the first. That may
-            // be the copy of an Alertmanager, which does not record the ends that it has not reported.
+            // The node gets each entry from several peers, with the same timestamp, and keeps the first. That
+            // copy may come from an Alertmanager, which does not record unreported resolutions.
             // Scene: `a new node learns of a muted end from either peer`
             guard let known = tables.notificationLog[copy.key], known.timestamp == copy.timestamp else {
                 return []
@@ -40,7 +41,8 @@ enum IncidentEvent {
             return Decision.entry(replacing: known, of: known.timestamp, after: ends, pagesEachIncident: true)
                 .map { [$0] } ?? []
         case .resolvedByHand(let slots):
-            // Whoever resolves an alert by hand is told that its next post pages, even before the next flush.
+            // A user who resolves an alert by hand is promised that its next update pages, even before the
+            // next flush.
             // Scene: `after a person has resolved it, the next post notifies`
             let ends = Self.ends(of: slots.map(tables.hash), pageAll: true)
             // The groups of routes with equal matchers share their entries.
@@ -56,16 +58,17 @@ enum IncidentEvent {
 }
 
 extension Flush {
-    /// The positions of the alerts that it has seen as resolved. One may resolve while this node waits for the
-    /// nodes before it.
+    /// The indices of the alerts that the flush has seen as resolved. An alert may resolve while this node
+    /// waits for the nodes before it.
     /// Scene: `an alert that resolves during the wait for the position has ended for the log`
     var resolvedPositions: [Int] {
         snapshot.indices.filter { i in snapshot[i].isResolved || everyView { $0[i].isResolved } }
     }
 
-    /// An alert resolved and fired again between two flushes, so no flush has seen its end. Ordinarily that
-    /// continues the incident, as in Alertmanager. But if somebody had silenced it, fixed it and expired the
-    /// silence, the new failure must page.
+    /// Finds alerts that resolved and fired again between two flushes, so that no flush saw them resolved.
+    /// Ordinarily that
+    /// continues the incident, as in Alertmanager. But if somebody had silenced the alert, fixed the problem
+    /// and expired the silence, the new failure must page.
     /// Scene: `an incident that begins between two flushes pages if a silence has ended meanwhile`
     fileprivate func endsHiddenBySilences(_ tables: Tables) -> [UInt64: IncidentEnd] {
         let now = startedAt.wall
@@ -93,8 +96,8 @@ extension Flush {
         return ends
     }
 
-    /// The ends that a flush has seen. They count even if the alert fires again by now: an attempt that got no
-    /// response may have reached the receiver, which then considers the alert resolved.
+    /// The incident ends that a flush has seen. They count even if the alert fires again by now: an attempt
+    /// that got no response may have reached the receiver, which then considers the alert resolved.
     /// Scene: `the next incident pages although it began while the resolved notification had no answer`
     fileprivate func ends(_ tables: Tables, at now: Now) -> [UInt64: IncidentEnd] {
         let resolved = resolvedPositions
@@ -105,15 +108,16 @@ extension Flush {
         for position in resolved {
             let alert = snapshot[position]
             let standing = tables.hearing.standing(of: alert.times, life: .resolved)
-            // It was fixed during a maintenance, and a failure after that is news.
+            // The problem was fixed while the alert was muted, so the next failure must page.
             // Scene: `without send_resolved, an alert that resolved while it was inhibited pages again`
-            // So it is after somebody has acknowledged and fixed it.
+            // The same applies if somebody has acknowledged and fixed it.
             // Scene: `without send_resolved, an alert that was mended after its acknowledgement pages again`
             let wasHandled =
                 !unmuted.contains(position)
                 || tables.silences.hasAcknowledgement(among: tables.alerts[alert.slot].silences)
-            // At most unconfirmed alerts are left, which a restarted Alertmanager would not have. That would log the
-            // whole group as resolved, but it would leave the entry alone for an alert that it has not heard of.
+            // If only unconfirmed alerts remain, do what a restarted Alertmanager would, which would not have
+            // them. It would log the whole group as resolved, but not because of an alert that it has not
+            // received since the restart.
             // Scene: `beside an unconfirmed alert, a new incident pages without send_resolved`
             // Scene: `without send_resolved, an alert that expired unheard beside an unconfirmed one stays
             // quiet`
@@ -130,7 +134,7 @@ extension Flush {
 }
 
 extension Tables {
-    /// The log entries of a group that some ends change.
+    /// Returns the log entries of a group that `ends` changes, in their new form.
     fileprivate func entries(
         of group: GroupIndex, after ends: [UInt64: IncidentEnd],
         notifiedAt: (LogEntry) -> Timestamp = \.timestamp
@@ -147,16 +151,15 @@ extension Tables {
     /// Whether the integration of an entry is paged for each new incident of an alert. If not, an alert that
     /// flaps beside a firing one waits for `repeat_interval`, as in Alertmanager.
     private func pagesEachIncident(_ entry: LogEntry, _ route: RouteTable.Entry) -> Bool {
-        // The route has escalation steps or an integration with `after`. They count from a page, so without
-        // one the backup would be woken first.
+        // The route has escalation steps or an integration with `after`. Their delays count from a page.
+        // Without a new page to the first receiver, the backup would be paged first.
         // Scene: `without send_resolved, an alert that flaps beside another pages only on a route with
         // on-call`
         if route.keepsTime { return true }
         // Calls and SMS seldom have `send_resolved`, but the person on call must hear of each failure.
         // Scene: `without send_resolved, the person on call is paged for each incident`
         if settings.schedule(named: route.receiver.name) != nil { return true }
-        // With `send_resolved`, even an attempt that failed may have told the receiver that the alert is
-        // over.
+        // With `send_resolved`, even a failed attempt may have delivered the resolved notification.
         // Scene: `the next incident pages although a crash cost the answer to the resolved notification`
         return route.receiver.integration(entry.key.integrationID)?.sendResolved == true
     }

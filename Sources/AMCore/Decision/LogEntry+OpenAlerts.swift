@@ -27,7 +27,7 @@ extension LogEntry {
 extension OnCall {
     /// The alerts that stay open although a new entry does not name them, such as muted ones, in a group with on-call
     /// or an acknowledgement.
-    /// In other groups the receiver's knowledge is that of its last notification, as in Alertmanager.
+    /// In other groups the receiver knows only what its last notification listed, as in Alertmanager.
     /// - Parameter keepsAll: Whether all of them stay open, in any group, because a node that has just started may
     ///   lack alerts that its peers have notified.
     func unnamedOpenAlerts(of entry: LogEntry, keepsAll: Bool, _ tables: Tables) -> Set<UInt64> {

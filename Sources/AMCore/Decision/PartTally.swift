@@ -10,7 +10,7 @@ struct PartTally {
     private(set) var parts: [AlertPart] = []
 
     private var (hasPaging, hasNewPaging, hasListed) = (false, false, false)
-    /// These leave out the muted alerts.
+    /// These three ignore muted alerts.
     private var (hasResolved, hasNewResolved, resolvesOpen) = (false, false, false)
     /// Whether an open alert is reported as resolved, muted or not, and whether one stays open.
     private var (closesOpen, leavesOpen) = (false, false)
@@ -120,7 +120,7 @@ struct PartTally {
         guard leavesOpen || closesOpen, let entry = knowledge.entry else { return true }
         // The page of another route does not count as the step.
         let reachedAt = (rules.sharesLogEntry ? entry.stepSentAt : entry.timestamp) ?? .zero
-        // Nor does a notification that a former receiver gets too.
+        // Nor does a notice or a resolved notification, which former receivers get too.
         let wasNoPage =
             reachedAt == entry.timestamp
             && [.acknowledged, .someAlertsResolved, .allAlertsResolved].contains(entry.reason)
@@ -148,7 +148,7 @@ struct PartTally {
 
     /// Whether the group is firing for the receiver, although none of the resolved alerts is open there.
     private var hasGroupAsFiring: Bool {
-        // What fires in an entry that a peer wrote after the flush began may have begun meanwhile.
+        // If a peer wrote the entry after this flush began, its firing alerts may be newer than the flush.
         // Scene: `a node that waited for its position does not resolve a group in which a peer has seen news`
         guard let entry = knowledge.entry, entry.timestamp <= rules.now else { return false }
         // Alertmanager's entry would list the still open alerts as firing, unless it had resolved the group.

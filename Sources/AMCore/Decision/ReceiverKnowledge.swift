@@ -59,7 +59,8 @@ struct IncidentEnd: Sendable {
     /// Whether the next incident also pages an integration that ignores flapping.
     var pagesEveryIntegration: Bool
 
-    /// Whether an alert that an entry lists as firing is only still open after this end.
+    /// Whether this incident end moves the alert from firing to still open in an entry written at
+    /// `notifiedAt`.
     /// - Parameter pagesEachIncident: Whether the entry's integration is paged for an alert that flaps.
     func applies(toEntryOf notifiedAt: Timestamp, pagesEachIncident: Bool) -> Bool {
         // Scene: `the page of a peer during a flush stands although the clock was set back`

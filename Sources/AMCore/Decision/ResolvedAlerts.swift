@@ -24,13 +24,14 @@ struct ResolvedAlerts: Sendable {
     /// it. Prometheus does that for 15 minutes. If alerts that were reported returned too, each repeat could
     /// cause another resolved notification.
     /// Scene: `an end that was notified is not notified again when it is repeated`
-    /// - Parameter groupKey: That of the alert's group of the route.
+    /// - Parameter groupKey: The key of the alert's group on this route.
     mutating func returnsToGroup(
         _ slot: AlertSlot, on route: RouteTable.Entry, groupKey: String, _ tables: Tables
     )
         -> Bool
     {
-        // It resolved under a silence, while a message about its neighbours took it out of the log entry.
+        // It resolved under a silence, and a notification about other alerts of the group removed it from the
+        // log entry.
         // Scene: `a muted end is notified although a later notification left the alert out`
         // Only on that route, or the receivers of the others would get the resolution again.
         // Scene: `a muted route does not make another route repeat a resolution`
@@ -39,7 +40,8 @@ struct ResolvedAlerts: Sendable {
         // Scene: `a released alert returns to its group if a peer has listed it as firing since`
         let hash = tables.hash(of: slot)
         return tables.logEntries(of: groupKey, route).contains { entry in
-            // A mail without `send_resolved` lists the alert as firing until its next message, but is owed nothing.
+            // An integration without `send_resolved` lists the alert as firing until its next message, but is
+            // owed nothing.
             // Scene: `an integration without send_resolved makes no other one hear of an end twice`
             let integration = route.recipient(named: entry.key.receiver).integration(entry.key.integrationID)
             guard integration?.sendResolved == true else { return false }
@@ -47,8 +49,8 @@ struct ResolvedAlerts: Sendable {
         }
     }
 
-    /// Those of some resolved alerts whose notification is given up. An integration that refuses every
-    /// message would otherwise keep all alerts that its group has ever had.
+    /// Returns the resolved alerts whose notification is given up. An integration that rejects every message
+    /// would otherwise keep all alerts that its group has ever had.
     /// Scene: `a dead integration keeps no resolved alert in its group for longer than the retention`
     func abandoned(among resolved: Set<AlertSlot>, _ tables: Tables, at now: Timestamp) -> Set<AlertSlot> {
         resolved.filter {
@@ -78,7 +80,8 @@ struct ResolvedAlerts: Sendable {
         let stop = tables.hearing.latest.begin
         for slot in tables.alerts.slots.indices
         where tables.alerts.slots[slot]?.times.isResolved(at: stop) == true {
-            // The mute lasted until the stop, or was over shortly before, when the sender's next repeat had not come.
+            // The mute lasted until the shutdown, or ended so shortly before that the sender had not repeated
+            // the alert yet.
             // Scene: `an alert that resolved under a silence shortly before a restart is still reported`
             let moments = [stop, max(stop - tables.hearing.senderGrace, tables.alerts[slot].times.endsAt)]
             for position in tables.routeSets.lists[Int(tables.alerts[slot].routeSet)] {

@@ -89,8 +89,9 @@ extension Alertmanager {
             flush.deliveries[i].lastReason)
     }
 
-    /// An attempt keeps the deadline of the flush that began it. Otherwise a reload every few minutes would keep a
-    /// hung request, and the notification behind it, waiting for ever.
+    /// Fails attempts that have passed the deadline of the flush that began them. If they got the new flush's
+    /// deadline, a reload every few minutes would keep a hung request, and the notification behind it,
+    /// waiting forever.
     mutating func failOverdueAttempts(ofFlush number: UInt64) {
         for (i, delivery) in (tables.flushes[number]?.deliveries ?? []).enumerated() {
             guard case .delivering(let id) = delivery.state, let deadline = delivery.formerDeadline,
@@ -104,7 +105,7 @@ extension Alertmanager {
         }
     }
 
-    /// Cancels the attempt under way, which counts as failed. Returns: whether there was one.
+    /// Cancels the attempt in flight, which counts as failed. Returns whether there was one.
     @discardableResult
     mutating func cancelAttempt(_ flush: inout Flush, _ i: Int, _ reason: FailureReason) -> Bool {
         guard case .delivering(let id) = flush.deliveries[i].state else { return false }
@@ -125,8 +126,8 @@ extension Alertmanager {
         }
     }
 
-    /// "Too fast" is a failure once a delivery has waited for long, and its integration has taken no message in
-    /// that time. A queue decides this for its own items.
+    /// Counts rate limiting as a failure once the delivery has waited for `Limits.refusalPatience` and its
+    /// integration has accepted no message in that time. A queue decides this for its own items.
     mutating func checkThrottled(_ flush: Flush, _ i: Int) {
         let (delivery, patience) = (flush.deliveries[i], options.limits.refusalPatience)
         let last = tables.groups[flush.group].lastNotifications.first { $0.integration == delivery.id }
@@ -137,7 +138,7 @@ extension Alertmanager {
         timers.add(timer, at: now.steady + (patience - waited))
     }
 
-    /// - Parameter wait: What the receiver has asked for.
+    /// - Parameter wait: The retry delay that the receiver has asked for.
     private mutating func scheduleRetry(
         _ flush: inout Flush, _ i: Int, _ text: String, _ reason: FailureReason, atLeast wait: GoDuration
     ) {
@@ -163,8 +164,8 @@ extension Alertmanager {
         let old = flush.deliveries[i]
         guard old.isConfigured else { return }
         if case .failed(let text) = old.state, flush.called == nil {
-            // The receiver has refused the old message, perhaps for a template that the reload has corrected. This
-            // flush has not had its attempt yet.
+            // The receiver has rejected the old message, perhaps because of a template that the reload has
+            // corrected. The new flush has not made an attempt yet.
             log(flush.failing(text))
         } else if old.state != .done {
             return
@@ -199,8 +200,8 @@ extension Alertmanager {
 
     /// The timestamp of the log entry.
     private func notifiedAt(_ delivery: borrowing Delivery, after replaced: LogEntry?) -> Timestamp {
-        // If the node stood still, notifications that others sent meanwhile are newer than this one. So is an
-        // event that replaced its flush.
+        // Use the start of the attempt if the node was suspended, because notifications that peers sent
+        // meanwhile are newer. The same applies if an event has replaced the flush during the attempt.
         let (startedAt, isOutdated) = (delivery.startedAt, delivery.isOutdated)
         let wasPaused = stoodStill(since: startedAt)
         let sentAt = wasPaused || isOutdated ? now.wall + (startedAt - now.steady) : now.wall

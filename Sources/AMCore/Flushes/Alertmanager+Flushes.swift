@@ -4,8 +4,8 @@ internal import AMText
 extension Alertmanager {
     /// Starts a flush of a group whose timer fired. While a reload is still moving alerts between groups, the
     /// flush is postponed.
-    /// - Parameter late: How long it has waited for a backlog. That does not move the next flush: other nodes
-    ///   have no such wait, and their timers must keep their distance.
+    /// - Parameter late: How long the flush has waited in the backlog. That does not move the next flush:
+    ///   other nodes have no such wait, and their timers must keep their offset from this node's.
     mutating func beginFlush(_ group: GroupIndex, late: GoDuration = .zero) {
         guard regrouping == nil else { return schedule(group, in: options.limits.slicePause) }
         tables.groups[group].isOverdue = false
@@ -23,8 +23,9 @@ extension Alertmanager {
         if let flush = makeFlush(group) { settle(flush) }
     }
 
-    /// A flush that has gone as far as it can, and is yet to be settled; nil: the group is empty.
-    /// - Parameter called: The one integration that it is for, because its queue is sending.
+    /// Starts a flush and runs it as far as it can go. The caller must pass it to `settle`.
+    /// - Parameter called: The integration whose queue is sending, if the flush is only for that one.
+    /// - Returns: The flush, or nil if the group is empty.
     mutating func makeFlush(_ group: GroupIndex, for called: IntegrationID? = nil) -> Flush? {
         // A reload may have moved all alerts away from a flush that waits for a retry. That must end too.
         guard !tables.groups[group].alerts.isEmpty || tables.flush(of: group)?.predatesReload == true else {
@@ -49,7 +50,7 @@ extension Alertmanager {
 
     /// Runs the group stages, starting at the one at which the flush waited. The last one begins the deliveries.
     mutating func passGroupStages(_ flush: inout Flush) {
-        // Its stages rely on the actions that they cause.
+        // The stages need their actions to run at once, which a busy work list would defer.
         precondition(!workList.isBusy, "the action of a feature has begun a flush")
         var active = flush.remaining
         for stage in Pipeline.perGroup[flush.stage...] {
@@ -73,9 +74,9 @@ extension Alertmanager {
         tables.groups[flush.group].setStates(of: flush, unmuted: active)
     }
 
-    /// Ends a flush at its deadline and cancels what is still under way.
+    /// Ends a flush at its deadline and cancels the attempts in flight.
     mutating func deadlinePassed(_ number: UInt64) {
-        // A flush that took the place of another one has its number and a later deadline.
+        // A flush that replaced another one has the same number and a later deadline.
         guard tables.flushes[number].map({ $0.deadline <= now.steady || $0.isOver }) == true,
             var flush = tables.flushes.removeValue(forKey: number)
         else { return failOverdueAttempts(ofFlush: number) }
@@ -125,7 +126,7 @@ extension Alertmanager {
 
 extension Group {
     /// Stores for each alert whether it is suppressed or active.
-    /// - Parameter unmuted: Positions in the flush of those that are neither silenced nor inhibited.
+    /// - Parameter unmuted: The indices in the flush of the alerts that are neither silenced nor inhibited.
     fileprivate mutating func setStates(of flush: Flush, unmuted: [Int]) {
         let active = unmuted.lazy.filter { flush.plan.acknowledgedBy($0) == nil }
         guard active.count < flush.snapshot.count else {

@@ -3,7 +3,7 @@ internal import AMText
 /// The stages at which a flush waits for the other nodes of the cluster, and what happens when it
 /// continues.
 extension Alertmanager {
-    /// Those that it has yet to reach count too.
+    /// Whether the node has peers, including configured peers that it has not reached yet.
     var hasPeers: Bool { cluster.map { $0.peers.count > 1 || !$0.settings.peers.isEmpty } ?? false }
 
     /// Delays a flush until the cluster has settled and, after a standstill, the node has caught up. Before
@@ -18,7 +18,7 @@ extension Alertmanager {
         return cluster.settings.peerTimeout * Int64(cluster.position)
     }
 
-    /// Delays a delivery until the nodes before this node have had their time.
+    /// Delays a delivery until the nodes before this one have had time to notify.
     mutating func waitForPosition(_ flush: inout Flush, _ i: Int) -> StageResult {
         if cluster?.catchUp != nil {
             postponed.append(flush.retryTimer(of: i))
@@ -40,7 +40,7 @@ extension Alertmanager {
     }
 
     /// The first time, from `moment` on, at which this node may retry while no other node does.
-    /// - Parameter others: the time from which other nodes may retry.
+    /// - Parameter others: The time from which other nodes may retry.
     mutating func ownSlot(from moment: SteadyTime, notBefore others: SteadyTime) -> SteadyTime {
         guard let cluster, cluster.peers.count > 1, moment >= others else { return moment }
         let length = options.limits.retrySlot.nanoseconds / 1_000_000_000
@@ -52,7 +52,7 @@ extension Alertmanager {
         let ahead = (Int64(cluster.position) - owner + count) % count
         if ahead == 0, wall - begin < options.limits.retryWindow { return moment }
         let next = begin + .seconds(length) * (ahead == 0 ? count : ahead)
-        // Spread the groups.
+        // Add jitter, so that the groups do not all retry at once.
         let scatter = Double(options.limits.retryWindow.nanoseconds) * randomSource.fraction()
         return moment + (next - wall) + GoDuration(nanoseconds: Int64(scatter))
     }
@@ -82,8 +82,8 @@ extension Int64 {
 }
 
 extension Cluster {
-    /// The time by which a notification decided now must be sent; nil: any time. After that, another node
-    /// may have sent it, if this node stood still between the decision and the sending.
+    /// The deadline for sending a notification that is decided now, or nil if there are no peers. If this
+    /// node is suspended beyond that deadline, another node may have sent it.
     func latestDeparture(after now: SteadyTime, _ limits: Limits) -> SteadyTime? {
         guard peers.count > 1 else { return nil }
         return now + max(limits.standstill, min(limits.latestDeparture, settings.peerTimeout))

@@ -14,7 +14,7 @@ extension Flush {
         return LogLine(.warn, "Notify attempt failed, will retry later", component: "dispatcher", fields)
     }
 
-    /// nil: its level is below the lowest that is logged.
+    /// Returns the log line for a successful delivery, or nil if its level is below `lowest`.
     func success(of i: Int, seconds: Double, _ tables: Tables, from lowest: LogLevel) -> LogLine? {
         let isRetry = deliveries[i].attempts > 1
         let level: LogLevel = isRetry ? .info : .debug

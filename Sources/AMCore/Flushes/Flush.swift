@@ -3,14 +3,15 @@ internal import AMText
 /// One round of notifications about a group, with everything that its stages need, from the time its timer
 /// fired.
 struct Flush: Sendable {
-    /// The state of an alert when a stage looked at it. Its texts are read when a notification is made, so
-    /// a flush that waits keeps no old ones. The alert keeps its slot as long as a flush refers to it.
+    /// The state of an alert when a stage looked at it. Labels and annotations are read only when a
+    /// notification is built, so a waiting flush retains no outdated ones. The alert keeps its slot while a
+    /// flush refers to it.
     struct FlushAlert: Sendable {
         let hash: UInt64
         let times: AlertTimes
         let slot: AlertSlot
         let life: Life
-        /// Whether it is unconfirmed and nobody was told of it before the gap.
+        /// Whether it is unconfirmed and nobody was notified of it before the gap.
         var isOwed = false
 
         var isResolved: Bool { life == .resolved }
@@ -40,7 +41,7 @@ struct Flush: Sendable {
     /// The timestamps of log entries that are older than the flush, although a wrong clock has dated them later.
     var postdatedEntries: [LogKey: Timestamp] = [:]
     var plan = FlushPlan.ordinary
-    /// The integration whose queue is sending; nil: the flush is for all of them.
+    /// The integration whose queue started this flush, or nil if the flush is for all integrations.
     var called: IntegrationID?
     var queueCall = QueueCall.closed
     /// One for each integration of its receivers; empty until the flush reaches them.
@@ -49,7 +50,7 @@ struct Flush: Sendable {
     var stage = 0
     /// Whether the next of these stages makes it wait for the cluster.
     var awaitsCluster = false
-    /// Why it failed as a whole; nil: it did not.
+    /// Why the flush failed as a whole, or nil if it did not.
     var waitFailure: String?
     /// Whether its deliveries began under an earlier configuration.
     var predatesReload = false
@@ -73,15 +74,15 @@ struct Flush: Sendable {
         remaining = Array(snapshot.indices)
     }
 
-    /// Ends the wait for the cluster. Nothing was decided yet, so the group counts as it is now, with the alerts
-    /// and silences that peers have brought meanwhile.
+    /// Ends the wait for the cluster. Nothing was decided yet, so the flush uses the current state of the
+    /// group, including the alerts and silences that have arrived from peers meanwhile.
     mutating func resume(_ tables: Tables, at now: Now) {
         (awaitsCluster, startedAt) = (false, now)
         snapshot = [FlushAlert](AlertOrder.sorted(tables.groups[group].alerts, tables), tables, at: now.wall)
         remaining = Array(snapshot.indices)
     }
 
-    /// The alerts as a delivery sees them. One for each of the snapshot, in its order.
+    /// The alerts as a delivery sees them, parallel to `snapshot`.
     func alerts(of i: Int) -> [FlushAlert] { deliveries[i].seen ?? snapshot }
 
     /// Brings the alerts of a delivery up to date after it has waited for its position or for a retry.
@@ -117,7 +118,7 @@ struct Flush: Sendable {
         return Set(entry.firing + ended.map(\.hash))
     }
 
-    /// Positions in `alerts(of:)` of those that a delivery reports.
+    /// The indices in `alerts(of:)` of the alerts that a delivery reports.
     func positions(of i: Int) -> [Int] { deliveries[i].selected ?? remaining }
 
     /// Positions of the alerts that are sent. The others are only logged.
@@ -139,8 +140,8 @@ struct Flush: Sendable {
 
     func logKey(of i: Int) -> LogKey { LogKey(groupKey, deliveries[i].id) }
 
-    /// Whether a condition is true for the alerts as every delivery sees them. One that was cancelled with
-    /// the alerts of an earlier flush has seen none of these.
+    /// Whether a condition is true for the alerts as every delivery sees them. For a delivery that still has
+    /// the alerts of an earlier flush, `snapshot` is used.
     func everyView(_ condition: ([FlushAlert]) -> Bool) -> Bool {
         deliveries.isEmpty
             ? condition(snapshot)
@@ -177,7 +178,7 @@ struct Flush: Sendable {
     /// Whether no delivery has anything left to do.
     var isOver: Bool { !awaitsCluster && deliveries.allSatisfy(\.isOver) }
 
-    /// The failures, for the log. nil: none.
+    /// The failure messages for the log, or nil if nothing failed.
     var failure: String? {
         if let waitFailure { return waitFailure }
         let texts = deliveries.compactMap { delivery -> String? in
@@ -186,12 +187,12 @@ struct Flush: Sendable {
         return texts.isEmpty ? nil : texts.joined(separator: "\n")
     }
 
-    /// Takes the place of a running flush. Its attempts and pauses go on, and what follows them uses the
-    /// alerts of this one. After a reload, a delivery that waits for a retry begins anew.
+    /// Replaces a running flush. Its attempts and backoffs continue, and later attempts use the alerts of
+    /// this flush. After a reload, a delivery that waits for a retry starts over.
     mutating func takeOver(_ running: Flush) {
         number = running.number
         deliveries = running.deliveries
-        // A flush for one integration cannot begin the others anew, and leaves that to the next.
+        // A flush for one integration cannot restart the other deliveries, and leaves that to the next flush.
         predatesReload = running.predatesReload && called != nil
         for i in deliveries.indices {
             deliveries[i].role = .former
@@ -209,7 +210,7 @@ struct Flush: Sendable {
 
     /// Adds a delivery for each integration of a receiver that the flush is for. One that was taken over and
     /// is still busy goes on in its new role.
-    /// Returns: the positions of those whose stages are to run now.
+    /// - Returns: The indices of the deliveries whose stages must run now.
     mutating func address(_ recipient: FlushPlan.Recipient, at now: SteadyTime) -> [Int] {
         let (receiver, earlier) = (recipient.receiver, deliveries.indices)
         return receiver.integrations.compactMap { integration in

@@ -26,7 +26,7 @@ enum FlushPlan: Sendable {
     /// One for each alert of the snapshot, or nil if the group is not watched.
     var marks: [AlertMarks]? { if case .onCall(_, let marks) = self { marks } else { nil } }
 
-    /// Why a receiver takes part. The role of its integrations with `after` does not tell.
+    /// Why a receiver is notified. This can differ from the role of its integrations with `after`.
     func role(of receiver: Receiver) -> Delivery.Role? {
         guard case .onCall(let recipients, _) = self else { return .own }
         return recipients.first { $0.receiver.name.sameBytes(as: receiver.name) }?.role
@@ -37,7 +37,7 @@ enum FlushPlan: Sendable {
         return recipients.first { $0.receiver.name.sameBytes(as: receiver.name) }?.sparing ?? Sparing()
     }
 
-    /// Who has acknowledged the alert at a position of the snapshot; nil: nobody.
+    /// Who has acknowledged the alert at an index of the snapshot, or nil if nobody has.
     func acknowledgedBy(_ position: Int) -> String? {
         switch self {
         case .ordinary: nil
@@ -47,7 +47,7 @@ enum FlushPlan: Sendable {
 }
 
 extension Flush {
-    /// Adds the deliveries of its plan. Returns: the positions of those whose stages are to run now.
+    /// Adds the deliveries of the flush's plan, and returns the indices of those whose stages must run now.
     mutating func addressRecipients(_ tables: Tables, at now: SteadyTime) -> [Int] {
         switch plan {
         case .ordinary:

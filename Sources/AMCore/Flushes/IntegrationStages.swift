@@ -28,7 +28,8 @@ extension Alertmanager {
         return .drop
     }
 
-    /// Delays a delivery once while its integration has too many attempts under way. A queue limits them by itself.
+    /// Delays a delivery once while its integration has too many attempts in flight. Integrations with a
+    /// queue are exempt, because the queue limits their attempts.
     mutating func waitInBacklog(_ flush: inout Flush, _ i: Int) -> StageResult {
         let id = flush.deliveries[i].id
         guard !flush.deliveries[i].wasInBacklog, backlog.isFull(id), queues.index(of: id) == nil,
@@ -39,7 +40,8 @@ extension Alertmanager {
         return .wait(until: nil)
     }
 
-    /// Leaves a delivery in the queue of its destination, unless that admits it. What is only logged never waits.
+    /// Leaves a delivery in the queue of its destination, unless the queue lets it go now. A delivery that
+    /// only writes a log entry never waits.
     mutating func waitInQueue(_ flush: inout Flush, _ i: Int) -> StageResult {
         guard !queues.all.isEmpty, queues.index(of: flush.deliveries[i].id) != nil,
             !flush.sentPositions(of: i).isEmpty
@@ -93,7 +95,7 @@ extension Flush {
         deliveries[i].hasPagingAlert && deliveries[i].role == .own && tables.route(of: group).keepsTime
     }
 
-    /// The alerts of a delivery with their current texts.
+    /// The alerts of a delivery with their current annotations.
     fileprivate func currentAlerts(of i: Int, among positions: [Int], _ tables: Tables) -> Delivery.SentAlerts
     {
         let all = alerts(of: i)

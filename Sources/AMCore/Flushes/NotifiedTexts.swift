@@ -2,8 +2,8 @@ internal import AMBytes
 
 /// The labels and details of the alerts of one notification, without a reference to the table of labels.
 ///
-/// The alerts of a group share most labels, so one that the alert before has at the same position is stored
-/// once. Details are those of the table, whose blocks never change.
+/// The alerts of a group share most labels, so a label is stored only once if the previous alert has it at
+/// the same index. Details are shared with the alert table, whose buffers are immutable.
 final class NotifiedTexts: EncodedAlerts {
     private typealias Bytes = UnsafeRawBufferPointer
 
@@ -16,10 +16,10 @@ final class NotifiedTexts: EncodedAlerts {
     private let entries: [Entry]
     /// For each label of each alert: where it begins in `bytes`.
     private let places: [UInt32]
-    /// Names alternate with values, encoded like the texts of an `AlertBody`.
+    /// Names alternate with values, encoded like the strings of an `AlertBody`.
     private let bytes: [UInt8]
 
-    /// - Parameter content: That of the alert with an index below `count`.
+    /// - Parameter content: Returns the content of the alert at an index below `count`.
     init(count: Int, _ texts: borrowing LabelTexts, content: (Int) -> AlertContent) {
         var entries: [Entry] = []
         var places: [UInt32] = []
@@ -88,8 +88,8 @@ final class NotifiedTexts: EncodedAlerts {
 }
 
 extension NotifiedAlert {
-    /// Alerts of a flush with their current texts, for a notification.
-    /// - Parameter author: Who holds the alert at a position; nil: nobody.
+    /// Returns alerts of a flush with their current annotations, for a notification.
+    /// - Parameter author: Returns who has acknowledged the alert at an index, or nil if nobody has.
     static func list(
         _ positions: [Int], of alerts: [Flush.FlushAlert], _ tables: Tables,
         author: (Int) -> String? = { _ in nil }

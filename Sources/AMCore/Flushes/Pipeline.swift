@@ -4,7 +4,7 @@ internal import AMText
 enum StageResult {
     /// Continue with the next stage.
     case pass
-    /// Try this stage again at this time, or (nil) when an event releases the flush.
+    /// Run this stage again at this time or, if it is nil, when an event resumes the flush.
     case wait(until: SteadyTime?)
     /// There is nothing left to send. This counts as a success.
     case drop
@@ -16,7 +16,8 @@ enum StageResult {
 
 /// A stage that a flush passes as a whole.
 struct GroupStage {
-    /// Why it removes alerts; nil: it removes none. Such a stage is skipped when no alert is left.
+    /// Why the stage removes alerts, or nil if it removes none. A stage that removes alerts is skipped when
+    /// none is left.
     var suppresses: Counters.Suppression?
     let run: @Sendable (inout Alertmanager, inout Flush) -> StageResult
 

@@ -75,7 +75,8 @@ extension AlertmanagerView {
                 UInt32($0)
             }
         }
-        // No source has a value that the table lacks, and no rule compares a name that it lacks.
+        // A value that the label table lacks equals no source's value, and no rule compares a name that the
+        // table lacks.
         let elements = set.labels.compactMap { label -> UInt64? in
             guard
                 let name = (0..<labels.names.count).first(where: {

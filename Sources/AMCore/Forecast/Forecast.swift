@@ -45,7 +45,7 @@ package struct Forecast: Sendable {
 package struct Forecaster: Sendable {
     /// How far a forecast looks beyond one `repeat_interval`.
     static let horizon = GoDuration.hours(8 * 24)
-    /// The max number of moments at which a forecast runs the engine.
+    /// The maximum number of points in time at which a forecast runs the engine.
     static let maxRounds = 100
 
     private let view: AlertmanagerView

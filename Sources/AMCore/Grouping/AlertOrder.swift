@@ -3,12 +3,13 @@
 struct AlertOrder {
     /// A label with the start of its value, which decides most comparisons.
     fileprivate struct Value {
-        /// The first eight bytes, big-endian. No UTF-8 text has the default, so a missing label sorts last.
+        /// The first eight bytes, big-endian. The default is not valid UTF-8, and makes a missing label sort
+        /// last.
         var head = UInt64.max
         var label = LabelID.max
     }
 
-    /// What most alerts can be sorted by without reading them again.
+    /// A sort key that decides most comparisons without reading the alert again.
     struct Key {
         fileprivate var job: Value
         fileprivate var instance: Value
@@ -16,7 +17,7 @@ struct AlertOrder {
     }
 
     let texts: LabelTexts
-    /// The numbers of the two names; nil: no label has it.
+    /// The IDs of the two label names. Nil if no label has that name.
     let job: UInt32?
     let instance: UInt32?
 
@@ -36,7 +37,7 @@ struct AlertOrder {
         Key(job: value(job, in: labels), instance: value(instance, in: labels), slot: slot)
     }
 
-    /// - Parameter labels: Those of the alert in a slot.
+    /// - Parameter labels: Returns the labels of the alert in a slot.
     func sort(_ keys: inout [Key], labels: (AlertSlot) -> LabelRun) {
         keys.sort { a, b in
             if a.job.label != b.job.label { return isBefore(a.job, b.job) }

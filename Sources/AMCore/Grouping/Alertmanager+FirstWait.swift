@@ -1,9 +1,10 @@
 internal import AMText
 
-/// After a start or a reload, the timer of every group begins as that of a new group. Alertmanager makes its groups
-/// anew then, so a timer that simply went on could page a whole `group_interval` later than it does.
+/// After a restart or a reload, every group's timer starts as if the group were new. Alertmanager recreates
+/// its groups then, so a timer that simply continued could page a whole `group_interval` later than
+/// Alertmanager does.
 extension Alertmanager {
-    /// How long a new group waits. An alert that is older than `group_wait` has already waited, at its client.
+    /// How long a new group waits. An alert that is older than `group_wait` is not delayed further.
     func firstWait(of group: GroupIndex, forAlertSince startsAt: Timestamp) -> GoDuration {
         let wait = tables.routes.entries[tables.groups[group].route].route.groupWait
         return startsAt + wait < now.wall ? .zero : wait
@@ -13,7 +14,7 @@ extension Alertmanager {
     mutating func restartTimersAfterReload() {
         for group in tables.groups.slots.indices {
             guard let state = tables.groups.slots[group] else { continue }
-            // A notification that is under way or has failed has had its wait.
+            // A notification that is in flight or has failed has already waited.
             var wait = state.flush != nil || state.hasFailed ? .zero : tables.route(of: group).route.groupWait
             for slot in state.alerts where wait > .zero {
                 wait = firstWait(of: group, forAlertSince: tables.alerts[slot].times.startsAt)
@@ -22,15 +23,15 @@ extension Alertmanager {
         }
     }
 
-    /// Call when an alert joins a group, or a sender posts it to this node. After a start the timer counts from the
-    /// group's first post, because a Prometheus that has restarted too is silent for minutes.
+    /// Call when an alert joins a group, or a sender posts it to this node. After a restart the timer counts
+    /// from the group's first update, because a Prometheus that has restarted too is silent for minutes.
     /// - Parameter startsAt: As posted. Alertmanager has forgotten the earlier start that merging keeps here.
     mutating func restartTimerAtFirstPost(of slot: AlertSlot, startsAt: Timestamp, in group: GroupIndex) {
         guard tables.groups[group].awaitsFirstPost, tables.isKnownWithoutJournal(slot, at: now.wall) else {
             return
         }
         tables.groups[group].awaitsFirstPost = false
-        // The other alerts of the sender's evaluation arrive meanwhile.
+        // The minimum wait lets the other alerts of the same rule evaluation arrive.
         restartTimer(
             of: group, in: max(firstWait(of: group, forAlertSince: startsAt), options.limits.reviewDelay))
         writeGroup(group)
@@ -53,8 +54,9 @@ extension Alertmanager {
         return now.steady < firstWaitEnd ? min(interval, firstWaitEnd - now.steady) : interval
     }
 
-    /// Whether the first wait has ended while an earlier flush still runs. That may be retrying a restored
-    /// notification to a broken integration, which must not keep a new alert from the others.
+    /// Whether the first wait has ended while an earlier flush still runs. That flush may be retrying a
+    /// restored notification to a broken integration, which must not delay a new alert for the other
+    /// integrations.
     func flushOutlastsFirstWait(of group: GroupIndex) -> Bool {
         guard let flush = tables.flush(of: group), !flush.awaitsCluster else { return false }
         // A flush that waits for the nodes before this one is not replaced, or the new alert would skip that wait.
@@ -64,7 +66,7 @@ extension Alertmanager {
         return flush.startedAt.steady < end && end <= now.steady
     }
 
-    /// A flush that is due sooner takes place as well.
+    /// Flushes the group after `wait`. A flush that is due sooner still happens too.
     private mutating func restartTimer(of group: GroupIndex, in wait: GoDuration) {
         tables.groups[group].firstWaitEnd = now.steady + wait
         if tables.groups[group].dueAt > now.steady + wait || tables.groups[group].isOverdue {
@@ -74,9 +76,9 @@ extension Alertmanager {
 }
 
 extension Tables {
-    /// Whether a group is past its `group_wait` and has an alert to notify of, and an integration has yet to get
-    /// its first notification. A start with a new configuration can cause that. It is then flushed without
-    /// waiting for a post, because some senders post only once.
+    /// Whether a group is past its `group_wait` and has an alert to report, but an integration has not had
+    /// its first notification. A restart with a new configuration can cause that. The group is then flushed
+    /// without waiting for an update, because some senders post only once.
     func lacksFirstNotification(_ index: GroupIndex, at now: Timestamp) -> Bool {
         let (group, own) = (groups[index], ownRecipient(of: route(of: index), at: now))
         guard group.wasFlushed else { return false }
@@ -89,8 +91,8 @@ extension Tables {
             && group.alerts.contains { !isResolved($0, at: now) && !isSuppressed($0, at: now) }
     }
 
-    /// Whether an Alertmanager in the place of this node would have an alert in its groups: it was posted since the
-    /// start, and is not unconfirmed.
+    /// Whether Alertmanager, which stores no alerts, would have this alert in its groups: it was posted since
+    /// startup, and is not unconfirmed.
     func isKnownWithoutJournal(_ slot: AlertSlot, at now: Timestamp) -> Bool {
         hearing.startedAt <= alerts.times(of: slot).updatedAt && life(of: slot, at: now) != .unconfirmed
     }

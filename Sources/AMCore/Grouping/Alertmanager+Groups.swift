@@ -54,8 +54,8 @@ extension Alertmanager {
             at: due)
     }
 
-    /// Begins a flush when a group's timer fires. While another flush runs, it records that the group is
-    /// overdue, unless the new one is urgent or the running one gives way.
+    /// Begins a flush when a group's timer fires. If another flush is running, only marks the group as
+    /// overdue, unless the new flush is urgent or the running one can be replaced.
     mutating func groupIsDue(_ index: GroupIndex, _ timer: TimerQueue.Item, hasWaited: Bool) {
         let group = tables.groups[index]
         if tables.flush(of: index)?.givesWay == false, !onCall.isUrgent(group: index),
@@ -83,8 +83,8 @@ extension Alertmanager {
 
     func row(of index: GroupIndex, labels texts: LabelSet? = nil) -> GroupRow {
         let group = tables.groups[index]
-        // Queues are not stored. A flush that was under way begins again after a start, and enters them anew.
-        // So does one that failed, because the start may have mended its receiver.
+        // Queues are not stored. A flush that was running or queued is repeated after a restart, and enters
+        // the queues again. So is a failed flush, because the restart may have fixed its receiver.
         let isFlushing = group.flush != nil || !group.queued.isEmpty || group.hasFailed
         let row = GroupRow(
             number: group.number, route: tables.routes.entries[group.route].identity,

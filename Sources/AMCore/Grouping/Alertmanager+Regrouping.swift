@@ -6,7 +6,8 @@ struct Regrouping {
     /// One step of one alert.
     struct Move {
         var slot: AlertSlot
-        /// The route whose group it joins; nil: it leaves the groups of routes that it no longer matches.
+        /// The route whose group the alert joins. If nil, it leaves the groups of routes that it no longer
+        /// matches.
         var route: Int?
     }
     /// The moves of an alert are adjacent.

@@ -31,9 +31,10 @@ package struct Group: Sendable {
     package var hasFailed = false
     /// Whether the next post restarts its timer, because Alertmanager would make a new group for it.
     var awaitsFirstPost = false
-    /// When the wait of a restarted timer ends. It is flushed then, even if the stored timer has just flushed it.
+    /// When the `group_wait` of a restarted timer ends. The group is flushed then, even if its restored timer
+    /// has just flushed it.
     var firstWaitEnd = SteadyTime(nanoseconds: .min)
-    /// Zero: it was restored from the journal.
+    /// Zero if the group was restored from the journal.
     var createdAt = Timestamp.zero
     /// The integrations in whose queues it waits. Without duplicates.
     package var queued: [IntegrationID] = []
@@ -42,14 +43,15 @@ package struct Group: Sendable {
     /// The hash of its key, set at its first flush. The notification log keeps the entries of existing
     /// groups.
     package var keyHash: UInt64 = 0
-    /// The hash of the row that the journal has; 0: not known.
+    /// The hash of the group's row in the journal, or 0 if unknown.
     var writtenHash = 0
-    /// Integrations that failed to notify about firing alerts, have sent nothing since, and want to report
-    /// these alerts later (`notifyMissed`), and those that wait for their pause to report them. Without
-    /// duplicates.
+    /// Integrations that must report resolved alerts that they never reported as firing: those with
+    /// `notifyMissed` that failed and have sent nothing since, and those whose notification waits in a queue.
+    /// Without duplicates.
     package var missed: [IntegrationID] = []
-    /// The integrations whose failed attempts reached some recipients, each with the time of its log entry
-    /// then; zero: it had none. Until there is a newer entry, the log does not say what they know.
+    /// The integrations whose failed attempts reached some recipients, each with the timestamp of its log
+    /// entry at that time, or zero if it had none. Until there is a newer entry, the log does not say what
+    /// they know.
     var partlyNotified: [LogKey: Timestamp] = [:]
     /// The last results of its integrations. Without duplicates.
     package var lastNotifications: [LastNotification] = []

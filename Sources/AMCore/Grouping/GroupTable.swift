@@ -1,6 +1,6 @@
 /// All groups by index, found by route and labels.
 package struct GroupTable: Sendable {
-    /// Views copy it. nil: a free index.
+    /// The storage, which views copy. A free index is nil.
     package internal(set) var slots: Chunked<GroupIndex, Group?> = Chunked()
     package private(set) var count = 0
     private var free: [GroupIndex] = []
@@ -26,13 +26,14 @@ package struct GroupTable: Sendable {
         }.map(GroupIndex.init(rawValue:))
     }
 
-    /// The group at an index. Fault: if the index is free.
+    /// The group at an index.
+    /// - Precondition: The index is not free.
     package subscript(_ group: GroupIndex) -> Group {
         @inline(always) _read { yield slots[taken: group] }
         _modify { yield &slots[taken: group] }
     }
 
-    /// Adds a group that is not in the table. Returns: its index.
+    /// Adds a group that is not in the table, and returns its index.
     package mutating func insert(_ group: Group) -> GroupIndex {
         let groupIndex: GroupIndex
         if let reused = free.popLast() {

@@ -1,12 +1,12 @@
 package import AMText
 
-/// The last results of one integration for a group. They show why a notification was sent or not. It is kept
-/// in memory only; after a start it contains what the notification log says.
+/// The last results of one integration for a group, which show why a notification was sent or not. They are
+/// kept in memory only, and rebuilt from the notification log after a restart.
 package struct LastNotification: Sendable, Hashable {
     /// A notification that arrived.
     package struct Success: Sendable, Hashable {
         package var at: Timestamp
-        /// Why it was sent; nil: it is known only from a log entry without a reason.
+        /// Why it was sent, or nil if it is known only from a log entry without a reason.
         package var reason: NotifyReason?
         /// How many firing alerts it reported.
         package var firing: Int
@@ -20,13 +20,13 @@ package struct LastNotification: Sendable, Hashable {
         package var text: String
         /// The first of the attempts that have failed in a row.
         package var since: Timestamp
-        /// Whether it is a call that nobody took. Then nothing is broken.
+        /// Whether it is a phone call that nobody answered, which is not a malfunction.
         package var isUnanswered = false
     }
 
-    /// Its receiver is a participant or a step's if the route has such.
+    /// The integration. It may belong to an on-call participant or an escalation step of the route.
     package var integration: IntegrationID
-    /// The last notification; nil: none for this group yet.
+    /// The last successful notification for this group, if any.
     package var success: Success?
     /// The last attempt, if it failed.
     package var failure: Failure?
@@ -34,11 +34,11 @@ package struct LastNotification: Sendable, Hashable {
 
 /// A group remembers how its notifications ended.
 extension Group {
-    /// The limit on how much of a failure's text is kept. Unit: characters.
+    /// The maximum length of a stored error message, in characters.
     private static var failureLength: Int { 500 }
 
     mutating func setLastSuccess(of flush: borrowing Flush, _ i: Int, at now: Timestamp) {
-        // The next repeat is not counted from such a notice.
+        // `repeat_interval` does not count from a silence notice.
         guard flush.deliveries[i].reason != .silenced else {
             return change(flush.deliveries[i].id) { $0.failure = nil }
         }
@@ -121,7 +121,7 @@ extension NotificationLog {
 }
 
 extension LastNotification.Success {
-    /// nil: the entry only records an end that the integration does not report.
+    /// Returns nil if the entry only records resolutions that the integration does not report.
     fileprivate init?(_ entry: LogEntry, of integration: IntegrationRef) {
         let resolved = integration.sendResolved ? entry.resolved.count : 0
         guard entry.firing.count + resolved > 0 else { return nil }

@@ -11,6 +11,7 @@ struct TimerQueue: Sendable {
         case retry(flush: UInt64, delivery: Int, attempt: Int)
         /// The deadline of a flush.
         case deadline(flush: UInt64)
+        /// Replace a running flush with one that sees the current state of the group.
         case renewal(flush: UInt64)
         /// Look at a watched group between its flushes.
         case reviewGroup(index: GroupIndex)
@@ -18,7 +19,7 @@ struct TimerQueue: Sendable {
         case reviewSilence(number: SilenceNumber)
         /// Send the next message of a queue.
         case queue(index: Int)
-        /// Look at a delivery whose attempt was answered with "too fast".
+        /// Check a delivery whose attempt was rate limited.
         case throttled(flush: UInt64, delivery: Int, attempt: Int)
         /// Write postponed refreshes.
         case writeRefreshes
@@ -50,7 +51,7 @@ struct TimerQueue: Sendable {
     mutating func next(due now: SteadyTime) -> Item? { items.next(upTo: now)?.element }
 
     /// Whether most entries must be outdated.
-    /// - Parameter living: how many timers are in use.
+    /// - Parameter living: How many timers are in use.
     func needsCleanup(living: Int) -> Bool { count > 2 * max(living, keptLast) + Self.alwaysKept }
 
     mutating func removeOutdated(_ isCurrent: (Item) -> Bool) {

@@ -2,7 +2,7 @@ internal import AMText
 
 /// Passes inputs to the heartbeats and performs their actions.
 extension Alertmanager {
-    /// Takes a beat of the API. It counts even if the journal cannot write, or a full disk would page.
+    /// Records a beat from the API. It counts even if the journal cannot write, or a full disk would page.
     mutating func recordBeat(_ name: String, _ request: RequestID) {
         guard let actions = heartbeats.beat(name, tables, at: now) else {
             return out.effects.append(.reply(request, .notFound))
@@ -11,7 +11,7 @@ extension Alertmanager {
         pending.add(.confirmBeat(request))
     }
 
-    /// Answers a beat that no longer waits for the disk.
+    /// Responds to a beat that no longer waits for the disk.
     mutating func confirmBeat(_ request: RequestID) {
         let refusal = journalFailure.map {
             Reply.unavailable("the beat counts, but a restart would lose it: the journal cannot write: \($0)")

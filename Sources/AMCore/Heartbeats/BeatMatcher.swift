@@ -18,7 +18,7 @@ struct BeatMatcher: Sendable {
     /// The heartbeats whose matchers list no values. They are tried with every alert.
     private var others: [Int] = []
 
-    /// nil: no heartbeat has matchers.
+    /// Returns nil if no heartbeat has matchers.
     init?(_ heartbeats: [Heartbeat]) {
         lists = heartbeats.map(\.matchers)
         if lists.allSatisfy(\.isEmpty) { return nil }
@@ -80,6 +80,6 @@ struct BeatMatcher: Sendable {
 }
 
 extension Matcher {
-    /// The only values that it accepts; nil: they cannot be listed.
+    /// The only values that it accepts, or nil if they cannot be listed.
     fileprivate var requiredValues: [String]? { op == .equal || op == .regexp ? listedValues : nil }
 }

@@ -16,7 +16,7 @@ extension Heartbeat {
             for: .awaited(heartbeat: name, since: since), at: moment, life: life(limits))
     }
 
-    /// The start that the log knows.
+    /// Since when the first beat has been awaited, according to the log.
     func loggedStart(_ tables: Tables) -> Timestamp? {
         if case .awaited(_, let since) = tables.notificationLog.record(.awaited(name)) { since } else { nil }
     }

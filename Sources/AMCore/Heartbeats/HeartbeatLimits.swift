@@ -4,7 +4,7 @@ package import AMText
 package struct HeartbeatLimits: Sendable {
     /// Beats that follow each other more closely than this make one log entry.
     package var beatSpacing: GoDuration = .seconds(1)
-    /// For how long nodes keep and pass on the last beat, at the least.
+    /// The minimum time for which nodes keep and share the last beat.
     package var entryLife: GoDuration = .hours(365 * 24)
     /// How often the alert is posted, and how far ahead it ends.
     /// Source: Prometheus, rules/alerting.go.

@@ -3,13 +3,13 @@ package import AMText
 /// What one node knows of one heartbeat, and the rules by which it raises and resolves the alert.
 package struct HeartbeatWatch: Sendable {
     package private(set) var heartbeat: Heartbeat
-    /// The last beat; nil: there has been none.
+    /// The time of the last beat, if any.
     package private(set) var lastSeen: Timestamp?
     /// When to look at it again.
     var reviewAt: SteadyTime
-    /// When a receiver was last told that the alert fires, if this node has started without that alert.
+    /// When a receiver was last notified that the alert fires, if this node has started without that alert.
     var notifiedAt: Timestamp?
-    /// When a peer last told a receiver that the alert fires.
+    /// When a peer last notified a receiver that the alert fires.
     var reportedAt: Timestamp?
 
     private var fingerprint: Fingerprint
@@ -19,7 +19,7 @@ package struct HeartbeatWatch: Sendable {
     private var loggedAt: Timestamp?
     /// When this node last wrote a beat.
     private var wroteAt: SteadyTime?
-    /// When this node is to post the alert again; nil: it has not raised it.
+    /// When this node must post the alert again, or nil if it has not raised it.
     private var renewAt: SteadyTime?
     /// When its matchers were set, or a peer ended its alert.
     private var expectedSince: SteadyTime
@@ -32,12 +32,12 @@ package struct HeartbeatWatch: Sendable {
         reviewAt = now.steady
     }
 
-    /// From when it is missing, unless a beat comes.
+    /// When the heartbeat counts as missing, unless a beat arrives.
     package var deadline: Timestamp { (lastSeen ?? awaitedSince) + heartbeat.timeout }
 
     package func isMissing(at moment: Timestamp) -> Bool { deadline <= moment }
 
-    /// Takes a beat that was sent to this node.
+    /// Records a beat that was sent to this node.
     mutating func beat(_ tables: Tables, at now: Now, _ limits: Limits) -> [HeartbeatAction] {
         let spacing = limits.heartbeats.beatSpacing
         if let wroteAt, now.steady - wroteAt < spacing { return [] }
@@ -48,7 +48,7 @@ package struct HeartbeatWatch: Sendable {
         return [.record(heartbeat.beatEntry(tables, at: now.wall, limits.heartbeats))]
     }
 
-    /// Takes the entry of the same name in a new configuration.
+    /// Switches to the heartbeat of the same name in a new configuration.
     mutating func replace(by new: Heartbeat, _ tables: Tables, at now: Now) -> [HeartbeatAction] {
         guard new != heartbeat else { return [] }
         let actions = new.alertLabels == heartbeat.alertLabels ? [] : resolve(tables, at: now.wall)
@@ -60,7 +60,7 @@ package struct HeartbeatWatch: Sendable {
         return actions
     }
 
-    /// Ends the alert, if it fires.
+    /// Resolves the alert, if it fires.
     func resolve(_ tables: Tables, at moment: Timestamp) -> [HeartbeatAction] {
         guard let times = alertTimes(tables), tables.hearing.life(of: times, at: moment) != .resolved else {
             return []
@@ -79,7 +79,7 @@ package struct HeartbeatWatch: Sendable {
         guard isMissing(at: now.wall) else {
             reviewAt = now.steady + min(deadline - now.wall, limits.longestReviewPause)
             if hasBeatSinceNotification {
-                // Unless it is resolved, the next alert would pass for a repetition.
+                // Resolve it at the receiver, or the next alert would look like a repeat.
                 return [post(from: now.wall, until: now.wall)]
             }
             // A peer's clock or timeout may differ, so its alert is ended only for a beat that came after it.
@@ -93,12 +93,12 @@ package struct HeartbeatWatch: Sendable {
     private mutating func readBeat(_ tables: Tables, at moment: Timestamp, _ limits: Limits) {
         guard let logged = tables.notificationLog[heartbeat.beatKey]?.timestamp else { return }
         if logged != loggedAt { (loggedAt, lastSeen) = (logged, logged) }
-        // A wrong clock must not put off the alert, so a beat of the future counts from now.
+        // A wrong clock must not postpone the alert, so a beat dated in the future counts from now.
         if let seen = lastSeen, seen > moment + limits.clockSkew { lastSeen = moment }
     }
 
-    /// Until the first beat, keeps the earliest start in the log. A node that came back empty and found no
-    /// peer has written a later one.
+    /// Until the first beat, keeps the earliest `awaitedSince` in the log. A node that restarted without a
+    /// journal and found no peer may have written a later one.
     private mutating func agreeOnStart(
         isInformed: Bool, _ tables: Tables, at moment: Timestamp, _ limits: Limits
     ) -> [HeartbeatAction] {
@@ -132,7 +132,8 @@ package struct HeartbeatWatch: Sendable {
         renewAt = now.steady + limits.heartbeats.resend
         reviewAt = min(reviewAt, now.steady + limits.heartbeats.resend)
         let raised = post(from: deadline, until: now.wall + limits.heartbeats.alertLife)
-        // This node has missed the end of an earlier alert, whose start would otherwise stay.
+        // If a beat came after the firing alert began, this node has missed its resolution. Resolve it first,
+        // or the new alert would keep its start.
         guard let firing, let end = beat(after: firing) else { return [raised] }
         return [post(from: firing.startsAt, until: end), raised]
     }

@@ -8,14 +8,14 @@ enum HeartbeatAction: Sendable {
     case post(PlainAlert)
 }
 
-/// The heartbeats of the configuration. What must outlast the process is in the notification log.
+/// The configured heartbeats. State that must survive a restart is in the notification log.
 ///
-/// Beats, entries of peers and reloads only make a review due. It follows all inputs of the turn, so that it
-/// never decides on a half of a peer's state.
+/// Beats, entries from peers and reloads only schedule a review. The review runs after all inputs of the
+/// turn, so that it never sees a partly merged peer state.
 struct Heartbeats: Sendable {
     /// In the order of the configuration.
     private(set) var watches: [HeartbeatWatch] = []
-    /// When the next review is due; nil: there are no heartbeats.
+    /// When the next review is due, or nil if there are no heartbeats.
     private(set) var wakeAt: SteadyTime?
     private var positions: [String: Int] = [:]
     /// By the hash that the notification log has for their alerts.
@@ -44,7 +44,7 @@ struct Heartbeats: Sendable {
     /// The hashes of the group keys whose log entries must stay, however old they are.
     var keyHashes: [UInt64] { watches.map { TextHash.of($0.heartbeat.groupKey) } }
 
-    /// Takes the heartbeats of a new configuration.
+    /// Switches to the heartbeats of a new configuration.
     mutating func reload(_ tables: Tables, at now: Now) -> [HeartbeatAction] {
         let names = Set(tables.settings.heartbeats.map(\.name))
         var actions = watches.filter { !names.contains($0.heartbeat.name) }
@@ -58,12 +58,12 @@ struct Heartbeats: Sendable {
         return actions
     }
 
-    /// Takes a beat. Returns: nil if no heartbeat has this name.
+    /// Records a beat. Returns nil if no heartbeat has this name.
     mutating func beat(_ name: String, _ tables: Tables, at now: Now) -> [HeartbeatAction]? {
         positions[name].map { beat(position: $0, tables, at: now) }
     }
 
-    /// Takes the beats among the alerts that a sender has posted.
+    /// Records the beats among the alerts that a sender has posted.
     mutating func beats(in batch: AlertBatch, _ tables: Tables, at now: Now) -> [HeartbeatAction] {
         (matcher?.matching(batch, at: now.wall) ?? []).flatMap { beat(position: $0, tables, at: now) }
     }
@@ -99,8 +99,8 @@ struct Heartbeats: Sendable {
         return actions
     }
 
-    /// Finds the alerts that are open at a receiver. A node that came back empty knows them from nowhere
-    /// else, because no sender repeats them.
+    /// Finds the heartbeat alerts that are open at a receiver. A node that restarted without a journal has no
+    /// other source for them, because no sender repeats them.
     private mutating func readNotifications(_ tables: Tables) {
         hasReadNotifications = true
         guard !watches.isEmpty else { return }

@@ -5,7 +5,7 @@ struct Inbound: Sendable {
     var reserve: InboundReserve
     var eviction: InboundEviction
     var warnings = InboundWarnings()
-    /// The alerts without room in the pieces of a request so far.
+    /// For each request that arrives in pieces, how many alerts were rejected so far for lack of capacity.
     var refused: [RequestID: Int] = [:]
 
     init(_ limits: Limits) { (reserve, eviction) = (InboundReserve(limits.inbound), InboundEviction(limits)) }
@@ -28,7 +28,7 @@ extension Alertmanager {
         for (event, var posted) in zip(post.events, batch.alerts) {
             makeRoomForAlert()
             if let correction = sharing?.time.correction { posted.times.move(by: correction) }
-            // The server has set the end from `lasts`, so no resolve grace follows it.
+            // The server has set `endsAt` from `lasts`, so the resolve grace does not apply.
             posted.times.isTimeout = !posted.times.isEndedBySender
             let plan = InboundPlan(event, posted.fingerprint, of: post.webhook, tables, at: now.wall)
             if case .firing = plan.posted,
@@ -49,7 +49,8 @@ extension Alertmanager {
         pending.add(.effect(.reply(request, refused == 0 ? .done : .unavailable(refusal))))
     }
 
-    /// Whether an alert from the journal or from a peer is an inbound one, and finds room in their reserve.
+    /// Whether an alert from the journal or from a peer is an inbound alert that fits into the reserve. If
+    /// so, it is added to the reserve.
     mutating func sparesInbound(_ body: AlertBody, _ times: AlertTimes) -> Bool {
         tables.notificationLog.inboundCount > 0 && !times.isEndedBySender
             && tables.notificationLog.origin(of: body.fingerprint) != nil && inbound.reserve.admits(body)
@@ -66,7 +67,7 @@ extension Alertmanager {
         }
     }
 
-    /// Keeps the records within their limit, as far as the alerts of some are over.
+    /// Evicts records whose alerts are over, so that `needed` more fit within the limit if possible.
     mutating func evictInboundRecords(toFit needed: Int) {
         let keys = inbound.eviction.choose(toFit: needed, tables, at: now)
         tables.notificationLog.remove(keys)

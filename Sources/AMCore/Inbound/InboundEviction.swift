@@ -1,17 +1,19 @@
 internal import AMText
 
-/// Chooses the records of inbound webhooks that give way at their limit: the oldest of those whose alerts are over.
+/// Chooses the records of inbound webhooks to evict at their limit: the oldest of those whose alerts are
+/// over.
 struct InboundEviction: Sendable {
     private let limit: Int
     private let pause: GoDuration
     private var nextSearch = SteadyTime(nanoseconds: 0)
     private var endsSinceSearch = 0
-    /// The time of the newest record that has given way.
+    /// The timestamp of the newest evicted record.
     private var evictedUpTo = Timestamp.zero
 
     init(_ limits: Limits) { (limit, pause) = (limits.inbound.records, limits.overload.searchPause) }
 
-    /// Call when a post has ended an alert. A storm that recovers during the pause is worth another search.
+    /// Call when a request has resolved an alert. Many resolutions allow another search before the pause is
+    /// over.
     mutating func countEnd() { endsSinceSearch += 1 }
 
     /// The records to remove so that `needed` more fit. They free a tenth of the limit, so that searches are rare.
@@ -28,7 +30,8 @@ struct InboundEviction: Sendable {
         return chosen.map(\.key)
     }
 
-    /// Whether a record of a peer is like those that have given way. The peer offers it with each exchange of states.
+    /// Whether a peer's record would have been evicted here. The peer offers it again with each state
+    /// exchange.
     func excludes(_ entry: LogEntry, _ tables: Tables, at now: Timestamp) -> Bool {
         entry.timestamp <= evictedUpTo && entry.key.isInbound && tables.notificationLog[entry.key] == nil
             && Self.isOver(entry, tables, at: now)
@@ -41,7 +44,7 @@ struct InboundEviction: Sendable {
             case .inboundState(let state): state.firing
             default: []
             }
-        // One that has run out needs its record until its receivers have read "timed out".
+        // An expired alert needs its record until its receivers have been sent "timed out".
         return alerts.compactMap { tables.alerts.find($0) }.allSatisfy {
             tables.isResolved($0, at: now)
                 && (tables.alerts[$0].times.isEndedBySender || tables.alerts[$0].groups.isEmpty)

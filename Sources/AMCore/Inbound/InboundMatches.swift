@@ -2,19 +2,19 @@ internal import AMText
 
 /// Finds the firing alerts of an inbound webhook that an event is about.
 struct InboundMatches {
-    /// Labels whose value a recovery often changes. Any other label may tell two monitors apart.
+    /// Labels whose value a recovery often changes. Any other label may distinguish two monitors.
     private static let changing: Set = [
         "description", "level", "message", "priority", "reason", "severity", "state", "status", "summary",
         "urgency", "value",
     ]
-    /// The limit on the alerts that are compared with a recovery that has ended nothing.
+    /// The maximum number of alerts that are compared with a recovery that has resolved nothing.
     private static let mostCompared = 50
 
     let tables: Tables
     let webhook: String
     let now: Timestamp
 
-    /// Those that have exactly these values, and lack the labels whose value is empty.
+    /// Returns the firing alerts that have exactly these values, and lack the labels whose value is empty.
     func all(with identity: LabelSet) -> [AlertSlot] {
         let lists = identity.labels.filter { !$0.value.isEmpty }.map(slots)
         return (lists.min { $0.count < $1.count } ?? []).filter { slot in
@@ -22,7 +22,8 @@ struct InboundMatches {
         }
     }
 
-    /// One that differs only in labels that either lacks, or that describe a state.
+    /// Returns the labels of a firing alert that differs only in labels that one side lacks, or that describe
+    /// a state.
     func nearest(to labels: LabelSet) -> LabelSet? {
         let telling = labels.labels.filter { !$0.value.isEmpty && !Self.changing.contains($0.name) }
         let candidates = telling.map(slots).filter { !$0.isEmpty }.min { $0.count < $1.count } ?? []

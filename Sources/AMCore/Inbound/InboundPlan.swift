@@ -8,7 +8,7 @@ struct InboundPlan {
         case firing
         /// The alert with exactly the labels of the recovery ends, in this slot.
         case resolved(AlertSlot)
-        /// This node lacks that alert, but a peer or a receiver may take it for firing.
+        /// This node lacks that alert, but a peer or a receiver may consider it firing.
         case unknownResolved
         case nothing
     }

@@ -7,16 +7,16 @@ struct InboundOrigin: Sendable, Equatable {
     var eventTime: Timestamp?
 }
 
-/// The last event of one identity, as a `LogRecord`. With it a node that lacks an alert has its peers end it.
+/// The last event of one identity, as a `LogRecord`. It lets a node that lacks an alert have its peers
+/// resolve it.
 struct InboundState: Sendable, Equatable {
-    /// The maximum size of a record's labels, and the maximum number of alerts that it lists. Unit: bytes,
-    /// alerts.
+    /// The maximum size of a record's labels in bytes, and the maximum number of alerts that it lists.
     private static let most = (bytes: 2_048, firing: 100)
 
     var origin: InboundOrigin
     /// An empty value stands for a missing label.
     var identity: LabelSet
-    /// The alerts of the identity that go on firing; empty: the event is a recovery.
+    /// The alerts of the identity that keep firing. Empty if the event is a recovery.
     var firing: [Fingerprint]
 
     var fitsRecord: Bool {
@@ -34,7 +34,7 @@ extension InboundOrigin {
 }
 
 extension NotificationLog {
-    /// nil: no inbound webhook has posted the alert.
+    /// Returns the origin of an alert, or nil if no inbound webhook has posted it.
     func origin(of alert: Fingerprint) -> InboundOrigin? {
         guard inboundCount > 0, case .inboundAlert(_, let origin) = record(.inbound(alert)) else {
             return nil

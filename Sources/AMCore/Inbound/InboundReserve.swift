@@ -2,9 +2,10 @@ package import AMText
 
 /// The limits of inbound alerts in the engine.
 package struct InboundAlertLimits: Sendable {
-    /// The alerts that are taken beyond the limits on alerts, and kept by a safe start.
+    /// How many inbound alerts are accepted beyond the limits on alerts, and kept by a safe start.
     package var reserve = 2_000
-    /// The records in the notification log: one for each alert, and one for each identity.
+    /// The maximum number of records in the notification log. There is one for each alert, and one for each
+    /// identity.
     package var records = 20_000
     /// How long a record outlasts its alert or its recovery.
     package var recordLife: GoDuration = .hours(24)
@@ -12,7 +13,8 @@ package struct InboundAlertLimits: Sendable {
     package init() {}
 }
 
-/// Room for the inbound alerts that a guard against storms would drop. Those guards count on a sender that repeats.
+/// Reserved capacity for inbound alerts that the limits against alert storms would drop. Those limits assume
+/// that the sender repeats its alerts.
 struct InboundReserve: Sendable {
     private var left: Int
     private var weights: [Fingerprint: Int] = [:]
@@ -29,7 +31,7 @@ struct InboundReserve: Sendable {
 
     mutating func remove(_ alert: Fingerprint) { left += weights.removeValue(forKey: alert) ?? 0 }
 
-    /// Frees the room of the alerts whose end has been notified.
+    /// Frees the capacity of the alerts whose resolution has been notified.
     mutating func removeEnded(_ tables: Tables, at now: Timestamp) {
         // any order, each is decided by itself
         for alert in Array(weights.keys) {

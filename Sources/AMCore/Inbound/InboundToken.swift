@@ -12,7 +12,7 @@ package struct InboundToken: Sendable {
         text = keys.token(signing: Array(name.utf8), prefix: Self.prefix)
     }
 
-    /// The name in it, whether or not it is signed; nil: the text is no token.
+    /// The name in the token, without checking the signature. Nil if the token is malformed.
     package var claimedName: String? {
         // The last character has spare bits, and only the spelling that was handed out counts.
         guard let bytes = try? Base64.unpaddedURL.decode(text), Base64.unpaddedURL.encode(bytes) == text

@@ -1,6 +1,6 @@
 package import AMText
 
-/// What was doubtful in the posts that inbound webhooks have accepted, for the log and the status.
+/// Warnings about requests that inbound webhooks have accepted, for the log and the status.
 package struct InboundWarnings: Sendable {
     private struct Tally {
         var count = 0
@@ -14,7 +14,7 @@ package struct InboundWarnings: Sendable {
 
     private var tallies: [String: Tally] = [:]
 
-    /// Returns: a line for the log; nil: there were too many in this minute.
+    /// Records a warning, and returns its log line, or nil if there were too many in this minute.
     mutating func add(_ warning: String, of webhook: String, at now: SteadyTime) -> LogLine? {
         let text = InboundFault(warning).text
         tallies = recent(at: now)

@@ -19,9 +19,9 @@ package struct PageRequest: Sendable {
     }
 }
 
-/// Raises and ends manual pages. They do not pass `storeAlerts`, so they are no heartbeats.
+/// Raises and ends manual pages. They bypass `storeAlerts`, so they never count as beats.
 extension Alertmanager {
-    /// The checks are in the turn, so that they also hold for requests that arrive together.
+    /// Raises a manual page. The checks run in the turn, so that they also hold for concurrent requests.
     mutating func raise(_ page: PageRequest, _ request: RequestID) {
         let stored = StoredPage.all(in: tables.alerts.slots, tables.labels.texts)
         let id = page.labels[ManualPage.idLabel]
@@ -31,7 +31,7 @@ extension Alertmanager {
             }
             let alert = PlainAlert(
                 labels: page.labels, annotations: page.annotations, generatorURL: page.link)
-            // With an end that the server has chosen, no resolve grace follows it.
+            // The server chooses `endsAt`, so the resolve grace does not apply.
             var batch = AlertBatch(alerts: [alert], now: now.wall, resolveTimeout: ManualPage.lifetime)
             precondition(batch.errors.isEmpty, "a manual page is an invalid alert")
             batch.isOwn = true

@@ -12,7 +12,7 @@ struct LabelSearch {
     /// after the other so that these routes no longer match.
     /// - Parameters:
     ///   - path: The matchers of the route and of its parents.
-    ///   - attempts: The max number of calls of `isAccepted`.
+    ///   - attempts: The maximum number of calls of `isAccepted`.
     func labels(satisfying path: [Matcher], attempts: Int, where isAccepted: (LabelSet) -> Bool) -> LabelSet?
     {
         var first = fixed

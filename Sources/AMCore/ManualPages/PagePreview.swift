@@ -32,7 +32,7 @@ package struct PagePreview: Sendable {
 }
 
 extension AlertmanagerView {
-    /// Those of the matched routes that have the page's schedule as their receiver.
+    /// Returns the matched routes that have the page's schedule as their receiver.
     func routes(_ positions: [Int], ofPage labels: LabelSet) -> [Int] {
         positions.filter { routes.entries[$0].receiver.name == labels[ManualPage.scheduleLabel] }
     }

@@ -6,7 +6,7 @@ package struct PageRoute: Sendable {
         package let text: String
     }
 
-    /// The max number of label sets that are tried for one route, and for all routes.
+    /// The maximum number of label sets that are tried for one route, and for all routes.
     private static let maxAttempts = (perRoute: 200, total: 5_000)
 
     package let labels: LabelSet

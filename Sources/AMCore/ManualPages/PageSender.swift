@@ -8,7 +8,8 @@ package struct PageSender: Sendable {
     /// - Parameter identity: Distinguishes the sender from all others, such as `user:NAME`.
     package init(identity: String) { idPrefix = Self.hash(identity) + "-" }
 
-    /// The value of `ManualPage.idLabel`. A client can neither choose it, nor produce that of another sender's page.
+    /// The value of `ManualPage.idLabel`. A client can neither choose it, nor forge the ID of another
+    /// sender's page.
     package func pageID(forRequest requestID: String) -> String { idPrefix + Self.hash(requestID) }
 
     package func owns(_ page: StoredPage) -> Bool { page.id.hasPrefix(idPrefix) }

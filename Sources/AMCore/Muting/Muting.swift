@@ -1,13 +1,13 @@
 internal import AMText
 
 /// What the silences of an alert do to it at one time. Notifications, escalations, the API, events and traces
-/// all take their answer from here.
+/// all use this result.
 struct Muting: Sendable {
     /// Whether an ordinary silence mutes it.
     private(set) var isSilenced = false
-    /// The author of the acknowledgement that began last among those that hold it; nil: none does.
+    /// The author of the latest acknowledgement that holds the alert, if any.
     private(set) var acknowledgedBy: String?
-    /// When that acknowledgement began; zero: there is none.
+    /// When that acknowledgement began, or zero if there is none.
     private(set) var acknowledgedAt = Timestamp.zero
 
     /// Takes an active silence of the alert into account.

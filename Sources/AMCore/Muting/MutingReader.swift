@@ -4,9 +4,9 @@ package import AMText
 package struct MutingReader: Sendable {
     /// How a route is muted.
     package struct Muting: Sendable {
-        /// The names of the time intervals; empty: the route is not muted.
+        /// The names of the time intervals, or empty if the route is not muted.
         package var intervals: [String]
-        /// Nil: the route is not muted, or for more than a year.
+        /// When the mute ends. Nil if the route is not muted, or is muted for more than a year.
         package var until: Timestamp?
     }
 

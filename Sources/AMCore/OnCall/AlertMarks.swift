@@ -1,9 +1,10 @@
 internal import AMText
 
-/// What silences and acknowledgements, running and ended, mean for an alert. Times are zero for "never".
-/// They are the events' own, so that all nodes compare the same ones with the notification log.
+/// What active and ended silences and acknowledgements mean for an alert. Times are zero for "never". They
+/// are when the events happened, not when a node noticed them, so all nodes compare the same times with the
+/// notification log.
 struct AlertMarks: Sendable {
-    /// What the running ones do.
+    /// The effect of the active silences and acknowledgements.
     private(set) var muting = Muting()
     /// When its last acknowledgement ended; with `notify_when_unmuted`, its last silence too.
     var freedAt = Timestamp.zero
@@ -12,11 +13,11 @@ struct AlertMarks: Sendable {
     private(set) var sparesUntil = Timestamp.zero
     /// When that acknowledgement began, or nil while its end is not to be reported.
     var liftedSince: Timestamp?
-    /// When it began, if it is too new for an acknowledgement that matches it.
+    /// When the alert began, if it is too new for an acknowledgement that matches it.
     private(set) var returnedAt = Timestamp.zero
     /// Whether its resolved notification goes only to integrations at which it is open.
     var endsQuietly = false
-    /// When the latest of the running ones began.
+    /// When the latest active silence or acknowledgement began.
     private(set) var mutedAt = Timestamp.zero
     /// When one of its silences next begins or ends.
     private(set) var changesAt: Timestamp?

@@ -1,12 +1,12 @@
 internal import AMText
 
-/// An alert that is posted without a start gets one from the server: its end if it has one, otherwise the
-/// time of the post. Such a start says nothing about whether the alert is new.
+/// An alert that is posted without `startsAt` gets one from the server: its `endsAt` if it has one, otherwise
+/// the time of the request. Such a `startsAt` says nothing about whether the alert is new.
 extension AlertTimes {
     /// Whether the start was made up from the end, so that it lies ahead and moves with each post.
     var hasMovingStart: Bool { startsAt == endsAt }
 
-    /// Whether these times of a post have a start that the server made up.
+    /// Whether the server has filled in `startsAt` for these posted times.
     var hasMadeUpStart: Bool { hasMovingStart || isTimeout && startsAt == updatedAt }
 
     /// The start that is compared with acknowledgements.

@@ -40,7 +40,8 @@ extension Alertmanager {
         publish(silence, .updated)
     }
 
-    /// Like an acknowledgement, it is also taken while the journal cannot write.
+    /// Handles a request to escalate. Like an acknowledgement, it is accepted even while the journal cannot
+    /// write.
     mutating func escalate(_ asked: EscalationRequest, _ request: RequestID) {
         tellOnCall(.escalationRequested(asked, hasPeers: hasPeers))
         pending.add(.effect(.reply(request, .done)))
@@ -56,7 +57,7 @@ extension Alertmanager {
 
     private mutating func report(_ failure: String, of status: FinalStatus) {
         let (id, keyHash) = (IntegrationID(status.sent), TextHash.of(status.sent.groupKey))
-        // A person who does not answer is no fault that an alert about this server should report.
+        // An unanswered call is not a server failure, so it must not trigger alerts on the failure metric.
         if !status.isUnanswered { counters[id].failed[.other, default: 0] += 1 }
         for group in tables.groups.slots.indices where tables.groups.slots[group]?.keyHash == keyHash {
             tables.groups[group].setLastFailure(

@@ -1,6 +1,6 @@
 package import AMText
 
-/// What a press does, and what the person is told.
+/// What a button press does, and the message for the user.
 extension ButtonPress {
     package enum Decision: Sendable {
         /// There is nothing to submit.
@@ -9,7 +9,8 @@ extension ButtonPress {
         case submit(SilenceDraft)
     }
 
-    /// - Parameter sizeLimit: That of silences. Unit: bytes; 0: none.
+    /// Decides what the press does.
+    /// - Parameter sizeLimit: The maximum size of a silence in bytes, or 0 for no limit.
     package func decide(in view: AlertmanagerView, at now: Timestamp, sizeLimit: Int = 0) -> Decision {
         do throws(PressResult) {
             return decide(about: try alerts(in: view, at: now), view.settings, at: now, sizeLimit: sizeLimit)
@@ -18,7 +19,8 @@ extension ButtonPress {
         }
     }
 
-    /// The alerts of its token. Throws: the answer, if the token is not usable.
+    /// Returns the alerts of the press's token.
+    /// - Throws: The result for the user, if the token is not usable.
     package func alerts(in view: AlertmanagerView, at now: Timestamp) throws(PressResult) -> LinkedAlerts {
         if token == Self.testToken { throw PressResult(.tested, .tested) }
         guard let link = view.settings.ackKeys?.link(from: token) else {
@@ -45,7 +47,8 @@ extension ButtonPress {
         return .submit(draft)
     }
 
-    /// A token names no entry, so the receiver's first one of this kind with a button decides.
+    /// A token does not identify an integration, so this uses the receiver's first integration of this kind
+    /// with a button.
     private func duration(for receiver: String, _ settings: Settings) -> GoDuration {
         let entries = settings.receivers.first { $0.name.sameBytes(as: receiver) }?.integrations ?? []
         let ofKind = entries.filter { $0.kind == channel.integration }

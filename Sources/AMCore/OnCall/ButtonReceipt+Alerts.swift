@@ -8,7 +8,7 @@ extension ButtonReceipt {
         package let isCurrent: Bool
     }
 
-    /// Those that are not too old.
+    /// Returns the receipts in the notification log that are not too old.
     package static func all(in view: AlertmanagerView, at now: Timestamp) -> [Logged] {
         var found: [Logged] = []
         // any order, the rounds choose by time
@@ -31,9 +31,9 @@ extension ButtonReceipt {
 }
 
 extension ButtonReceipt {
-    /// Whether its message should go on sounding: one of its alerts is free or may be free again without a
-    /// new message, and its receiver has not dropped out. A node that does not know the alerts, because it has
-    /// come back empty, stops no siren.
+    /// Whether the message should keep sounding: one of its alerts is free, or may become free without a new
+    /// message, and its receiver is still being paged. Also true if this node does not know the alerts, for
+    /// example after a restart without a journal.
     package func isWanted(in view: AlertmanagerView, at now: Timestamp) -> Bool {
         let linked = LinkedAlerts(link, in: view, at: now, freeSince: now)
         if linked.absence == .unknown { return true }
@@ -43,7 +43,7 @@ extension ButtonReceipt {
 
     /// What a press does. It counts only for alerts that have been free ever since the message: the service
     /// reports it for a week, and it must not renew an acknowledgement that ran out or was taken back.
-    /// - Parameter sizeLimit: That of silences. Unit: bytes; 0: none.
+    /// - Parameter sizeLimit: The maximum size of a silence in bytes, or 0 for no limit.
     package func press(in view: AlertmanagerView, at now: Timestamp, sizeLimit: Int = 0)
         -> ButtonPress.Decision
     {

@@ -24,23 +24,24 @@ package struct Escalation: Sendable, Hashable {
 
     /// A person has brought steps with `if: unacknowledged` forward.
     package struct Advance: Sendable, Hashable {
-        /// How many of them are due from then on. Two people who ask at once ask for the same number.
+        /// How many steps are due from `at` on. Two simultaneous requests have the same number, and so count
+        /// as one.
         var steps: Int
         var at: Timestamp
         var author: String
     }
 
     package var unacknowledgedSince: Timestamp?
-    /// Each review copies them from the notification log, which stores them. The fewest steps first.
+    /// Copied from the notification log at each review. In ascending order of `steps`.
     var advances: [Advance] = []
     /// The oldest comes first, each integration once.
     package var failures: [Failure] = []
-    /// Whether the group has paged with steps before, so that its log entries begin a count even if they are older
-    /// than a reload or a start.
+    /// Whether the group has paged with steps before, so that its log entries start an escalation even if
+    /// they are older than a reload or a restart.
     package var hasPaged = false
-    /// Ends of acknowledgements and log entries up to this time no longer change the count; zero: none. It is
-    /// the latest such end at which the count went on because other alerts were free, or the last entry
-    /// before an inhibition or a time interval stopped it.
+    /// Log entries and ends of acknowledgements up to this time no longer affect the escalation. It is the
+    /// latest end of an acknowledgement through which the escalation continued because other alerts were
+    /// free, or the last entry before an inhibition or a time interval stopped it. Zero if there is neither.
     package var interruptedAt = Timestamp.zero
 
     package init() {}

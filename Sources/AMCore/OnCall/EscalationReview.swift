@@ -6,13 +6,14 @@ struct EscalationReview {
     /// An alert that fires and is neither muted nor held.
     struct FreeAlert {
         var hash: UInt64
-        /// The latest end of an acknowledgement or a mute that causes a notification; zero: none.
+        /// The latest end of an acknowledgement or a mute that causes a notification, or zero.
         var freedAt: Timestamp
-        /// The latest of all events that cause one although the receiver knows the alert; zero: none.
+        /// The latest event that causes a notification even if the receiver knows the alert, or zero.
         var isNewsSince: Timestamp
-        /// Since when it is free, as far as its start and its silences say; zero: it is not known.
+        /// Since when it is free, as far as its start and its silences say, or zero if it is not known.
         var freeSince: Timestamp
-        /// Whether it was freed by being escalated. That begins the count without a page to the receiver.
+        /// Whether an escalation request freed it. That starts the escalation timer without a page to the
+        /// receiver.
         var isEscalated: Bool
     }
 
@@ -20,14 +21,14 @@ struct EscalationReview {
     struct Attempt {
         var integration: IntegrationID
         var hashes: [UInt64]
-        /// When it began, and when it counts as failed; nil: it has ended.
+        /// When the attempt began, and when it counts as failed. Nil if it has ended.
         var unanswered: (since: Timestamp, failsAt: Timestamp)?
     }
 
     /// An entry of the notification log about the group.
     struct Sent {
         var entry: LogEntry
-        /// nil: it carries none, or that of another route.
+        /// The escalation in the entry, or nil if it has none or belongs to another route.
         var escalation: LoggedEscalation?
     }
 
@@ -49,7 +50,7 @@ struct EscalationReview {
     var configuredAt: Timestamp
     /// Whether this node reviews the group for the first time.
     var isFirst: Bool
-    /// The gaps of this node that were long enough to miss an end and its repetition.
+    /// The gaps in which this node may have missed both a resolution and its repeat.
     var longGaps: [Gap]
     var now: Timestamp
 
@@ -73,10 +74,11 @@ struct EscalationReview {
         updateFailures(&escalation)
     }
 
-    /// Ends the escalation. After a mute that leaves no record, what was sent so far must not bring it back.
+    /// Ends the escalation. After a mute whose end is not recorded, earlier notifications must not restart
+    /// it.
     private func stop(_ escalation: inout Escalation) {
         if escalation.unacknowledgedSince != nil { escalation.end() }
-        // After a reload or a start, the entry alone would no longer begin a count.
+        // After a reload or a restart, the entry alone would no longer start an escalation.
         if sent.contains(where: { $0.escalation == nil && !$0.entry.firing.isEmpty && hadSteps($0) }) {
             escalation.hasPaged = true
         }
@@ -90,7 +92,7 @@ struct EscalationReview {
     private func isAnswered(since: Timestamp) -> Bool {
         guard !otherAlerts.isEmpty else { return false }
         var entries = sent.filter { $0.entry.timestamp >= since && ($0.escalation != nil || isOwn($0)) }
-        // It has begun without a notification, for an alert that the receiver still knew.
+        // The escalation began without a notification, for an alert that the receiver still knew.
         if entries.isEmpty, mutedAt > since, attempts.isEmpty, failedAlerts.isEmpty {
             entries = sent.filter(isOwn)
         }
@@ -104,7 +106,7 @@ struct EscalationReview {
         }
     }
 
-    /// Takes the earliest times from the entries with an alert that has been free ever since.
+    /// Adopts the earliest times from the log entries that list an alert that has been free ever since.
     private func follow(_ escalation: inout Escalation) {
         let interruptedAt = escalation.interruptedAt
         let logged = sent.filter { one in
@@ -126,15 +128,17 @@ struct EscalationReview {
         }
     }
 
-    /// Whether the count that this node knows had ended when a peer began a later one. The starts of the alerts do
-    /// not show that after a long gap, because an unconfirmed alert keeps its old start when it is posted again.
+    /// Whether this node's escalation had ended before a peer began a later one. After a long gap the alerts'
+    /// start times do not show that, because an unconfirmed alert keeps its old start when it is posted
+    /// again.
     private func hasMissedEnd(ofCountSince own: Timestamp, before later: Timestamp) -> Bool {
         freeAlerts.allSatisfy { own < $0.freeSince }
             || longGaps.contains { own <= $0.begin && $0.begin < later && later <= $0.end }
     }
 
-    /// When an escalation begins of which no entry says; nil: the receiver has yet to be notified. Alerts
-    /// that are back after a short resolution or mute cause no notification, and must not escape the steps by that.
+    /// The start of an escalation that no log entry records, or nil if the receiver has not been notified
+    /// yet. Alerts that return after a short resolution or mute cause no notification, but must still
+    /// escalate.
     private func beginning(after escalation: Escalation) -> Timestamp? {
         if let escalatedAt = freeAlerts.filter(\.isEscalated).map(\.freedAt).min() { return escalatedAt }
         // An integration with `after` may still list an alert whose end the others have long reported.
@@ -179,8 +183,8 @@ struct EscalationReview {
         }
     }
 
-    /// Whether it is a notification of the receiver. What that has inherited from a former name is none, and
-    /// lists only the held alerts.
+    /// Whether the entry is a real notification to the receiver. An entry inherited from the receiver's
+    /// former name is not, and lists only the held alerts.
     private func isOwn(_ one: Sent) -> Bool {
         one.entry.key.receiver.sameBytes(as: receiver.name)
             && (one.entry.timestamp >= configuredAt || one.entry.reason != nil)

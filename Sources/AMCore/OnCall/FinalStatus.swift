@@ -11,9 +11,9 @@ package struct FinalStatus: Sendable {
         (self.sent, self.result, self.wait) = (sent, result, wait)
     }
 
-    /// The status for each group that the message stood for. A mailbox takes a call too, so a call that asks
-    /// for a key has reached nobody while its alerts are as free as they were.
-    /// - Parameter wasEscalated: Whether the receiver has answered by escalating.
+    /// Returns the status for each group that the message covered. Voicemail answers calls too, so a call
+    /// that asks for a key press counts as unanswered while nobody has acted on its alerts.
+    /// - Parameter wasEscalated: Whether the receiver has responded by escalating.
     func ofEachGroup(_ tables: Tables, at now: Timestamp, wasEscalated: Bool) -> [FinalStatus] {
         sent.parts.map { part in
             let isIgnored =
@@ -26,7 +26,7 @@ package struct FinalStatus: Sendable {
 
     var isUnanswered: Bool { if case .unanswered = result { true } else { false } }
 
-    /// Why nobody was reached; nil: somebody was.
+    /// Why nobody was reached, or nil if the message arrived.
     package var failure: String? {
         switch result {
         case .arrived: nil
@@ -52,7 +52,7 @@ package struct FinalStatus: Sendable {
 }
 
 extension NotifiedAlert {
-    /// Whether it fires, and nobody has acknowledged or silenced it from a time on.
+    /// Whether the alert fires, and nobody has acknowledged or silenced it after `since`.
     fileprivate func isStillFree(since: Timestamp, _ tables: Tables, at now: Timestamp) -> Bool {
         guard !isResolved, acknowledgedBy.isEmpty, let slot = tables.alerts.find(fingerprint),
             !tables.isResolved(slot, at: now)
@@ -66,10 +66,10 @@ extension NotifiedAlert {
 /// The latest final status of an integration for a group. It is a record of the notification log beside the
 /// entry of the notification, so it outlasts the next accepted message.
 struct LoggedStatus: Sendable, Equatable {
-    /// Tells which of two messages is the later one.
+    /// When the message's flush began, which orders two messages.
     var flushedAt: Timestamp
     var hasFailed: Bool
-    /// When the failure began that this status continues or ends; zero: there was none.
+    /// When the failure that this status continues or ends began, or zero if there was none.
     var since: Timestamp
 }
 

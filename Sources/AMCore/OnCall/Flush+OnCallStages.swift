@@ -24,11 +24,11 @@ extension Flush {
         return .wait(until: sendAt)
     }
 
-    /// Delays a step, or the page at the end of a mute, until the nodes ahead have had their time. The delivery
-    /// may have waited for its position before it was due.
+    /// Delays a step, or the page at the end of a mute, until the nodes before this one have had time to
+    /// notify. The delivery may have waited for its position before it was due.
     ///
-    /// If another escalation has begun during the wait, the step is dropped: it would come early, and pass
-    /// for the step of the new one.
+    /// If another escalation has begun during the wait, the step is dropped: it would be early, and be
+    /// mistaken for the step of the new escalation.
     func waitForPositionOfStep(
         _ i: Int, positionWait: GoDuration, _ watches: borrowing WatchTable, at now: Now
     ) -> StageResult {
@@ -44,13 +44,14 @@ extension Flush {
         return .wait(until: sendAt)
     }
 
-    /// When this node sends what is due at a time; nil: now, or the flush ends before then.
+    /// When this node sends what is due at `moment`. Nil if that time has passed, or the flush ends before
+    /// it.
     private func ownTime(after moment: Timestamp, positionWait: GoDuration, at now: Now) -> SteadyTime? {
         let sendAt = now.steady + (moment - now.wall) + positionWait
         return now.steady < sendAt && sendAt < deadline ? sendAt : nil
     }
 
-    /// When a delivery became due on all nodes at once; nil: it follows this node's own timer.
+    /// When a delivery became due on all nodes at once, or nil if it follows this node's own timer.
     private func dueTime(of i: Int) -> Timestamp? {
         if case .step(_, _, let dueAt, _) = deliveries[i].role, deliveries[i].reason.escalation != nil {
             return dueAt

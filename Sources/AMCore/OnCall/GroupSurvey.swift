@@ -54,10 +54,10 @@ struct GroupSurvey {
 private struct CoveredAlert {
     let marks: AlertMarks
     private let silences: ContiguousArray<SilenceNumber>
-    /// The starts that are on the same side of each acknowledgement's limit as its own.
+    /// The start times for which each acknowledgement has the same effect as on this alert.
     private let starts: ClosedRange<Timestamp>
 
-    /// nil: one of its acknowledgements treats its alerts differently, because some were escalated.
+    /// Returns nil if one of the acknowledgements treats its alerts differently, because some were escalated.
     init?(_ slot: AlertSlot, _ marks: AlertMarks, _ tables: Tables, at now: Timestamp) {
         self.marks = marks
         silences = tables.alerts[slot].silences

@@ -1,7 +1,7 @@
 package import AMText
 
-/// What is kept of a group whose route uses an on-call key, or whose alerts were acknowledged. Other groups
-/// have none of it. Times are zero for "never".
+/// The on-call state of a group whose route has an on-call setting, or whose alerts were acknowledged. Other
+/// groups have none. Times are zero for "never".
 package struct GroupWatch: Sendable, Hashable {
     package var escalation = Escalation()
     /// When the group's alerts were last looked at.
@@ -12,8 +12,8 @@ package struct GroupWatch: Sendable, Hashable {
     /// alerts that were inhibited.
     package var wasInMuteTime = false
     package var inhibitedAlerts: [UInt64] = []
-    /// When such a mute, which has ended since, was last seen. Unlike the time at which a node notices the
-    /// end, this is before every notification that follows it, whichever node sends it.
+    /// When such a mute was last seen before it ended. Unlike the time at which a node notices the end, this
+    /// is earlier than every notification after the mute, whichever node sends it.
     package var unmutedAt = Timestamp.zero
     /// Hashes of resolved alerts that stay in the group only for integrations that still wait for the
     /// resolved notification.
@@ -21,7 +21,8 @@ package struct GroupWatch: Sendable, Hashable {
 
     package init() {}
 
-    /// Lets an event count although a flush has seen a later one, as happens while a peer's change is on its way.
+    /// Makes an event count even if a flush has already seen a later one, which happens when a peer's change
+    /// arrives late.
     mutating func expectEvent(at time: Timestamp) {
         if time <= handledUpTo { handledUpTo = time - GoDuration(nanoseconds: 1) }
     }
@@ -29,7 +30,7 @@ package struct GroupWatch: Sendable, Hashable {
 
 /// The watches of groups, by the group's index.
 package struct WatchTable: Sendable {
-    /// Views copy it. The list ends at the last watched group.
+    /// The storage, which views copy. It ends at the last watched group.
     private(set) var slots: Chunked<GroupIndex, GroupWatch?> = Chunked()
     /// The watched groups by the hash of their key. Routes with equal matchers share keys.
     private var byKeyHash: [UInt64: [GroupIndex]] = [:]
@@ -42,7 +43,7 @@ package struct WatchTable: Sendable {
     var suspended: [GroupIndex: SuspendedEscalation] = [:]
     /// When the configuration was loaded. Older notifications begin no escalation.
     var configuredAt = Timestamp.zero
-    /// Empty but during a reload or a start.
+    /// Empty except during a reload or startup.
     var handover = WatchHandover()
 
     var isEmpty: Bool { byKeyHash.isEmpty }

@@ -12,13 +12,13 @@ extension LinkedAlerts {
         text == comment || text == buttonComment || text.hasSuffix(commentSuffix)
     }
 
-    /// The acknowledgement to post: those that a link has made before, extended, and new ones for the alerts
-    /// that do not fit into them. All but the first are in `SilenceDraft.furtherParts`.
+    /// Returns the acknowledgements to post: extensions of those that a link has made before, and new ones
+    /// for the alerts that do not fit into them. All but the first are in `SilenceDraft.furtherParts`.
     /// - Parameters:
-    ///   - channel: Where the button was; nil: on the page of the link.
-    ///   - comment: The person's own; if it is empty, an extension keeps the earlier one.
-    ///   - sizeLimit: That of silences. Unit: bytes; 0: none.
-    /// Returns: nil if no matchers describe the alerts.
+    ///   - channel: Where the button was, or nil for the link's web page.
+    ///   - comment: The user's comment. If it is empty, an extension keeps the earlier one.
+    ///   - sizeLimit: The maximum size of a silence in bytes, or 0 for no limit.
+    /// - Returns: The draft, or nil if no matchers describe the alerts.
     package func draft(
         by author: String, via channel: AckChannel? = nil, from now: Timestamp, until end: Timestamp,
         comment: String = "", sizeLimit: Int = 0
@@ -32,7 +32,7 @@ extension LinkedAlerts {
         return first
     }
 
-    /// Those for the alerts of one group; empty: no matchers describe them.
+    /// Returns the acknowledgements for the alerts of one group, or none if no matchers describe them.
     private func silences(
         by author: String, via channel: AckChannel?, from now: Timestamp, until end: Timestamp,
         comment: String, sizeLimit: Int
@@ -81,7 +81,7 @@ private struct Part {
     private let unlisted: SilenceDraft
     /// How many alerts it may list.
     private let capacity: Int
-    /// The silence that it changes, whose matchers may be narrower than those of the link.
+    /// The silence that it changes, whose matchers may be narrower than the link's.
     private var earlier: Silence?
 
     init(_ draft: SilenceDraft, listed: [Fingerprint], sizeLimit: Int) {
@@ -91,7 +91,7 @@ private struct Part {
         capacity = min(room, AlertList.longest)
     }
 
-    /// nil: with the new author it would be too large.
+    /// Returns nil if the silence would be too large with the new author.
     init?(extending earlier: Silence, like blank: SilenceDraft, _ limit: Timestamp, _ sizeLimit: Int) {
         var draft = blank
         draft.id = earlier.id
@@ -122,7 +122,7 @@ private struct Part {
 }
 
 extension SilenceDraft {
-    /// The largest size that the acknowledgement can have with an empty list. Unit: bytes.
+    /// The maximum size in bytes of the acknowledgement with an empty list of alerts.
     fileprivate var sizeWithoutList: Int {
         let longest = Timestamp(seconds: endsAt.seconds, nanoseconds: 999_999_999)
         var annotations = annotations
@@ -133,7 +133,7 @@ extension SilenceDraft {
             matcherSets: [matchers.map { SilenceMatcher(name: $0.name, op: $0.op, value: $0.value) }],
             startsAt: longest, endsAt: longest, updatedAt: longest, createdBy: createdBy, comment: comment,
             annotations: annotations, expiresAt: longest)
-        // The lengths in front of the list take more bytes as it grows.
+        // The length prefixes in front of the list need more bytes as it grows.
         let lengths = 8
         return ClusterCodec.size(of: silence) + lengths
     }

@@ -2,47 +2,48 @@ package import AMText
 
 /// The alerts of a notification that still fire, as its link finds them.
 ///
-/// A token is too short to name them. It names the group and the receiver, and the notification log says
-/// which alerts that receiver was told of.
+/// A token is too short to list the alerts. It identifies the group and the receiver, and the notification
+/// log says which alerts that receiver was sent.
 package struct LinkedAlerts: Sendable {
     /// Why a link finds no alerts.
     package enum Absence: Sendable {
-        /// This node has seen the end of all of them.
+        /// This node has seen all of them resolve.
         case resolved
-        /// Alerts of the group fire, but they are newer or the receiver was not told of them.
+        /// Alerts of the group fire, but they are newer or the receiver was not notified of them.
         case othersFire
         /// This node does not know them, so they may still fire.
         case unknown
     }
 
-    /// The receiver of the notification; empty: this node does not know it.
+    /// The receiver of the notification, or empty if this node does not know it.
     package var receiver = ""
     /// If the group is gone, the labels that the alerts have in common.
     package var groupLabels = LabelSet()
     package var labelSets: [LabelSet] = []
-    /// Those of them that the notification log confirms as sent to the receiver.
+    /// The alerts that the notification log confirms as sent to the receiver.
     package var sent: [NotifiedAlert] = []
     /// Their slots, by the index of their group that has the link's key.
     package var slotsByGroup: [GroupIndex: [AlertSlot]] = [:]
     /// When the first of them began.
     package var since: Timestamp?
-    /// Unmuted alerts of the group that came after the notification. The link does not hold them.
+    /// The number of unmuted alerts that joined the group after the notification. The link does not
+    /// acknowledge them.
     package var newerCount = 0
-    /// The running acknowledgements that hold some of them, if each of them is held. In the order of
-    /// creation.
+    /// The active acknowledgements of these alerts, in the order of creation. Empty unless every alert is
+    /// acknowledged.
     package var acknowledgements: [Silence] = []
-    /// nil: it finds some.
+    /// Why the link finds no alerts, or nil if it finds some.
     package var absence: Absence?
 
-    /// Whether nobody has acknowledged or silenced an open alert of the group. Such an alert may be inhibited,
-    /// or have ended since the last flush; if that is over soon, no new message follows.
+    /// Whether the group has an open alert that nobody has acknowledged or silenced. That alert may be
+    /// inhibited, or resolved since the last flush. If it is free again soon, no new message is sent.
     private(set) var hasUnanswered = false
     /// One for each of `labelSets`.
     private(set) var alerts: [Alert] = []
     /// The running acknowledgements of links that hold some of these alerts and no others, by number.
     private(set) var extensible: [(number: SilenceNumber, silence: Silence)] = []
     package let link: AckLink
-    /// If the link is that of a `Bundle`: its groups that have alerts to acknowledge.
+    /// For the link of a `Bundle`, its groups that have alerts to acknowledge.
     private(set) var parts: [LinkedAlerts] = []
 
     /// - Parameter freeSince: Leaves out the alerts that have not been free ever since this time.
@@ -55,7 +56,7 @@ package struct LinkedAlerts: Sendable {
         }
     }
 
-    /// Those of them that no sender has repeated since this node was away.
+    /// Returns the alerts that are unconfirmed.
     package func unconfirmed(in view: AlertmanagerView, at now: Timestamp) -> Set<Fingerprint> {
         let all = alerts + parts.flatMap(\.alerts)
         return Set(all.filter { view.life(of: $0.times, at: now) == .unconfirmed }.map(\.fingerprint))
@@ -144,7 +145,8 @@ package struct LinkedAlerts: Sendable {
         // Muted alerts were not in the notification, unless all of its alerts were muted since.
         let unmuted = possible.filter { $0.status.isActive || $0.status.isAcknowledged }
         let counted = unmuted.isEmpty ? possible : unmuted
-        // If the log lacks the notification, that also had the alerts that are newer than all open ones.
+        // If the log lacks the notification, assume that it also had the alerts that are newer than all open
+        // ones.
         guard let newest = counted.filter(\.isOpen).map(\.alert.times.beganAt).max() else { return counted }
         return counted.filter { $0.isOpen || $0.alert.times.beganAt > newest }
     }
@@ -171,8 +173,8 @@ package struct LinkedAlerts: Sendable {
         }
         let own = Set(alerts.map(\.fingerprint))
         let hasMovingStart = alerts.contains(where: \.times.hasMovingStart)
-        // A second sender may continue a resolved alert, so an extension must not begin to hold that either.
-        // One that this node lacks may have begun anew.
+        // Another sender may continue a resolved alert, so extending an acknowledgement must not newly cover
+        // one. A listed alert that this node lacks may have begun a new incident.
         extensible = ofLinks.filter { [link] _, silence in
             let keepsLimit = !hasMovingStart && link.latestStart <= silence.acknowledgesUpTo ?? .zero
             return silence.terms.listedAlerts?.filter { !own.contains($0) }.allSatisfy { listed in
@@ -188,7 +190,7 @@ private struct Candidate {
     var alert: Alert
     var hash: UInt64
     var status: AlertStatus
-    /// Whether the link's receiver was told that it fires, and not yet that it is resolved.
+    /// Whether the link's receiver was notified that it fires, and not yet that it is resolved.
     var isOpen: Bool
 
     func notified(labels: LabelSet, newSince: Timestamp?) -> NotifiedAlert {
@@ -215,7 +217,7 @@ private struct LoggedAlerts {
     private var resolved = Set<UInt64>()
     /// Whether it has the link's notification or a later one.
     private(set) var isCurrent = false
-    /// That of the first entry since the link was sent.
+    /// The `newSince` of the first entry since the link was sent.
     private(set) var newSince: Timestamp?
 
     /// - Parameter ofGroup: The entries of the link's group.
@@ -228,7 +230,8 @@ private struct LoggedAlerts {
         newSince =
             entries.filter { $0.timestamp >= link.sentAt }.min { $0.timestamp < $1.timestamp }?.newSince
         for entry in entries where !isCurrent || entry.timestamp >= link.sentAt {
-            // What this node alone takes for open may have been reported as resolved while it was away.
+            // Ignore the local `stillOpen`: a peer may have reported those alerts as resolved while this node
+            // was down.
             open.formUnion(entry.firing + entry.publishedOpen)
             resolved.formUnion(entry.resolved)
         }

@@ -3,12 +3,12 @@ internal import AMText
 /// The state of an escalation when a notification was logged. From it every node, a new one too, counts the
 /// steps from the same time.
 struct LoggedEscalation: Sendable, Equatable {
-    /// Tells routes with equal matchers apart: `RouteTable.Entry.escalationNumber`.
+    /// Distinguishes routes with equal matchers. See `RouteTable.Entry.escalationNumber`.
     var route: Int
     /// When the notification had arrived. The entry's timestamp may be the beginning of a slow attempt.
     var deliveredAt: Timestamp
     var since: Timestamp
-    /// The one from which the steps with `if: failed` are counted.
+    /// The failure from which the steps with `if: failed` are counted.
     var failure: Escalation.Failure?
 }
 
@@ -45,13 +45,13 @@ extension LogEntry {
     private static let newKey = "amserver_new"
     private static let sparedKey = "amserver_spared"
 
-    /// Why the notification was sent, so that every node can show it; nil: it is not known.
+    /// Why the notification was sent, so that every node can show it, or nil if it is not known.
     package var reason: NotifyReason? {
         get { self[bound: Self.reasonKey].flatMap(NotifyReason.init) }
         set { self[bound: Self.reasonKey] = newValue?.rawValue }
     }
 
-    /// nil: no escalation was running, or the node that wrote the entry does not say.
+    /// Nil if no escalation was running, or the node that wrote the entry does not record escalations.
     var escalation: LoggedEscalation? {
         get { self[bound: Self.escalationKey].flatMap { LoggedEscalation($0) } }
         set { self[bound: Self.escalationKey] = newValue?.text }
@@ -66,7 +66,8 @@ extension LogEntry {
         set { self[text: Self.stepKey] = newValue?.rfc3339Nano() }
     }
 
-    /// The earliest start of the alerts that were new in the notification, for the page of its link; nil: none was.
+    /// The earliest start of the alerts that were new in the notification, if any. The web page of its link
+    /// needs it.
     var newSince: Timestamp? {
         get { self[bound: Self.newKey].flatMap(Timestamp.init(rfc3339:)) }
         set { self[bound: Self.newKey] = newValue?.rfc3339Nano() }
@@ -79,8 +80,8 @@ extension LogEntry {
         set { self[bound: Self.sparedKey] = newValue?.rfc3339Nano() }
     }
 
-    /// A value that is valid for this entry alone. It is stored behind the entry's timestamp, because an
-    /// Alertmanager copies the values of an entry into its next one.
+    /// A value that is valid only for this entry. It is prefixed with the entry's timestamp, because
+    /// Alertmanager copies the values of an entry into the next one.
     subscript(bound key: String) -> String? {
         get {
             guard let text = self[text: key], let space = text.firstIndex(of: " "),

@@ -2,13 +2,13 @@ internal import AMText
 
 /// Escalations begin, count failures, and are compared with what the tables say.
 extension OnCall {
-    /// The first attempt to notify the route's receiver of free alerts begins the count.
+    /// Starts the escalation at the first attempt to notify the route's receiver of free alerts.
     mutating func pageBegins(_ group: GroupIndex, _ hashes: [UInt64], _ tables: Tables) {
         let route = tables.route(of: group)
         if route.followsFailures { scheduleReview(group, in: limits.unansweredAttempt) }
         guard route.keepsTime, watches[group]?.escalation.unacknowledgedSince == nil else { return }
-        // It may have only alerts that are unconfirmed, or were muted or resolved since its flush began. Then the
-        // count begins when they are free.
+        // The page may have only alerts that are unconfirmed, or were muted or resolved since its flush
+        // began. Then the escalation starts when they are free.
         let free = GroupSurvey(of: group, tables, at: now.wall).freeAlerts.map { tables.hash(of: $0.slot) }
         if Set(hashes).isDisjoint(with: free) {
             watches[group]?.escalation.hasPaged = true
@@ -50,7 +50,7 @@ extension OnCall {
     }
 
     /// Collects what decides about the escalation of a group.
-    /// - Parameter flush: The one that runs or begins, if any.
+    /// - Parameter flush: The group's running or starting flush, if any.
     func escalationReview(
         _ group: GroupIndex, _ watch: GroupWatch, _ survey: GroupSurvey, _ flush: Flush?, _ tables: Tables
     ) -> EscalationReview {
@@ -85,7 +85,7 @@ extension OnCall {
 
     /// The alerts of the last flush.
     private func flushedAlerts(of group: Group, _ tables: Tables) -> [UInt64] {
-        // After a start or a new name, it is not known which alerts that had.
+        // After a restart or a rename of the receiver, the alerts of the last flush are unknown.
         if group.states.allSatisfy({ $0 == .unprocessed }) { return group.alerts.map(tables.hash) }
         return zip(group.alerts, group.states).filter { $1 == .active }.map { tables.hash(of: $0.0) }
     }
@@ -116,7 +116,7 @@ extension OnCall {
             switch delivery.state {
             case .delivering:
                 let since = now.wall + (delivery.startedAt - now.steady)
-                // A node that stood still could not read the answer.
+                // A suspended node could not read the response, so the timeout restarts when it resumes.
                 unanswered = (since, max(since, tables.hearing.resumedAt) + limits.unansweredAttempt)
             case .waiting, .failed: guard delivery.attempts > 0 else { return nil }
             case .done, .queued: return nil

@@ -1,7 +1,8 @@
 internal import AMText
 
-/// A call that nobody answers, or a message that does not arrive, is a failure that comes after a success.
-/// It stands until a later one ends without a failure, whatever the service accepts meanwhile.
+/// A call that nobody answers, or a message that does not arrive, is a failure after a successful attempt.
+/// The failure lasts until a later final status reports success, even if the service accepts messages
+/// meanwhile.
 extension OnCall {
     /// A failure that a service reports later counts as a failed attempt. The notification stays in the log, so
     /// it is not sent again before `repeat_interval`.
@@ -10,7 +11,8 @@ extension OnCall {
         if let entry = entry(for: status, tables, at: now.wall) { actions.append(.share(entry)) }
     }
 
-    /// The log entry for a final status; nil: no escalation counts it, or that of a later message is known.
+    /// The log entry for a final status, or nil if no escalation needs it or the status of a later message is
+    /// known.
     private func entry(for status: FinalStatus, _ tables: Tables, at moment: Timestamp) -> LogEntry? {
         let (sent, id) = (status.sent, IntegrationID(status.sent))
         let groups = watches.groups(withKey: sent.groupKey)
@@ -52,14 +54,14 @@ extension OnCall {
         }
     }
 
-    /// The service has accepted another message, which ends no failure of a final status.
+    /// Call when the service has accepted another message. That must not clear a failure from a final status.
     mutating func restoreLateFailures(of group: GroupIndex, _ tables: Tables) {
         guard var escalation = watches[group]?.escalation else { return }
         followFinalStatuses(&escalation, of: group, tables)
         if escalation != watches[group]?.escalation { watches[group]?.escalation = escalation }
     }
 
-    /// Whether it is a failure of the escalation that runs, and of the shift of whoever is on call.
+    /// Whether the status is a failure within the running escalation and the current on-call shift.
     private func counts(
         _ logged: LoggedStatus, in group: GroupIndex, since begin: Timestamp, _ tables: Tables,
         at moment: Timestamp

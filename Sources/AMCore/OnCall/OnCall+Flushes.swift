@@ -43,7 +43,7 @@ extension OnCall {
         return flush.snapshot.map { one in
             var marks = AlertMarks(of: one.slot, notifiesUnmuted: notifiesUnmuted, tables, at: now.wall)
             marks.freedAt = max(marks.freedAt, unmutedAt)
-            // A notice to the target before the request's step is due would pass for that step.
+            // A notice to the target before the requested step is due would be mistaken for that step.
             if now.wall < marks.escalatedAt + limits.advanceDelay { marks.liftedSince = nil }
             if one.isResolved, ended.contains(one.hash) { marks.endsQuietly = true }
             return marks
@@ -60,7 +60,7 @@ extension OnCall {
             let name = due.step.receiver
             let role = Delivery.Role.step(named: name, since: due.since, dueAt: due.dueAt, due.reason)
             let receiver = tables.recipient(name, of: route, at: now.wall)
-            // The asker is passed over only for what they could see when they asked.
+            // The person who escalated is skipped only if nothing new has happened since their request.
             if due.isPassedOver(for: receiver, among: steps, tables.settings),
                 !hasNews(since: due.dueAt, in: flush, marks)
             {
@@ -101,8 +101,8 @@ extension OnCall {
         }
     }
 
-    /// A receiver that was renamed is notified anew of free alerts. Of acknowledged ones it is not, so it
-    /// takes them over as open, and gets their resolved notification.
+    /// Copies the open acknowledged alerts from a renamed receiver's old log entry, so that it gets their
+    /// resolved notification. Free alerts need no copy, because they are notified again.
     private mutating func inheritOpenAlerts(
         _ own: Receiver, _ flush: Flush, _ marks: [AlertMarks], _ tables: Tables
     ) {
@@ -122,7 +122,8 @@ extension OnCall {
         }
     }
 
-    /// Takes those out of the alerts that a group would release whose end an integration has yet to report.
+    /// Removes from `gone`, the alerts that a group would release, those whose resolution an integration has
+    /// yet to report.
     mutating func keepOpenAlerts(of gone: inout Set<AlertSlot>, after flush: Flush, _ tables: Tables) {
         guard case .onCall = flush.plan else { return }
         let unmuted = flush.remaining.map { flush.snapshot[$0].hash }
@@ -147,7 +148,7 @@ extension Flush {
             guard other != group, tables.key(of: other).sameBytes(as: groupKey) else { return false }
             let running = tables.flush(of: other)?.deliveries ?? []
             if let same = running.first(where: { $0.id == delivery.id }), same.isDelivering {
-                // Only a step takes the place of a step.
+                // A step's notification can only be left to another step's.
                 return delivery.reason.escalation == nil || same.reason.escalation != nil
             }
             let route = tables.route(of: other)

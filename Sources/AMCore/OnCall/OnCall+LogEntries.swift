@@ -16,8 +16,8 @@ extension OnCall {
             entry.sparedFor = flush.plan.sparing(of: flush.deliveries[i].receiver).latestRequest
             entry.escalation = watches[flush.group].flatMap { watch in
                 guard let since = watch.escalation.unacknowledgedSince else { return nil }
-                // The failure of a queue ends when it delivers for any group, which this entry cannot show. So
-                // only the step that it has caused passes it on.
+                // A queue's failure ends when it delivers for any group, which this entry cannot show. So
+                // such a failure is recorded only in the entry of the step that it has caused.
                 let failure = watch.escalation.failures.first {
                     let id = $0.integration
                     return id != flush.deliveries[i].id
@@ -36,15 +36,17 @@ extension OnCall {
         }
     }
 
-    /// Completes the log entry of a peer. If that wrote it during a gap of this node, entries in between may
-    /// have resolved what is open here, so its own list counts alone. Only entries with a reason have one.
+    /// Completes a peer's log entry. If it was written during a gap of this node, missed entries may have
+    /// resolved alerts that are open here, so only the peer's list of open alerts counts. Only entries with a
+    /// reason have that list.
     func complete(ofPeer entry: inout LogEntry, _ tables: Tables) {
         let countsAlone = tables.hearing.wasAway(at: entry.timestamp) && entry.reason != nil
         entry.keepOpen(countsAlone ? [] : unnamedOpenAlerts(of: entry, keepsAll: false, tables))
     }
 
-    /// The notification log for other nodes. They take no expired entry, but a group may be acknowledged for
-    /// longer than its entries live, and then its resolved notification is still owed.
+    /// Returns the notification log for peers, with the expiry of needed entries extended. Peers reject
+    /// expired entries, but a group may be acknowledged for longer than its entries live, and its resolved
+    /// notification is still owed.
     func entriesForPeers(_ tables: Tables, at moment: Timestamp) -> [LogEntry] {
         var entries = tables.notificationLog.stored
         guard !watches.isEmpty else { return entries }

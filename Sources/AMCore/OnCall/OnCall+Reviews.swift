@@ -24,7 +24,7 @@ extension OnCall {
         resumeWatch(former, of: group, tables)
     }
 
-    /// Has a watched group reviewed after this time at the latest.
+    /// Schedules a review of a watched group within `delay`.
     mutating func scheduleReview(_ group: GroupIndex, in delay: GoDuration) {
         let due = now.steady + min(delay, limits.longestReviewPause)
         guard watches[group] != nil, watches.reviewTimes[group].map({ due < $0 }) ?? true else { return }
@@ -53,7 +53,7 @@ extension OnCall {
         } else if let running = tables.groups[group].flush,
             before.handledUpTo < watches[group]?.handledUpTo ?? .zero
         {
-            // An acknowledgement stops its attempts.
+            // An acknowledgement must stop the attempts of the running flush.
             actions.append(.renewFlush(running))
         }
         before.reviewedAt = now.wall
@@ -61,7 +61,7 @@ extension OnCall {
     }
 
     /// Brings the watch of a group up to date, and schedules its next review.
-    /// - Parameter flush: The one that runs or begins, if any.
+    /// - Parameter flush: The group's running or starting flush, if any.
     mutating func review(_ group: GroupIndex, _ flush: Flush?, _ tables: Tables) -> (
         hasEvent: Bool, hasFreeAlerts: Bool
     ) {
@@ -116,7 +116,8 @@ extension OnCall {
         }
     }
 
-    /// Follows the mutes whose end leaves no record. Returns: whether one has ended for an alert that fires.
+    /// Tracks inhibitions and time intervals, whose ends are not recorded anywhere.
+    /// - Returns: Whether such a mute has ended for a firing alert.
     private func updateMutes(
         _ watch: inout GroupWatch, _ survey: GroupSurvey, _ route: Route, _ tables: Tables
     )

@@ -17,7 +17,8 @@ extension OnCall {
         }
     }
 
-    /// The record of a notice that was delivered. A silence that began during the attempt is later than it.
+    /// The log record of a delivered notice. Its timestamp is earlier than any silence that began during the
+    /// attempt.
     func entry(forNotice delivery: Delivery, about groupKey: String, _ tables: Tables, at moment: Now)
         -> LogEntry
     {

@@ -1,11 +1,12 @@
 internal import AMText
 
-/// What a node has seen of a silence that ends itself or returns. It is kept in memory only.
+/// What a node has seen of a silence that ends itself or repeats. It is kept in memory only.
 struct SilenceWatch: Sendable {
     var reviewAt: SteadyTime?
     /// Whether this node knows that one of its alerts fired.
     var hasSeenAlert = false
-    /// One of its alerts that fired at the last review. While it does, the others need no look.
+    /// One of its alerts that fired at the last review. While that alert fires, the others need not be
+    /// checked.
     var firingAlert: Fingerprint?
     /// Since when none of its alerts fires, and when this node noticed that.
     var quiet: (since: Timestamp, noticedAt: SteadyTime)?
@@ -15,7 +16,7 @@ struct SilenceWatch: Sendable {
 struct NodeCondition {
     /// False while its journal cannot write, while the others may know later versions, and for a shadow.
     var mayChangeSilences: Bool
-    /// Whether senders may have yet to repeat what it missed during a stop or a pause.
+    /// Whether senders may have yet to repeat the alerts that the node missed during a gap.
     var awaitsSenders: Bool
     /// Whether it knows of no other node, alive or failed.
     var isAlone: Bool
@@ -23,9 +24,9 @@ struct NodeCondition {
     var sharesAlerts: Bool
 }
 
-/// Acknowledgements and silences end themselves when their alerts are over, and silences return.
+/// Acknowledgements and silences end themselves when their alerts are over, and silences repeat.
 extension OnCall {
-    /// Reviews a new version of a silence at once, if it ends itself or returns.
+    /// Reviews a new version of a silence at once, if it ends itself or repeats.
     mutating func watch(_ silence: Silence, _ tables: Tables) {
         guard silence.terms.quietPeriod != nil || silence.annotations[SilenceAnnotation.repetition] != nil,
             let number = tables.silences.number(silence.id)
@@ -34,7 +35,7 @@ extension OnCall {
         scheduleReview(silence: number, in: .zero)
     }
 
-    /// Has a watched silence reviewed after this time at the latest.
+    /// Schedules a review of a watched silence within `delay`.
     mutating func scheduleReview(silence number: SilenceNumber, in delay: GoDuration) {
         let due = now.steady + min(delay, limits.longestReviewPause)
         guard let watch = silenceWatches[number], watch.reviewAt.map({ due < $0 }) ?? true else { return }
@@ -42,7 +43,7 @@ extension OnCall {
         actions.append(.reviewSilence(number, at: due))
     }
 
-    /// - Parameter numbers: The new number of each silence; nil: it is gone.
+    /// - Parameter numbers: The new number of each silence, or nil for a removed one.
     mutating func renumberSilenceWatches(_ numbers: SilenceRenumbering) {
         let before = silenceWatches.sorted { $0.key < $1.key }
         silenceWatches = [:]
@@ -65,14 +66,14 @@ extension OnCall {
 
     /// Changes a silence at most once. The next review, which follows at once, finds the change in the
     /// tables.
-    /// Returns: the time until the next review; nil: none is needed.
+    /// - Returns: The time until the next review, or nil if none is needed.
     private mutating func review(silence number: SilenceNumber, _ node: NodeCondition, _ tables: Tables)
         -> GoDuration?
     {
         guard var silence = tables.silences.slots[number] else { return nil }
         if now.wall < silence.startsAt { return silence.startsAt - now.wall }
         guard node.mayChangeSilences else {
-            // A resolved alert may be collected meanwhile, and its end would not count.
+            // Keep observing: a resolved alert may be removed meanwhile, and its `endsAt` would be lost.
             if var watch = silenceWatches[number], silence.terms.quietPeriod != nil {
                 _ = observe(silence, &watch, tables)
                 silenceWatches[number] = watch
@@ -114,7 +115,8 @@ extension OnCall {
         }
     }
 
-    /// Looks at the alerts of a silence. Returns: for how long one of them fires without a refresh.
+    /// Updates `watch` from the alerts of a silence, and returns for how long one of them fires without
+    /// another update.
     private func observe(_ silence: Silence, _ watch: inout SilenceWatch, _ tables: Tables) -> GoDuration {
         func fires(_ slot: AlertSlot) -> Bool { !tables.isResolved(slot, at: now.wall) }
         func counts(_ slot: AlertSlot) -> Bool {
@@ -154,10 +156,11 @@ extension OnCall {
     }
 
     /// Creates the next occurrence of a silence that has begun, unless it exists.
-    /// Returns: whether the series goes on with that one.
+    /// - Returns: Whether the series continues with that occurrence.
     private mutating func passOn(_ days: String, from silence: Silence, _ tables: Tables) -> Bool {
         var nextID = Repetition.id(after: silence.id)
-        // One that was stored only after its posted end begins after that end. Its series goes on.
+        // Only equal times mean cancelled. A silence stored after its posted end has a later start, and its
+        // series continues.
         guard silence.startsAt != silence.endsAt else {
             // It was ended while pending. A node that did not know that may have continued the series.
             while let later = tables.silences[nextID] {

@@ -6,7 +6,7 @@ enum OnCallInput {
     case alertChanged(AlertSlot)
     /// A silence was created, changed, merged or restored.
     case silenceChanged(Silence)
-    /// The new number of each silence; nil: it is gone.
+    /// The new number of each silence, or nil for a removed one.
     case silencesRenumbered(SilenceRenumbering)
     /// The overrides of these on-call receivers have changed.
     case overridesChanged(Set<ByteKey>)
@@ -14,9 +14,9 @@ enum OnCallInput {
     case entryMerged(LogKey)
     /// Somebody has asked for the next step now.
     indirect case escalationRequested(EscalationRequest, hasPeers: Bool)
-    /// A service has said what became of the notification of one group.
+    /// A service has reported the final status of one group's notification.
     indirect case finalStatus(FinalStatus)
-    /// This node has given up fetching the presses of an integration, or fetches them again.
+    /// This node has given up, or has resumed, fetching the button presses of an integration.
     case fetchingChanged(source: String, node: String, hasFailed: Bool)
 
     case groupCreated(GroupIndex)
@@ -26,14 +26,14 @@ enum OnCallInput {
     case reloaded
     /// The route with this identity is gone, and with it the watched group with these labels.
     case routeRemoved(String, LabelSet, GroupWatch)
-    /// After a reload or a start, all alerts are in their groups.
+    /// After a reload or a restart, all alerts are in their groups.
     case regrouped
 
     /// An attempt begins to notify the route's receiver of alerts that were free when its flush began.
     case pageBegins(group: GroupIndex, hashes: [UInt64])
-    /// An attempt has failed: that of the delivery, or one of the queue in which it waits.
+    /// An attempt has failed, either of this delivery or of the queue in which it waits.
     case attemptFailed(Delivery, group: GroupIndex)
-    /// The failures of an integration from this time on were those of its destination, and no longer count.
+    /// An integration's failures from this time on were caused by its destination, and no longer count.
     case failuresVoid(IntegrationID, group: GroupIndex, since: Timestamp)
     case delivered(IntegrationID, group: GroupIndex)
 
@@ -62,14 +62,14 @@ enum OnCallAction {
     indirect case create(Silence)
     /// Store a change in the name of a user.
     indirect case update(Silence, by: String)
-    /// Store a change that every node makes alike, and that loses against any change by a user.
+    /// Store a change that every node makes identically, and that loses against any change by a user.
     indirect case amend(Silence)
     indirect case expire(Silence)
     case log(LogLine)
 }
 
-/// Acknowledgements, escalations, and silences that end themselves or return. It reads the tables and returns
-/// actions. Groups and silences that it does not watch cost it no memory.
+/// Handles acknowledgements, escalations, and silences that end themselves or repeat. It reads the tables and
+/// returns actions. Groups and silences that it does not watch cost it no memory.
 struct OnCall: Sendable {
     let limits: Limits
     /// What the next occurrence of a repeating silence needs.
@@ -77,7 +77,7 @@ struct OnCall: Sendable {
     let retention: GoDuration
 
     var watches = WatchTable()
-    /// The silences that end themselves or return, by number.
+    /// The silences that end themselves or repeat, by number.
     var silenceWatches: [SilenceNumber: SilenceWatch] = [:]
     /// Whether any silence since the start was an acknowledgement.
     private(set) var hasAcknowledgements = false

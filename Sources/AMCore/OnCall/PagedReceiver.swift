@@ -1,7 +1,8 @@
 internal import AMText
 
-/// The route's receiver, or a step's, once a running escalation has reached it. Its integrations with `after`
-/// are counted from it. It follows from the escalation and the rotations, and is not stored.
+/// The route's receiver, or a step's, once a running escalation has reached it. The delays of its
+/// integrations with `after` count from that time. It is derived from the escalation and the rotations, and
+/// is not stored.
 struct PagedReceiver {
     /// The receiver as the route or the step names it.
     let name: String
@@ -12,7 +13,7 @@ struct PagedReceiver {
     private let beganAt: Timestamp
     /// Older notifications belong to another escalation, or to an earlier shift of the participant.
     private let since: Timestamp
-    /// When the last of its integrations without `after` failed; nil: not all have.
+    /// When the last of its integrations without `after` failed, or nil if not all have.
     private var failedAt: Timestamp?
 
     /// - Parameters:

@@ -1,6 +1,6 @@
 package import AMText
 
-/// Says which node fetches the presses of an integration's buttons, where only one may.
+/// Elects the node that fetches the button presses of an integration, for services that allow only one.
 ///
 /// It is the AMServer node whose name sorts first among those that have not given up. A node gives up when
 /// it cannot reach the service, and says so in the notification log. If all have, all try.
@@ -18,7 +18,7 @@ package struct PressFetchers: Sendable {
     /// By source, the nodes that have given up.
     private var givenUp: [String: Set<String>] = [:]
 
-    /// Those of a node that runs alone.
+    /// Creates the state of a node that runs alone.
     package init() { (hasSettled, own, nodes) = (true, "", []) }
 
     package init(_ view: AlertmanagerView, at now: Timestamp) {
@@ -41,8 +41,8 @@ package struct PressFetchers: Sendable {
         return hasSettled && (able == nil || able == own)
     }
 
-    /// What this node has to tell the others; nil: nothing.
-    /// - Parameter brokenFor: For how long its requests have failed; nil: the last one has succeeded.
+    /// Returns the input that announces a change of this node's state to its peers, or nil if there is none.
+    /// - Parameter brokenFor: For how long its requests have failed, or nil if the last one succeeded.
     package func news(about source: String, brokenFor: GoDuration?) -> Input? {
         let hasGivenUp = givenUp[source]?.contains(own) == true
         guard let brokenFor else { return hasGivenUp ? .fetching(source, hasFailed: false) : nil }
@@ -52,7 +52,7 @@ package struct PressFetchers: Sendable {
 }
 
 extension OnCall {
-    /// Tells the peers whether this node has given up fetching presses.
+    /// Announces to the peers whether this node has given up fetching presses.
     mutating func announceFetching(_ source: String, node: String, hasFailed: Bool, _ tables: Tables) {
         let record = LogRecord.fetching(hasFailed: hasFailed, source: source, node: node)
         let entry = tables.notificationLog.entry(for: record, at: now.wall, life: PressFetchers.rest)

@@ -1,37 +1,39 @@
 package import AMText
 
-/// What a node asks about receipts, and when: one request at a time.
+/// Schedules a node's requests about Pushover receipts, one request at a time.
 ///
-/// A receipt is read until its message is acknowledged or has expired. One that is no longer wanted is
-/// cancelled, so that sirens do not add up, and read once more, so that a late press is not lost.
+/// A receipt is polled until its message is acknowledged or has expired. A receipt that is no longer wanted
+/// is cancelled, so that alarms do not pile up, and polled once more, so that a late button press is not
+/// lost.
 package struct ReceiptRounds: Sendable {
     /// How a request has ended.
     package enum Outcome: Sendable, Equatable {
-        /// It was answered, and nobody has pressed.
+        /// The service responded, and nobody has pressed the button.
         case answered
         /// The press has been dealt with, the message has expired, or the service does not know it.
         case over
         /// Somebody has pressed, and that could not be recorded yet.
         case pressWaits
-        /// With the pause that the service asked for; zero: none.
+        /// With the retry delay that the service asked for, or zero.
         case failed(retryAfter: GoDuration)
     }
 
-    /// The time between two readings of a receipt.
+    /// The polling interval of a receipt.
     package static let interval = GoDuration.seconds(10)
-    /// The longest pause after failed readings, unless the service asks for more.
+    /// The maximum backoff after failed polls, unless the service asks for more.
     private static let longestPause = GoDuration.minutes(1)
-    /// The limit on the attempts to cancel a receipt.
+    /// The maximum number of attempts to cancel a receipt.
     private static let mostCancellations = 5
-    /// The limit on the receipts that are followed at a time. The others wait for a place, the newest first.
+    /// The maximum number of receipts that are followed at a time. The others wait, and the newest is
+    /// admitted first.
     package static let most = 500
 
     private struct Followed: Sendable {
         var nextRead: SteadyTime
         var pause = ReceiptRounds.interval
-        /// nil: it is wanted.
+        /// The remaining attempts to cancel the receipt, or nil while it is wanted.
         var cancellationsLeft: Int?
-        /// When to cancel it; nil: not before the next reading.
+        /// When to cancel it, or nil if not before the next poll.
         var cancelAt: SteadyTime?
     }
 
@@ -54,7 +56,7 @@ package struct ReceiptRounds: Sendable {
     }
 
     /// Compares the receipts with the notification log and the alerts.
-    /// - Parameter canAsk: Whether the node knows the address and the token of an integration.
+    /// - Parameter canAsk: Whether the node knows the URL and the token of an integration.
     package mutating func review(_ view: AlertmanagerView, at now: Now, canAsk: (IntegrationID) -> Bool) {
         let logged = ButtonReceipt.all(in: view, at: now.wall)
         finished.formIntersection(logged.map(\.receipt))

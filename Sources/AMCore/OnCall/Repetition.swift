@@ -1,6 +1,6 @@
 internal import AMText
 
-/// The days on which a silence returns: `tue,thu Europe/Berlin`, `mon-fri`, `daily`.
+/// The days on which a silence repeats: `tue,thu Europe/Berlin`, `mon-fri`, `daily`.
 package struct Repetition {
     /// Sunday is 0. Never empty.
     private var weekdays: [Int] = []
@@ -31,8 +31,8 @@ package struct Repetition {
         }
     }
 
-    /// The text with `daily` and ranges written as lists of days, the only form that version 0.1 reads. A
-    /// text without them is returned as it is.
+    /// Expands `daily` and ranges into lists of days, the only form that version 0.1 reads. A string without
+    /// them is returned unchanged.
     package static func withSingleDays(_ text: String) -> String {
         let words = Self.words(of: text)
         let entries = words.first?.split(separator: ",", omittingEmptySubsequences: false) ?? []
@@ -93,8 +93,8 @@ package struct Repetition {
         }
     }
 
-    /// The first occurrence after a silence that has not ended yet. Its time of change follows from the
-    /// silence's, so that every change by a user is later.
+    /// Returns the first occurrence after a silence that has not ended yet. Its `updatedAt` is derived from
+    /// the silence's, so that any change by a user is later.
     func occurrence(after silence: Silence, now: Timestamp, retention: GoDuration) -> Silence {
         var (day, start, end) = usualTimes(of: silence)
         end = max(end, start + 1)

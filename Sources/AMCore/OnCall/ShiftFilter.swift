@@ -2,9 +2,9 @@ package import AMText
 
 /// Which shifts a list or a calendar has.
 package struct ShiftFilter: Sendable, Equatable {
-    /// Only those of this on-call receiver; empty: of all.
+    /// The on-call receiver to filter by, or empty for all.
     package var receiver: String
-    /// Only those of this participant; empty: of all.
+    /// The participant to filter by, or empty for all.
     package var participant: String
 
     package init(receiver: String, participant: String) {
@@ -12,7 +12,8 @@ package struct ShiftFilter: Sendable, Equatable {
         self.participant = participant
     }
 
-    /// Which of its names the configuration lacks; nil: none. Whoever may stand in counts as a participant.
+    /// Returns an error message if the configuration lacks one of the names, otherwise nil. A possible
+    /// stand-in counts as a participant.
     package func unknownName(in settings: Settings) -> String? {
         if !receiver.isEmpty, settings.schedule(named: receiver) == nil {
             return "\(Quote.quote(receiver)) is not an on-call receiver"
@@ -23,15 +24,15 @@ package struct ShiftFilter: Sendable, Equatable {
         return isKnown ? nil : "\(Quote.quote(participant)) is not a receiver that can be on call"
     }
 
-    /// - Parameter name: That of an on-call receiver.
+    /// Whether the filter includes the on-call receiver with this name.
     package func includes(_ name: String) -> Bool { receiver.isEmpty || receiver.sameBytes(as: name) }
 
-    /// - Parameter name: nil: it is not known.
+    /// Whether the filter includes a participant. `name` is nil if the participant is unknown.
     package func includes(participant name: String?) -> Bool {
         participant.isEmpty || name?.sameBytes(as: participant) == true
     }
 
-    /// The periods of an on-call receiver that touch a range and that it lets through.
+    /// The periods of an on-call receiver that overlap a range and pass the filter.
     package func periods(of schedule: Schedule, from start: Timestamp, to end: Timestamp) -> [Schedule.Period]
     {
         schedule.periods(from: start, to: end).filter { includes(participant: $0.participant) }
@@ -41,7 +42,7 @@ package struct ShiftFilter: Sendable, Equatable {
 /// The token in the URL of a calendar has the signature and then the two names. It lasts as long as its key.
 extension AckKeys {
     private static let calendarPrefix = "amserver calendar 1"
-    /// Stands between the names; no UTF-8 text has it.
+    /// Separates the names. This byte never occurs in UTF-8.
     private static let separator: UInt8 = 0xFF
 
     package func token(for filter: ShiftFilter) -> String {
@@ -50,7 +51,7 @@ extension AckKeys {
             prefix: Self.calendarPrefix)
     }
 
-    /// nil: none of the keys has signed this token for a calendar.
+    /// Returns the filter in a calendar token, or nil if none of the keys has signed it.
     package func shiftFilter(from token: String) -> ShiftFilter? {
         guard let content = content(of: token, prefix: Self.calendarPrefix),
             let middle = content.firstIndex(of: Self.separator)

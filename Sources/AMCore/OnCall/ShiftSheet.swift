@@ -4,16 +4,15 @@ package import AMText
 /// file and the overrides have it now.
 package struct ShiftSheet: Sendable {
     package struct Row: Sendable, Equatable {
-        /// nil: nothing was recorded.
+        /// Nil if nothing was recorded.
         package var participant: String?
         package var cover: ShiftRecord.Cover?
-        /// nil: it lies further from the range than was looked at.
+        /// Nil if the time is too far outside the range to have been looked up.
         package var startsAt: Timestamp?
         package var endsAt: Timestamp?
     }
 
-    /// The limit on how far beyond a range records are read, for the start of its first shift and the end of
-    /// its last.
+    /// How far beyond a range records are read, to find the start of its first shift and the end of its last.
     private static let margin = GoDuration.hours(15 * 24)
 
     /// In order, without gaps.
@@ -37,8 +36,8 @@ package struct ShiftSheet: Sendable {
 
     /// A range that begins in the past.
     /// - Parameters:
-    ///   - schedule: nil: the configuration no longer has it.
-    ///   - records: Those of this receiver. The oldest comes first.
+    ///   - schedule: The schedule, or nil if the configuration no longer has it.
+    ///   - records: The records of this receiver, oldest first.
     package init(
         _ schedule: Schedule?, _ records: [ShiftRecord], in range: ClosedRange<Timestamp>, at now: Timestamp
     ) {

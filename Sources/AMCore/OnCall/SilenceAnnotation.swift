@@ -10,15 +10,15 @@ package enum SilenceAnnotation {
     package static let alerts = "amserver_ack_alerts"
     /// Set by the server: the `EscalatedAlerts` of an acknowledgement.
     package static let escalated = "amserver_ack_escalated"
-    /// Where the button was with which an acknowledgement was made: an `AckChannel`.
+    /// The `AckChannel` whose button made the acknowledgement.
     package static let channel = "amserver_ack_via"
     /// Makes it an `Override`. The value is the receiver that takes the shifts.
     package static let override = "amserver_override"
-    /// It ends when it has matched a firing alert and then none for this long.
+    /// The silence ends once it has matched a firing alert, and then none for this long.
     package static let untilResolved = "amserver_until_resolved"
-    /// Set by the server: it has matched a firing alert.
+    /// Set by the server when the silence has matched a firing alert.
     package static let matched = "amserver_matched"
-    /// The days on which it returns, and their time zone.
+    /// The days on which the silence repeats, and their time zone.
     package static let repetition = "amserver_repeat"
     /// Set by the server on an occurrence that began late or that a change of the clocks moved: its usual
     /// times.
@@ -26,7 +26,7 @@ package enum SilenceAnnotation {
 }
 
 extension LabelSet {
-    /// Of annotations, the names of those that are the server's.
+    /// The annotation names that start with the server's prefix.
     var ownNames: [String] { labels.map(\.name).filter { $0.hasPrefix(SilenceAnnotation.prefix) } }
 
     /// Sets or removes a label.
@@ -97,7 +97,7 @@ extension SilenceDraft {
     }
 
     /// The latest start of the alerts that a posted acknowledgement holds.
-    /// - Parameter limit: The posted one; nil: it takes in all that fires.
+    /// - Parameter limit: The posted latest start, or nil to cover all alerts that fire.
     private func latestStart(
         _ limit: Timestamp?, of posted: Silence, changing running: Silence?, _ tables: Tables,
         at now: Timestamp
@@ -111,7 +111,7 @@ extension SilenceDraft {
             return times.hasMovingStart ? max(times.beganAt, min(now, limit ?? now)) : times.beganAt
         }
         if let latest = starts.max() { return max(latest, before ?? latest) }
-        // It can be extended while one of two senders calls its alerts resolved.
+        // An acknowledgement can be extended even while one of two senders reports its alerts as resolved.
         guard let before, limit != nil, running?.matcherSets == posted.matcherSets else {
             throw .invalid(Alertmanager.nothingToAcknowledge)
         }
@@ -126,9 +126,9 @@ extension SilenceDraft {
         var draft = self
         let kept = known.annotations.labels.filter { $0.name.hasPrefix(SilenceAnnotation.prefix) }
         draft.annotations = LabelSet(kept + annotations.labels)
-        // Other programs in the cluster store it on any silence.
+        // Other programs in the cluster accept this annotation on any silence.
         if !known.isOverride { draft.annotations.set(SilenceAnnotation.override, to: nil) }
-        // A stored `true` would take in what fires now.
+        // A stored `true` would also acknowledge the alerts that fire now.
         if let limit = known.acknowledgesUpTo, !isAcknowledgement {
             draft.annotations.set(SilenceAnnotation.acknowledgement, to: limit.rfc3339Nano())
         }
@@ -137,7 +137,7 @@ extension SilenceDraft {
 }
 
 extension Silence {
-    /// - Parameter value: That of `SilenceAnnotation.acknowledgement`.
+    /// - Parameter value: The value of `SilenceAnnotation.acknowledgement`.
     fileprivate func checkAcknowledgement(_ value: String) throws(SilenceError) {
         for other in [SilenceAnnotation.untilResolved, SilenceAnnotation.repetition]
         where annotations[other] != nil {

@@ -9,12 +9,12 @@ struct SilenceTerms: Sendable, Hashable {
         case startOfSilence
     }
 
-    /// nil: it is an ordinary silence.
+    /// Nil unless the silence is an acknowledgement.
     private(set) var latestStart: LatestStart?
-    /// The only alerts that an acknowledgement matches; nil: it has no list.
+    /// The only alerts that an acknowledgement matches, or nil if it has no list.
     private(set) var listedAlerts: Set<Fingerprint>?
     private(set) var escalated = EscalatedAlerts()
-    /// For how long nothing must have fired before the silence ends itself; nil: it does not.
+    /// For how long nothing must have fired before the silence ends itself, or nil if it never ends itself.
     private(set) var quietPeriod: GoDuration?
     /// Who takes the shifts, if its matchers are those of an override too.
     private(set) var standIn: String?
@@ -35,7 +35,7 @@ struct SilenceTerms: Sendable, Hashable {
         }
         quietPeriod = .zero
         escalated = EscalatedAlerts(annotations[SilenceAnnotation.escalated] ?? "")
-        // Other programs in the cluster check nothing. What cannot be read holds no alert.
+        // Other programs in the cluster do not validate the list. Invalid entries acknowledge no alert.
         listedAlerts = annotations[SilenceAnnotation.alerts].map {
             Set(AlertList.entries(of: $0).compactMap { Fingerprint(hex: $0) })
         }
@@ -44,9 +44,9 @@ struct SilenceTerms: Sendable, Hashable {
 
 /// The value of `SilenceAnnotation.alerts`: fingerprints with commas between them.
 enum AlertList {
-    /// The limit on the fingerprints of one list.
+    /// The maximum number of fingerprints in one list.
     static let longest = 500
-    /// Unit: bytes.
+    /// The size in bytes of one fingerprint and its comma.
     static let sizeOfEntry = 17
 
     static func entries(of text: String) -> [String] {
@@ -62,7 +62,7 @@ extension Silence {
     /// What a silence is for.
     enum Purpose: Sendable, Equatable {
         case mute
-        /// It holds the alerts that began no later.
+        /// It holds the alerts that began at or before this time.
         case acknowledgement(upTo: Timestamp)
         /// It matches no alert, and gives shifts to this participant.
         case override(standIn: String)
@@ -76,7 +76,8 @@ extension Silence {
         }
     }
 
-    /// The latest start of the alerts that this acknowledgement holds; nil: it is none.
+    /// The latest start of the alerts that this acknowledgement holds, or nil if it is not an
+    /// acknowledgement.
     package var acknowledgesUpTo: Timestamp? {
         if case .acknowledgement(let limit) = purpose { limit } else { nil }
     }

@@ -15,7 +15,8 @@ struct SuspendedEscalation: Sendable {
         }
     }
 
-    /// Whether one of these alerts is back with a start before its end, and nobody was notified of that end.
+    /// Whether one of these alerts fires again with a start before its old `endsAt`, and the receiver has not
+    /// been sent its resolution.
     func goesOn(by review: EscalationReview) -> Bool {
         review.freeAlerts.contains { alert in
             guard let end = ends[alert.hash], !alert.freeSince.isZero, alert.freeSince < end else {

@@ -13,7 +13,7 @@ struct WatchHandover: Sendable {
     }
 
     /// Removes and returns the watch of a former group with the same key. Among routes with equal matchers, a
-    /// running escalation goes to one that keeps time.
+    /// running escalation goes to a route that has steps or an integration with `after`.
     mutating func removeWatch(for route: RouteTable.Entry, labels: LabelSet) -> GroupWatch? {
         let key = Self.key(labels)
         guard let former = watches[key] else { return nil }

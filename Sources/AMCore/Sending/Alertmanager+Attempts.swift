@@ -2,7 +2,7 @@ internal import AMText
 
 /// Attempts begin, end and are repeated in one way, for the groups and for the notices of handovers.
 extension Alertmanager {
-    /// Returns: the notification, which the caller sends alone or together with others.
+    /// Begins an attempt, and returns the notification, which the caller sends alone or in a bundle.
     mutating func beginAttempt(
         of delivery: inout Delivery, sending notification: Notification, for owner: AttemptTable.Owner
     ) -> Notification {
@@ -57,8 +57,8 @@ extension Alertmanager {
         return ended
     }
 
-    /// Counts an attempt, and tells its queue. Returns: nil if the notification did not leave in time, so that
-    /// it was no attempt.
+    /// Counts an attempt, and reports its outcome to its queue.
+    /// - Returns: The attempt, or nil if the notification was not sent in time, which does not count as one.
     mutating func endAttempt(of delivery: inout Delivery, _ outcome: DeliveryOutcome) -> Attempt? {
         if let index = queues.index(of: delivery.id) {
             tellQueue(index, event(of: outcome, startedAt: delivery.startedAt, inQueue: index))
@@ -88,8 +88,8 @@ extension Alertmanager {
     /// Arranges another attempt after a failure.
     /// - Parameters:
     ///   - begin: The backoff counts from this time.
-    ///   - wait: What the service has asked for, which counts from its answer.
-    /// Returns: when to make it; nil: the delivery waits in its queue.
+    ///   - wait: The delay that the service has asked for, counted from its response.
+    /// - Returns: When to retry, or nil if the delivery waits in its queue.
     mutating func arrangeRetry(
         of delivery: inout Delivery, as id: QueueItem.ID, firing: @autoclosure () -> [UInt64],
         from begin: SteadyTime, atLeast wait: GoDuration

@@ -50,7 +50,7 @@ extension Alertmanager {
         writeGroup(group)
     }
 
-    /// Call at the start, and with a new configuration.
+    /// Call at startup, and with a new configuration.
     mutating func configureQueues() {
         for id in queues.configure(tables, options.limits, at: now) {
             if let group = id.group { schedule(group, in: .zero) }
@@ -59,7 +59,8 @@ extension Alertmanager {
         for index in queues.all.indices { tellQueue(index, .changed) }
     }
 
-    /// Forgets that a group waited for an integration. After a start only its resolved alerts may be owed.
+    /// Removes a group from an integration's queue, and clears its entry in `missed` unless the integration
+    /// has `notify_missed`. After a restart, only that entry may be left.
     mutating func withdraw(_ integration: IntegrationID, of group: GroupIndex) {
         tellQueue(of: integration, .withdrawn(tables.groups[group].itemID(integration, in: group)))
         let receiver = tables.route(of: group).recipient(named: integration.receiver)
@@ -68,8 +69,8 @@ extension Alertmanager {
         }
     }
 
-    /// Whether a notification may leave now. If so, its attempt counts for the queue.
-    /// Those for a telephone always wait for the timer, so that all that are due at once leave together.
+    /// Whether a notification may be sent now. If so, its attempt counts for the queue. Calls and SMS always
+    /// wait for the queue's timer, so that all that are due at once are bundled.
     /// - Parameter isCalled: Whether its queue has asked for it.
     mutating func admit(_ id: QueueItem.ID, _ integration: IntegrationRef, isCalled: Bool) -> Bool {
         guard let index = queues.index(of: id.integration) else { return true }
@@ -96,7 +97,8 @@ extension Alertmanager {
         sendTogether(items.compactMap { call($0.id) })
     }
 
-    /// The notification of an item whose time has come; nil: there is nothing to send, which costs no interval.
+    /// Builds the notification of an item that is due. Returns nil if there is nothing to send, which does
+    /// not use up the queue's interval.
     private mutating func call(_ id: QueueItem.ID) -> Notification? {
         if let group = id.group, tables.groups[group].isOverdue { schedule(group, in: .zero) }
         var flush = id.group.flatMap { makeFlush($0, for: id.integration) }
@@ -113,7 +115,7 @@ extension Alertmanager {
     }
 }
 
-/// What a flush owes to the queue that has begun it.
+/// A queue's request for a notification from the flush that the queue has started.
 enum QueueCall: Sendable {
     case closed
     case open

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// The attempts under way, and who waits for their outcomes.
+/// The attempts in flight, and who waits for their outcomes.
 struct AttemptTable: Sendable {
     enum Owner: Sendable, Equatable {
         /// With the position of its delivery.
@@ -13,12 +13,12 @@ struct AttemptTable: Sendable {
         let integration: IntegrationID
         /// `Notification.weight`.
         let weight: Int
-        /// The id under which it was sent: its own, or that of its bundle.
+        /// The id under which it was sent: its own, or its bundle's.
         var sentAs: DeliveryID
     }
 
     private(set) var underWay: [DeliveryID: Running] = [:]
-    /// The attempts under way that each bundle stands for. No list is empty.
+    /// The attempts in flight that each bundle covers. No list is empty.
     private var partsByBundle: [DeliveryID: [DeliveryID]] = [:]
     private var lastNumber: UInt64 = 0
 
@@ -33,7 +33,7 @@ struct AttemptTable: Sendable {
             sentAs: notification.id)
     }
 
-    /// Returns: the id of the one message that stands for these attempts.
+    /// Bundles attempts into one message, and returns its id.
     mutating func bundle(_ parts: [DeliveryID]) -> DeliveryID {
         let id = nextID()
         partsByBundle[id] = parts
@@ -41,10 +41,10 @@ struct AttemptTable: Sendable {
         return id
     }
 
-    /// The attempts that a bundle stands for; nil: it is none, or they have ended.
+    /// The attempts that a bundle covers, or nil if `id` is not a bundle or they have ended.
     func parts(of id: DeliveryID) -> [DeliveryID]? { partsByBundle.isEmpty ? nil : partsByBundle[id] }
 
-    /// nil: it has ended before.
+    /// Removes and returns an attempt, or returns nil if it has already ended.
     mutating func end(_ id: DeliveryID) -> Running? {
         guard let ended = underWay.removeValue(forKey: id) else { return nil }
         if let rest = parts(of: ended.sentAs)?.filter({ $0 != id }) {
@@ -53,7 +53,7 @@ struct AttemptTable: Sendable {
         return ended
     }
 
-    /// Ends all attempts. Returns: the ids under which they were sent, sorted.
+    /// Ends all attempts, and returns the sorted ids under which they were sent.
     mutating func endAll() -> [DeliveryID] {
         defer { (underWay, partsByBundle) = ([:], [:]) }
         // any order, it is sorted right here

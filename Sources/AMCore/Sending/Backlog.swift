@@ -2,9 +2,9 @@ internal import AMText
 
 /// Postpones work while its notifications could not leave anyway.
 ///
-/// An attempt takes about 20 kB and its body, and only a few at a time get a connection. So a delivery waits
-/// here while its integration is full, and a due group while all integrations of its receiver are. Each waits as
-/// its timer, in a few bytes, and `next` returns that timer a second time.
+/// An attempt uses about 20 kB plus its body, and only a few at a time get a connection. So a delivery waits
+/// here while its integration is at capacity, and a due group waits while all integrations of its receiver
+/// are. Only the timer is stored, in a few bytes, and `next` returns it to be fired again.
 ///
 /// Nothing waits longer than `Limits.backlogWait` unless attempts keep ending quickly, because one integration
 /// may send to several hosts, of which only one hangs.
@@ -18,7 +18,7 @@ struct Backlog: Sendable {
         /// Whether the load has halved, and has not filled up since. So timers leave in batches that share a
         /// commit.
         var isOpen = false
-        /// The weight of the attempts that have made room for it since `extendedUntil` was set.
+        /// The weight of the attempts that have freed capacity for this queue since `extendedUntil` was set.
         var progress = 0
         var extendedUntil = SteadyTime(nanoseconds: 0)
 
@@ -28,14 +28,14 @@ struct Backlog: Sendable {
     }
 
     private let limits: Limits
-    /// The sum of `Notification.weight` of the attempts under way.
+    /// For each integration, the sum of `Notification.weight` of its attempts in flight.
     private var loads: [IntegrationID: Int] = [:]
-    /// None of them is empty; those of deliveries come first, because their flushes have begun.
+    /// No queue is empty. Queues of deliveries come first, because their flushes have begun.
     private var queues: [Queue] = []
 
     init(_ limits: Limits) { self.limits = limits }
 
-    /// When the next timer may go on; nil: none waits.
+    /// When the next timer may go on, or nil if none waits.
     var wakeAt: SteadyTime? { queues.lazy.compactMap(\.dueAt).min() }
 
     /// Whether a delivery would have to wait.
@@ -44,7 +44,7 @@ struct Backlog: Sendable {
             || queues.contains { !$0.isOfGroups && $0.integrations[0] == integration }
     }
 
-    /// Takes the timer of a delivery whose integration is full.
+    /// Stores the timer of a delivery whose integration is at capacity.
     mutating func postpone(_ timer: TimerQueue.Item, for integration: IntegrationID, at now: SteadyTime) {
         let known = queues.firstIndex { !$0.isOfGroups && $0.integrations[0] == integration }
         if known == nil { queues.insert(Queue(integrations: [integration], isOfGroups: false), at: 0) }
@@ -52,7 +52,7 @@ struct Backlog: Sendable {
         closeFullQueues(of: integration)
     }
 
-    /// Takes the timer of a group, if that has to wait. Returns: whether it has.
+    /// Stores the timer of a group if the group has to wait, and returns whether it does.
     mutating func postpones(_ timer: TimerQueue.Item, for receiver: Receiver, at now: SteadyTime) -> Bool {
         guard !loads.isEmpty || !queues.isEmpty else { return false }
         let integrations = receiver.integrations.map { IntegrationID($0, of: receiver) }
@@ -78,7 +78,7 @@ struct Backlog: Sendable {
     mutating func attemptEnded(of integration: IntegrationID, weight: Int, at now: SteadyTime) {
         let load = loads[integration, default: 0] - weight
         loads[integration] = load > 0 ? load : nil
-        // Only the first queue gets the room, so only its wait may grow.
+        // Only the first queue gets the freed capacity, so only its wait may be extended.
         guard let first = queues.firstIndex(where: { $0.integrations.contains(integration) }) else { return }
         queues[first].progress += weight
         if queues[first].progress >= limits.backlogProgress {

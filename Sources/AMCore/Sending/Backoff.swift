@@ -6,8 +6,8 @@ package enum Backoff {
     /// long after each failure, up to a minute. Each is randomised by up to half of it in both directions.
     /// Source: notify/notify.go RetryStage over cenkalti/backoff's ExponentialBackOff.
     /// - Parameters:
-    ///   - attempt: counted from 1.
-    ///   - fraction: a random number from 0 up to, not including, 1.
+    ///   - attempt: Counted from 1.
+    ///   - fraction: A random number in `0..<1`.
     package static func delay(beforeAttempt attempt: Int, fraction: Double, _ limits: Limits) -> GoDuration {
         guard attempt > 1 else { return .zero }
         let longest = Double(limits.longestRetry.nanoseconds)
@@ -20,7 +20,8 @@ package enum Backoff {
         return GoDuration(nanoseconds: Int64(interval / 2 + fraction * (interval + 1)))
     }
 
-    /// The delay of a whole queue. The other nodes do not see the attempt, and try too.
+    /// The delay of a whole queue. It grows with the number of nodes, because peers do not see failed
+    /// attempts and retry too.
     static func delay(of queue: DeliveryQueue, after outcome: DeliveryOutcome, nodes: Int, _ limits: Limits)
         -> GoDuration
     {
@@ -28,8 +29,8 @@ package enum Backoff {
         return max(min(queue.interval * Int64(nodes), limits.longestQueueRetry), asked(in: outcome, limits))
     }
 
-    /// The wait that a service has asked for. Only "too fast" is obeyed for long: the maintenance page of a proxy
-    /// may ask for an hour, and be gone after seconds.
+    /// The delay that a service has asked for. A long delay is obeyed only for a rate limit: the maintenance
+    /// page of a proxy may ask for an hour, and be gone after seconds.
     static func asked(in outcome: DeliveryOutcome, _ limits: Limits) -> GoDuration {
         outcome.fault == .tooFast ? outcome.retryAfter : min(outcome.retryAfter, limits.longestAskedWait)
     }

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// The progress of one notification to one integration: that of a flush, or the notice of a handover.
+/// The progress of one notification to one integration, for a flush or a handover notice.
 struct Delivery: Sendable {
     /// Why its receiver takes part.
     enum Role: Sendable, Equatable {
@@ -15,7 +15,7 @@ struct Delivery: Sendable {
 
         var dueAt: Timestamp? { if case .step(_, _, let dueAt, _) = self { dueAt } else { nil } }
 
-        /// Whether it takes part as an integration of the route's receiver. No step names that one.
+        /// Whether the delivery is to an integration of the route's own receiver, which no step names.
         func isOfReceiver(of route: RouteTable.Entry) -> Bool {
             guard case .step(let name, _, _, _) = self else { return self == .own }
             return name.sameBytes(as: route.receiver.name)
@@ -48,10 +48,10 @@ struct Delivery: Sendable {
     var startedAt: SteadyTime
     /// How many attempts have ended.
     private(set) var attempts = 0
-    /// The text of the last failure.
+    /// The error message of the last failure.
     private(set) var lastFailure = ""
     private(set) var lastReason = FailureReason.contextDeadlineExceeded
-    /// Whose failure the last attempt was; nil: none has failed.
+    /// What the last attempt's failure is attributed to, or nil if none has failed.
     private(set) var lastFault: DeliveryFault?
     /// Whether it has waited for the nodes before this one.
     var hasWaitedForPosition = false
@@ -65,13 +65,13 @@ struct Delivery: Sendable {
     var isBetweenNotices = false
     /// From this time on other nodes may try to send the same notification.
     var othersFrom = SteadyTime(nanoseconds: .min)
-    /// The alerts as they were at its last check; nil: as in the flush's snapshot.
+    /// The alerts at the delivery's last check, or nil if they are as in the flush's snapshot.
     var seen: [Flush.FlushAlert]?
-    /// The deadline of the flush that began the attempt under way; nil: no other flush has replaced that one.
+    /// The deadline of the flush that began the attempt in flight, if another flush has replaced it.
     private(set) var formerDeadline: SteadyTime?
     /// Why it notifies.
     private(set) var reason = NotifyReason.unknown
-    /// Positions of the alerts of its message; nil: all that remain in the flush.
+    /// The indices of the alerts in its message, or nil for all that remain in the flush.
     private(set) var selected: [Int]?
     /// The hashes that its log entry gets after a success.
     private(set) var logged: (firing: [UInt64], resolved: [UInt64]) = ([], [])
@@ -118,7 +118,8 @@ struct Delivery: Sendable {
         receiverValues = isFirst ? [] : previous?.receiverValues ?? []
     }
 
-    /// Continues the notification that waits in a queue; nil: it begins with this flush.
+    /// Continues the notification that waits in a queue. If `earlier` is nil, the notification begins with
+    /// this flush.
     mutating func resume(_ earlier: Delivery?, at flushedAt: Timestamp) {
         firstFlushedAt = earlier?.firstFlushedAt ?? firstFlushedAt ?? flushedAt
         guard let earlier else { return }
@@ -126,8 +127,8 @@ struct Delivery: Sendable {
         (lastFailure, lastReason, lastFault) = (earlier.lastFailure, earlier.lastReason, earlier.lastFault)
     }
 
-    /// The alerts of the previous attempt, or nil if the selection or a state has changed. A retry so has the
-    /// same body, as in Alertmanager.
+    /// The alerts of the previous attempt, or nil if the selection or a state has changed. Reusing them gives
+    /// a retry the same body, as in Alertmanager.
     func sentAlerts(among positions: [Int]) -> SentAlerts? {
         guard let sent, sent.positions == positions else { return nil }
         guard let seen else { return sent }
@@ -138,7 +139,7 @@ struct Delivery: Sendable {
         (state, startedAt, wasInBacklog) = (.delivering(id), now, false)
     }
 
-    /// Counts the attempt under way. The caller decides what follows it.
+    /// Counts the attempt in flight as ended. The caller decides what happens next.
     mutating func end(_ outcome: DeliveryOutcome) -> Attempt {
         attempts += 1
         lastFault = outcome.fault
@@ -153,7 +154,7 @@ struct Delivery: Sendable {
             seconds: (now - startedAt).inSeconds)
     }
 
-    /// The notification did not leave in time, so it was no attempt.
+    /// Call when the notification was not sent in time. That does not count as an attempt.
     mutating func takeBack() {
         (state, wasLate) = (.waiting, true)
         if isOutdated { forgetAlerts() }
@@ -165,19 +166,20 @@ struct Delivery: Sendable {
 
     mutating func fail(_ text: String) { state = .failed("\(id.name): \(text)") }
 
-    /// Takes the receiver of a new configuration. If that lacks the integration, no attempt follows.
+    /// Switches to the receiver of a new configuration. If it lacks the integration, no further attempt is
+    /// made.
     mutating func reconfigure(_ new: Receiver) {
         receiver = new
         guard state == .waiting || reason == .handover else { return }
         if let same = new.integration(id) { integration = same } else { state = .done }
     }
 
-    /// The attempt under way keeps the alerts of its flush, which another one replaces.
+    /// Keeps the alerts of the attempt in flight when its flush is replaced.
     mutating func keepAlerts(_ alerts: [Flush.FlushAlert], selected: [Int], deadline: SteadyTime) {
         (seen, self.selected, formerDeadline) = (alerts, selected, formerDeadline ?? deadline)
     }
 
-    /// From now on it has the alerts of the flush.
+    /// Drops the delivery's own copy of the alerts, so that it uses the flush's snapshot.
     mutating func forgetAlerts() { (seen, selected, sent, formerDeadline) = (nil, nil, nil, nil) }
 }
 

@@ -3,7 +3,7 @@ internal import AMText
 /// Decides when the notifications for one destination are sent: in which order, how far apart, and how soon
 /// after a failure. It also says which of those that wait count as failed.
 struct DeliveryQueue: Sendable {
-    /// What a service limits or a person hears. It identifies a queue across reloads.
+    /// What a service rate limits, or the person who is called. It identifies a queue across reloads.
     enum Destination: Sendable, Hashable {
         case shared(kind: String, UInt64)
         case integration(IntegrationID)
@@ -49,14 +49,14 @@ struct DeliveryQueue: Sendable {
         case sentByPeer(QueueItem.ID)
         /// The item counts as failed for escalations.
         case failing(QueueItem)
-        /// Its failures from this time on were those of the destination, and no longer count.
+        /// The item's failures from this time on were caused by the destination, and no longer count.
         case recovered(QueueItem.ID, since: Timestamp)
         /// A notification has failed from one flush of its group to the next, and another replaces it.
         case expired(QueueItem)
     }
 
     let destination: Destination
-    /// The least time between the starts of two attempts: the longest `pause` of its integrations.
+    /// The minimum time between the starts of two attempts: the longest `pause` of its integrations.
     var interval = GoDuration.zero
     private(set) var items = QueueItems()
     private(set) var health = DestinationHealth()
@@ -69,7 +69,7 @@ struct DeliveryQueue: Sendable {
     private var retryAt: SteadyTime?
     /// The time of the newest log entry that this process did not write.
     private var peerSentAt: SteadyTime?
-    /// When the next item has waited too long for a destination that takes nothing.
+    /// When the next item will have waited too long for a destination that rejects everything.
     private var overdueAt: SteadyTime?
     private var nextNumber: UInt64 = 0
     private let limits: Limits
@@ -84,7 +84,8 @@ struct DeliveryQueue: Sendable {
     /// - Parameter peerWait: How much longer than the interval this node waits after another one has delivered.
     func isReady(at now: SteadyTime, peerWait: GoDuration) -> Bool { readyAt(peerWait: peerWait) <= now }
 
-    /// What the next message stands for: the first item, and for a telephone also the other groups.
+    /// The items that the next message covers: the first, and for a call or SMS also the other groups with
+    /// the same sender.
     var next: [QueueItem] {
         guard let first = items.first.flatMap({ items[$0] }) else { return [] }
         guard let sender = first.sender else { return [first] }
@@ -116,7 +117,7 @@ struct DeliveryQueue: Sendable {
     /// Empties it for a new configuration. Its times stay.
     mutating func reset() { (items, interval, dueAt) = (QueueItems(), .zero, nil) }
 
-    /// Takes an item from a queue of the last configuration.
+    /// Adds an item from a queue of the previous configuration.
     mutating func adopt(_ moved: QueueItem) {
         var item = moved
         nextNumber += 1
@@ -197,7 +198,8 @@ struct DeliveryQueue: Sendable {
         actions += items.all.map(Action.failing)
     }
 
-    /// An item fails when it has waited for long, and the destination has only refused messages in that time.
+    /// Fails an item that has waited for `Limits.refusalPatience` while the destination has only rejected
+    /// messages.
     private mutating func checkWait(of item: QueueItem, _ now: Now) {
         guard let since = health.refusingSince else { return }
         let waited = now.wall - max(since, item.delivery.firstFlushedAt ?? since)
@@ -209,7 +211,7 @@ struct DeliveryQueue: Sendable {
         actions.append(.failing(item))
     }
 
-    /// Takes back the failure that an item has from its destination.
+    /// Clears a failure that an item had only because of its destination.
     private mutating func recover(_ item: QueueItem) {
         guard let since = health.failingSince, !item.hasOwnFailure else { return }
         actions.append(.recovered(item.id, since: since))
@@ -223,7 +225,7 @@ struct DeliveryQueue: Sendable {
         return max(own, peerSentAt.map { $0 + interval + peerWait } ?? always)
     }
 
-    /// When an attempt without an answer shows that the destination is down.
+    /// When an attempt without a response marks the destination as down.
     private var downAt: SteadyTime? {
         health.isDown ? nil : health.unansweredSince.map { $0 + limits.unansweredAttempt }
     }
@@ -246,19 +248,19 @@ struct DeliveryQueue: Sendable {
     }
 }
 
-/// What a destination has answered since it last took a message.
+/// How a destination has responded since it last accepted a message.
 struct DestinationHealth: Sendable {
-    /// The start of the first attempt since the last answer.
+    /// The start of the first attempt since the last response.
     var unansweredSince: SteadyTime?
-    /// Whether it could not be reached, gave no answer, or reported a fault of its own.
+    /// Whether it was unreachable, did not respond, or reported a server error.
     var isDown = false
-    /// When it first refused a message, or said "too fast".
+    /// When it first rejected a message or reported a rate limit.
     var refusingSince: Timestamp?
     /// When the first of the items that wait counted as failed.
     var failingSince: Timestamp?
 }
 
 extension QueueItem {
-    /// nil: it is sent by itself.
+    /// The key by which items are bundled, or nil if the item is sent alone.
     fileprivate var sender: UInt64? { id.group == nil ? nil : delivery.integration.sender }
 }

@@ -8,7 +8,7 @@ struct DeliveryQueues: Sendable {
     private var byIntegration: [IntegrationID: (index: Int, sendsResolved: Bool)] = [:]
     var throttled = ThrottledIntegrations()
 
-    /// The queue of an integration; nil: it has none.
+    /// The queue of an integration, or nil if it has none.
     func index(of id: IntegrationID) -> Int? { all.isEmpty ? nil : byIntegration[id]?.index }
 
     subscript(id: QueueItem.ID) -> QueueItem? { index(of: id.integration).flatMap { all[$0].items[id] } }
@@ -27,7 +27,7 @@ struct DeliveryQueues: Sendable {
     }
 
     /// Makes the queues of the configuration. Items keep their order, also if they change queues.
-    /// Returns: the items whose integrations have no queue any more.
+    /// - Returns: The items whose integrations no longer have a queue.
     mutating func configure(_ tables: Tables, _ limits: Limits, at now: Now) -> [QueueItem.ID] {
         let old = all
         let known = Dictionary(uniqueKeysWithValues: old.map { ($0.destination, $0) })
@@ -66,7 +66,7 @@ struct DeliveryQueues: Sendable {
     }
 }
 
-/// The integrations without a queue that have said "too fast" since they last took a message.
+/// The integrations without a queue that have been rate limited since their last successful delivery.
 struct ThrottledIntegrations: Sendable {
     private var firstRefusals: [IntegrationID: Timestamp] = [:]
 
@@ -79,7 +79,7 @@ struct ThrottledIntegrations: Sendable {
         if !firstRefusals.isEmpty { firstRefusals[id] = nil }
     }
 
-    /// Since when an integration that is too fast now has taken no message.
+    /// Returns since when a rate-limited integration has accepted no message. The first call records `now`.
     mutating func since(_ id: IntegrationID, at now: Timestamp) -> Timestamp {
         firstRefusals[id] = firstRefusals[id] ?? now
         return firstRefusals[id] ?? now
@@ -98,8 +98,8 @@ extension DeliveryQueues {
         }
     }
 
-    /// Takes those out of the alerts that a group would release whose end an integration has yet to report,
-    /// because it waits, or because the flush was for another one.
+    /// Removes from `gone`, the alerts that a group would release, those whose resolution an integration has
+    /// yet to report, because it waits in a queue or the flush was for another integration.
     func keepUnreported(of gone: inout Set<AlertSlot>, after flush: Flush, _ tables: Tables) {
         guard !all.isEmpty || flush.called != nil, !gone.isEmpty else { return }
         func logged(_ id: IntegrationID) -> [UInt64] {

@@ -11,7 +11,8 @@ struct QueueItem: Sendable {
 
     struct ID: Sendable, Hashable {
         var entry: Entry
-        /// Routes with equal matchers share their entries. nil: it is the notice of a handover.
+        /// The group, or nil for a handover notice. Routes with equal matchers share their entries, so
+        /// `entry` is not unique.
         var group: GroupIndex?
 
         var integration: IntegrationID { entry.integration }
@@ -41,7 +42,7 @@ struct QueueItem: Sendable {
         self.delivery.forgetAlerts()
     }
 
-    /// Whether its own attempts show that the destination may take all messages but this one.
+    /// Whether its own attempts suggest that the destination rejects only this message.
     var hasOwnFailure: Bool {
         switch delivery.lastFault {
         case .message: true
@@ -50,7 +51,8 @@ struct QueueItem: Sendable {
         }
     }
 
-    /// For how much older items it passes. Because this is a time, no item waits for ever.
+    /// The item overtakes items that are up to this much older. Because the priority is a duration, no item
+    /// starves.
     /// - Parameter old: The item that it replaces.
     func precedence(replacing old: QueueItem?, _ limits: Limits) -> GoDuration {
         let isKnown = old.map { $0.delivery.reason.announcesFiring && Set($0.firing).isSuperset(of: firing) }

@@ -25,7 +25,7 @@ struct QueueItems: Sendable {
         return low
     }
 
-    /// Adds an item in the place of the one with its id.
+    /// Adds an item, replacing any item with the same id.
     mutating func put(_ item: QueueItem) {
         remove(item.id)
         byEntry[item.id.entry, default: []].append(item)

@@ -1,17 +1,17 @@
 internal import AMText
 
-/// The alerts that were escalated out of an acknowledgement, and when. It no longer holds them, but until its end they
-/// spare those who were paged before (`Sparing`).
+/// The alerts that were escalated out of an acknowledgement, and when. The acknowledgement no longer holds
+/// them, but until it ends, they do not page the receivers that were paged before (`Sparing`).
 ///
 /// They are an annotation of the acknowledgement, so no node can learn that an alert is free without learning whom to
-/// spare. Version 0.4.0 passes it on, and takes the alerts for acknowledged.
+/// spare. Version 0.4.0 forwards the annotation, and treats the alerts as acknowledged.
 struct EscalatedAlerts: Sendable, Hashable {
-    /// The most alerts of one acknowledgement.
+    /// The maximum number of escalated alerts in one acknowledgement.
     static let most = 10_000
 
     var times: [Fingerprint: Timestamp] = [:]
 
-    /// What cannot be read is left out.
+    /// Parses the annotation, skipping invalid parts.
     init(_ text: String = "") {
         for request in text.split(separator: " ") {
             let parts = request.split(separator: "=").map(String.init)
@@ -34,7 +34,7 @@ extension Silence {
     /// When an alert was escalated out of this acknowledgement, if it was.
     func escalationTime(of alert: Fingerprint) -> Timestamp? { terms.escalated.times[alert] }
 
-    /// The acknowledgement without some of its alerts; nil: they have all been escalated before.
+    /// Returns the acknowledgement with `alerts` marked as escalated, or nil if all of them already are.
     func escalating(_ alerts: [Fingerprint], at time: Timestamp) -> Silence? {
         var escalated = terms.escalated
         escalated.times.merge(alerts.map { ($0, time) }) { earlier, _ in earlier }

@@ -6,18 +6,19 @@ package struct EscalationRequest: Sendable {
     struct Step: Sendable {
         var groupKey: String
         var route: Int
-        /// The beginning of the escalation; nil: it begins with this request.
+        /// The beginning of the escalation, or nil if it begins with this request.
         var since: Timestamp?
-        /// So many steps are due afterwards, and so many of these are not paged for the acknowledged alerts.
+        /// How many steps are due afterwards, and how many of those are not paged for the acknowledged
+        /// alerts.
         var dueCount: Int
         var sparedCount: Int
     }
 
-    /// A group whose next step is paged, by this request or since its author has looked.
+    /// A group whose next step is paged by this request, or was paged after the author last saw the group.
     package struct Outcome: Sendable {
         package var groupLabels: LabelSet
         package var receivers: [String]
-        /// Empty: the step's time has come.
+        /// Who has escalated, or empty if the step became due by itself.
         package var author: String
         package var isAlreadyNotified: Bool
     }
@@ -35,7 +36,7 @@ package struct EscalationRequest: Sendable {
 
     /// Requests within this time count as one.
     private static let sameTime = GoDuration.seconds(10)
-    /// The limit on the groups of one request.
+    /// The maximum number of groups in one request.
     private static let mostGroups = 1_000
 
     let author: String
@@ -44,19 +45,21 @@ package struct EscalationRequest: Sendable {
     private(set) var heldAlerts: [String: [Fingerprint]] = [:]
     /// Sorted by labels.
     package private(set) var outcomes: [Outcome] = []
-    /// nil: there are outcomes.
+    /// Why nothing is escalated, or nil if there are outcomes.
     package private(set) var obstacle: Obstacle? = .noAlerts
-    /// The receivers of the link and of the author. A step to one of them is passed over.
+    /// The receivers of the link and of the author. A step to one of them is skipped.
     private let askers: Set<String>
     private let seenAt: Timestamp
     private let now: Timestamp
 
-    /// Whoever passes on a new alert keeps the one that they are working on. So acknowledged alerts are escalated
-    /// only if no others are, or if they are more severe and the next person would not hear of them otherwise.
+    /// Decides what to escalate. A user who escalates a new alert keeps the alerts that they are working on.
+    /// So acknowledged alerts are escalated only if no others are, or if they are more severe and the next
+    /// person would not be notified of them otherwise.
     /// - Parameters:
     ///   - alerts: Slots in the view, by the index of their group.
-    ///   - receiver: That of the link or the call with which the author asks.
-    ///   - seenAt: When the author was told who is next. If that step has been paged since, it fulfils the request.
+    ///   - receiver: The receiver of the link or the call through which the author escalates.
+    ///   - seenAt: When the author was shown who is next. If that step has been paged since, it fulfils the
+    ///     request.
     package init(
         _ alerts: [GroupIndex: [AlertSlot]], by author: String, receiver: String? = nil,
         seenAt: Timestamp? = nil,
@@ -108,7 +111,7 @@ package struct EscalationRequest: Sendable {
             linked.slotsByGroup, by: author, receiver: linked.receiver, seenAt: seenAt, in: view, at: now)
     }
 
-    /// nil: the group has no steps, or is muted.
+    /// Returns nil if the group has no steps, or is muted.
     private mutating func escalatingGroup(_ index: GroupIndex, _ view: AlertmanagerView) -> EscalatingGroup? {
         guard let group = view.groups[index] else { return nil }
         if obstacle == .noAlerts { obstacle = .noNextStep }
@@ -133,7 +136,8 @@ package struct EscalationRequest: Sendable {
         var freed = Set<AlertSlot>()
         var unmoved: [(step: Step, slots: [AlertSlot])] = []
         for (group, slots) in groups {
-            // The step that the author was promised may have acknowledged since. It is not the one who asks.
+            // Somebody who acknowledged after `seenAt` may be the person that the author wants to reach, so
+            // is not skipped.
             let holders = slots.compactMap { statusesOfHeld[$0] }.filter { $0.acknowledgedAt <= seenAt }
             let askers = askers.union(
                 holders.compactMap(\.acknowledgedBy).map { view.settings.receiver(ofAuthor: $0) ?? $0 })
@@ -167,7 +171,7 @@ package struct EscalationRequest: Sendable {
             recentFrom: now - Self.sameTime)
     }
 
-    /// Returns: whether this request brings the step forward.
+    /// Adds the outcome for a group, and returns whether this request brings the step forward.
     @discardableResult
     private mutating func add(_ next: StepProgress.Next?, of group: EscalatingGroup, sparesEarlier: Bool)
         -> Bool
@@ -188,12 +192,12 @@ package struct EscalationRequest: Sendable {
         return true
     }
 
-    /// Whom it wakes, sorted.
+    /// The receivers that the request pages, sorted.
     package var receivers: [String] {
         Set(outcomes.filter { !$0.isAlreadyNotified }.flatMap(\.receivers)).sorted()
     }
 
-    /// What the person is told.
+    /// The message for the author.
     package var notice: AckNotice {
         if let obstacle {
             return AckNotice(title: "Not escalated", advice: "The reason: \(obstacle.rawValue).")
@@ -271,7 +275,7 @@ extension AlertmanagerView {
 }
 
 extension SilencePermission {
-    /// Why the client may not acknowledge an alert, and so not escalate it; nil: it may.
+    /// Why the client may not acknowledge an alert, and so not escalate it. Nil if it may.
     package func refusal(ofEscalating labels: LabelSet) -> String? {
         let matchers = labels.labels.map { SilenceMatcher(name: $0.name, op: .equal, value: $0.value) }
         if matchers.lies(within: scopes) { return nil }

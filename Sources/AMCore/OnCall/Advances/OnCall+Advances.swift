@@ -3,7 +3,7 @@ internal import AMText
 /// "Escalate now" is a record of the notification log. So it outlasts a restart and reaches the peers, and the step
 /// is then sent like any other that is due.
 extension OnCall {
-    /// Has a request stored, unless somebody else was quicker.
+    /// Stores a request, unless somebody else has already made the same one.
     mutating func escalate(_ request: EscalationRequest, hasPeers: Bool, _ tables: Tables) {
         let moment = now.wall
         // Peers hear of several records one by one. A single record does not wait, or an acknowledgement that follows
@@ -59,7 +59,7 @@ extension OnCall {
             }
     }
 
-    /// Whether the receiver of a notification has answered it by escalating.
+    /// Whether the receiver of a notification has responded by escalating.
     func wasEscalated(after sent: Notification) -> Bool {
         sent.parts.contains { part in
             watches.groups(withKey: part.groupKey).flatMap { watches[$0]?.escalation.advances ?? [] }.contains

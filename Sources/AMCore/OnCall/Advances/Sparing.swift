@@ -27,7 +27,7 @@ struct Sparing: Sendable {
 
     init() {}
 
-    /// - Parameter delay: The time in which the step of a request reaches this node.
+    /// - Parameter delay: The time that the step of a request needs to reach this node.
     init(
         of receiver: Receiver, in flush: Flush, _ marks: [AlertMarks], targets: [Target], delay: GoDuration,
         _ tables: Tables

@@ -3,10 +3,10 @@ internal import AMText
 /// How far the steps with `if: unacknowledged` of a group have come, and whom escalating would wake.
 struct StepProgress {
     struct Step {
-        /// Its receiver, or the participant who is on call for that.
+        /// The step's receiver or, if that is a schedule, the participant who is on call.
         var person: String
         var after: GoDuration
-        /// When it is or was due; nil: an acknowledgement came first.
+        /// When it is or was due, or nil if an acknowledgement came first.
         var dueAt: Timestamp?
         /// Who has brought it forward.
         var author: String?
@@ -16,7 +16,7 @@ struct StepProgress {
         var step: Step
         /// Its position and those of the steps that are due with it.
         var positions: Range<Int>
-        /// Whom these add.
+        /// The receivers that these steps newly notify.
         var receivers: [String]
     }
 
@@ -40,7 +40,7 @@ struct StepProgress {
     }
 
     /// For a group whose escalation an acknowledgement has ended.
-    /// - Parameter pagedAt: When a step has paged a person before that.
+    /// - Parameter pagedAt: Returns when a step paged a person before the acknowledgement.
     init(on route: Route, _ settings: Settings, at now: Timestamp, pagedAt: (String) -> Timestamp?) {
         onCall = settings.person(for: route.receiver, at: now)
         // A person who is in two steps was paged by the first.
@@ -56,7 +56,7 @@ struct StepProgress {
 
     /// The first step that was still to come at a time, and that reaches somebody new.
     /// - Parameters:
-    ///   - askers: They are awake, so a step to them is passed over.
+    ///   - askers: The people who ask to escalate. A step to one of them is skipped.
     ///   - recentFrom: A step that somebody has brought forward after this time counts as still to come.
     func next(seenAt: Timestamp, askers: Set<String> = [], recentFrom: Timestamp? = nil) -> Next? {
         let lastSeen = steps.lastIndex { step in
@@ -67,8 +67,8 @@ struct StepProgress {
         return first(beyond: askers.union([onCall] + pagedForFailure + seen.map(\.person)))
     }
 
-    /// The last step once more, unless it is the asker: somebody has acknowledged late, and the backup has gone back
-    /// to sleep.
+    /// Repeats the last step, unless it leads to one of `askers`. This is needed if somebody has acknowledged
+    /// late, and the backup has gone back to sleep.
     func last(for askers: Set<String>) -> Next? {
         let earlier = Set([onCall] + steps.filter { $0.after != steps.last?.after }.map(\.person))
         guard var next = first(beyond: earlier.union(askers)) else { return nil }

@@ -1,6 +1,6 @@
 internal import AMText
 
-/// An override can make the backup the very person who has not answered.
+/// With an override, the backup can be the same person who has not responded.
 extension Escalation {
     /// The steps of a route whose time is being counted. If an override lets a step reach nobody new, the
     /// next one with the same condition is due at its time.
@@ -23,8 +23,8 @@ extension Escalation {
 extension Settings {
     var hasOverrides: Bool { schedules.contains { !$0.overrides.isEmpty } }
 
-    /// Whether a step reaches somebody whom the route or an earlier step has reached, and would not by the
-    /// file alone. It goes by the time at which the step is due, so the answer stays when that has passed.
+    /// Whether a step reaches somebody whom the route or an earlier step has already reached, only because of
+    /// overrides. It uses the time at which the step is due, so the result does not change later.
     func isSpentByOverride(
         _ step: Escalation.RunningStep, after earlier: ArraySlice<Escalation.RunningStep>, of route: Route
     ) -> Bool {

@@ -13,7 +13,8 @@ extension OnCall {
         }
     }
 
-    /// The last such handover that no flush of a group has seen, and the next times at which one may come.
+    /// The last override handover that no flush of a group has seen, and the next times at which one may
+    /// happen.
     /// Only the route's receiver and the steps that are due count.
     func overrideHandovers(_ watch: GroupWatch, _ route: Route, _ settings: Settings) -> [Timestamp] {
         guard settings.hasOverrides else { return [] }

@@ -1,5 +1,5 @@
 extension Override {
-    /// nil: it is another kind of silence.
+    /// Returns nil if the silence is not an override.
     package init?(_ silence: Silence) {
         guard case .override(let standIn) = silence.purpose else { return nil }
         func value(_ name: String) -> String? {

@@ -25,13 +25,13 @@ extension AlertmanagerView {
 }
 
 extension Override {
-    /// The limit on the overrides that the status names.
+    /// The maximum number of overrides that the status warns about individually.
     fileprivate static let mostWarnings = 20
 }
 
 extension Schedule {
-    /// Describes the first of some times at which another override passes a shift on from the stand-in of the
-    /// posted one, or leaves a shift with the person whom that replaces.
+    /// Returns a warning for the first of `moments` at which another override takes the shift from the posted
+    /// stand-in, or keeps the replaced person on call.
     fileprivate func detour(of posted: Override, at moments: [Timestamp]) -> String? {
         for moment in moments {
             let chain = chain(at: moment)
@@ -66,8 +66,8 @@ extension Schedule {
 }
 
 extension Settings {
-    /// What the author of a posted override should know: that it takes no shift, that another one may win or
-    /// pass the shift on, or that it lets a step reach nobody new. Only its first 90 days are checked.
+    /// Returns a warning for the author of an override if it covers no shift, another override may win or
+    /// pass the shift on, or it makes a step reach nobody new. Only its first 90 days are checked.
     package func warning(aboutOverride draft: SilenceDraft, at now: Timestamp) -> String? {
         guard draft.annotations[SilenceAnnotation.override] != nil,
             let matchers = try? draft.checked(.fallback),
@@ -111,7 +111,8 @@ extension Settings {
         return nil
     }
 
-    /// Describes the first time at which a step reaches the stand-in of an override once more.
+    /// Returns a warning for the first time at which a step would notify the override's stand-in a second
+    /// time.
     private func spentStep(of route: Route, by posted: Override, in range: Range<Timestamp>) -> String? {
         let ordered = route.escalation.sorted { $0.after < $1.after }
         for moment in Schedule.divide(range, by: route.addressees.compactMap(schedule)).map(\.lowerBound) {

@@ -8,8 +8,8 @@ extension Settings {
         return below(route)
     }
 
-    /// The receivers that may take shifts: those with integrations that the file lets a route reach. Others
-    /// are never built.
+    /// The receivers that may cover shifts: those that have integrations and that a route can reach. The
+    /// integrations of other receivers are never built.
     var possibleStandIns: Set<ByteKey> {
         let reached = Set(allRoutes.flatMap { $0.receiverNames(schedules) }.map(ByteKey.init))
         return reached.intersection(receivers.filter { !$0.integrations.isEmpty }.map { ByteKey($0.name) })
@@ -21,7 +21,7 @@ extension Settings {
         return schedules.map { $0.participants.filter { eligible.contains(ByteKey($0)) } }
     }
 
-    /// What is wrong with the names of an override; nil: nothing.
+    /// Returns an error message if the override has an invalid name, otherwise nil.
     /// - Parameter eligible: `possibleStandIns`.
     func fault(of candidate: Override, among eligible: Set<ByteKey>) -> String? {
         if let name = candidate.receiver, schedule(named: name) == nil {
@@ -45,7 +45,7 @@ extension Settings {
             : "no route reaches \(name), neither directly nor through a step or a rotation"
     }
 
-    /// Gives each on-call receiver those of the overrides that concern it and that the file allows.
+    /// Gives each on-call receiver the overrides that apply to it and that the configuration allows.
     mutating func apply(_ overrides: [Override]) {
         let eligible = overrides.isEmpty ? [] : possibleStandIns
         let valid = overrides.filter { $0.startsAt < $0.endsAt && fault(of: $0, among: eligible) == nil }

@@ -23,11 +23,11 @@ package struct ShiftSwap: Sendable {
         case forbidden(String)
     }
 
-    /// The two shifts without their past, each with the person who has it afterwards.
+    /// The remaining parts of the two shifts, each with its participant after the swap.
     package let result: [Shift]
     /// Whole sentences.
     package let warnings: [String]
-    /// One override, with the other as its further part.
+    /// The first override, with the second in `furtherParts`.
     package let draft: SilenceDraft
 
     package init(
@@ -48,7 +48,7 @@ package struct ShiftSwap: Sendable {
             drafts.append(Self.draft(planned, replacing: replaced, by: author, comment: comment))
             result.append(rest)
         }
-        // The engine counts each override without the other.
+        // The engine checks the limit for each override separately, so check both together here.
         if let full = settings.schedules.first(where: {
             $0.overrides.count { $0.endsAt > now } > Override.most
         }) {
@@ -67,7 +67,7 @@ package struct ShiftSwap: Sendable {
         (self.draft, self.result) = (draft, result)
     }
 
-    /// They lose against every real ID, so a plan works whichever IDs the engine chooses.
+    /// These lose every tie against a real ID, so a plan works whichever IDs the engine chooses.
     private static let provisionalIDs = ["!", "!!"]
 
     /// The part of a shift that is still to come.
@@ -99,7 +99,7 @@ package struct ShiftSwap: Sendable {
     }
 
     /// Finds an override that gives the shift to its new participant, and applies it to the settings.
-    /// - Returns: It, and the ID of the override that it replaces or an empty one.
+    /// - Returns: The override, and the ID of the override that it replaces, or an empty string.
     private static func plan(
         _ shift: Shift, from owner: String, _ settings: inout Settings, at now: Timestamp
     )
@@ -113,12 +113,14 @@ package struct ShiftSwap: Sendable {
             createdBy: "", comment: "")
         if let text = settings.fault(of: planned, among: settings.possibleStandIns) { throw .invalid(text) }
         let cover = settings.asSchedule(shift.schedule).cover(at: shift.startsAt)?.override
-        // Of two overrides with one start either may win, so that of an earlier swap is replaced.
+        // Of two overrides with the same start either may win, so the override of an earlier swap is
+        // replaced.
         let isReplaced = cover.map {
             $0.receiver != nil && max($0.startsAt, now) == shift.startsAt && $0.endsAt == shift.endsAt
         }
         let replaced = isReplaced == true ? cover?.id ?? "" : ""
-        // Where another override wins, one that names the owner passes the shift on from them.
+        // If another override wins over a plain one, try an override that names the owner as the person
+        // replaced.
         for giver in [nil, owner] {
             planned.replaced = giver
             var changed = settings

@@ -2,8 +2,8 @@ internal import AMText
 
 /// The checks of a posted override.
 extension SilenceDraft {
-    /// Refuses to change an override into a silence of nothing: the client has lost the annotation, and its
-    /// user would believe that the shift is still covered.
+    /// Rejects an edit that would turn an override into a silence that matches nothing. The client has
+    /// dropped the annotation, and its user would believe that the shift is still covered.
     func checkKeepsOverride(_ known: Silence?) throws(SilenceError) {
         guard let known, known.isOverride, annotations[SilenceAnnotation.override] == nil,
             matchers.contains(where: {
@@ -31,7 +31,7 @@ extension SilenceDraft {
             throw .override(fault)
         }
         if let known = tables.silences[id], SilenceUpdate.canUpdate(known, to: posted, now: now) {
-            // Clients round the start, which is a handover that has taken place.
+            // Clients round the start time. That handover is in the past and must not move.
             if known.startsAt <= now { startsAt = known.startsAt }
         } else if let full = settings.schedules.first(where: {
             $0.overrides.count { $0.endsAt > now } >= Override.most && candidate.concerns($0)

@@ -1,9 +1,9 @@
 internal import AMText
 
-/// An override takes pages away from somebody, as a silence does. So a client that is confined to some alerts
-/// may override the on-call receivers that get no others.
+/// An override takes pages away from somebody, as a silence does. So a client that is restricted to some
+/// alerts may override only the on-call receivers that get no other alerts.
 extension SilencePermission {
-    /// Why the client may not touch an override; nil: it may.
+    /// Why the client may not create or change an override, or nil if it may.
     /// - Parameter isStored: Whether it exists already. Then its stand-in does not matter.
     func refusal(of candidate: Override, isStored: Bool, _ settings: Settings) -> String? {
         if scopes.contains(where: \.isEmpty) { return nil }
@@ -11,12 +11,12 @@ extension SilencePermission {
             "the right silence is confined to \(scopes.map(\.listText).joined(separator: " or ")): "
         let paths = paths(of: settings)
         var concerned = settings.schedules.filter { schedule in
-            // Nobody must be stuck with an override because another team has made their participant a
-            // stand-in.
+            // A team must still be able to end its override after another team has made the replaced
+            // participant a stand-in.
             candidate.concerns(schedule)
                 && (!isStored || candidate.replaced.map(schedule.hasParticipant) != false)
         }.map(\.name)
-        // The file no longer has its names.
+        // The configuration no longer has the names in the override.
         if concerned.isEmpty { concerned = [candidate.receiver ?? ""] }
         if let name = concerned.first(where: { !owns($0, paths) }) {
             return confinement + "not every route to \(Quote.quote(name)) pins these labels to such values"
@@ -27,8 +27,8 @@ extension SilencePermission {
             + "other than through a receiver that is shared"
     }
 
-    /// For each of `Settings.schedules`, the participants whom the client may give its shifts; nil: it is not
-    /// confined. Sorted.
+    /// For each of `Settings.schedules`, the sorted participants to whom the client may give its shifts. Nil
+    /// if the client is not restricted.
     package func standIns(_ settings: Settings) -> [[String]]? {
         if scopes.isEmpty || scopes.contains(where: \.isEmpty) { return nil }
         let paths = paths(of: settings)
@@ -62,8 +62,8 @@ extension SilencePermission {
         paths[ByteKey(name)]?.areAllOwn ?? allows([], to: name)
     }
 
-    /// The participants of the client's own on-call receivers, the receivers of its routes, and those of its
-    /// steps that nobody else has.
+    /// The participants of the client's own on-call receivers, the receivers of its routes, and the receivers
+    /// of its steps that nobody else uses.
     private func people(_ paths: [ByteKey: Paths], _ settings: Settings) -> Set<ByteKey> {
         let participants = Set(settings.schedules.flatMap(\.participants).map(ByteKey.init))
         let named = settings.receivers.map { ByteKey($0.name) }.filter { name in

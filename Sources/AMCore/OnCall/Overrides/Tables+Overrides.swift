@@ -1,8 +1,8 @@
 internal import AMText
 
 extension Tables {
-    /// Brings the on-call receivers and the recipients of routes in step with the silences that are overrides.
-    /// Returns: the names of the on-call receivers that have changed.
+    /// Updates the on-call receivers and the recipients of routes from the silences that are overrides.
+    /// - Returns: The names of the on-call receivers that have changed.
     mutating func applyOverrides() -> Set<ByteKey> {
         let before = settings.schedules
         guard !before.isEmpty else { return [] }
@@ -18,10 +18,11 @@ extension Tables {
 extension SilenceTable {
     var overrides: [Override] { slots.indices.compactMap { slots[$0].flatMap(Override.init) } }
 
-    /// An override with its annotation back, after a peer has changed it for a client that knows none; nil: it
-    /// has lost nothing. Every node that knew the override makes the same change, and so one that comes back
-    /// empty gets it too.
-    /// - Parameter before: The version that the peer's has replaced.
+    /// Restores the annotation of an override that a peer has edited for a client that does not support
+    /// annotations. Every node that knew the override makes the same change, so a node that restarts without
+    /// a journal gets it too.
+    /// - Parameter before: The version before the peer's edit.
+    /// - Returns: The repaired silence, or nil if it has lost nothing.
     func restoringAnnotation(of before: Silence) -> Silence? {
         guard case .override(let standIn) = before.purpose, var silence = self[before.id],
             silence.annotations[SilenceAnnotation.override] == nil, silence.matcherSets == before.matcherSets
